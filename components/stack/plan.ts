@@ -99,7 +99,9 @@ export function planOf(context: StackContext): Plan {
     const hidden = [...real.hidden, ...secrets].filter(value => !shownNames.includes(value));
     const inNames = real.hidden.filter(value => publicNames.includes(value) && !passwords.includes(value));
     const volumeNames = Object.keys(shown.file.volumes).map(key => `${name}_${key}`);
-    const inVolumes = real.hidden.filter(value => volumeNames.some(volume => volume.includes(value)));
+    const inVolumes = real.hidden.filter(
+      value => volumeNames.some(volume => volume.includes(value)) && !passwords.includes(value),
+    );
     const plain = [...real.plain, ...inNames, ...inVolumes].filter(value => !secrets.includes(value));
     return { real: { ...real, hidden, plain, built }, shown, masked };
   });

@@ -1,5 +1,5 @@
 import type { Sources } from "../../components/stack/compose/compose";
-import { lenientEntries } from "../../components/stack/compose/load/env-file";
+import { lenientEntries } from "../../components/stack/compose/load/env-lines";
 import { type Contents, read, web } from "./folder";
 
 const COPY = "\ufeffPASSWORD=stored-password-1234\r\nURL=db://me:${PASSWORD}@db\r\n";

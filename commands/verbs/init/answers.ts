@@ -6,15 +6,16 @@ import { checkAccount } from "../doctor/account";
 import { askApplication } from "./application";
 import { askBackend, type Backend, currentState } from "./backend";
 import type { Draft } from "./draft/draft";
-import type { Finding } from "./draft/finding";
+import { type Finding, titleOf } from "./draft/finding";
 import { apiOf, askDroplet, askToken, type Droplet } from "./droplet";
 import { askImages, type Images } from "./images";
 import { askAlerts, askBackups, askDeletionProtection, type Backups } from "./protection";
 import { type Questions, requirePassed, say } from "./questions";
-import { unreadEnvFiles } from "./review/env-files";
-import { printWarnings, type Review } from "./review/review";
+import { unkeptData } from "./review/data";
+import { commentedSecrets, unreadEnvFiles } from "./review/env-files";
+import { printWarnings, type Review, review } from "./review/review";
 import { doubtfulValues } from "./review/values";
-import { addressesInCode } from "./site/addresses";
+import { addressesInCode, unknownAddress } from "./site/addresses";
 import { askSite, checkSiteFlags, type Site } from "./site/site";
 import { askValues } from "./values";
 
@@ -37,9 +38,9 @@ export interface Answers extends Review, Cluster {
 
 export async function askAll(questions: Questions): Promise<Answers> {
   const state = await currentState(questions.flags);
-  const review = await askApplication(questions);
-  const { name } = review.draft.application;
-  checkSiteFlags(questions.flags, review.draft.view.compose);
+  const reviewed = await askApplication(questions);
+  const { name } = reviewed.draft.application;
+  checkSiteFlags(questions.flags, reviewed.draft.view.compose);
 
   const backend = await askBackend(questions, name, state);
   let token = await askToken(questions);
@@ -53,8 +54,8 @@ export async function askAll(questions: Questions): Promise<Answers> {
     nameCluster(await api(isRepeated), name, backend.stack),
   );
 
-  const site = await askSite(questions, api, review.draft);
-  const { draft, open } = await reviewValues(questions, site, review.open);
+  const site = await askSite(questions, api, reviewed.draft);
+  const { draft, open } = await reviewValues(questions, site, reviewed.open);
   const cluster = { clusterName, droplet, site };
   const config = Object.entries(configOf(cluster)).map(
     ([key, value]) => [key, { value, secret: false }] as const,
@@ -76,6 +77,8 @@ async function reviewValues(questions: Questions, site: Site, earlier: readonly 
     ...doubtfulValues(draft, site.hosts),
     ...unreadEnvFiles(draft),
     ...addressesInCode(draft),
+    ...unknownAddress(draft),
+    ...commentedSecrets(draft),
   ];
   const found = find(site.draft);
   printWarnings(found);
@@ -84,7 +87,11 @@ async function reviewValues(questions: Questions, site: Site, earlier: readonly 
   const isUnconfigured = site.draft.application.newFile !== undefined;
   const asks = questions.mayChange && (found.length + earlier.length > 0 || hasSample || isUnconfigured);
   const draft = asks ? await askValues(questions, site.draft) : site.draft;
-  return { draft, open: [...earlier, ...(draft === site.draft ? found : find(draft))] };
+
+  // A value that was set meanwhile may have ended an earlier warning.
+  const remaining = [...review(draft, () => false).open, ...unkeptData(draft)].map(titleOf);
+  const open = earlier.filter(finding => remaining.includes(titleOf(finding)));
+  return { draft, open: [...open, ...(draft === site.draft ? found : find(draft))] };
 }
 
 /** Two clusters with one name look like one whose state was lost. */

@@ -10,9 +10,9 @@ import { requireValid } from "./checks";
 import { askFiles } from "./compose-files";
 import { type Application, Draft } from "./draft/draft";
 import { envFilesOf } from "./draft/env-files";
-import { linesIn } from "./draft/env-lines";
+import { linesIn } from "../../../components/stack/compose/load/env-lines";
 import { namesOf } from "./draft/finding";
-import { COMPOSE_FOLDER, PRODUCTION } from "./guesses";
+import { COMPOSE_FOLDER, LOADED_FILES, PRODUCTION } from "./guesses";
 import { pathsIn, shown, textOf } from "./local-files";
 import { type Questions, refuse, say, warn } from "./questions";
 import { askStages } from "./review/builds";
@@ -92,7 +92,12 @@ function describe(draft: Draft): void {
 
   const used = envFilesOf(draft);
   for (const file of pathsIn(draft.folder))
-    if (isEnvFile(file) && PRODUCTION.test(path.basename(file)) && !used.includes(file))
+    if (
+      isEnvFile(file) &&
+      (PRODUCTION.test(path.basename(file)) || LOADED_FILES.includes(path.basename(file))) &&
+      isFile(file) &&
+      !used.includes(file)
+    )
       say(
         `Not used: ${shown(file)}. Name it with --env-file for \`\${NAME}\`, or in a service's \`env_file\`.`,
       );

@@ -66,7 +66,7 @@ function findFiles(): string[] {
   const isInProject = (file: string) =>
     file.endsWith("/compose.swarm.yaml") && existsSync(path.join(path.dirname(file), "Pulumi.yaml"));
   return pathsIn(".", 3)
-    .filter(file => /\.ya?ml$/.test(file) && isNamed(path.basename(file)) && !isInProject(file))
+    .filter(file => /\.ya?ml$/.test(file) && isNamed(file) && !isInProject(file))
     .filter(file => /^(services:(?!\s*-)|include:)/m.test(codeOf(file)) && !file.includes("gitlab"))
     .sort((a, b) => a.split("/").length - b.split("/").length || a.length - b.length);
 }

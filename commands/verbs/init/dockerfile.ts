@@ -52,15 +52,19 @@ export async function offerComposeFile(
   const build = findBuild(found.length === 0);
   if (!build || found.some(file => servicesIn([file]).some(buildsHere))) return undefined;
 
-  const existing = servicesIn(main);
-  const hasApplication = existing.some(service => !isDataStore(service) && !isTool(service));
+  const isApplication = (service: ServiceView) => !isDataStore(service) && !isTool(service);
+  const hasApplication = servicesIn(main).some(isApplication);
+  const isWholeStack = (services: readonly ServiceView[]) =>
+    services.length > 1 && services.some(isApplication);
+  const hasAlternative =
+    hasApplication || (main.length === 0 && found.some(file => isWholeStack(servicesIn([file]))));
   const { isInteractive, flags } = questions;
   if (!isInteractive && (found.length > 0 || !flags.applyChanges)) {
     warn("no compose file builds this folder's Dockerfile. In a terminal, `init` offers to write one");
     return undefined;
   }
   const text = "No compose file builds this folder's Dockerfile. Write one";
-  if (!(await questions.confirm(text, !hasApplication))) return undefined;
+  if (!(await questions.confirm(text, !hasAlternative))) return undefined;
 
   // A file with only databases is what the application runs beside.
   const isAdded = !hasApplication && main.every(file => path.dirname(file) === ".");

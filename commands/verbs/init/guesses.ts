@@ -20,7 +20,6 @@ export const DATA_FOLDER = /^(uploads?|media|mediafiles|storage|instance|data|at
 export const ASSET_FOLDER = /\/(public|dist|build|assets|static\w*)\/?$/;
 /** The env files that libraries load in production. A later one outranks an earlier one. */
 export const LOADED_FILES = [".env", ".env.prod", ".env.production", ".env.local", ".env.production.local"];
-export const DATABASE_FILE = /\.(db|sqlite3?)$/;
 
 // Names of services and images
 export const TOOL = word(
@@ -49,7 +48,7 @@ export const DEVELOPMENT_SERVER = anyOf(
   /\b(ng|webpack|artisan|vue-cli-service) serve\b/,
   /\bvite(?![\w./-]| build)/,
   /\b(npm|yarn|pnpm|bun)( run)? (\w+:)?(dev|debug|watch)\b/,
-  /\b(bin\/dev|dev\.sh|php -S)\b/,
+  /\b(bin\/dev|php -S)\b/,
   /\b(tsx|dotnet|cargo) watch\b/,
   /\b(bootRun|spring-boot:run)\b/,
   /--(reload|watch|inspect|debug)\b/,
@@ -114,7 +113,7 @@ export const OWN_SECRET = /(JWT_SECRET|^(DB|DATABASE|POSTGRES|MYSQL|MARIADB|MONG
 /** The variables with which the official images of data stores create a login. */
 export const SERVER_PASSWORD = /^(POSTGRES|MYSQL|MARIADB|MONGO|REDIS|RABBITMQ)\w*_PASS(WORD)?$/;
 export const PLACEHOLDER = /change|example|sample|replace|your|dummy|xxx|^<.*>$/i;
-export const SAMPLE_SECRET = /^.{1,11}$|password|insecure|secret|laptop|12345|(\b|_)(dev|local|test)/i;
+export const SAMPLE_SECRET = /password|insecure|secret|laptop|12345|(\b|_)(dev|local|test)/i;
 export const LOCAL_ADDRESS = /\b(localhost|127\.0\.0\.1|host\.docker\.internal)\b|\w\.(test|local)(?![\w.-])/;
 /** Bundlers read these variables during the build. */
 export const BUILD_VARIABLE = /^((NEXT_|NUXT_)?PUBLIC|VITE|REACT_APP|VUE_APP|GATSBY)_/;
@@ -122,3 +121,11 @@ export const BUILD_VARIABLE = /^((NEXT_|NUXT_)?PUBLIC|VITE|REACT_APP|VUE_APP|GAT
 /** Service keys that Swarm lacks, and without which an application usually runs. */
 export const DISPENSABLE_KEY =
   /^(pid|ipc|userns_mode|cpu_\w+|cpuset|mem_swappiness|memswap_limit|oom_kill_disable|domainname)$/;
+
+// Keys in source and configuration files
+const KEY_NAME = String.raw`[\w.]*(?:secret|secret_?key|hash_?key|(?:signing|security|encryption)_?key)`;
+/** Matches a name that is assigned a quoted text, or, in a configuration file, a bare one. */
+export const KEY_IN_CODE = new RegExp(
+  String.raw`\b(${KEY_NAME})["']?\s*(?:[=:(]\s*(?:[\w.]+\(\s*)?["']([^"'\s]*)["']|[=:] *([\w+/=-]{24,})\s*$)`,
+  "gim",
+);

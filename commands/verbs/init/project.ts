@@ -60,11 +60,7 @@ export function createProject(project: Project, finish: () => void): Promise<voi
       // Pulumi removes one newline from its input, which must not be the value's own.
       for (const [key, value] of Object.entries(project.secrets))
         if (value)
-          await step(
-            "pulumi",
-            ["config", "set", "--stack", stack, "--secret", "--path", key],
-            `${value}\n`,
-          );
+          await step("pulumi", ["config", "set", "--stack", stack, "--secret", "--path", key], `${value}\n`);
       finish();
     } catch (error) {
       // Without --force, Pulumi removes only a stack that has no resources.

@@ -90,9 +90,9 @@ export class Questions {
     return process.stdin.isTTY && !this.flags.yes;
   }
 
-  /** Whether to ask about changes that have no flag. Those are not made without a terminal. */
+  /** Whether to ask about changes that have no flag. With `--yes` or `--[no-]apply-changes`, they are not made. */
   public get mayChange(): boolean {
-    return this.isInteractive && this.flags.applyChanges !== false;
+    return this.isInteractive && this.flags.applyChanges === undefined;
   }
 
   /** Repeats a question until the typed answer is valid. @throws CommandFailed if another answer is missing or invalid. */

@@ -20,7 +20,7 @@ export function summary({ dir, name, stack }: Project, answers: Answers): string
   const ports = [...(site.ingress ? ["HTTP", "HTTPS"] : []), ...site.open];
 
   return `
-Wrote ${newFile ? `${newFile.name} and ` : ""}${folder}/. Commit it: its secrets are encrypted.
+Wrote ${newFile ? `${newFile.name} and ` : ""}${folder}/. Commit it, unless a secret is listed as not encrypted.
 
   Cluster  one Debian 13 droplet, ${droplet.size} in ${droplet.region}${hasBalancer ? ", and a load balancer" : ""}
   Cost     $${droplet.monthlyPrice + (hasBalancer ? BALANCER_PRICE : 0)} a month, from \`pulumi up\` until \`pulumi destroy\`

@@ -1,10 +1,11 @@
 /** Asks for the values that `init` cannot know. */
 import { isHostName } from "../../../components/network/ingress";
+import { quoted } from "../../../components/stack/compose/load/env-lines";
 import { isOptional } from "../../../components/stack/compose/load/variables";
-import { assign, newSetting } from "./draft/assign";
+import { assign, newSetting, type Value } from "./draft/assign";
 import type { Draft } from "./draft/draft";
-import { type Finding, namesOf } from "./draft/finding";
-import { servicesOf, type Setting, settingsOf } from "./draft/settings";
+import { type Change, type Finding, namesOf } from "./draft/finding";
+import { allSettingsOf, servicesOf, type Setting, settingsOf } from "./draft/settings";
 import { apply } from "./draft/verify";
 import { ADDRESS_VARIABLE, BUILD_VARIABLE, OWN_SECRET, PROXY, SIGNING_KEY } from "./guesses";
 import { isNone, itemsOf, type Questions, refuse, say, warn } from "./questions";
@@ -13,45 +14,73 @@ import { announce } from "./review/review";
 import { randomSecret } from "./review/secrets";
 import { isDataStore } from "./site/fronts";
 
-/** Pulumi masks an encrypted value wherever it occurs in a message, so short words and addresses stay plain. */
-function isSecret(name: string, value: string): boolean {
-  if (value === "" || BUILD_VARIABLE.test(name)) return false;
+/** Pulumi masks an encrypted value wherever it occurs in a message, so what is plainly no secret stays plain. */
+function isSecret(name: string, value: string, { application, view }: Draft): boolean {
   const isAddress = ADDRESS_VARIABLE.test(name) && isHostName(value.replaceAll(/^https?:\/\/|\/$/g, ""));
-  return !isOptional(name) || !(isAddress || /^([a-z._-]{1,10}|[\d.]{1,7}|True|False)$/.test(value));
+  const names = [application.name, ...view.services.flatMap(service => [service.name, service.software])];
+  const isCommon =
+    /^(true|false|yes|no|on|off|prod|production|[\d.]{1,5})$/i.test(value) || names.includes(value);
+  return value !== "" && !(isOptional(name) && (isAddress || isCommon));
 }
+
+/** A build argument cannot be encrypted. */
+const mayBePublic = (name: string): boolean => isOptional(name) || BUILD_VARIABLE.test(name);
 
 /** Asks for the variables that the compose files need, and that have no value. */
 export async function askVariables(questions: Questions, draft: Draft): Promise<Draft> {
-  const unsetIn = ({ view }: Draft) => view.compose.faults.flatMap(({ variable }) => variable ?? []);
-  const [name] = unsetIn(draft);
+  const [name] = draft.view.compose.faults.flatMap(({ variable }) => variable ?? []);
   if (!name || !questions.isInteractive) return draft;
 
-  const withValue = (value: string, isPlain = false) =>
-    draft.with({
-      where: name,
-      what: "has no value",
-      todo: "Set it",
-      isInput: true,
-      changes: [{ kind: "variable", name, value, isSecret: !isPlain && isSecret(name, value) }],
-    });
-  const emptied = withValue("");
-  const mayBeEmpty = !unsetIn(emptied).includes(name);
-  const isRandom = SIGNING_KEY.test(name) || OWN_SECRET.test(name);
-  const hint = isRandom
-    ? "Enter for a random one"
-    : `or random${mayBeEmpty ? "; Enter for an empty one" : ""}`;
+  const emptied = withVariable(name, { value: "", isSecret: false }, draft);
+  const mayBeEmpty = emptied.view.compose.faults.every(({ variable }) => variable && variable !== name);
+  const uses = allSettingsOf(emptied).filter(({ references }) => references.includes(name));
+  // If only the database gets a password, its clients have theirs from elsewhere.
+  const isForClients = uses.some(({ service }) => !isDataStore(service));
+  const isBetween =
+    isForClients &&
+    draft.view.services.some(
+      service =>
+        isDataStore(service) &&
+        (servicesOf(uses).some(user => user.name === service.name) ||
+          String(service.templates.command).includes(name)),
+    );
+  if (OWN_SECRET.test(name) && !isBetween && uses.length > 0)
+    say(`Only ${namesOf(servicesOf(uses))} gets ${name}. It must equal what the other side uses.`);
 
+  const isRandom = SIGNING_KEY.test(name) || (OWN_SECRET.test(name) && isBetween);
+  const otherDefault = mayBeEmpty && isOptional(name) ? "empty" : undefined;
   const value = await questions.ask({
-    text: `Production's value of ${name} (${hint})`,
+    text: `Production's value of ${name} (or the word random${mayBeEmpty ? " or empty" : ""})`,
     isSecret: !isOptional(name),
-    byDefault: isRandom || mayBeEmpty ? "" : undefined,
-    parse: typed => (typed === "random" || (isRandom && !typed) ? randomSecret() : typed),
+    byDefault: isRandom ? "random" : otherDefault,
+    parse(typed) {
+      if (typed === "empty") return mayBeEmpty ? "" : refuse(`${name} must not be empty`);
+      return typed === "random" ? randomFor(name) : typed;
+    },
   });
-  const isInBuild = settingsOf(withValue(value)).some(
-    ({ place, references }) => place === "argument" && references.includes(name),
+
+  const isInBuild = uses.some(({ place }) => place === "argument") && mayBePublic(name);
+  return askVariables(
+    questions,
+    withVariable(name, { value, isSecret: !isInBuild && isSecret(name, value, draft) }, draft),
   );
-  return askVariables(questions, withValue(value, isInBuild && isOptional(name)));
 }
+
+/** A user would add the line to the copy of the sample, from where it also reaches the services with that `env_file`. */
+function withVariable(name: string, value: Value, draft: Draft): Draft {
+  const samples = [...draft.original().storedFiles].filter(([file]) => draft.envFiles.includes(file));
+  const written = value.value.includes("'") ? "" : quoted(value.value);
+  const lines = samples.map(([file, text]): Change => ({
+    kind: "store-file",
+    file,
+    text: `${text.trimEnd()}\n${name}=${written}\n`,
+  }));
+  const changes: Change[] = [{ kind: "variable", name, ...value }, ...lines];
+  return draft.with({ where: name, what: "has no value", todo: "Set it", isInput: true, changes });
+}
+
+/** Laravel accepts only a key of exactly 32 bytes. */
+const randomFor = (name: string): string => randomSecret(name === "APP_KEY" ? 16 : 32);
 
 /**
  * Returns the settings that an answer names. A new name goes to each service that runs the application.
@@ -66,9 +95,10 @@ export function settingsNamed(typed: string, draft: Draft): [Setting, ...Setting
   const existing = settingsOf(draft).filter(
     setting => setting.name === name && (!service || setting.service.name === service),
   );
-  const receivers = services.filter(other =>
-    service ? other.name === service : !isDataStore(other) && !PROXY.test(other.software),
-  );
+  const applications = services.filter(other => !isDataStore(other) && !PROXY.test(other.software));
+  const configured = applications.filter(({ build, declared }) => build ?? declared.env_file);
+  const likely = configured.length > 0 ? configured : applications;
+  const receivers = service ? services.filter(other => other.name === service) : likely;
 
   const [first, ...others] =
     existing.length > 0 ? existing : receivers.map(receiver => newSetting(receiver, name));
@@ -126,7 +156,7 @@ export async function askValues(questions: Questions, start: Draft): Promise<Dra
       (isNone(typed) ? [] : itemsOf(typed)).filter(name => settingsNamed(name, start).length > 0),
   });
   if (names.length > 0)
-    say("Type each value, or random for 64 random hexadecimal digits. Enter leaves it as it is.");
+    say("Type each value, or the word random for a random key. Enter leaves it as it is.");
 
   let draft = start;
   for (const name of names) {
@@ -145,12 +175,12 @@ export async function askValues(questions: Questions, start: Draft): Promise<Dra
 function typedValue(typedName: string, typed: string, draft: Draft): Finding {
   const settings = settingsNamed(typedName, draft);
   const [{ name }] = settings;
-  const value = typed === "random" ? randomSecret() : typed;
+  const value = typed === "random" ? randomFor(name) : typed;
   const isInBuild = settings.some(({ place }) => place === "argument");
-  if (isInBuild && isSecret(name, value) && !isOptional(name))
+  if (isInBuild && !mayBePublic(name))
     refuse("a build argument cannot be secret. Leave it, and pass the value with `build.secrets`");
 
-  const edit = assign(settings, { value, isSecret: !isInBuild && isSecret(name, value) }, draft);
+  const edit = assign(settings, { value, isSecret: !isInBuild && isSecret(name, value, draft) }, draft);
   if (value.includes("'") && edit.changes.some(({ kind }) => kind === "edit-line"))
     refuse("libraries disagree on a quote in an env file. Write this value into your own file instead");
   return {

@@ -2,19 +2,25 @@
 import * as path from "node:path";
 
 import { isFile } from "../../../components/stack/compose/load/files";
-import { isNamedLikeData, keyOf } from "../../../components/stack/compose/translate/folder-kinds";
+import {
+  DATABASE_FILE,
+  isNamedLikeData,
+  keyOf,
+} from "../../../components/stack/compose/translate/folder-kinds";
 import { hasCode, isInside } from "../../../components/stack/compose/translate/folders";
 import { sourceMountsOf } from "../../../components/stack/compose/translate/source-mounts";
 import type { Draft } from "./draft/draft";
 import { type Change, type Finding, namesOf } from "./draft/finding";
 import { apply } from "./draft/verify";
-import { DATA_FOLDER, DATABASE_FILE } from "./guesses";
+import { DATA_FOLDER } from "./guesses";
 import { pathsIn, shown } from "./local-files";
 import { isNone, itemsOf, type Questions, refuse, say, warn } from "./questions";
 import {
   type CodeFolder,
   codeFolderOf,
+  databaseFolderOf,
   dataFoldersIn,
+  hasSameLayout,
   hasShippedFiles,
   inContainer,
   trackedFilesIn,
@@ -37,16 +43,18 @@ export async function askVolumes(questions: Questions, start: Draft): Promise<Dr
   const draft = isNew ? start : await askRemaining(questions, folders, start);
   const isShared = new Set(folders.map(({ folder }) => folder)).size === 1;
   const proposed = folders.flatMap(code =>
-    dataFoldersIn(code)
+    (isNew && !hasSameLayout(code) ? [] : dataFoldersIn(code))
       .filter(
         local => !hasShippedFiles(local) && !isCode(local) && !/[\s,;"']/.test(inContainer(local, code)),
       )
       .map(local => `${isShared ? "" : `${code.service.name}:`}${inContainer(local, code)}`),
   );
+  const databases = folders.flatMap(code => databaseFolderOf(code, draft) ?? []);
+
   const changed = await questions.ask({
     text: `Which folders need a volume, such as ${path.join(first.target, "uploads")}`,
     flag: "volumes",
-    byDefault: [...new Set(proposed)].join(", ") || "none",
+    byDefault: [...new Set([...proposed, ...databases])].join(", ") || "none",
     parse(typed) {
       const wanted = isNone(typed) ? [] : itemsOf(typed).flatMap(item => foldersAt(item, folders));
       return wanted.map(data => volumeAt(data, draft)).reduce(apply, draft);

@@ -1,7 +1,8 @@
 /** Gives settings a new value where they are defined, so that precedence and references between variables stay. */
+import { isCommitted } from "../../../../components/common/git";
 import type { Draft } from "./draft";
 import { openedFilesOf } from "./env-files";
-import { linesIn, quoted, unquoted } from "./env-lines";
+import { linesIn, quoted, unquoted } from "../../../../components/stack/compose/load/env-lines";
 import { type Change, combine, type Edit, type NewValue } from "./finding";
 import { labelOf, type Setting, settingsOf } from "./settings";
 import type { ServiceView } from "./view";
@@ -55,7 +56,7 @@ export function assign(settings: readonly Setting[], value: Value, draft: Draft)
 }
 
 function assignOne(setting: Setting, { value, isSecret }: Value, draft: Draft): Edit {
-  const changes = editOpenedCopy(setting, value, draft);
+  const changes = editOpenedCopy(setting, () => quoted(value), draft);
   if (isInOpenedCopy(setting, draft)) return { changes, values: [] };
 
   // An empty variable would select the default of `${NAME:-default}`.
@@ -68,13 +69,42 @@ function assignOne(setting: Setting, { value, isSecret }: Value, draft: Draft): 
   return { changes, values: [newValue(setting, value)] };
 }
 
-/** Keeps a file that the application reads itself in agreement with its environment. */
-export function editOpenedCopy(setting: Setting, value: string, draft: Draft): Change[] {
+/**
+ * Keeps a file that the application reads itself in agreement with its environment.
+ * @param rewrite - Gets the line's value as written, with its quotes and references.
+ */
+export function editOpenedCopy(
+  setting: Setting,
+  rewrite: (written: string) => string,
+  draft: Draft,
+): Change[] {
   const { name } = setting.line ?? setting;
-  return openedCopies(draft)
-    .filter(file => {
-      const written = linesIn(draft.textOf(file)).get(name);
-      return file === setting.line?.file || (written && unquoted(written) === setting.value);
-    })
-    .map(file => ({ kind: "edit-line", file, name, text: quoted(value) }));
+  const ofService = openedFilesOf(setting.service, draft).map(({ file }) => file);
+
+  return openedCopies(draft).flatMap((file): Change[] => {
+    const written = linesIn(draft.textOf(file)).get(name);
+    if (written === undefined) return [];
+    const hasValue =
+      file === setting.line?.file || (ofService.includes(file) && unquoted(written) === setting.value);
+    return hasValue ? [{ kind: "edit-line", file, name, text: rewrite(written) }] : [];
+  });
+}
+
+/** Replaces a part of a value, such as a URL's host. The rest keeps its references, and stays as secret as it is. */
+export function replacePart(setting: Setting, from: string, to: string, draft: Draft): Edit {
+  const { line, template = "", place, references } = setting;
+  const replace = (text: string) => text.replace(from, () => to);
+  const value = replace(setting.value);
+  if (value === to) return assignOne(setting, { value, isSecret: false }, draft);
+
+  const values = place === "file" ? [] : [newValue(setting, value)];
+  if (line && draft.isStored(line.file) && line.written.includes(from))
+    return {
+      changes: [{ kind: "edit-line", file: line.file, name: line.name, text: replace(line.written) }],
+      values,
+    };
+  if (!line && template.includes(from)) return { changes: [overriding(setting, replace(template))], values };
+
+  const isPublic = line ? isCommitted(line.file) && !line.written.includes("$") : references.length === 0;
+  return assignOne(setting, { value, isSecret: !isPublic }, draft);
 }

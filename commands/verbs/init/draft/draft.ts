@@ -5,7 +5,7 @@ import type { Sources } from "../../../../components/stack/compose/compose";
 import { folderOf, isFile } from "../../../../components/stack/compose/load/files";
 import { exactTextOf, textOf } from "../local-files";
 import type { Flags } from "../questions";
-import { replaceLines } from "./env-lines";
+import { replaceLines } from "../../../../components/stack/compose/load/env-lines";
 import type { Change, Finding } from "./finding";
 import { overrideText } from "./override";
 import { readView, type View } from "./view";
@@ -99,6 +99,7 @@ export class Draft {
       profiles: this.profiles,
       envFiles: this.envFiles,
       builds: true,
+      settingPrefix: `stacks.${name}.`,
     };
   }
 

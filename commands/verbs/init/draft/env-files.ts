@@ -66,7 +66,9 @@ function* imageFiles({ build, stage, software }: ServiceView, draft: Draft): Gen
 }
 
 function* sourceFiles({ declared, build }: ServiceView, { folder }: Draft): Generator<OpenedFile> {
+  // A `.env.local` that the image leaves out would outrank `.env.production`.
+  const names = LOADED_FILES.filter(name => name !== ".env.local");
   for (const [mount, source] of sourceMountsOf(declared, build, folder))
-    for (const name of isLocal(mount) ? LOADED_FILES : [])
+    for (const name of isLocal(mount) ? names : [])
       yield { file: path.join(source, name), target: path.join(mount.target ?? "", name), via: "source" };
 }

@@ -1,8 +1,8 @@
 /** What `init` finds and changes, as data. */
-import type { Service } from "../../../../components/stack/compose/table";
 import type { Mount } from "../../../../components/stack/compose/translate/folder-kinds";
+import { type Port, portText } from "../../../../components/stack/compose/translate/ports";
 
-export type Port = NonNullable<Service["ports"]>[number];
+export { type Port, portText };
 
 /** A key path in a compose file, such as `["services", "web"]`. */
 export type Keys = readonly string[];
@@ -62,6 +62,3 @@ export const namesOf = (all: readonly { name: string }[]): string =>
   [...new Set(all.map(({ name }) => name))].join(", ");
 
 export const mountText = ({ source, target }: Mount): string => [source, target].filter(Boolean).join(":");
-
-export const portText = ({ published, target, protocol = "tcp" }: Port): string =>
-  `${published ? `${published}:` : ""}${target}${protocol === "tcp" ? "" : `/${protocol}`}`;

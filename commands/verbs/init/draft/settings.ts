@@ -6,7 +6,7 @@ import { own, treeOf } from "../../../../components/stack/compose/tree";
 import { LOADED_FILES } from "../guesses";
 import type { Draft } from "./draft";
 import { listedFilesOf, openedFilesOf } from "./env-files";
-import { linesIn, unquoted } from "./env-lines";
+import { linesIn, unquoted } from "../../../../components/stack/compose/load/env-lines";
 import type { ServiceView } from "./view";
 
 export interface Setting {
@@ -46,6 +46,13 @@ export const settingsOf = (draft: Draft): Setting[] =>
 
 export const allSettingsOf = (draft: Draft): Setting[] =>
   draft.view.services.flatMap(service => [...fromCompose(service, draft), ...fromContainer(service, draft)]);
+
+/** Returns whether a value is empty only because its variable has neither a value nor a default. */
+export const isUnset = ({ value, variable, template }: Setting, { view }: Draft): boolean =>
+  value === "" &&
+  variable !== undefined &&
+  template?.includes("-") === false &&
+  view.lookUp(variable) === undefined;
 
 /** Groups the settings that have the same name and value. */
 export function grouped(settings: readonly Setting[]): [Setting, ...Setting[]][] {

@@ -9,7 +9,7 @@ import { exactTextOf, shown, textOf } from "../local-files";
 import { refuse } from "../questions";
 import type { Draft } from "./draft";
 import { openedFilesOf } from "./env-files";
-import { linesIn, replaceLines } from "./env-lines";
+import { linesIn, replaceLines } from "../../../../components/stack/compose/load/env-lines";
 import { type Change, type Finding, mountText, type NewValue, type Port, portText } from "./finding";
 import { allSettingsOf, argumentLabel, labelOf } from "./settings";
 import { serviceName, type ServiceView } from "./view";
@@ -49,7 +49,7 @@ export function apply(draft: Draft, finding: Finding): Draft {
   const outcome = tryToApply(draft, finding);
   if ("draft" in outcome) return outcome.draft;
   return refuse(
-    `this would also change ${outcome.unlisted.join(", ")}. Make the change in your own files instead`,
+    `this would also change ${outcome.unlisted.join(", ")}. Make the change in your compose file or env file instead (copy its sample if it is missing), and run \`init\` again`,
   );
 }
 

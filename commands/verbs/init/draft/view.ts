@@ -82,9 +82,9 @@ export function hostNamesOf({ name, keys, declared }: ServiceView): string[] {
 }
 
 /** Returns the texts of the configs and secrets that a service gets, which include its uploaded files. */
-export function contentsOf({ name }: ServiceView, { compose }: View, kind: "configs" | "secrets"): string[] {
-  const mounts = (compose.file.services[name] as Service | undefined)?.[kind] ?? [];
-  return mounts.map(({ source = "" }) =>
-    Buffer.from(compose.contents[kind][source] ?? "", "base64").toString(),
-  );
+export function contentsOf({ name }: ServiceView, { compose }: View): string[] {
+  const service = compose.file.services[name] as Service | undefined;
+  return (["configs", "secrets"] as const)
+    .flatMap(kind => (service?.[kind] ?? []).map(({ source = "" }) => compose.contents[kind][source] ?? ""))
+    .map(data => Buffer.from(data, "base64").toString());
 }

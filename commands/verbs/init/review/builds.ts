@@ -31,7 +31,7 @@ export function* developmentBuilds({ view }: Draft): Generator<Finding> {
       yield {
         where: service.name,
         what: `is not built from ${file}, which has several final stages`,
-        todo: `Set \`build.dockerfile\` to that file, and \`build.target\` to one of ${targets.join(", ")}`,
+        todo: `If one of them is for this service, set \`build.dockerfile\` to that file, and \`build.target\` to one of ${targets.join(", ")}`,
       };
   }
 }

@@ -4,6 +4,7 @@ import * as path from "node:path";
 import { gitFiles } from "../../../../components/common/git";
 import { destinationsOf } from "../../../../components/stack/build/dockerfile";
 import { isFile } from "../../../../components/stack/compose/load/files";
+import { DATABASE_FILE } from "../../../../components/stack/compose/translate/folder-kinds";
 import {
   hasCode,
   isFolder,
@@ -14,10 +15,11 @@ import type { Draft } from "../draft/draft";
 import type { Finding } from "../draft/finding";
 import { settingsOf } from "../draft/settings";
 import type { ServiceView } from "../draft/view";
-import { DATA_FOLDER, DATABASE, DATABASE_FILE, DEVELOPMENT, PROXY } from "../guesses";
+import { DATA_FOLDER, DATABASE, DEVELOPMENT, PROXY } from "../guesses";
 import { codeOf, codeWith, pathsIn, shown } from "../local-files";
 import { isDataStore } from "../site/fronts";
 import { settingsFilesOf } from "./code";
+import { startScriptOf } from "./commands";
 
 const LOADS_SQLITE = "(import|require|adapter|provider|open).{0,40}sqlite|usesqlite";
 
@@ -115,13 +117,24 @@ export function* unkeptData(draft: Draft): Generator<Finding> {
   }
 }
 
+/** Returns whether an image has the whole repository, and not only what was compiled from it. */
+export const hasSameLayout = ({ service, folder }: CodeFolder): boolean =>
+  service.stage?.copies.some(({ from }) => from === folder) ?? false;
+
+/** Returns `SERVICE:FOLDER` for a SQLite database outside the code that has no volume. */
+export function databaseFolderOf({ service, target }: CodeFolder, draft: Draft): string | undefined {
+  const folder = path.dirname(sqliteOf(service, draft)?.file ?? "/");
+  const isApart = !isInside(folder, target) && !isInside(target, folder) && /^[\w/.-]+$/.test(folder);
+  return isApart && !isKept(folder, service) ? `${service.name}:${folder}` : undefined;
+}
+
 function unkeptFolders(service: ServiceView): string[] {
   const code = codeFolderOf(service);
-  // Only an image with the repository's layout has these folders.
-  if (!code || !service.stage?.copies.some(({ from }) => from === code.folder)) return [];
+  if (!code || !hasSameLayout(code)) return [];
   return dataFoldersIn(code)
     .filter(local => DATA_FOLDER.test(path.basename(local)))
-    .map(local => inContainer(local, code));
+    .map(local => inContainer(local, code))
+    .filter(folder => !writableTargetsOf(service).some(target => isInside(target, folder)));
 }
 
 function* unkeptSqlite(service: ServiceView, draft: Draft): Generator<Finding> {
@@ -145,6 +158,11 @@ function sqliteOf(service: ServiceView, draft: Draft): { source: string; file?: 
   // In `sqlite:///app.db`, some libraries read a relative path, and others an absolute one.
   const file = /(?:^|=|:\/\/\/|:)(\/[^/][^?;]*)/.exec(withPath?.value ?? "")?.[1];
   if (setting) return { source: setting.name, file };
+
+  const argument = startScriptOf(service)
+    .split(/[\s="']/)
+    .find(word => word.startsWith("/") && DATABASE_FILE.test(word));
+  if (argument) return { source: "its command", file: argument };
 
   const code = codeFolderOf(service);
   if (!code) return undefined;

@@ -2,7 +2,7 @@
 import * as path from "node:path";
 
 import { isCommitted } from "../../../../components/common/git";
-import { buildMayRead } from "../../../../components/stack/build/dockerfile";
+import { buildMayRead, buildNames } from "../../../../components/stack/build/dockerfile";
 import { within } from "../../../../components/stack/compose/load/disk";
 import { isEnvFile, SAMPLE_NAME } from "../../../../components/stack/compose/load/env-file";
 import { isFile } from "../../../../components/stack/compose/load/files";
@@ -10,10 +10,11 @@ import { isLocal } from "../../../../components/stack/compose/translate/folder-k
 import { sourceMountsOf } from "../../../../components/stack/compose/translate/source-mounts";
 import type { Draft } from "../draft/draft";
 import { envFilesOf, listedFilesOf, openedFilesOf } from "../draft/env-files";
-import { linesIn } from "../draft/env-lines";
+import { lenientEntries, linesIn } from "../../../../components/stack/compose/load/env-lines";
 import { type Change, type Finding, namesOf } from "../draft/finding";
+import { isUnset, settingsOf } from "../draft/settings";
 import type { ServiceView } from "../draft/view";
-import { DEVELOPMENT, PRODUCTION, PROXY } from "../guesses";
+import { DEVELOPMENT, LOCAL_ADDRESS, PRODUCTION, PROXY, SECRET } from "../guesses";
 import { exactTextOf, samplesIn, shown, textOf } from "../local-files";
 import { isDataStore } from "../site/fronts";
 
@@ -29,11 +30,23 @@ export function* missingEnvFiles(draft: Draft): Generator<Finding> {
       yield {
         where: shown(file),
         what: "does not exist",
-        todo: `Take production's values from ${shown(sample)}, and store them encrypted`,
+        todo: `Take production's values from ${shown(sample)}, and store them encrypted${overriddenDefaults(sample, file, draft)}`,
         isInput: true,
         changes: [{ kind: "store-file", file, text: textOf(sample) }],
       };
   }
+}
+
+/** A compose file's defaults may be meant for production, and the sample for development. */
+function overriddenDefaults(sample: string, file: string, { application, folder }: Draft): string {
+  const values = lenientEntries(file === path.join(folder, ".env") ? textOf(sample) : "");
+  const defaults = application.files.flatMap(name => [...textOf(name).matchAll(/\$\{(\w+):?-([^}]+)\}/g)]);
+  const names = defaults.flatMap(([, name = "", value]) =>
+    values.get(name) && values.get(name) !== value ? name : [],
+  );
+  return names.length > 0
+    ? `. Check those that replace the compose file's defaults: ${[...new Set(names)].join(", ")}`
+    : "";
 }
 
 function wantedFiles(draft: Draft): string[] {
@@ -56,7 +69,8 @@ function wantedFiles(draft: Draft): string[] {
   const lacksVariables = compose.faults.some(
     ({ kind }) => kind === "unset-variable" || kind === "no-service",
   );
-  if (lacksVariables && !draft.flags.envFile) files.push(path.join(draft.folder, ".env"));
+  if ((lacksVariables || settingsOf(draft).some(setting => isUnset(setting, draft))) && !draft.flags.envFile)
+    files.push(path.join(draft.folder, ".env"));
   return [...new Set(files)];
 }
 
@@ -73,10 +87,15 @@ function sampleFor(file: string, draft: Draft): string | undefined {
   const isDotEnv = path.basename(file) === ".env";
   const unset = draft.view.compose.faults.flatMap(({ variable }) => variable ?? []);
 
+  const isNamedByBuild = (sample: string) =>
+    draft.view.services.some(({ stage }) => stage && buildNames(sample, stage));
   const candidates = [
     samples.filter(sample => isDotEnv && PRODUCTION.test(path.basename(sample))),
     samples.filter(sample => stemOf(sample) === stemOf(file)),
-    samples.filter(sample => !DEVELOPMENT.test(path.basename(sample))),
+    samples.filter(sample => isDotEnv && isNamedByBuild(sample)),
+    samples.filter(sample =>
+      isDotEnv ? !DEVELOPMENT.test(path.basename(sample)) : stemOf(sample) === "env",
+    ),
     samplesIn(".").filter(sample => isDotEnv && namesIn(sample).some(name => unset.includes(name))),
   ];
   return candidates.find(found => found.length === 1)?.[0];
@@ -95,7 +114,8 @@ export function* uncommittedEnvFiles(draft: Draft): Generator<Finding> {
     bytes += Buffer.byteLength(text);
 
     if (draft.isStored(file)) {
-      if (mounting.changes.length > 0) yield { ...title, what: "is read by the application", ...mounting };
+      if (mounting.changes.length > 0)
+        yield { ...title, what: "may be read by the application", ...mounting };
     } else if (!isText || bytes > MAX_STORED_KIB * 1024)
       yield {
         ...title,
@@ -151,10 +171,12 @@ function mountsOf(file: string, draft: Draft): { todo: string; changes: Change[]
 function unreadFileOf(service: ServiceView, draft: Draft): string | undefined {
   const { build, declared, stage, environment, software } = service;
   const hasFile =
-    declared.env_file ?? openedFilesOf(service, draft).some(({ target }) => target.endsWith("/.env"));
+    listedFilesOf(service, draft).length > 0 ||
+    openedFilesOf(service, draft).some(({ target }) => target.endsWith("/.env"));
   if (!build || hasFile || PROXY.test(software) || isDataStore(service)) return undefined;
 
-  const file = [path.join(build.context, ".env"), ...samplesIn(build.context)].find(isFile);
+  const wanted = path.resolve(declared.env_file?.[0]?.path ?? path.join(build.context, ".env"));
+  const file = isFile(wanted) ? wanted : sampleFor(wanted, draft);
   const names = file ? namesIn(file) : [];
   const given = names.filter(
     name => name in { ...stage?.environment, ...environment } || draft.view.used.has(name),
@@ -165,11 +187,35 @@ function unreadFileOf(service: ServiceView, draft: Draft): string | undefined {
 export function* unreadEnvFiles(draft: Draft): Generator<Finding> {
   for (const service of draft.view.services) {
     const file = unreadFileOf(service, draft);
-    if (file)
+    if (!file) continue;
+
+    const likely = [...lenientEntries(textOf(file))]
+      .filter(
+        ([name, value]) => !(name in service.environment) && (SECRET.test(name) || LOCAL_ADDRESS.test(value)),
+      )
+      .map(([name]) => name);
+    yield {
+      where: service.name,
+      what: `does not get the settings of ${shown(file)}`,
+      todo: `Give it production's values of those that it needs${likely.length > 0 ? `. Its secrets and addresses are ${likely.join(", ")}` : ""}`,
+    };
+  }
+}
+
+/** A sample often has a required secret only as a comment. */
+export function* commentedSecrets(draft: Draft): Generator<Finding> {
+  const given = settingsOf(draft).map(({ name }) => name);
+
+  for (const file of envFilesOf(draft)) {
+    const commented = [...draft.textOf(file).matchAll(/^#\s*(?:export )?(\w+)=/gm)].map(
+      ([, name = ""]) => name,
+    );
+    const names = [...new Set(commented)].filter(name => SECRET.test(name) && !given.includes(name));
+    if (names.length > 0)
       yield {
-        where: service.name,
-        what: `does not get the settings of ${shown(file)}`,
-        todo: "Give it production's values of those that it needs",
+        where: shown(file),
+        what: `has ${names.join(", ")} only as a comment`,
+        todo: "Set those that the application needs, or for which it would use a public default",
       };
   }
 }

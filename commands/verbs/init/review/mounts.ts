@@ -13,7 +13,7 @@ import {
 import { hasCode, isFolder, isInside } from "../../../../components/stack/compose/translate/folders";
 import { sourceMountsOf } from "../../../../components/stack/compose/translate/source-mounts";
 import type { Draft } from "../draft/draft";
-import { openedFilesOf } from "../draft/env-files";
+import { type OpenedFile, openedFilesOf } from "../draft/env-files";
 import { type Change, type Finding, mountText } from "../draft/finding";
 import type { ServiceView } from "../draft/view";
 import { ASSET_FOLDER, DEPENDENCY_FOLDER, PROXY } from "../guesses";
@@ -47,7 +47,10 @@ function unmount(service: ServiceView, sources: SourceMounts, draft: Draft): Fin
   const { name, keys } = service;
   const { volumes = [] } = service.declared;
   const { folders, faults } = draft.view.compose;
-  const move = (mount: Mount) => ({ ...mount, target: pathInImage(mount.target ?? "", service, sources) });
+  const move = <T extends { target?: string }>(mount: T) => ({
+    ...mount,
+    target: pathInImage(mount.target ?? "", service, sources),
+  });
 
   const removed = volumes.filter(
     mount => sources.has(mount) || hasDependencies(mount, sources) || repeatsImage(mount, service, draft),
@@ -55,12 +58,20 @@ function unmount(service: ServiceView, sources: SourceMounts, draft: Draft): Fin
   const moved = volumes.filter(
     mount => !removed.includes(mount) && move(mount).target !== path.resolve("/", mount.target ?? ""),
   );
-  const added = [...moved, ...envMountsOf(service, draft)].map(move);
+  const added = moved.map(move);
+  const files = envFilesIn(service, draft).map(move);
   const isRefused = (folder: string) =>
     hasProject(folder, draft) || Object.values(folders).some(({ absolutePath }) => absolutePath === folder);
 
   const targets = [...removed, ...moved].map(({ target }) => target).join(", ");
-  const instead = added.length > 0 ? `, and mount ${added.map(mountText).join(", ")}` : "";
+  const mounted = [
+    ...added.map(mountText),
+    ...files.map(
+      ({ file, target }) =>
+        `${shown(file)} read-only at ${target} (settings that an installer would save there must be set as variables)`,
+    ),
+  ];
+  const instead = mounted.length > 0 ? `, and mount ${mounted.join(", ")}` : "";
   return {
     where: name,
     what: `mounts ${[...sources.keys()].map(shownPath).join(", ")} over the code in its image`,
@@ -71,6 +82,7 @@ function unmount(service: ServiceView, sources: SourceMounts, draft: Draft): Fin
     changes: [
       ...[...removed, ...moved].map((mount): Change => ({ kind: "remove-mount", keys, mount })),
       ...added.map((mount): Change => ({ kind: "add-mount", keys, mount })),
+      ...files.map(({ file, target }): Change => ({ kind: "mount-file", keys, file, target })),
     ],
   };
 }
@@ -135,17 +147,10 @@ function repeatsImage(mount: Mount, { build, stage }: ServiceView, { folder }: D
   return destinations.includes(target) || /\/package(-lock)?\.json$/.test(file);
 }
 
-/** Returns mounts for the env files that the application would lose with its source mount. */
-function envMountsOf(service: ServiceView, draft: Draft): Mount[] {
-  const opened = openedFilesOf(service, draft);
-  return opened
-    .filter(({ file }) => opened.every(other => other.file !== file || other.via === "source"))
-    .map(({ file, target }) => ({
-      type: "bind",
-      source: `./${path.relative(draft.folder, file)}`,
-      target,
-      read_only: true,
-    }));
+/** Returns the env files that the application would lose with its source mount. */
+function envFilesIn(service: ServiceView, draft: Draft): OpenedFile[] {
+  const opened = openedFilesOf(service, draft).filter(({ file }) => draft.textOf(file) !== "");
+  return opened.filter(({ file }) => opened.every(other => other.file !== file || other.via === "source"));
 }
 
 /** Returns the mounts of code that is not in the image, and that cannot be uploaded. */

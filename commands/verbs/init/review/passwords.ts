@@ -16,7 +16,7 @@ import type { Draft } from "../draft/draft";
 import { type Change, combine, type Edit, type Finding, namesOf } from "../draft/finding";
 import { servicesOf, type Setting, settingsOf } from "../draft/settings";
 import { contentsOf, hostNamesOf, type ServiceView } from "../draft/view";
-import { DATA_STORE, DATABASE, LOCAL_ADDRESS, NO_PASSWORD, SERVER_PASSWORD } from "../guesses";
+import { DATA_STORE, DATABASE, LOCAL_ADDRESS, NO_PASSWORD, PROXY, SERVER_PASSWORD } from "../guesses";
 import { codeWith } from "../local-files";
 import { isDataStore } from "../site/fronts";
 import { hasPassword, replacePassword, WORD_BREAK } from "./password-text";
@@ -45,12 +45,15 @@ export function weakPasswords(draft: Draft): Password[] {
   const servers = draft.view.services.filter(isDataStore).flatMap(service => loginsOf(service, settings));
   const all = servers.map(server => {
     const uses = settings.filter(setting => isUse(setting, server, draft));
-    return { server, uses, isVisible: reachesClients(server, uses, settings) };
+    return { server, uses, isVisible: reachesClients(server, uses, draft) };
   });
 
-  // If the clients have one login of a server, they do not need its other one, such as root's.
-  const isReached = ({ service }: Setting) =>
-    all.some(other => other.server.service === service && other.isVisible);
+  // Clients that have a login of their own do not need root's.
+  const isReached = (login: Setting) =>
+    all.some(
+      ({ server, isVisible }) =>
+        isVisible && (server === login || (server.service === login.service && login.name.includes("ROOT"))),
+    );
   const sameAs = ({ value, name }: Setting) =>
     servers.filter(other => other.value === value && (value || other.name === name));
   return all
@@ -91,7 +94,7 @@ function isUse({ name, value, variable }: Setting, server: Setting, { view }: Dr
     return (
       name === server.name ||
       (variable !== undefined && variable === server.variable) ||
-      (value !== "" && /pass|pwd?$/i.test(name))
+      (value !== "" && /pass|ps?w/i.test(name) && (/db|data|sql|pg/i.test(name) || DATA_STORE.test(name)))
     );
 
   // The same password may also be that of a server elsewhere.
@@ -103,26 +106,28 @@ function isUse({ name, value, variable }: Setting, server: Setting, { view }: Dr
   );
 }
 
-function reachesClients(server: Setting, uses: readonly Setting[], settings: readonly Setting[]): boolean {
-  const isLogin = ({ service, name, value, template }: Setting) => {
-    if (value !== server.value) return true;
-    // An application may ignore a line of an env file that it shares with the database.
-    if (name === server.name && !template && service.build)
-      return codeWith(service.build.context, name).length > 0;
-    return /db|data|sql|pg/i.test(name) || DATA_STORE.test(name);
-  };
-  const clientsIn = (found: readonly Setting[]) => servicesOf(found).filter(service => !isDataStore(service));
+function reachesClients(server: Setting, uses: readonly Setting[], draft: Draft): boolean {
+  // An application may ignore a line of an env file that it shares with the database.
+  const isRead = ({ service: { build }, name, template }: Setting) =>
+    name !== server.name || template !== undefined || (build && codeWith(build.context, name).length > 0);
+  const connects = ({ declared, environment }: ServiceView) =>
+    server.service.name in (declared.depends_on ?? {}) ||
+    Object.values(environment).some(value => namesHost(value, server.service));
+  const isInformed = (service: ServiceView) =>
+    uses.some(use => use.service === service && isRead(use)) || inCommands(service, server, "").length > 0;
 
-  const informed = clientsIn(uses.filter(isLogin));
-  const connecting = clientsIn(settings.filter(({ value }) => namesHost(value, server.service)));
-  return informed.length > 0 && connecting.every(service => servicesOf(uses).includes(service));
+  const others = draft.view.services.filter(
+    service => !isDataStore(service) && !PROXY.test(service.software),
+  );
+  return others.some(isInformed) && others.filter(connects).every(isInformed);
 }
 
 /** Generates a password, and passes it to all its uses from one variable. */
 export function replacementOf({ server, uses }: Password, draft: Draft): Finding {
   const variable = variableFor(server, draft);
   const value = randomSecret(PASSWORD_BYTES);
-  const commands = draft.view.services.flatMap(service => inCommands(service, server.value, variable));
+  const commands = draft.view.services.flatMap(service => inCommands(service, server, variable));
+  const commanded = draft.view.services.filter(service => inCommands(service, server, variable).length > 0);
   const edit = combine([
     { changes: [{ kind: "variable", name: variable, value, isSecret: true }, ...commands], values: [] },
     ...uses.map(use => inSetting(use, server.value, { variable, value }, draft)),
@@ -132,7 +137,7 @@ export function replacementOf({ server, uses }: Password, draft: Draft): Finding
     where: namesOf(servicesOf([server, ...uses])),
     what: `${server.name} is ${server.value ? "a sample or committed password" : "empty"}`,
   };
-  const places = `${namesOf(uses)}${commands.length > 0 ? ", and in the commands that have it" : ""}`;
+  const places = `${namesOf(uses)}${commands.length > 0 ? `, and in the commands of ${namesOf(commanded)}` : ""}`;
   const finding = { ...title, todo: `Generate the variable ${variable}, and use it in ${places}`, ...edit };
 
   const obstacle = obstacleTo(server, uses, draft.with(finding));
@@ -144,7 +149,11 @@ export function replacementOf({ server, uses }: Password, draft: Draft): Finding
 }
 
 /** Names a place that has the password, and in which `init` cannot replace it. */
-function obstacleTo(server: Setting, uses: readonly Setting[], { view }: Draft): string | undefined {
+function obstacleTo(
+  server: Setting,
+  uses: readonly Setting[],
+  { view, storedFiles }: Draft,
+): string | undefined {
   if (uses.some(({ place }) => place === "argument")) return "a build argument";
 
   const mounted = (server.service.declared.volumes ?? []).filter(isLocal).map(shownPath);
@@ -157,7 +166,10 @@ function obstacleTo(server: Setting, uses: readonly Setting[], { view }: Draft):
     const { command, entrypoint, healthcheck, pre_start = [] } = service.declared;
     const steps = pre_start.flatMap(step => [step.command, JSON.stringify(step.environment)]);
     const commands = [command, entrypoint, healthcheck?.test, ...steps].flat().join(" ");
-    return [commands, ...contentsOf(service, view, "configs")].some(text => hasPassword(text, server.value));
+    const files = contentsOf(service, view).filter(text => ![...storedFiles.values()].includes(text));
+    const isInFile = (text: string) =>
+      hasPassword(text, server.value) || (server.value && text.split(/["'\r\n]/).includes(server.value));
+    return hasPassword(commands, server.value) || files.some(isInFile);
   });
   return holder && `a command or a mounted file of ${holder.name}`;
 }
@@ -176,7 +188,7 @@ function inSetting(
 
   const value = replace(use.value, password.value);
   const fromVariable = reference(password.variable);
-  const inCopy = has(line?.written) ? editOpenedCopy(use, value, draft) : [];
+  const inCopy = editOpenedCopy(use, written => replace(written, password.value), draft);
   const edit = (...changes: Change[]) => ({
     changes: [...inCopy, ...changes],
     values: [newValue(use, value)],
@@ -199,11 +211,15 @@ function inSetting(
   return assign([use], { value, isSecret: true }, draft);
 }
 
-function inCommands({ keys, templates }: ServiceView, old: string, variable: string): Change[] {
+function inCommands(
+  { name, keys, templates }: ServiceView,
+  { service: server, value: old }: Setting,
+  variable: string,
+): Change[] {
   return COMMAND_KEYS.flatMap(commandKeys => {
     const written = commandKeys.reduce<unknown>((tree, key) => treeOf(tree)[key], templates);
     const text = [written].flat().join(WORD_BREAK);
-    if (!hasPassword(text, old)) return [];
+    if (!hasPassword(text, old) || (name !== server.name && !namesHost(text, server))) return [];
 
     const replaced = replacePassword(text, old, reference(variable));
     return {

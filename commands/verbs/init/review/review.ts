@@ -5,13 +5,13 @@ import { OVERRIDE_FILE } from "../draft/override";
 import { tryToApply } from "../draft/verify";
 import { isYes, itemsOf, type Questions, refuse, say, warn } from "../questions";
 import { developmentBuilds } from "./builds";
-import { codeSettings } from "./code";
+import { codeSettings, keysInCode } from "./code";
 import { developmentCommands, developmentMode, harmfulCommands, movedPorts } from "./commands";
 import { missingEnvFiles, uncommittedEnvFiles } from "./env-files";
 import { frozenAssets, missingCode, sourceMounts, unusedSamples } from "./mounts";
 import { sharedPasswords } from "./passwords";
 import { signingKeys } from "./secrets";
-import { localServerNames, privatePorts, profiles, tools, unsupportedKeys } from "./services";
+import { localServerNames, neverRestarted, privatePorts, profiles, tools, unsupportedKeys } from "./services";
 import { switches } from "./switches";
 
 /** A finder changes nothing. It gets the draft with the accepted findings of those before it. */
@@ -20,6 +20,7 @@ const FINDERS: readonly ((draft: Draft) => Iterable<Finding>)[] = [
   profiles,
   tools,
   unsupportedKeys,
+  neverRestarted,
   developmentBuilds,
   developmentCommands,
   movedPorts,
@@ -37,6 +38,7 @@ const FINDERS: readonly ((draft: Draft) => Iterable<Finding>)[] = [
   frozenAssets,
   localServerNames,
   codeSettings,
+  keysInCode,
 ];
 
 export interface Review {

@@ -3,6 +3,7 @@ import { randomBytes } from "node:crypto";
 import * as path from "node:path";
 
 import { isCommitted } from "../../../../components/common/git";
+import { lenientEntries } from "../../../../components/stack/compose/load/env-lines";
 import { assign } from "../draft/assign";
 import type { Draft } from "../draft/draft";
 import { envFilesOf } from "../draft/env-files";
@@ -13,18 +14,17 @@ import { samplesIn, textOf } from "../local-files";
 
 export const randomSecret = (bytes = 32): string => randomBytes(bytes).toString("hex");
 
-const GENERATED = /^[\da-f]{32,}$/;
+/** A random key may contain a short word by chance. */
+const GENERATED = /^(?!.*insecure)(?=(.*\d[a-z]){3}).{20}|^[\da-f]{32,}$/i;
+const MIN_LENGTH = 12;
 /** Matches switches, paths and references, which variables with a secret's name may also have. */
 const NO_SECRET = /^(null|true|false|yes|no|\d?|\/.*|\$\{.*)$/i;
 
-export const looksMadeUp = (value: string): boolean =>
-  !NO_SECRET.test(value) && !GENERATED.test(value) && (SAMPLE_SECRET.test(value) || PLACEHOLDER.test(value));
+const saysSample = (value: string): boolean =>
+  !GENERATED.test(value) && (SAMPLE_SECRET.test(value) || PLACEHOLDER.test(value));
 
-/** Returns a test for values that look made up, or that one of the files has. */
-function occursIn(files: readonly string[]): (value: string) => boolean {
-  const text = files.map(textOf).join("\n");
-  return value => looksMadeUp(value) || (!NO_SECRET.test(value) && text.includes(value));
-}
+export const looksMadeUp = (value: string): boolean =>
+  !NO_SECRET.test(value) && (value.length < MIN_LENGTH || saysSample(value));
 
 function sampleFilesOf(draft: Draft): string[] {
   const folders = new Set([draft.folder, ...envFilesOf(draft).map(file => path.dirname(file))]);
@@ -32,11 +32,22 @@ function sampleFilesOf(draft: Draft): string[] {
 }
 
 /** Returns a test for secrets that look made up, or that the repository contains. */
-export const knownSecretTest = (draft: Draft): ((value: string) => boolean) =>
-  occursIn([...sampleFilesOf(draft), ...draft.application.files, ...envFilesOf(draft).filter(isCommitted)]);
+export function knownSecretTest(draft: Draft): (value: string) => boolean {
+  const files = [
+    ...sampleFilesOf(draft),
+    ...draft.application.files,
+    ...envFilesOf(draft).filter(isCommitted),
+  ];
+  const text = files.map(textOf).join("\n");
+  const typed = [...draft.variables.values()].map(({ value }) => value);
+  return value =>
+    !typed.includes(value) && (looksMadeUp(value) || (!NO_SECRET.test(value) && text.includes(value)));
+}
 
 export function* signingKeys(draft: Draft): Generator<Finding> {
-  const isSample = occursIn(sampleFilesOf(draft));
+  const samples = sampleFilesOf(draft).flatMap(file => [...lenientEntries(textOf(file)).values()]);
+  const isSample = (value: string) =>
+    !NO_SECRET.test(value) && (saysSample(value) || samples.includes(value));
   const settings = settingsOf(draft);
 
   for (const group of grouped(settings)) {

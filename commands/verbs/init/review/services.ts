@@ -5,7 +5,7 @@ import { isLocal } from "../../../../components/stack/compose/translate/folder-k
 import { listOf, own, treeOf } from "../../../../components/stack/compose/tree";
 import { portsOf } from "../../../../components/stack/ports";
 import type { Draft } from "../draft/draft";
-import type { Change, Finding } from "../draft/finding";
+import { type Change, type Finding, namesOf } from "../draft/finding";
 import type { ServiceView, View } from "../draft/view";
 import {
   DEVELOPMENT,
@@ -92,6 +92,36 @@ export function* privatePorts(draft: Draft): Generator<Finding> {
         changes: ports.map(port => ({ kind: "remove-port", keys: service.keys, port })),
       };
   }
+}
+
+/** A one-off has `restart: "no"` too, so this looks for a server that has it. */
+export function* neverRestarted({ view }: Draft): Generator<Finding> {
+  const all = view.services.filter(
+    ({ declared }) => declared.restart === "no" && !declared.deploy?.restart_policy,
+  );
+  const servers = all.filter(
+    service =>
+      service.declared.ports ??
+      (isDataStore(service) &&
+        service.declared.volumes &&
+        !service.declared.command &&
+        !service.declared.entrypoint),
+  );
+  if (servers.length === 0) return;
+
+  const what = 'has `restart: "no"`, so it stays down after a crash or a reboot';
+  yield {
+    where: namesOf(servers),
+    what,
+    todo: "Restart it",
+    changes: servers.map(({ keys }) => ({
+      kind: "set",
+      keys: [...keys, "restart"],
+      value: "unless-stopped",
+    })),
+  };
+  for (const { name } of all.filter(service => !servers.includes(service)))
+    yield { where: name, what, todo: "Unless it is a one-off, give it `restart: unless-stopped`" };
 }
 
 export function* unsupportedKeys({ view: { services, file } }: Draft): Generator<Finding> {

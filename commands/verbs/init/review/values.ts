@@ -6,7 +6,7 @@ import { quote } from "../../../../components/common/quote";
 import { isFile } from "../../../../components/stack/compose/load/files";
 import type { Draft } from "../draft/draft";
 import { type Finding, namesOf } from "../draft/finding";
-import { servicesOf, type Setting, settingsOf } from "../draft/settings";
+import { isUnset, servicesOf, type Setting, settingsOf } from "../draft/settings";
 import {
   ADDRESS_VARIABLE,
   BUILD_VARIABLE,
@@ -18,6 +18,7 @@ import {
   SECRET,
   SETTINGS_VARIABLE,
 } from "../guesses";
+import { hostNamesOf } from "../draft/view";
 import { shown, textOf } from "../local-files";
 import { isDataStore } from "../site/fronts";
 import { startScriptOf } from "./commands";
@@ -93,9 +94,21 @@ function rulesFor(draft: Draft, hosts: readonly string[]): Rule[] {
             setting.value.split(/[/:@]/).some(host => removed.includes(host)))),
     },
     {
+      what: "hosts that are no service of this stack",
+      todo: "Set the address of a real service",
+      test: ({ name, value }) =>
+        /_(HOST|ADDRESS)$/.test(name) &&
+        /^[a-z][\w-]+$/.test(value) &&
+        value !== "null" &&
+        !draft.view.services.flatMap(hostNamesOf).includes(value),
+    },
+    {
       what: "empty values",
       todo: "Fill in those that the application needs",
-      test: ({ name, value, template, line }) => {
+      test: setting => {
+        const { name, value, template, line } = setting;
+        if (isUnset(setting, draft)) return true;
+
         const isFromSample = line !== undefined && !isFile(line.file);
         return (
           value === "" &&

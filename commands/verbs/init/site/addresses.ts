@@ -1,10 +1,12 @@
 /** Offers the site's domain for the values in which an application expects its own address. */
-import { assign } from "../draft/assign";
+import { replacePart } from "../draft/assign";
 import type { Draft } from "../draft/draft";
-import { type Finding, namesOf } from "../draft/finding";
+import { envFilesOf } from "../draft/env-files";
+import { combine, type Finding, namesOf } from "../draft/finding";
 import { grouped, servicesOf, type Setting, settingsOf } from "../draft/settings";
 import { apply, tryToApply } from "../draft/verify";
-import { ADDRESS_VARIABLE, LOCAL_ADDRESS, PLACEHOLDER, SECRET } from "../guesses";
+import { hostNamesOf } from "../draft/view";
+import { ADDRESS_VARIABLE, DATA_STORE, LOCAL_ADDRESS, PLACEHOLDER, SECRET } from "../guesses";
 import { codeWith, shown } from "../local-files";
 import { isNone, itemsOf, type Questions, refuse, say } from "../questions";
 import { announce } from "../review/review";
@@ -21,8 +23,6 @@ interface Candidate {
   /** The part of the value that is replaced. The rest may be secret. */
   readonly from: string;
   readonly to: string;
-  /** Whether it is the address at which a developer's browser has reached a routed service. */
-  readonly isCertain: boolean;
 }
 
 /** @param routes - The first is the site's main one. */
@@ -39,9 +39,7 @@ export async function askAddresses(
   const all = grouped(settings).flatMap(group => candidateOf(group, routes, start) ?? []);
   const isDerived = ({ group: [{ name, references }] }: Candidate) =>
     all.some(({ group: [other] }) => other.name !== name && references.includes(other.name));
-  const candidates = all.filter(
-    candidate => !isDerived(candidate) && "draft" in tryToApply(start, findingOf(candidate, start)),
-  );
+  const candidates = all.filter(candidate => !isDerived(candidate) && isReplaceable(candidate, start));
   const knowsDomain =
     "x-ports" in main.service.declared || settings.some(({ value }) => value.includes(host));
   if (candidates.length === 0 && knowsDomain) return start;
@@ -54,22 +52,50 @@ export async function askAddresses(
       `${String(i + 1).padStart(3)}. ${namesOf(servicesOf(group))}: ${group[0].name}, from ${from} to ${to}`,
     );
 
+  const documented = candidates.length > 0 ? [] : documentedAddresses(start);
+  if (documented.length > 0) say(`The README and the env files mention ${documented.join(", ")}.`);
+
   const choose = (draft: Draft, item: string): Draft => {
     const listed = candidates[Number(item) - 1] ?? candidates.find(({ group }) => group[0].name === item);
     if (listed) return replace(listed, draft);
     if (/^\d/.test(item)) refuse(`${item} is not a number of the list`);
     const group = settingsNamed(item, draft);
-    return apply(
-      draft,
-      findingOf({ group, from: group[0].value, to: addressFor(group[0], host), isCertain: true }, draft),
-    );
+    return apply(draft, findingOf({ group, from: group[0].value, to: addressFor(group[0], host) }, draft));
   };
   const changed = await questions.ask({
     text: `Which variables get the site's address? Answer ${candidates.length > 0 ? "numbers, " : ""}names from the application's manual, or none`,
-    byDefault: candidates.flatMap(({ isCertain }, i) => (isCertain ? i + 1 : [])).join(", ") || "none",
+    // An application may also listen at a local address, or call itself there.
+    byDefault: "none",
     parse: typed => (isNone(typed) ? start : itemsOf(typed).reduce(choose, start)),
   });
   return announce(start, changed);
+}
+
+/** Returns the variables for which the application's own documentation shows a local or sample URL. */
+function documentedAddresses(draft: Draft): string[] {
+  const names = ["README.md", ...envFilesOf(draft)]
+    .flatMap(file => draft.textOf(file).split("\n"))
+    .filter(line => /https?:\/\/[\w.-]*(localhost|example|your)/.test(line))
+    .flatMap(line => line.match(/\b[A-Z][A-Z\d]*_[A-Z\d_]+\b/g) ?? []);
+  return [...new Set(names)].filter(name => ADDRESS_VARIABLE.test(name)).slice(0, 10);
+}
+
+/** Finds a site that `init` has put behind the HTTPS proxy, and whose settings do not say so. */
+export function* unknownAddress(draft: Draft): Generator<Finding> {
+  const [route] = draft.changes("add-route");
+  if (route && !settingsOf(draft).some(({ value }) => value.includes(hostOf(route.url))))
+    yield {
+      where: route.keys[1] ?? "",
+      what: `no setting has the address https://${route.url}, so links and webhooks may say localhost or http://`,
+      todo: "Set the application's public URL, if it has such a setting. If it takes its address from requests, have it trust the proxy's X-Forwarded-Proto: see docs/recipes.md",
+    };
+}
+
+function isReplaceable(candidate: Candidate, draft: Draft): boolean {
+  const finding = findingOf(candidate, draft);
+  const hasSecret = finding.changes?.some(change => change.kind === "variable" && change.isSecret);
+  const isInBuild = candidate.group.some(({ place }) => place === "argument");
+  return !(hasSecret && isInBuild) && "draft" in tryToApply(draft, finding);
 }
 
 /** A value may have followed an earlier one already. */
@@ -88,16 +114,19 @@ function candidateOf(group: Group, routes: readonly Route[], draft: Draft): Cand
   const [{ name, value }] = group;
   const hosts = routes.map(({ url }) => hostOf(url));
   const [main = ""] = hosts;
-  if (SECRET.test(name) || /mail|smtp/i.test(name) || hosts.some(host => value.includes(host)))
+  if (
+    SECRET.test(name) ||
+    /mail|smtp|db_|database/i.test(name) ||
+    DATA_STORE.test(name) ||
+    hosts.some(host => value.includes(host))
+  )
     return undefined;
 
   for (const [from, scheme, host = "", port] of value.matchAll(ORIGIN)) {
     const route = port ? routes.find(other => portsOf(other, draft).includes(Number(port))) : routes[0];
     const to = `${scheme}s://${hostOf(route?.url ?? main)}`;
-    // An application may also listen at an IP address, or call itself there.
-    const isForBrowser = !/^[\d.]+$|docker/.test(host) || group[0].place === "argument";
-    if (LOCAL_ADDRESS.test(host)) return { group, from, to, isCertain: route !== undefined && isForBrowser };
-    if (host === "0.0.0.0" || PLACEHOLDER.test(host)) return { group, from, to, isCertain: false };
+    // Any host but a service may be the site's former one.
+    if (!draft.view.services.flatMap(hostNamesOf).includes(host)) return { group, from, to };
   }
 
   const [from] = /^\.?[\w.<>-]+(:\d+)?(?=$|[, ])/.exec(value) ?? [];
@@ -106,7 +135,7 @@ function candidateOf(group: Group, routes: readonly Route[], draft: Draft): Cand
   // A list of allowed hosts keeps the local ones, which a health check needs.
   const separator = /[, ]/.exec(value)?.[0];
   const address = addressFor(group[0], main);
-  return { group, from, to: separator ? `${address}${separator}${from}` : address, isCertain: false };
+  return { group, from, to: separator ? `${address}${separator}${from}` : address };
 }
 
 /** Returns the ports at which a developer's machine reaches a routed service. */
@@ -119,15 +148,13 @@ function portsOf({ service, target }: Route, draft: Draft): (number | undefined)
 
 function findingOf({ group, from, to }: Candidate, draft: Draft): Finding {
   const [{ name, value: old }] = group;
-  const value = old.replace(from, () => to);
   const all = settingsOf(draft).filter(setting => setting.name === name && setting.value === old);
-  const isPublic =
-    value.length <= to.length + "/api/v1/".length || group.some(({ place }) => place === "argument");
+
   return {
     where: namesOf(servicesOf(group)),
     what: `${name} is the application's own address`,
     todo: `Use ${to} in ${name}`,
-    ...assign(all.length > 0 ? all : group, { value, isSecret: !isPublic }, draft),
+    ...combine((all.length > 0 ? all : group).map(setting => replacePart(setting, from, to, draft))),
   };
 }
 
@@ -145,7 +172,7 @@ export function* addressesInCode(draft: Draft): Generator<Finding> {
         yield {
           where: name,
           what: `${files.slice(0, 3).map(shown).join(", ")} has the local address of ${other.name}`,
-          todo: `Unless a setting replaces it, write the public address of ${other.name} there, and give that service a route in \`x-ports\``,
+          todo: `Unless a setting replaces it, write the public address of ${other.name} there${Object.values(draft.view.compose.urls).includes(other.name) ? "" : ", and give that service a route in `x-ports`"}`,
         };
     }
 }

@@ -10,7 +10,7 @@ import { type Flags, isNone, type Questions, refuse, say } from "../questions";
 import { announce } from "../review/review";
 import { askAddresses } from "./addresses";
 import { frontText, publishedPortsOf } from "./fronts";
-import { askFurtherPorts, askMainPort, firewallRule } from "./ports";
+import { askFurtherPorts, askMainPort, firewallRule, isProxyPort } from "./ports";
 import { askFront, hostName, hostOf, type Route, routeFinding } from "./routes";
 import { askTlsProxy, dropping, tlsProxyOf, warnOfKeptProxy, warnOfPlainHttp } from "./tls-proxy";
 
@@ -127,9 +127,7 @@ async function throughOwnProxy(
   host: string,
   start: Draft,
 ): Promise<Site> {
-  const ports = publishedPortsOf(proxy, start.view).filter(
-    ({ published }) => published === 80 || published === 443,
-  );
+  const ports = publishedPortsOf(proxy, start.view).filter(isProxyPort);
   const entrances = await askFurtherPorts(questions, {
     draft: start,
     routes: [],

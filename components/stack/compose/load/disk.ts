@@ -8,7 +8,8 @@ import { hasErrorMarker } from "../error-markers";
 import type { ErrorCollector } from "../errors";
 import { Budget, KIB, MAX_FILE_BYTES } from "../limits";
 import type { ErrorDetails } from "../tree";
-import { isEnvFile, lenientEntries, parseEnvFile, parseRawFile, type Setting, valuesOf } from "./env-file";
+import { isEnvFile, parseEnvFile, parseRawFile, type Setting, valuesOf } from "./env-file";
+import { lenientEntries } from "./env-lines";
 import { StoredFiles } from "./stored-files";
 import { HIDDEN, type LookUp } from "./variables";
 

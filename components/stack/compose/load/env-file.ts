@@ -104,27 +104,6 @@ export function parseRawFile(text: string, report: Report): Setting[] {
   });
 }
 
-const QUOTED = ['"', "'", "`"].map(quote => String.raw`${quote}(?:\\[^]|[^\\${quote}])*${quote}`).join("|");
-/** The last line of a key can look like `NAME=`, so a key counts as one value even without quotes. */
-const PEM_BLOCK = String.raw`-----BEGIN [A-Z ]+-----[^-]*-----END .*`;
-const LENIENT_ENTRY = new RegExp(
-  String.raw`^${PEM_BLOCK}|^[ \t]*(?:export[ \t]+)?([A-Za-z_][\w.-]*)[ \t]*(?:=(?!=$)|: )[ \t]*` +
-    String.raw`(?:(${QUOTED})[ \t,;]*(?:#.*)?$|(${PEM_BLOCK}|.*))`,
-  "gm",
-);
-
-/**
- * Returns the entries of an env file in any dialect, without expanding escapes and references. Other lines are skipped.
- * The values are good for comparing and masking, but are never deployed.
- */
-export function lenientEntries(text: string): Map<string, string> {
-  const lines = text.replace(/^\ufeff/, "").replaceAll(/\r\n?/g, "\n");
-  const entries = new Map<string, string>();
-  for (const [, name, quoted, bare = ""] of lines.matchAll(LENIENT_ENTRY))
-    if (name) entries.set(name, quoted?.slice(1, -1) ?? bare.split(" #", 1).join().trimEnd());
-  return entries;
-}
-
 /**
  * Yields the name and interpolated value of each entry of an env file. A value may refer to entries above it.
  *

@@ -11,11 +11,9 @@ import type { Build } from "./builds";
 import type { TranslationContext } from "./context";
 import { DATABASE_FILE, isLocal, type Mount, shownPath } from "./folder-kinds";
 import { isFolder, isInside, statsOf, unlessUnreadable } from "./folders";
-import { LOOPBACK } from "./ports";
+import { LOOPBACK, type Port, portText } from "./ports";
 import { routedPorts } from "./routes";
 import { sourceMountsOf } from "./source-mounts";
-
-type Port = NonNullable<Service["ports"]>[number];
 
 /** A deployed service, with what it gets and what override files have taken from it. */
 export interface DeployedService {
@@ -80,11 +78,8 @@ export function warnOfDiscarded(
     lostMounts(service, file, project).map(mount => `${shownPath(mount)}:${mount.target}`),
     "these mounts are not deployed, and files written there are lost at each release",
   );
-  report("ports", lostPorts(service, project).map(shortPort), "these ports are not published");
+  report("ports", lostPorts(service, project).map(portText), "these ports are not published");
 }
-
-const shortPort = ({ published, target, protocol = "tcp" }: Port): string =>
-  `${published ? `${published}:` : ""}${target}${protocol === "tcp" ? "" : `/${protocol}`}`;
 
 function difference<Item extends Tree>(
   list: string,

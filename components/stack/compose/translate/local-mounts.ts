@@ -146,7 +146,10 @@ export class LocalMounts {
     const stats = statsOf(use.absolutePath);
     if (stats && !stats.isDirectory()) return this.uploadFile(use, stats.size);
     if (!stats && FILE_NAME.test(use.absolutePath))
-      return this.refuse(use, "does not exist; if it is meant to be a data folder, create it");
+      return this.refuse(
+        use,
+        "does not exist; if it is meant to be a data folder, create it. Otherwise create the file",
+      );
     if (!stats && DATABASE_FILE.test(use.absolutePath) && this.kinds.volumes.has(use.absolutePath))
       this.warnOnce(
         use,

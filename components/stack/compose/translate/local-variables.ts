@@ -4,7 +4,7 @@ import * as path from "node:path";
 import { imageOf } from "../../build/dockerfile";
 import { ErrorCollector } from "../errors";
 import { Disk, within } from "../load/disk";
-import { lenientEntries } from "../load/env-file";
+import { lenientEntries } from "../load/env-lines";
 import { isFile } from "../load/files";
 import type { ComposeFile } from "../table";
 import { own, treeOf } from "../tree";

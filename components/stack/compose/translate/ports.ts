@@ -3,6 +3,11 @@ import type { Service } from "../table";
 import type { TranslationContext } from "./context";
 
 type Ports = NonNullable<Service["ports"]>;
+export type Port = Ports[number];
+
+/** Returns a port in Compose's short syntax. */
+export const portText = ({ published, target, protocol = "tcp" }: Port): string =>
+  `${published ? `${published}:` : ""}${target}${protocol === "tcp" ? "" : `/${protocol}`}`;
 
 const ALL_ADDRESSES = ["", "0.0.0.0", "::"];
 export const LOOPBACK = /^(127(\.\d{1,3}){3}|::1|localhost)$/;
@@ -13,7 +18,7 @@ export const LOOPBACK = /^(127(\.\d{1,3}){3}|::1|localhost)$/;
  */
 export function publishedPorts(name: string, ports: Ports, { complain, note }: TranslationContext): Ports {
   const at = `services.${name}.ports`;
-  const published = new Map<string, Ports[number]>();
+  const published = new Map<string, Port>();
   const inside = new Set<number>();
   ports.forEach(({ host_ip = "", ...port }, i) => {
     const { target, protocol = "tcp", mode = "ingress" } = port;
