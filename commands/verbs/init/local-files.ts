@@ -46,7 +46,7 @@ export const samplesIn = (folder: string): string[] =>
 
 const CONFIG_FILE = /\.(ya?ml|toml|properties|prisma|ini|conf|sh)$|(settings|config)[^/]*\.json$/;
 const NOT_DEPLOYED =
-  /compose|lock|(^|\/)(\.\w|(docs?|specs?|examples?|node_modules|vendor)\/)|\.(spec|min)\./;
+  /compose|lock|(^|\/)(\.\w|(docs?|specs?|examples?|node_modules|vendor|build|dist)\/)|\.(spec|min)\./;
 
 /** Returns the source and configuration files below a folder that match an extended regular expression, in any case. */
 export function codeWith(folder: string, pattern: string): string[] {

@@ -106,6 +106,6 @@ export function warnOfPrivateFiles(name: string, service: Service, { warn }: Tra
   if (first)
     warn(
       `services.${name}`,
-      `${first.target ?? first.source}${more.length > 0 ? ` (and ${more.length} more)` : ""} belongs to user ${first.uid ?? 0}, and its mode does not let others read it. Set \`user\` to the numeric ID that the service runs as, or "0" for root. That user owns mounted files; an entry of \`secrets\` or \`configs\` needs the same \`uid\``,
+      `${first.target ?? first.source}${more.length > 0 ? ` (and ${more.length} more)` : ""} belongs to user ${first.uid ?? 0}, and its mode does not let others read it. Set \`user\` to the numeric ID of the process that reads it, which \`ps\` shows in the container. That user owns mounted files; an entry of \`secrets\` or \`configs\` needs the same \`uid\``,
     );
 }
