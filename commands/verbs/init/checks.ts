@@ -104,5 +104,9 @@ export function previewWarnings(draft: Draft, open: readonly string[]): string[]
     ...closedPorts(compose, { toAll: [...open], toSome: [] }),
   ];
   checkBuilds({ ...compose, folders }, compose.builds, "", warning => warnings.push(warning));
-  return warnings;
+
+  // The configuration names stored files relative to the project.
+  const inProject = (text: string, file: string) =>
+    text.split(JSON.stringify(file)).join(JSON.stringify(path.relative(draft.flags.dir, file)));
+  return warnings.map(warning => [...draft.storedFiles.keys()].reduce(inProject, warning));
 }

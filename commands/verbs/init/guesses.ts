@@ -76,6 +76,8 @@ export const IN_SETTINGS: readonly (readonly [RegExp, string, RegExp])[] = [
   ],
   [/^SERVER_NAME\s*=[^=]*?["']localhost/m, "a local SERVER_NAME", /SERVER_NAME/],
 ];
+/** Laravel's middleware as it is generated, for `git grep`. */
+export const NO_TRUSTED_PROXY = String.raw`protected \$proxies;`;
 export const LOCAL_SERVER_NAME = /server_name\s+(\S+\.(lvh\.me|localhost|local|test))\s*;/;
 /** Python code for which each text, even `False`, turns debugging on. */
 export const UNPARSED_DEBUG =
@@ -126,6 +128,6 @@ export const DISPENSABLE_KEY =
 const KEY_NAME = String.raw`[\w.]*(?:secret|secret_?key|hash_?key|(?:signing|security|encryption)_?key)`;
 /** Matches a name that is assigned a quoted text, or, in a configuration file, a bare one. */
 export const KEY_IN_CODE = new RegExp(
-  String.raw`\b(${KEY_NAME})["']?\s*(?:[=:(]\s*(?:[\w.]+\(\s*)?["']([^"'\s]*)["']|[=:] *([\w+/=-]{24,})\s*$)`,
+  String.raw`\b(${KEY_NAME})["']?\s*(?:[=:(]\s*(?:[\w.]+\(\s*)?["']([^"'\s]*)["']|[=:] *([^\s"'(){}.]{23,}[^\s,;(){}"'])\s*$)`,
   "gim",
 );

@@ -45,12 +45,13 @@ export async function askStages(questions: Questions, start: Draft): Promise<Dra
 
     const choices = [...targets.map(String), "none"];
     const target = await questions.choose(`Which stage of ${file} builds ${service.name}`, choices, "none");
-    if (target !== "none") draft = apply(draft, rebuild(service, file, target));
+    if (target !== "none") draft = apply(draft, rebuild(service, file, target, true));
   }
   return draft;
 }
 
-function rebuild(service: ServiceView, file: string, target?: string): Finding {
+/** @param isChosen - Whether the user has named the stage as this service's own. */
+function rebuild(service: ServiceView, file: string, target?: string, isChosen = false): Finding {
   const { name, keys, build, stage, declared, written } = service;
   const wanted = Object.entries({
     ...(file !== fileOf(build) && { dockerfile: file }),
@@ -68,7 +69,7 @@ function rebuild(service: ServiceView, file: string, target?: string): Finding {
     !stage?.hasHealthCheck &&
     imageOf({ ...build, dockerfile: { path: file }, target }).hasHealthCheck;
   const isWorker = declared.command && !(written.ports ?? written.expose ?? written["x-ports"]);
-  const dropsCheck = gainsCheck && isWorker && !declared.healthcheck;
+  const dropsCheck = gainsCheck && isWorker && !declared.healthcheck && !isChosen;
   if (dropsCheck) changes.push({ kind: "set", keys: [...keys, "healthcheck", "disable"], value: true });
 
   return {

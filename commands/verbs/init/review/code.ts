@@ -43,7 +43,7 @@ function keysIn(file: string, test: (value: string) => boolean): string {
 /** Finds keys that everybody with the code knows, and those that a mounted configuration leaves empty. */
 export function* keysInCode({ view, folder }: Draft): Generator<Finding> {
   const isKey = (value: string) =>
-    value.length >= MIN_KEY_LENGTH && /^[\w+/=!@#-]+$/.test(value) && !/^[A-Z_]+$/.test(value);
+    value.length >= MIN_KEY_LENGTH && !/^\$|[{<.:]/.test(value) && !/^[A-Z_]+$/.test(value);
   const files = [...new Set(view.services.flatMap(({ build }) => build?.context ?? []))]
     .flatMap(context => codeWith(context, "secret|key"))
     .filter(

@@ -50,7 +50,10 @@ function startLineOf({ declared: { entrypoint, command }, stage }: ServiceView):
 /** Returns the command with which a service starts, followed by the scripts that it runs. */
 export const startScriptOf = (service: ServiceView): string => withScripts(startLineOf(service), service);
 
-export function* developmentCommands({ view: { services } }: Draft): Generator<Finding> {
+export function* developmentCommands(draft: Draft): Generator<Finding> {
+  const { services } = draft.view;
+  const originals = draft.original().view.services;
+
   for (const service of services) {
     const { name, keys, declared, build, stage } = service;
     const imageLine = `${stage?.entrypoint ?? ""} ${stage?.command ?? ""}`.trim();
@@ -64,10 +67,12 @@ export function* developmentCommands({ view: { services } }: Draft): Generator<F
     const isMain = sharing.length === 1 || site === service;
 
     const line = `${lineOf(declared.entrypoint)} ${lineOf(declared.command)}`.trim();
-    const server = serverIn(line, service);
+    // The command may be a script that only the image for development has.
+    const original = originals.find(other => other.name === name) ?? service;
+    const server = serverIn(line, service) ?? serverIn(line, original);
     if (!server || !hasServer || !isMain || serverIn(imageLine, service)) continue;
 
-    const hasSteps = /&&|;|\n/.test(line) || withScripts(line, service).includes("migrat");
+    const hasSteps = /&&|;|\n/.test(line) || withScripts(line, original).includes("migrat");
     yield {
       where: name,
       what: `runs a development server (${server})`,

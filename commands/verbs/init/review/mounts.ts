@@ -68,7 +68,7 @@ function unmount(service: ServiceView, sources: SourceMounts, draft: Draft): Fin
     ...added.map(mountText),
     ...files.map(
       ({ file, target }) =>
-        `${shown(file)} read-only at ${target} (settings that an installer would save there must be set as variables)`,
+        `${shown(file)} read-only at ${target} (if an installer must write to it, set the application up with its own commands through \`exec\` instead)`,
     ),
   ];
   const instead = mounted.length > 0 ? `, and mount ${mounted.join(", ")}` : "";

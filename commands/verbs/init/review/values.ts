@@ -132,8 +132,11 @@ export function* doubtfulValues(draft: Draft, hosts: readonly string[]): Generat
   for (const rule of rules) {
     const found = settings.filter(setting => rules.find(({ test }) => test(setting)) === rule);
     // A database ignores most lines of an env file that it shares.
-    const applications = servicesOf(found).filter(service => !isDataStore(service));
-    const where = namesOf(applications) || namesOf(servicesOf(found));
+    const isShared = ({ name }: Setting) =>
+      found.some(other => other.name === name && !isDataStore(other.service));
+    const where = namesOf(
+      servicesOf(found.filter(setting => !isDataStore(setting.service) || !isShared(setting))),
+    );
     if (where) yield { where, what: `${rule.what} in ${namesOf(found)}`, todo: rule.todo };
   }
 

@@ -6,7 +6,14 @@ import { combine, type Finding, namesOf } from "../draft/finding";
 import { grouped, servicesOf, type Setting, settingsOf } from "../draft/settings";
 import { apply, tryToApply } from "../draft/verify";
 import { hostNamesOf } from "../draft/view";
-import { ADDRESS_VARIABLE, DATA_STORE, LOCAL_ADDRESS, PLACEHOLDER, SECRET } from "../guesses";
+import {
+  ADDRESS_VARIABLE,
+  DATA_STORE,
+  LOCAL_ADDRESS,
+  NO_TRUSTED_PROXY,
+  PLACEHOLDER,
+  SECRET,
+} from "../guesses";
 import { codeWith, shown } from "../local-files";
 import { isNone, itemsOf, type Questions, refuse, say } from "../questions";
 import { announce } from "../review/review";
@@ -45,7 +52,7 @@ export async function askAddresses(
   if (candidates.length === 0 && knowsDomain) return start;
 
   say(
-    `Many applications need their own address, for links, logins and webhooks.${candidates.length > 0 ? " These values may be it:" : ""}`,
+    `Many applications need their own address, for links, logins and webhooks.${candidates.length > 0 ? " Each of these may be it, or that of another site:" : ""}`,
   );
   for (const [i, { group, from, to }] of candidates.entries())
     say(
@@ -82,6 +89,15 @@ function documentedAddresses(draft: Draft): string[] {
 
 /** Finds a site that `init` has put behind the HTTPS proxy, and whose settings do not say so. */
 export function* unknownAddress(draft: Draft): Generator<Finding> {
+  const routed = Object.values(draft.view.compose.urls);
+  for (const { build } of draft.view.services.filter(({ name }) => routed.includes(name)))
+    for (const file of build ? codeWith(build.context, NO_TRUSTED_PROXY) : [])
+      yield {
+        where: shown(file),
+        what: "trusts no proxy, so links and assets get http:// on an HTTPS page",
+        todo: "Set `$proxies = '*'` there",
+      };
+
   const [route] = draft.changes("add-route");
   if (route && !settingsOf(draft).some(({ value }) => value.includes(hostOf(route.url))))
     yield {
