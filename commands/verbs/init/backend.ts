@@ -60,7 +60,7 @@ export async function askBackend(questions: Questions, project: string, current?
   let { stack = "prod" } = questions.flags;
   while (taken.includes(stack)) {
     (questions.isInteractive ? say : refuse)(
-      `${url} already has the Pulumi stack ${project}/${stack}. Use its project folder, or choose another --name or --stack`,
+      `${withoutPassword(url)} already has the Pulumi stack ${project}/${stack}. Use its project folder, or choose another --name or --stack`,
     );
     stack = await questions.ask({ text: "Name of the new Pulumi stack", parse: stackName });
   }
@@ -77,10 +77,13 @@ export async function askBackend(questions: Questions, project: string, current?
     url,
     sharedUrl: sharedUrlOf(url),
     stack,
-    location: url.replace(/^file:\/\/(.*?)\/?$/, "$1/.pulumi on this machine"),
+    location: withoutPassword(url).replace(/^file:\/\/(.*?)\/?$/, "$1/.pulumi on this machine"),
     hasPassphrase,
   };
 }
+
+const withoutPassword = (url: string): string =>
+  url.replaceAll(/(?<=:)[^/]*(?=@)|(?<=[?&](password|sig|token)=)[^&]*/gi, "[secret]");
 
 function sharedUrlOf(url: string): string | undefined {
   if (url.startsWith("file:")) return undefined;
@@ -88,7 +91,7 @@ function sharedUrlOf(url: string): string | undefined {
 
   // For another Pulumi Cloud, `pulumi whoami` has the address of the console, and the login that of the API.
   const login = url.startsWith("http") ? (process.env.PULUMI_BACKEND_URL ?? savedLogin() ?? url) : url;
-  if (!/:[^/]*@|[?&](password|sig|token)=/i.test(login)) return login;
+  if (withoutPassword(login) === login) return login;
   warn(
     "the state's URL has a password, so it is not written into Pulumi.yaml. Other machines need it in PULUMI_BACKEND_URL",
   );
