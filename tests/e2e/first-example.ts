@@ -28,6 +28,9 @@ printf 'Content-Type: text/plain\\r\\n\\r\\n'
 ls /app
 `;
 
+/** The password in db.env. `init` would offer to replace one that looks like a sample. */
+export const FIRST_PASSWORD = "Vt8qLm2Xw9Rk4ZpN";
+
 export interface Example {
   readonly world: World;
   readonly reader: Reader;
@@ -107,24 +110,29 @@ async function followReadme(world: World, reader: Reader, outside: Outside, choi
   const { source = (await pack(world.dir)).file, hasBalancer, storage, protection, registry } = choices;
   await reader.enter("../shop");
   for (const name of ["compose.yaml", ".dockerignore"]) await reader.save(name, textOf(name));
-  await reader.save("db.env", "POSTGRES_PASSWORD=a-long-password\n");
+  await reader.save("db.env", `POSTGRES_PASSWORD=${FIRST_PASSWORD}\n`);
   await reader.save("Dockerfile", DOCKERFILE);
   await reader.save("page.sh", PAGE);
   const [install = "", init = "", up = ""] = blockOf("README.md", "digitalocean-swarm init").split("\n");
   await reader.paste(
     install.replace(/[\d.]+(?=\.tgz)/, own => choices.version ?? own).replace("SOURCE", source),
   );
-  const interview = await reader.paste(init, [
+
+  const flags = [
+    ...(hasBalancer ? ["--load-balancer"] : []),
+    ...(registry === "chosen" ? ["--repository", outside.repository] : []),
+  ];
+  const interview = await reader.paste([init, ...flags].join(" "), [
     [/API token: /, world.lab.token],
-    [/(Region|Droplet size|Where to store).*\]: /, ""],
-    [/Add a load balancer.*: /, hasBalancer ? "yes" : ""],
-    [/Repository for.*: /, registry === "chosen" ? outside.repository : ""],
+    [/(Apply these changes|Region|Droplet size|Where to store).*\]: /, ""],
+    ...(choices.version ? [[/Add a load balancer.*: /, ""] as const] : []),
     [/User at .*: /, "me"],
     [/Password or token: /, "lab"],
     [/Protect the cluster.*: /, "no"],
     ...(protection ?? [[/\(Enter for none\): /, ""] as const]),
   ]);
-  assert.doesNotMatch(interview, /warning|Development settings/);
+  assert.doesNotMatch(interview, /warning| 2\. /);
+  if (!choices.version) assert.match(interview, /Values +encrypted: a copy of db\.env\s+SSH/);
   if (registry !== "chosen") assert.doesNotMatch(interview, /User at |docker login/);
   reader.workIn("deploy");
   const script = awaitingOnStock(...PROXY, "postgres:17") + (registry ? outside.trust : "");

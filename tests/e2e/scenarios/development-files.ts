@@ -2,6 +2,7 @@
 import * as assert from "node:assert/strict";
 import * as path from "node:path";
 
+import { quote } from "../../../components/common/quote";
 import { type Contents, save } from "../../compose/folder";
 import { type Example, withFirstExample } from "../first-example";
 import { pageOf } from "../https";
@@ -15,10 +16,29 @@ const site = (folder: string, data = "/app/uploads", port = 8000): Contents => (
 [ -e /app/.env ] && . /app/.env
 case $HTTP_USER_AGENT in order*) echo "$HTTP_USER_AGENT" >${data}/orders ;; esac
 printf 'Content-Type: text/plain\\r\\n\\r\\n'
-echo ${folder} version 1 $(cat ${data}/orders) $DEBUG $SECRET_KEY $INTERPOLATED
+echo ${folder} version 1 $(cat ${data}/orders) $DEBUG $SECRET_KEY $INTERPOLATED $(cat /notice.txt)
 `,
 });
 const web = (keys: string) => `services: { web: { ports: ["8000:8000"], ${keys} } }\n`;
+
+/** An env file whose lines libraries, Compose, YAML and Swarm's templates each read differently. */
+const AWKWARD_TEXT = `A_PASSWORD=Kq7$$Lm2Xw9Rt4Zp
+B_PASSWORD=Kq7$Lm2Xw9Rt4Zp # mail
+export C_PASSWORD=Kq7$Lm2Xw9Rt4Zq
+D_PASSWORD = Kq7$Lm2Xw9Rt4Zr
+E_PASSWORD="Kq7$Lm2Xw9Rt4Zs" # api
+F_PASSWORD=Kq7$Lm2Xw9Rt4Zt\r
+DEPLOY_KEY="-----BEGIN KEY-----\\nQUJDREVGR0g=\\n-----END KEY-----\\n"
+ZIP=01234
+VERSION=1.10
+FLAG=no
+BIG=12345678901234567890
+PIN=0012
+NOTHING=null
+JSON={"a":1}
+GREETING="grüß {{.Node.ID}} "
+TRUE_KEY=true
+`;
 
 /** Each application's files, and its page after the second release. */
 const APPLICATIONS: Readonly<Record<string, readonly [Contents, RegExp]>> = {
@@ -43,7 +63,7 @@ const APPLICATIONS: Readonly<Record<string, readonly [Contents, RegExp]>> = {
       "web/yarn.lock": "# lock\n",
       "compose.yaml": web('build: web, volumes: ["./web:/app"]'),
     },
-    /^web version 2 order-1$/,
+    /^web version 2 order-1 mounted-later$/,
   ],
   "mail-first": [
     {
@@ -67,6 +87,7 @@ const APPLICATIONS: Readonly<Record<string, readonly [Contents, RegExp]>> = {
     { ...site("."), ".env": "SECRET_KEY=changethis\nDEBUG=1\n", "compose.yaml": web("build: .") },
     /^\. version 2 0 [\da-f]{64}$/,
   ],
+  "env-text": [{ ...site("."), ".env": AWKWARD_TEXT, "compose.yaml": web("build: .") }, /^\. version 2$/],
 };
 const NAMES = Object.keys(APPLICATIONS);
 
@@ -82,6 +103,8 @@ async function twoReleases(example: Example): Promise<void> {
   const root = path.resolve(reader.clone, "../applications");
   for (const [name, [files]] of Object.entries(APPLICATIONS))
     await initialize(example, name, save(path.join(root, name), files));
+  // `init` only advises this, because their builds might read the file.
+  await reader.run(`echo .env | tee -a ${root}/{dotenv-in-image,env-text}/.dockerignore`);
   await reader.configure(
     { "ingress.domains": ["shop", ...NAMES].map(name => `${name}.example.org`) },
     "prod",
@@ -89,7 +112,7 @@ async function twoReleases(example: Example): Promise<void> {
   const up = async () =>
     assert.doesNotMatch(
       await reader.run("pulumi up --yes --skip-preview 2>&1"),
-      /warning: (services|variables)\S*:/,
+      /warning: (services|variables|storedFiles)\S*:/,
     );
   const visit = (name: string, agent: string, page: RegExp) =>
     world.eventually(120, `the page of ${name}`, async () =>
@@ -101,22 +124,31 @@ async function twoReleases(example: Example): Promise<void> {
   await up();
   for (const name of NAMES) await visit(name, "order-1", /version 1 order-1/);
 
+  save(root, {
+    "dev-beside-prod/.env.prod": "DEBUG=1\nSECRET_KEY=edited-on-this-machine\n",
+    "source-volume/notice.txt": "mounted-later\n",
+    "source-volume/compose.yaml": web('build: web, volumes: ["./web:/app", "./notice.txt:/notice.txt:ro"]'),
+  });
   // CI has no .env.
   await reader.run(`rm ${root}/*/.env
     find ${root} -name index.cgi -exec sed -i 's/version 1/version 2/' {} +
     printf set-for-production | pulumi config set --secret --path stacks.variables-vs-env-file.variables.SECRET_KEY`);
   await up();
   for (const [name, [, page]] of Object.entries(APPLICATIONS)) await visit(name, "visitor", page);
+  const mounted = await reader.run("digitalocean-swarm exec env-text_web base64 /app/.env");
+  assert.equal(Buffer.from(mounted, "base64").toString(), AWKWARD_TEXT);
   assert.doesNotMatch(await example.swarm("ssh manager-0 docker service ls"), /maildev/);
   assert.doesNotMatch(
     await reader.run("cat Pulumi.prod.yaml && pulumi stack export"),
-    /set-for-production|long-production-value/,
+    /set-for-production|long-production-value|only-for-my-laptop|Lm2Xw9Rt4Z/,
   );
 }
 
 interface Written {
   readonly compose: string;
   readonly overrides: readonly string[];
+  readonly envFiles: readonly string[];
+  readonly storedFiles?: Readonly<Record<string, string>>;
   readonly variables?: { readonly SECRET_KEY?: string };
 }
 
@@ -132,12 +164,21 @@ async function initialize({ world, reader }: Example, name: string, folder: stri
     [/\]: |\(Enter for none\): /, ""],
   ]);
   const dir = path.join(folder, "deploy");
-  const stack = JSON.parse(
+  const { storedFiles = {}, ...stack } = JSON.parse(
     await reader.run(`pulumi config get --cwd ${dir} --path stacks.${name}`),
   ) as Written;
-  const [compose, ...overrides] = [stack.compose, ...stack.overrides].map(file => path.join(dir, file));
-  await reader.configure({ [`stacks.${name}`]: { ...stack, compose, overrides } }, "prod");
-  const key = `--path stacks.${name}.variables.SECRET_KEY`;
-  if (stack.variables?.SECRET_KEY)
-    await reader.run(`pulumi config get --cwd ${dir} ${key} | pulumi config set --secret ${key}`);
+  const moved = (file: string) => path.join("../../applications", name, "deploy", file);
+  const paths = {
+    compose: moved(stack.compose),
+    overrides: stack.overrides.map(moved),
+    envFiles: stack.envFiles.map(moved),
+  };
+  await reader.configure({ [`stacks.${name}`]: { ...stack, ...paths } }, "prod");
+
+  const key = (setting: string) => `--path ${quote(`stacks.${name}.${setting}`)}`;
+  const copySecret = (from: string, to = from) =>
+    reader.run(`pulumi config get --cwd ${dir} ${key(from)} | pulumi config set --secret ${key(to)}`);
+  if (stack.variables?.SECRET_KEY) await copySecret("variables.SECRET_KEY");
+  for (const file of Object.keys(storedFiles))
+    await copySecret(`storedFiles["${file}"]`, `storedFiles["${moved(file)}"]`);
 }

@@ -8,7 +8,7 @@ import { BYTES } from "../../../components/swarm/commands/script-archive";
 import { PLACE } from "../../../components/swarm/commands/script-copy";
 import { ask } from "../account-api";
 import { containersOf } from "../data";
-import { type Example, withFirstExample } from "../first-example";
+import { type Example, FIRST_PASSWORD, withFirstExample } from "../first-example";
 import { failuresDuring, pageOf } from "../https";
 import { Ledger } from "../ledger";
 import { say } from "../make-world";
@@ -32,7 +32,7 @@ export const FIRST_EXAMPLE: readonly Scenario[] = [
           assert.equal(await pageOf(site), "Dockerfile\ncgi-bin\ncompose.yaml\npage.sh\n");
           assert.deepEqual(
             (await reader.run("cat Pulumi.prod.yaml")).match(/repository: \w+|registries|secure:/g)?.sort(),
-            ["repository: cluster", "secure:"],
+            ["repository: cluster", "secure:", "secure:"],
           );
           assert.doesNotMatch(
             await reader.run("pulumi preview --expect-no-changes 2>&1"),
@@ -77,7 +77,7 @@ async function tutorial({
   );
   assert.deepEqual([pings.length > 0, pings.filter(ping => ping.isFailure)], [true, []]);
   const saved = await reader.run("cat Pulumi.prod.yaml && pulumi stack export");
-  for (const secret of [storage.forVolumes.secretAccessKey, PASSPHRASE, url])
+  for (const secret of [storage.forVolumes.secretAccessKey, PASSPHRASE, FIRST_PASSWORD, url])
     assert.ok(!saved.includes(secret), secret);
 
   world.adopt(await reader.run("pulumi stack output --json --show-secrets"));

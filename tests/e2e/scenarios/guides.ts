@@ -38,7 +38,7 @@ const STEPS: readonly Step[] = [
   follow("https"),
   ({ reader, url }) => reader.follow("docs/alerts.md", undefined, [[VALUE, url]]),
   serviceAndJob,
-  ...["commands", "configure", "networking", "backups"].map(page => follow(page)),
+  ...["production", "commands", "configure", "networking", "backups"].map(page => follow(page)),
   redirectWww,
   databasePassword,
   moveState,

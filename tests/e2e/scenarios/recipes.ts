@@ -4,6 +4,7 @@ import * as path from "node:path";
 
 import execa from "execa";
 
+import { FIRST_PASSWORD } from "../first-example";
 import { failuresDuring, pageOf } from "../https";
 import { blockOf, PASSPHRASE, runnableIn, VALUE } from "../reader";
 import { addToCompose, type Tutorial } from "../tutorial";
@@ -62,10 +63,12 @@ function logIn({ reader }: Tutorial, password: string, stack = "prod"): Promise<
 
 export async function databasePassword(tutorial: Tutorial): Promise<void> {
   const { reader } = tutorial;
-  await reader.save("../db.env", `POSTGRES_PASSWORD=${PASSWORD}\n`);
-  await reader.follow(PAGE, "A database password", [[/Enter new password.*: |Enter it again: /, PASSWORD]]);
+  await reader.follow(PAGE, "A database password", [
+    [VALUE, PASSWORD],
+    [/Enter new password.*: |Enter it again: /, PASSWORD],
+  ]);
   await logIn(tutorial, "$POSTGRES_PASSWORD");
-  await assert.rejects(logIn(tutorial, "a-long-password"), /password authentication failed/);
+  await assert.rejects(logIn(tutorial, FIRST_PASSWORD), /password authentication failed/);
 }
 
 export async function moveState({ reader, storage }: Tutorial): Promise<void> {
@@ -78,12 +81,12 @@ export async function moveState({ reader, storage }: Tutorial): Promise<void> {
   assert.match(await reader.run("pulumi whoami --json"), /s3:\/\/shop-state/);
 }
 
-/** The new laptop has another address, and only the repository, db.env, the bucket's key, Pulumi's providers and the base image's login. */
+/** The new laptop has another address, and only the repository, the bucket's key, Pulumi's providers and the base image's login. */
 export async function newLaptop({ reader, site }: Tutorial): Promise<void> {
   await reader.run(`pulumi config set --path 'firewall.sshFrom[0]' 203.0.113.7 && pulumi up --yes --skip-preview
     cd .. && touch NEW-LAPTOP && git init --quiet && git add --all -- . ':!db.env'
     git -c user.name=test -c user.email=test@example.org commit --quiet --message shop
-    git clone --quiet . ../laptop && cp db.env ../laptop && rm -r ../shop
+    git clone --quiet . ../laptop && rm -r ../shop
     find ~/.pulumi -mindepth 1 -maxdepth 1 ! -name plugins -exec rm -r {} +
     rm -rf ~/.ssh "$XDG_CACHE_HOME/digitalocean-swarm"`);
   const folder = path.join(reader.clone, "../laptop/deploy");
