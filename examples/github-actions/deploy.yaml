@@ -1,4 +1,5 @@
 # Previews each pull request, and deploys main. Copy this file to .github/workflows/deploy.yaml.
+# The runner has only committed files, so other env files must be in the stack's `storedFiles`, as `init` proposes.
 name: deploy
 on:
   pull_request:
