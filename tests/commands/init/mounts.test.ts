@@ -1,0 +1,154 @@
+import type { Contents } from "../../compose/folder";
+import { built, commit, interview, printed, programs, readBack } from "./harness";
+
+const MOUNTED = { "compose.yaml": built("volumes: [.:/app]") };
+const withVolume = (mounts: string, keys = "") => ({
+  "compose.yaml": `${built(`volumes: [${mounts}], ${keys}`)}volumes: { files: }`,
+});
+
+describe("data", () => {
+  const DJANGO = {
+    "site/settings.py":
+      'DATABASES = {"default": {"ENGINE": "django.db.backends.sqlite3", "NAME": "db.sqlite3"}}',
+  };
+  const IN_FOLDER = {
+    ...MOUNTED,
+    "app.py": 'import sqlite3; sqlite3.connect("data/app.db")',
+    ".gitignore": "data/\n",
+  };
+
+  test.each<[string, Contents, RegExp]>([
+    ["among the code", { ...DJANGO, "db.sqlite3": "rows" }, /\(db.sqlite3\)/],
+    [
+      "beside a schema",
+      {
+        ".env": 'DATABASE_URL="file:./dev.db"',
+        "prisma/dev.db": "rows",
+        "prisma/schema.prisma": "// schema",
+      },
+      /\(DATABASE_URL\)/,
+    ],
+    [
+      "that only .env names",
+      {
+        ".env": "DB_CONNECTION=sqlite",
+        "database/.gitignore": "*.sqlite*",
+        "database/migrations/a.php": "<?php",
+        "storage/app/.keep": "",
+      },
+      /\(DB_CONNECTION\)/,
+    ],
+    [
+      "beside a source mount and a volume",
+      { ...DJANGO, ...withVolume(".:/app, files:/app/media") },
+      /settings.py.*unless its file is in \/app\/media/,
+    ],
+    ["beside a volume", { ...DJANGO, ...withVolume("files:/app/media") }, /settings.py/],
+    [
+      "at a path outside the volume",
+      withVolume("files:/data", "environment: [DB=/database/app.db]"),
+      /\(DB\).*release\.$/,
+    ],
+    [
+      "server without a volume",
+      { "compose.yaml": built("", "db: { image: postgres },") },
+      /db: is a database without a volume/,
+    ],
+  ])("a database %s gets the warning that DATA IS LOST", async (_name, files, cause) => {
+    await interview({ ...MOUNTED, ...files });
+    expect(/warning: .*DATA IS LOST.*/.exec(printed)?.[0]).toMatch(cause);
+  });
+
+  test("a database in a volume gets no warning", async () => {
+    await interview(withVolume("files:/data", "environment: [DB=/data/app.db]"));
+    expect(printed).not.toContain("warning");
+  });
+
+  test.each<[Contents, string]>([
+    [{ "data/app.db": "rows" }, "data/*\n"],
+    [{}, ""],
+  ])("an ignored data folder with %j gets a volume that starts empty", async (local, ignored) => {
+    commit(IN_FOLDER);
+    expect((await interview(local)).containers.web?.mounts).toEqual(["data:/app/data"]);
+    expect(programs.read(".dockerignore")).toBe(`.dockerignore\n${ignored}deploy\n`);
+  });
+
+  describe.each([{}, { yes: true }])("with %j", flags => {
+    test.each([true, false])("no volume freezes shipped files (in Git: %s)", async isCommitted => {
+      const files = { ...MOUNTED, "data/prices.json": '{"book": 10}' };
+      if (isCommitted) commit(files);
+      expect((await interview(files, {}, flags)).containers.web?.mounts).toEqual([]);
+      expect(printed).toContain("has no volume at /app/data");
+    });
+
+    test.each(["files:/srv/uploads/vendor", "files:/app/uploads/vendor"])("%s stays", async mount => {
+      expect((await interview(withVolume(`.:/app, ${mount}`), {}, flags)).containers.web?.mounts).toEqual([
+        mount,
+      ]);
+    });
+  });
+
+  test.each([
+    ["", ["files:/usr/local/bundle/gems"]],
+    ["remove", []],
+  ])("for a volume that may freeze dependencies, the answer %j leaves %j", async (answer, mounts) => {
+    const files = { ...withVolume(".:/app, files:/usr/local/bundle/gems"), "data/rates.csv": "country,tax" };
+    expect((await interview(files, { "The volume files": [answer] })).containers.web?.mounts).toEqual(mounts);
+  });
+
+  test("a dollar sign in a folder's name is not a variable", async () => {
+    const { containers } = await interview(MOUNTED, {}, { yes: true, volumes: "/app/$files" });
+    expect(containers.web?.mounts).toEqual([expect.stringMatching(/:\/app\/\$files$/)]);
+  });
+});
+
+describe("after `init`", () => {
+  const ENV = "DEBUG=true\nSECRET_KEY=changeme\nSITE_TITLE=old\n";
+  const KEYS = "env_file: .env, volumes: [.:/app]";
+  beforeEach(() => interview({ "compose.yaml": built(KEYS), ".env": ENV }));
+
+  test.each<[string, string, object]>([
+    [
+      "folder",
+      built("volumes: [.:/app, ./uploads:/srv/uploads]"),
+      { web: { mounts: ["uploads:/srv/uploads"] } },
+    ],
+    [
+      "folder among the code",
+      built("volumes: [.:/app, ./uploads:/app/uploads]"),
+      { web: { mounts: ["uploads:/app/uploads"] } },
+    ],
+    [
+      "volume, shared or not,",
+      `${built("volumes: [.:/app, files:/files, shared:/app/uploads]", "edge: { image: nginx, volumes: [shared:/html:ro] },")}volumes: { files: , shared: }`,
+      { web: { mounts: ["files:/files", "shared:/app/uploads"] }, edge: { mounts: ["shared:/html:ro"] } },
+    ],
+    ["port", built(KEYS).replace('3000"', '3000", "2222:22"'), { web: { ports: ["2222:22/tcp"] } }],
+    [
+      "value",
+      built(`${KEYS}, environment: [SITE_TITLE=new, LITERAL=arrives]`),
+      { web: { environment: { SITE_TITLE: "new", LITERAL: "arrives" } } },
+    ],
+  ])("a new %s is deployed", (_name, compose, expected) => {
+    programs.write("compose.yaml", compose);
+    expect(readBack().containers).toMatchObject(expected);
+  });
+
+  test("a new service gets production's values of the env file", () => {
+    programs.write("compose.yaml", built(KEYS, "worker: { build: ., env_file: .env },"));
+    const { web, worker } = readBack().containers;
+    expect(worker?.environment).toEqual({ ...web?.environment, DEBUG: "false" });
+  });
+
+  test("the preview names each new line of the env file, without its value", () => {
+    expect(readBack().warnings).toEqual([]);
+    programs.write("compose.yaml", built(`${KEYS}, environment: ["REQUIRE_LOGIN=\${REQUIRE_LOGIN:-false}"]`));
+    programs.write(".env", `${ENV}REQUIRE_LOGIN=true\nMAIL_API_KEY=added-later\n`);
+
+    const warnings = readBack().warnings.join("\n");
+    expect(warnings).toContain("REQUIRE_LOGIN");
+    expect(warnings).toContain("MAIL_API_KEY");
+    expect(warnings).not.toContain("added-later");
+    expect(printed).toContain("Production does not see later edits");
+  });
+});
