@@ -29,3 +29,26 @@ export function isCommitted(file: string): boolean {
   const isTracked = git(folder, "ls-files", "--error-unmatch", "--", name) !== undefined;
   return isTracked && git(folder, "status", "--porcelain", "--", name) === "";
 }
+
+/** Returns who is acting: the user who started a GitHub workflow, Git's user name, or the login. */
+export function currentUser(folder = "."): string {
+  const { GITHUB_ACTOR, USER, USERNAME, LOGNAME } = process.env;
+  const names = [GITHUB_ACTOR, git(folder, "config", "user.name")?.trim(), USER, USERNAME, LOGNAME];
+  return names.find(Boolean) ?? "unknown";
+}
+
+/** Where a release comes from. Without Git, `commit` and `subject` are empty. */
+export interface Origin {
+  readonly commit: string;
+  readonly subject: string;
+  /** Whether the checkout has uncommitted changes or untracked files. */
+  readonly dirty: boolean;
+  readonly who: string;
+}
+
+export function originOf(folder: string): Origin {
+  const head = git(folder, "log", "-1", "--no-show-signature", "--format=%H%n%<(200,trunc)%s") ?? "";
+  const [commit = "", subject = ""] = head.split("\n");
+  const dirty = commit !== "" && git(folder, "status", "--porcelain", "--untracked-files=normal") !== "";
+  return { commit, subject: subject.trimEnd(), dirty, who: currentUser(folder) };
+}

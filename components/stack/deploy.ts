@@ -63,7 +63,7 @@ export function deploy(
   // `release`, `plain`, `built`, the mounts and the local folders are sent on stdin but left out of the triggers, because they only
   // affect how a change is applied. For example, editing only `depends_on` does not redeploy the stack. Neither does
   // editing the files in a local folder whose bind mount was replaced by a volume.
-  const { release, plain, built } = real;
+  const { release, plain, built, origin } = real;
   const mounts = real.apply(async ({ file }) => mountsOf(name, file, await context.history));
   const stdin = pulumi
     .all([asked, real.apply(compose => foldersForManager(name, compose)), mounts])
@@ -75,6 +75,8 @@ export function deploy(
         release,
         plain,
         built,
+        // Not a trigger either: a commit that changes no input deploys nothing.
+        origin,
         // Without an ingress, these are the stack's URLs.
         address: connection.host,
         http_ranges: pulumi.output(context.openPorts).apply(open => httpRanges(open ?? ALL_PORTS)),

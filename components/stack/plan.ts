@@ -2,11 +2,13 @@
 import * as pulumi from "@pulumi/pulumi";
 
 import { raise } from "../common/errors";
+import { type Origin, originOf } from "../common/git";
 import { deferred } from "../common/run";
 import { withoutState } from "../last-state/read";
 import { provideImages } from "./build/images";
 import type { Upload } from "./build/upload";
 import { type Compose, inspectCompose, readCompose } from "./compose/compose";
+import { folderOf } from "./compose/load/files";
 import { HIDDEN } from "./compose/load/variables";
 import { mapValues } from "./compose/tree";
 import type { StackContext } from "./context";
@@ -18,7 +20,7 @@ import { secretNames, unusedVariables, variablesAsText } from "./variables";
 /** The desired state of a stack, as read from its compose files. */
 export interface Plan {
   /** The stack with all its values, and the names of the images that are built for it. Secret. */
-  readonly real: pulumi.Output<Compose & { readonly built: string[] }>;
+  readonly real: pulumi.Output<Compose & { readonly built: string[]; readonly origin: Origin }>;
   /** The stack with each secret value replaced by `HIDDEN`, for display in a preview. */
   readonly shown: pulumi.Output<Compose>;
   /** What must be sent to the cluster's image store before a deployment. */
@@ -73,6 +75,7 @@ export function planOf(context: StackContext): Plan {
     // masks only the secret variables.
     const masked = secret.length > 0 ? readCompose({ ...requested, variables, secrets }) : real;
     const passwords = real.passwords.map(([, value]) => value);
+    const origin = originOf(folderOf(given.files));
     const building = {
       subject,
       stack: name,
@@ -103,7 +106,7 @@ export function planOf(context: StackContext): Plan {
       value => volumeNames.some(volume => volume.includes(value)) && !passwords.includes(value),
     );
     const plain = [...real.plain, ...inNames, ...inVolumes].filter(value => !secrets.includes(value));
-    return { real: { ...real, hidden, plain, built }, shown, masked };
+    return { real: { ...real, hidden, plain, built, origin }, shown, masked };
   });
   pulumi.all([both.masked, openPorts]).apply(([compose, open]) => {
     for (const warning of open ? closedPorts(compose, open) : []) void pulumi.log.warn(warning, parent);

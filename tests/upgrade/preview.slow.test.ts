@@ -124,6 +124,7 @@ const NO_TRIGGERS = [
   "setting_prefix",
   "address",
   "http_ranges",
+  "origin",
 ];
 /** The contents of a stack's configs, or their versions. No kept stack has secrets. */
 interface ByKind {

@@ -28,6 +28,15 @@ class Release(TypedDict, total=False):
     container_name: str
 
 
+class Origin(TypedDict):
+    """Where a release comes from. Without Git, `commit` and `subject` are empty."""
+
+    commit: str
+    subject: str
+    dirty: bool
+    who: str
+
+
 class WithAdvice(TypedDict, total=False):
     # Replaces the usual advice, for a folder with code that is also in the image.
     advice: str
@@ -104,6 +113,8 @@ class Request:
     http_ranges: Sequence[Sequence[int]] = ()
     # The path of the stack's settings in the configuration, such as "stacks.shop.". Empty in a program.
     setting_prefix: str = ""
+    # The checkout and the person that this deployment comes from.
+    origin: Origin = field(default_factory=lambda: Origin(commit="", subject="", dirty=False, who=""))
 
     def setting(self, key: str) -> str:
         """Returns a setting of the stack as the user writes it."""
