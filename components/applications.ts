@@ -5,6 +5,7 @@ import type { ClusterConfig } from "./config";
 import { SwarmIngress } from "./ingress/swarm-ingress";
 import { hasUrl, urlAt } from "./network/ports";
 import { savedValues } from "./saved-config";
+import type * as SharedEnvFiles from "./shared-env-files";
 import { configuredStacks } from "./stack/setting-names";
 import { type ServiceOutput, SwarmStack } from "./stack/swarm-stack";
 import type { SwarmCluster } from "./swarm-cluster";
@@ -20,6 +21,7 @@ export function applicationsOn(
   const ingress = wanted && new SwarmIngress("ingress", { ...wanted, cluster: cluster.access });
   const entries = Object.entries(stacks);
   if (entries.length === 0) return ingress ? { ingressAddress: ingress.address } : {};
+  if (pulumi.runtime.isDryRun()) warnOfSharedEnvFiles();
   const asSaved = secrecy();
   const made = entries.map(([name, { compose, variables = {}, ...args }]) => {
     configuredStacks().add(name);
@@ -37,6 +39,13 @@ export function applicationsOn(
     ? all.apply(services => services.flatMap(service => service.urls))
     : urlsOfPorts(cluster, all);
   return { services: Object.fromEntries(made), ...(ingress && { ingressAddress: ingress.address }), urls };
+}
+
+function warnOfSharedEnvFiles(): void {
+  // Like `SwarmStack`, load the compose parser only if there is a stack.
+  // eslint-disable-next-line @typescript-eslint/no-require-imports
+  const { sharedEnvFileWarnings } = require("./shared-env-files") as typeof SharedEnvFiles;
+  for (const warning of sharedEnvFileWarnings()) void pulumi.log.warn(warning);
 }
 
 /** Returns a URL at the control endpoint for each published port that is open to everyone. */

@@ -19,7 +19,14 @@ export class SavedValue {
 
 /** Returns this project's plain-text values in Pulumi.STACK.yaml, keyed by property path: `stacks.shop.variables.TAG`. */
 export function savedValues(): ReadonlyMap<string, SavedValue> {
-  const file = path.join(pulumi.getRootDirectory() || ".", `Pulumi.${pulumi.getStack()}.yaml`);
+  return new Map(
+    Object.entries(savedConfig(pulumi.getStack())).flatMap(([key, value]) => leavesOf(value, key)),
+  );
+}
+
+/** Returns the configuration of one of the project's Pulumi stacks, with a `SavedValue` for each scalar. */
+export function savedConfig(stack: string): Record<string, unknown> {
+  const file = path.join(pulumi.getRootDirectory() || ".", `Pulumi.${stack}.yaml`);
   // Parse as YAML 1.1 to match Pulumi, which reads `012` as an octal number.
   const document = parseDocument(existsSync(file) ? readFileSync(file, "utf8") : "", { version: "1.1" });
   visit(document, {
@@ -32,12 +39,15 @@ export function savedValues(): ReadonlyMap<string, SavedValue> {
       else if (role !== "key" && value !== null) scalar.value = new SavedValue(source, isString);
     },
   });
-  const { config } = (document.toJS({ maxAliasCount: -1 }) ?? {}) as { config?: object | null };
+  const { config } = (document.toJS({ maxAliasCount: -1 }) ?? {}) as {
+    config?: Record<string, unknown> | null;
+  };
   const prefix = `${pulumi.getProject()}:`;
-  return new Map(
-    Object.entries(config ?? {}).flatMap(([key, value]) =>
-      leavesOf(value, key.startsWith(prefix) ? key.slice(prefix.length) : key),
-    ),
+  return Object.fromEntries(
+    Object.entries(config ?? {}).map(([key, value]) => [
+      key.startsWith(prefix) ? key.slice(prefix.length) : key,
+      value,
+    ]),
   );
 }
 

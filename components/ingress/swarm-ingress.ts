@@ -6,7 +6,7 @@ import { Reader } from "../common/reader";
 import { deferred, known } from "../common/run";
 import { balancerWithoutProxyProtocol } from "../last-state/ingress";
 import { type AccessOutput, recordIngress, withOwnCluster } from "../ssh/access";
-import { registerIngress } from "../stack/own-ingress";
+import { proxyStacks, registerIngress } from "../stack/own-ingress";
 import { SwarmStack } from "../stack/swarm-stack";
 import { INGRESS, type SwarmIngressArgs } from "./args";
 import { makeBalancer } from "./balancer";
@@ -154,6 +154,7 @@ export class SwarmIngress extends pulumi.ComponentResource {
     const redeploy = pulumi
       .all([site.maintenance, args.redeploy ?? ""])
       .apply(words => words.join(" ").trim());
+    proxyStacks().add(name);
     return new SwarmStack(name, { cluster, compose, registries, dockerConfig, redeploy }, { parent: this });
   }
 }

@@ -1,7 +1,38 @@
 /** Extracts facts about `SwarmStack`s from the Pulumi state saved by the last update. */
+import type { Origin } from "../common/git";
 import { oncePerRun } from "../common/run";
 import { type LastState, lastState } from "./read";
 import type { CommandOutputs } from "./swarm";
+
+/** The connection of a stack's Commands. It also has the keys, and any bastion. */
+type LastLogin = CommandOutputs["connection"] & { readonly host: string };
+
+/** The part of a deployment's input that a preview compares. Secret. */
+export interface Deployment {
+  readonly compose: unknown;
+  readonly contents: Readonly<Record<string, Readonly<Record<string, string>>>>;
+  readonly redeploy?: string;
+  readonly prune?: boolean;
+  readonly origin?: Origin;
+}
+
+/** A deployment with hashes for values. They have no key, so they are as secret as the values. */
+export interface Snapshot extends Omit<Deployment, "compose" | "contents"> {
+  readonly services: Readonly<Record<string, ServiceSnapshot>>;
+}
+
+export interface ServiceSnapshot {
+  readonly settings: Readonly<Record<string, string>>;
+  readonly variables: Readonly<Record<string, string>>;
+  /** The variables of each mounted env file, by the file's key in `settings`. */
+  readonly envFiles: Readonly<Record<string, Readonly<Record<string, string>>>>;
+}
+
+/** A successful deployment, and the services that later ones have tried to change. */
+export interface Attempts {
+  readonly before: Snapshot;
+  readonly touched: readonly string[];
+}
 
 /** A Docker stack that is recorded in the last Pulumi state. */
 interface LastStack {
@@ -11,6 +42,7 @@ interface LastStack {
   readonly stem: string;
   /** The SSH host key of its cluster's managers. */
   readonly hostKey?: string;
+  readonly login?: LastLogin;
   readonly removesVolumes: boolean;
   /** Whether the stored script for its removal obeys `deletionProtection`. Up to version 0.7.0, it does not. */
   readonly obeysProtection: boolean;
@@ -26,6 +58,8 @@ export interface MountRecord {
   readonly clusterId?: string;
   /** Set when a deployment follows a successful one, whose Command a failure would remove from the state. */
   readonly wasDeployed?: true;
+  /** Current only while the state has no deploy Command. */
+  readonly attempts?: Attempts;
 }
 
 /**
@@ -46,6 +80,9 @@ export interface StackHistory {
   readonly attempt: number;
   /** The triggers of the last deployment that succeeded. */
   readonly deployedFor?: readonly string[];
+  /** The input of the last deployment, unless it failed. */
+  readonly deployment?: Deployment;
+  readonly login?: LastLogin;
   /** The keys of the volumes that the last deployment created from local folders. */
   readonly folders: readonly string[];
   /** Absent if the stack is new, or if the state has format 4 or lower. */
@@ -71,14 +108,19 @@ export async function historyOf(stem: string, name: string): Promise<StackHistor
   // The deploy Command's second trigger holds the settings of the last deployment: see `triggers` in stack/deploy.ts.
   const settings = deployedFor?.[1] as { readonly versions?: { readonly folders?: object } } | undefined;
   const records = mountRecords(state);
+  const namesakes = last.filter(stack => stack.name === name);
+  const same = namesakes.find(stack => stack.stem === stem) ?? namesakes.at(0);
+  const stdin = same && state.byName<CommandOutputs>("Command").get(`${same.stem}-stack-deploy`)?.stdin;
   return {
     // A renamed `SwarmStack` finds its record by the name in the swarm.
     record: records.get(`${stem}-stack-mounts`) ?? [...records.values()].find(({ stack }) => stack === name),
     isKnown: state.readError === undefined,
-    isNew: !last.some(stack => stack.name === name),
+    isNew: !same,
     removed: undeclaredStacks(state),
     attempt: Number(copiedFor.split("#")[1]) + (deployedFor?.includes(copiedFor) ? 0 : 1),
     deployedFor,
+    deployment: stdin ? (JSON.parse(stdin) as Deployment) : undefined,
+    login: same?.login,
     folders: Object.keys(settings?.versions?.folders ?? {}),
   };
 }
@@ -117,6 +159,7 @@ export function stacksIn(state: LastState): LastStack[] {
       name,
       stem: command.replace(/-stack-remove.*$/, ""),
       hostKey: outputs.connection?.hostKey,
+      login: outputs.connection?.host ? { ...outputs.connection, host: outputs.connection.host } : undefined,
       removesVolumes: volumes === "remove",
       obeysProtection: String(outputs.stdin).includes("digitalocean-swarm.data.protected"),
     };

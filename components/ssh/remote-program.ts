@@ -74,10 +74,9 @@ export class RemoteProgram {
   public async response<Response>(seconds: number): Promise<Response> {
     let timer: NodeJS.Timeout | undefined;
     const timeout = new Promise<never>((_, reject) => {
-      timer = setTimeout(
-        () => reject(new RemoteError(`it did not respond within ${seconds} s`, null)),
-        seconds * 1000,
-      );
+      const giveUp = () => reject(new RemoteError(`it did not respond within ${seconds} s`, null));
+      // First read a response that has arrived while this process was busy.
+      timer = setTimeout(() => setImmediate(giveUp), seconds * 1000);
     });
     const line = await Promise.race([this.nextLine(), timeout]).finally(() => clearTimeout(timer));
     // The keys are not needed after the login, and a killed process could not remove them.

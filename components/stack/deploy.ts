@@ -5,6 +5,7 @@ import { remote } from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
 
 import { known, oncePerRun } from "../common/run";
+import type { Deployment } from "../last-state/stacks";
 import { httpRanges } from "../network/ports";
 import type { OwnCluster } from "../ssh/access";
 import { SilenceWatch } from "../ssh/silence";
@@ -17,6 +18,8 @@ import { foldersForManager } from "./folders";
 import { loginsIn } from "./logins";
 import { mountsOf, recordMounts } from "./mounts";
 import type { Plan } from "./plan";
+import { previewRelease } from "./preview/preview";
+import { snapshotOf } from "./preview/snapshot";
 
 /**
  * The deployment script extends `timeoutSeconds` by the waits that the compose file asks for, such as `stop_grace_period`.
@@ -38,12 +41,9 @@ type VersionOf = (value: unknown) => string;
  *
  * @param removal - The Command that removes the stack. It must be in Pulumi's state before anything is deployed.
  */
-export function deploy(
-  context: StackContext,
-  { real, shown, upload }: Plan,
-  removal: pulumi.Resource,
-): remote.Command {
+export function deploy(context: StackContext, plan: Plan, removal: pulumi.Resource): remote.Command {
   const { resourceName, name, args, parent, connection, seconds } = context;
+  const { real, shown, upload } = plan;
   const { redeploy = "", prune = true, rollback = true } = args;
   const registries = pulumi
     .output({ named: args.registries ?? [], config: args.dockerConfig })
@@ -100,13 +100,18 @@ export function deploy(
   const attempt = pulumi.interpolate`${versions.all} #${attemptNumber(context)}`.apply(next =>
     afterUpload(context, upload, next),
   );
+  // Like the last deployment, this one is read from its JSON.
+  const snapshot = pulumi
+    .jsonStringify({ compose: real.file, contents: real.contents, redeploy, prune, origin })
+    .apply(json => snapshotOf(JSON.parse(json) as Deployment));
+  const previewed = previewRelease(context, plan, snapshot, attempt);
   const copied = copyScripts(context, attempt);
   watchManager(context, attempt, copied);
   const deployed = new remote.Command(
     `${resourceName}-stack-deploy`,
     {
       connection,
-      create: context.history.then(({ removed }) => {
+      create: Promise.all([context.history, previewed]).then(([{ removed }]) => {
         const names = [name, ...removed.map(stack => stack.name)].join(" ");
         // The time limit covers waiting for other deployments, removing network aliases, deploying, checking routes and
         // rolling back.
@@ -123,7 +128,7 @@ export function deploy(
     {
       parent,
       protect: false,
-      dependsOn: [removal, copied, recordMounts(context, mounts, attempt, copied)],
+      dependsOn: [removal, copied, recordMounts(context, mounts, snapshot, attempt, copied)],
       deleteBeforeReplace: true,
       // Redeploy only when the triggers change. In particular, `create` contains the names of other stacks that were
       // removed, and removing another stack must not redeploy this one.

@@ -5,10 +5,11 @@
 import { local } from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
 
-import type { MountRecord, StackHistory } from "../last-state/stacks";
+import type { MountRecord, Snapshot, StackHistory } from "../last-state/stacks";
 import { HIDDEN } from "./compose/load/variables";
 import { listOf, own, treeOf } from "./compose/tree";
 import type { StackContext } from "./context";
+import { withAttempt } from "./preview/snapshot";
 
 /** A stack's mounts, as input for the deployment script. */
 export interface Mounts {
@@ -40,31 +41,34 @@ function sourcesIn(stack: string, file: unknown): string[] {
 
 /**
  * Saves the mounts in a Command that runs nothing. It is updated in place before each deployment, so the record survives a
- * deployment that fails or is interrupted.
+ * deployment that fails or is interrupted. For the same reason, it holds what the next preview compares with.
  *
  * @param copied - The upload of the scripts. Waiting for it keeps a mount out of the record while the manager is unreachable.
  */
 export function recordMounts(
   { resourceName, name, parent, clusterId, history }: StackContext,
   mounts: pulumi.Output<Mounts>,
+  snapshot: pulumi.Output<Snapshot>,
   attempt: pulumi.Output<string>,
   copied: pulumi.Resource,
 ): pulumi.Resource {
   const stdin = pulumi
-    .all([mounts, clusterId, attempt])
-    .apply(async ([{ earlier_mounts, new_mounts }, id, next]) => {
-      const { record, deployedFor } = await history;
+    .all([mounts, clusterId, attempt, snapshot])
+    .apply(async ([{ earlier_mounts, new_mounts }, id, next, planned]) => {
+      const last = await history;
+      const { record, deployedFor } = last;
       return JSON.stringify({
         stack: name,
         mounts: [...earlier_mounts, ...new_mounts],
         clusterId: id,
         // The record changes only together with the stack, so that an unchanged `pulumi up` changes nothing.
         wasDeployed: deployedFor && !deployedFor.includes(next) ? true : record?.wasDeployed,
+        attempts: deployedFor?.includes(next) ? record?.attempts : withAttempt(last, planned),
       } satisfies MountRecord);
     });
   return new local.Command(
     `${resourceName}-stack-mounts`,
-    { stdin },
+    { stdin: pulumi.secret(stdin) },
     { parent, protect: false, dependsOn: copied },
   );
 }

@@ -14,6 +14,9 @@ export interface OwnIngress {
   readonly certificateNames?: readonly string[];
 }
 
+/** The Pulumi names of the stacks that run an ingress's proxy. */
+export const proxyStacks = oncePerRun(() => new Set<string>());
+
 const byCluster = oncePerRun(() => new Map<pulumi.Resource, OwnIngress>());
 
 export function registerIngress(cluster: pulumi.Resource, ingress: OwnIngress): void {

@@ -7,7 +7,7 @@ import { deferred } from "../common/run";
 import { withoutState } from "../last-state/read";
 import { provideImages } from "./build/images";
 import type { Upload } from "./build/upload";
-import { type Compose, inspectCompose, readCompose } from "./compose/compose";
+import { type Compose, inspectCompose, readCompose, type Sources } from "./compose/compose";
 import { folderOf } from "./compose/load/files";
 import { HIDDEN } from "./compose/load/variables";
 import { mapValues } from "./compose/tree";
@@ -23,6 +23,8 @@ export interface Plan {
   readonly real: pulumi.Output<Compose & { readonly built: string[]; readonly origin: Origin }>;
   /** The stack with each secret value replaced by `HIDDEN`, for display in a preview. */
   readonly shown: pulumi.Output<Compose>;
+  /** What the stack was read from. Secret. */
+  readonly sources: pulumi.Output<Sources>;
   /** What must be sent to the cluster's image store before a deployment. */
   readonly upload: Promise<Upload | undefined>;
 }
@@ -119,5 +121,5 @@ export function planOf(context: StackContext): Plan {
         raise(subject, reservedPorts(compose, { ssh: port }));
         return compose;
       });
-  return { real: pulumi.secret(real), shown: both.shown, upload: uploading };
+  return { real: pulumi.secret(real), shown: both.shown, sources: pulumi.secret(sources), upload: uploading };
 }

@@ -12,7 +12,7 @@ import { machineErrors } from "../ssh/machine";
 import { resultOf } from "../swarm/commands/result";
 import { STACK, type SwarmStackArgs } from "./args";
 import { connectionTo, type StackContext } from "./context";
-import { deploy } from "./deploy";
+import type * as Deployments from "./deploy";
 import type * as Plans from "./plan";
 import { removal } from "./removal";
 import { namesOf } from "./setting-names";
@@ -79,6 +79,8 @@ export class SwarmStack extends pulumi.ComponentResource {
     // Load the compose parser lazily, so that programs without a stack save the 0.1 s that it takes to load.
     // eslint-disable-next-line @typescript-eslint/no-require-imports
     const { planOf } = require("./plan") as typeof Plans;
+    // eslint-disable-next-line @typescript-eslint/no-require-imports
+    const { deploy } = require("./deploy") as typeof Deployments;
     this.services = withOwnCluster(args.cluster, cluster => {
       cluster?.protection.include(`${name}-stack`, this);
       const context = {

@@ -1,5 +1,5 @@
 import { createHmac } from "node:crypto";
-import { mkdtempSync, rmSync } from "node:fs";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
@@ -161,8 +161,14 @@ async function preview(kept: KeptState): Promise<Record<string, string[]>> {
   ({ resources } = state.deployment as { resources: Resource[] });
   const driver = new CliDriver(path.join(dir, "stack"), KEPT_STACK, { ...CLUSTER, main: programFor(config) });
   await driver.importState(state);
+  // The hosts of a kept state are gone.
+  writeFileSync(path.join(dir, "ssh"), "#!/bin/sh\nexit 255\n", { mode: 0o755 });
+  const env = { PATH: [dir, process.env.PATH].join(path.delimiter) };
+  const { steps, log } = await driver.preview(config, { env });
+  expect(log).not.toContain("this release");
+
   const names: Record<string, string[]> = {};
-  for (const { op, urn } of (await driver.preview(config)).steps) (names[op] ??= []).push(nameOf(urn));
+  for (const { op, urn } of steps) (names[op] ??= []).push(nameOf(urn));
   for (const found of Object.values(names)) found.sort();
   return names;
 }

@@ -17,6 +17,7 @@ import { InvalidPattern } from "./dockerignore";
 import { Hasher } from "./hash";
 import { likelyPasswordsIn, privateFilesIn, secretsIn } from "./leaks";
 import { platformWarnings } from "./platform";
+import { uncommittedFilesIn } from "./uncommitted";
 import { storeErrors, Upload } from "./upload";
 
 /** Matches an image repository without a tag: https://github.com/distribution/reference/blob/v0.6.0/reference.go */
@@ -56,7 +57,7 @@ export async function provideImages(
   building: BuildSettings,
 ): Promise<ProvidedImages> {
   const { subject, repository, deployed, parent } = building;
-  const images = nameImages(real, building);
+  const { images, hasher } = nameImages(real, building);
   for (const compose of [real, shown]) setImages(compose, images);
   const runs = runsOf(real, images, building);
   const built = runs.map(({ image }) => image);
@@ -67,11 +68,14 @@ export async function provideImages(
 
   const usesStore = repository === CLUSTER_REPOSITORY;
   if (pulumi.runtime.isDryRun()) {
-    for (const { service, image } of changed)
+    for (const { service, image, build } of changed) {
       void pulumi.log.info(
         `services.${service}.build: will build ${image}, unless the ${usesStore ? "cluster" : "registry"} already has it`,
         parent,
       );
+      for (const warning of uncommittedFilesIn(service, build, hasher.contextOf(build).entries))
+        void pulumi.log.warn(warning, parent);
+    }
     return { built };
   }
   // Unlike a registry, the store can lose a deployed image: with its only droplet.
@@ -81,16 +85,21 @@ export async function provideImages(
 }
 
 /** Returns the image name, tagged with its content hash, for each service that has a `build`. */
-function nameImages(real: Compose, building: BuildSettings): Map<string, string> {
+function nameImages(real: Compose, building: BuildSettings): { images: Map<string, string>; hasher: Hasher } {
   const { subject, stack, cluster, repository, redeploy, masked, parent } = building;
-  const { tags, faults } = checkBuilds(real, masked, redeploy, text => void pulumi.log.warn(text, parent));
+  const { tags, faults, hasher } = checkBuilds(
+    real,
+    masked,
+    redeploy,
+    text => void pulumi.log.warn(text, parent),
+  );
   const usesStore = repository === CLUSTER_REPOSITORY;
   raise(subject, [
     ...(usesStore ? storeErrors(real.builds, cluster) : repositoryErrors(repository)),
     ...faults,
   ]);
   const prefix = usesStore ? storeRepository(stack) : repository;
-  return new Map([...tags].map(([name, tag]) => [name, `${prefix}:${tag}`]));
+  return { images: new Map([...tags].map(([name, tag]) => [name, `${prefix}:${tag}`])), hasher };
 }
 
 export function repositoryErrors(repository: string): Fault[] {
@@ -107,7 +116,7 @@ export function checkBuilds(
   masked: Compose["builds"],
   redeploy: string,
   warn: (text: string) => void,
-): { tags: Map<string, string>; faults: Fault[] } {
+): { tags: Map<string, string>; faults: Fault[]; hasher: Hasher } {
   const faults: Fault[] = [];
   const hasher = new Hasher(redeploy);
   const tags = new Map<string, string>();
@@ -126,7 +135,7 @@ export function checkBuilds(
       faults.push({ path: `services.${name}.build`, reason: whyUnreadable(error, build) });
     }
   }
-  return { tags, faults };
+  return { tags, faults, hasher };
 }
 
 function whyUnreadable(error: unknown, build: Build): string {

@@ -2,6 +2,7 @@
 import * as path from "node:path";
 
 import { hasErrorMarker } from "../../../../components/stack/compose/error-markers";
+import { referencedNames } from "../../../../components/stack/compose/load/variables";
 import { own, treeOf } from "../../../../components/stack/compose/tree";
 import { LOADED_FILES } from "../guesses";
 import type { Draft } from "./draft";
@@ -134,9 +135,8 @@ function* fromContainer(service: ServiceView, draft: Draft): Generator<Setting> 
 const templateOf = (line?: Line): string => (line && !line.written.startsWith("'") ? line.written : "");
 
 function referencesIn(template: string, definitions: Lines): string[] {
-  const namesIn = (text: string) => [...text.matchAll(/\$\$|\$\{?(\w+)/g)].flatMap(([, name]) => name ?? []);
-  const references = new Set(namesIn(template));
+  const references = new Set(referencedNames(template));
   for (const name of references)
-    for (const further of namesIn(templateOf(definitions.get(name)))) references.add(further);
+    for (const further of referencedNames(templateOf(definitions.get(name)))) references.add(further);
   return [...references];
 }

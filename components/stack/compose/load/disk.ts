@@ -166,7 +166,8 @@ export class Disk {
     return this.stored.has(file) ? this.stored.replacementOf(name) : undefined;
   }
 
-  private settingsOf({ path: file, report, format }: EnvFile): readonly Setting[] {
+  /** Returns the lines of an env file, before interpolation. */
+  public settingsOf({ path: file, report, format }: EnvFile): readonly Setting[] {
     const key = `${format} ${file}`;
     const parse = format === "raw" ? parseRawFile : parseEnvFile;
     const shown = this.nameOf(file);

@@ -44,6 +44,10 @@ export function interpolate(text: string, lookUp: LookUp, reason?: string, depth
   return done.length > MAX_VALUE_BYTES ? TOO_LONG : done;
 }
 
+/** Returns the names of the variables that a text refers to. */
+export const referencedNames = (text: string): string[] =>
+  [...text.matchAll(/\$\$|\$\{?(\w+)/g)].flatMap(([, name]) => name ?? []);
+
 /** Returns the error message for an unset variable. @param customMessage - The custom message in `${NAME:?message}`. */
 function unset(name: string, customMessage?: string): string {
   const lacks = `the variable ${name} has no value${customMessage ? ` (${customMessage.slice(0, 200)})` : ""}; add it to \`variables\``;

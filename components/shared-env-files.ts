@@ -1,0 +1,52 @@
+/** Finds the uncommitted env files that this Pulumi stack shares with another one of the project, such as staging. */
+import { readdirSync, statSync } from "node:fs";
+import * as path from "node:path";
+
+import * as pulumi from "@pulumi/pulumi";
+
+import { isCommitted } from "./common/git";
+import { savedConfig, SavedValue } from "./saved-config";
+import { listOf, mapValues, treeOf } from "./stack/compose/tree";
+import { VariableSources } from "./stack/preview/variable-sources";
+
+export function sharedEnvFileWarnings(): string[] {
+  const current = pulumi.getStack();
+  const others = readdirSync(pulumi.getRootDirectory() || ".")
+    .flatMap(file => /^Pulumi\.(.+)\.yaml$/.exec(file)?.[1] ?? [])
+    .filter(stack => stack !== current);
+  if (others.length === 0) return [];
+
+  const uncommitted = envFilesOf(current).filter(
+    file => statSync(file, { throwIfNoEntry: false })?.size && !isCommitted(file),
+  );
+  if (uncommitted.length === 0) return [];
+
+  return others.flatMap(other => {
+    try {
+      const shared = envFilesOf(other).filter(file => uncommitted.includes(file));
+      if (shared.length === 0) return [];
+      return `the Pulumi stacks ${current} and ${other} both read the uncommitted ${shared.map(file => path.relative(".", file)).join(", ")}, so they get the same secrets. Give each its own copy in \`storedFiles\`: see docs/team.md`;
+    } catch (error) {
+      return `cannot tell whether Pulumi.${other}.yaml names the same env files: ${(error as Error).message}`;
+    }
+  });
+}
+
+/** Encrypted values count as empty, because each Pulumi stack has its own key. */
+function envFilesOf(pulumiStack: string): string[] {
+  const text = (value: unknown) => (value instanceof SavedValue ? value.text : "");
+  const texts = (value: unknown) => listOf(value).map(text).filter(Boolean);
+
+  const files = Object.entries(treeOf(savedConfig(pulumiStack).stacks)).flatMap(([name, settings]) => {
+    const { compose, overrides, envFiles, profiles, variables, storedFiles } = treeOf(settings);
+    return VariableSources.localFiles({
+      name,
+      files: [...texts(compose), ...texts(overrides)],
+      envFiles: envFiles ? texts(envFiles) : undefined,
+      profiles: texts(profiles),
+      variables: mapValues(treeOf(variables), text),
+      storedFiles: mapValues(treeOf(storedFiles), text),
+    });
+  });
+  return [...new Set(files)];
+}

@@ -1,0 +1,43 @@
+/** Finds the files in an image that its commit does not have. */
+import * as path from "node:path";
+
+import { gitFiles } from "../../common/git";
+import type { Build } from "../compose/translate/builds";
+import { isInside } from "../compose/translate/folders";
+import { briefly } from "../preview/brief";
+import { type Entry, ignoreFileOf } from "./context";
+import { imageOf } from "./dockerfile";
+
+const MAX_NAMES = 3;
+
+/** Returns a warning if a build copies uncommitted or git-ignored files. Without a commit, there is none. */
+export function uncommittedFilesIn(service: string, build: Build, entries: readonly Entry[]): string[] {
+  const { context, dockerfile } = build;
+  const edited = gitFiles(context, "diff", "--name-only", "--relative", "HEAD", "--");
+  if (!edited) return [];
+
+  const stage = imageOf(build);
+  const copies = [...stage.copies, ...stage.inputs, ...stage.runs.flatMap(run => run.copies)];
+  const roots = [...new Set(copies.map(({ from }) => from))];
+  const copied = new Set(
+    entries
+      .filter(({ type }) => !type.isDirectory())
+      .map(({ name }) => path.resolve(context, name))
+      .filter(file => roots.some(root => isInside(file, root))),
+  );
+  if ("path" in dockerfile) copied.add(path.resolve(context, dockerfile.path));
+  // Git lists an ignored folder or a submodule as one name. The loop also visits the folders that it adds.
+  for (const file of copied) copied.add(path.dirname(file));
+
+  const others = (...flags: string[]) =>
+    gitFiles(context, "ls-files", "--others", "--exclude-standard", ...flags) ?? [];
+  const kinds = { uncommitted: [...edited, ...others()], "git-ignored": others("--ignored", "--directory") };
+  const found = Object.entries(kinds).flatMap(([kind, files]) => {
+    const names = files.filter(file => copied.has(file)).map(file => path.relative(context, file) || ".");
+    return names.length > 0 ? `${kind} files (${briefly(names, MAX_NAMES)})` : [];
+  });
+  if (found.length === 0) return [];
+  return [
+    `services.${service}.build: the image is built from ${found.join(" and ")}. Commit what belongs in it, and add the rest to ${path.relative(".", ignoreFileOf(build))}`,
+  ];
+}

@@ -1,0 +1,83 @@
+/** Describes the differences between two deployments by names, never by values. */
+import * as path from "node:path";
+
+import { isCommitted } from "../../common/git";
+import type { Attempts, ServiceSnapshot, Snapshot } from "../../last-state/stacks";
+import { own } from "../compose/tree";
+import { briefly } from "./brief";
+import { changedKeys } from "./snapshot";
+import type { VariableSources } from "./variable-sources";
+
+const MAX_NAMES = 12;
+
+export class Changes {
+  public readonly lines: string[];
+  /** The local files that the changed variables come from. */
+  private readonly files = new Set<string>();
+
+  public constructor(
+    { before, touched }: Attempts,
+    after: Snapshot,
+    private readonly sources: VariableSources,
+  ) {
+    const names = changedKeys(before.services, after.services);
+    const added = names.filter(name => !own(before.services, name));
+    const removed = names.filter(name => after.prune && !own(after.services, name));
+    const changed = grouped(names, name => {
+      const old = own(before.services, name);
+      const next = own(after.services, name);
+      return old && next && this.ofService(name, old, next);
+    });
+    const leftOver = touched.filter(
+      name => !names.includes(name) && (own(after.services, name) ?? after.prune),
+    );
+
+    this.lines = [
+      added.length > 0 && `adds ${added.join(", ")}`,
+      ...changed.map(([what, services]) => `changes ${services.join(", ")}: ${what}`),
+      removed.length > 0 && `removes ${removed.join(", ")}`,
+      before.prune === false && after.prune && "removes any service that `prune: false` has kept",
+      (before.redeploy ?? after.redeploy) !== after.redeploy &&
+        "looks up every image's tag again, because `redeploy` has changed",
+      leftOver.length > 0 && `undoes any change that the failed release has left in ${leftOver.join(", ")}`,
+    ].filter((line): line is string => typeof line === "string");
+  }
+
+  /** Returns a warning if a changed value comes from a file of which each colleague has their own. */
+  public warnings(settingPrefix: string): string[] {
+    const files = [...this.files].filter(file => !isCommitted(file)).map(file => path.relative(".", file));
+    if (files.length === 0) return [];
+    return [
+      `this release replaces deployed values with those in your uncommitted ${files.sort().join(", ")}. If you did not mean to change them, get the current values first. \`${settingPrefix}storedFiles\` gives everybody the same: see docs/team.md`,
+    ];
+  }
+
+  private ofService(service: string, before: ServiceSnapshot, after: ServiceSnapshot): string {
+    const settings = changedKeys(before.settings, after.settings).map(key => {
+      const inFile = changedKeys(own(before.envFiles, key), own(after.envFiles, key));
+      return inFile.length > 0 ? `${key} (${briefly(inFile, MAX_NAMES)})` : key;
+    });
+
+    const variables = grouped(changedKeys(before.variables, after.variables), variable => {
+      if (!own(after.variables, variable)) return "removed";
+      const sources = this.sources.of(service, variable);
+      for (const { file } of sources) if (file) this.files.add(file);
+      return `from ${[...new Set(sources.map(({ name }) => name))].join(" and ")}`;
+    }).map(([source, names]) => `${briefly(names, MAX_NAMES)} ${source}`);
+
+    return [briefly(settings, MAX_NAMES), ...variables].filter(Boolean).join("; ");
+  }
+}
+
+/** Groups names by their description, and drops those without one. */
+function grouped(
+  names: readonly string[],
+  describe: (name: string) => string | undefined,
+): [string, string[]][] {
+  const groups = new Map<string, string[]>();
+  for (const name of names) {
+    const description = describe(name);
+    if (description) groups.set(description, [...(groups.get(description) ?? []), name]);
+  }
+  return [...groups];
+}

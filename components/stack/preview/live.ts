@@ -1,0 +1,55 @@
+/** Asks the managers which releases are live. Only they know of a rollback. */
+import * as pulumi from "@pulumi/pulumi";
+
+import type { Origin } from "../../common/git";
+import { hasEngine, oncePerRun } from "../../common/run";
+import { lastState } from "../../last-state/read";
+import { stacksIn } from "../../last-state/stacks";
+import { type Login, RemoteProgram } from "../../ssh/remote-program";
+import { printable } from "./brief";
+
+const SECONDS = 3;
+const LABEL = "digitalocean-swarm.release";
+const FORMAT = `[{{json (.Label "com.docker.stack.namespace")}},{{json (.Label "${LABEL}")}}]`;
+const LIST = `all=$(timeout ${SECONDS} docker config ls --filter label=${LABEL} --format '${FORMAT}') && printf '{"records":[%s]}\\n' "$(printf %s "$all" | paste -sd, -)"`;
+
+/** The label of a release's record. */
+export interface LiveRelease extends Origin {
+  readonly number: number;
+  readonly time: string;
+  /** For a rollback: the release that it restored, and the last one that `pulumi up` made. */
+  readonly restores?: number;
+  readonly deployed?: number;
+}
+
+/** Returns a stack's live release; `undefined` if it has no record, or after a warning that its manager did not tell. */
+export async function liveRelease(stack: string, login?: Login): Promise<LiveRelease | undefined> {
+  if (!login || !hasEngine()) return undefined;
+  return (await (await queries()).get(keyOf(login)))?.get(stack);
+}
+
+const keyOf = ({ host, port = 22, proxy }: Login): string => `${host} ${port} ${proxy?.host ?? ""}`;
+
+/** Each manager is asked once, and all at the same time, so that the waits do not add up. */
+const queries = oncePerRun(async () => {
+  const logins = stacksIn(await lastState()).flatMap(({ login }) => login ?? []);
+  const managers = new Map(logins.map(login => [keyOf(login), login]));
+  return new Map([...managers].map(([key, login]) => [key, releasesOn(login)]));
+});
+
+async function releasesOn(login: Login): Promise<ReadonlyMap<string, LiveRelease> | undefined> {
+  let program: RemoteProgram | undefined;
+  try {
+    program = new RemoteProgram(login, LIST);
+    const { records } = await program.response<{ records: [stack: string, label: string][] }>(SECONDS);
+    const releases = records.map(([stack, label]) => [stack, JSON.parse(label) as LiveRelease] as const);
+    return new Map(releases.sort(([, a], [, b]) => a.number - b.number));
+  } catch (error) {
+    void pulumi.log.warn(
+      `could not ask the manager at ${login.host} what is live (${printable((error as Error).message)}), so this preview cannot tell whether a rollback holds. If your address has changed, run \`digitalocean-swarm access allow\``,
+    );
+    return undefined;
+  } finally {
+    program?.close();
+  }
+}

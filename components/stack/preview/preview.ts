@@ -1,0 +1,85 @@
+/** Says in a preview what a release will do. The update that follows it repeats none of this. */
+import * as pulumi from "@pulumi/pulumi";
+
+import { known } from "../../common/run";
+import type { Snapshot } from "../../last-state/stacks";
+import { folderOf } from "../compose/load/files";
+import { own } from "../compose/tree";
+import type { StackContext } from "../context";
+import { proxyStacks } from "../own-ingress";
+import type { Plan } from "../plan";
+import { Changes } from "./changes";
+import { checkoutWarnings } from "./checkout";
+import { type LiveRelease, liveRelease } from "./live";
+import { baselineOf } from "./snapshot";
+import { VariableSources } from "./variable-sources";
+
+/** @param attempt - The trigger that changes with any input of the deployment. */
+export async function previewRelease(
+  context: StackContext,
+  plan: Plan,
+  snapshot: pulumi.Output<Snapshot>,
+  attempt: pulumi.Output<string>,
+): Promise<void> {
+  const { name, resourceName, parent, settingPrefix } = context;
+  if (!pulumi.runtime.isDryRun() || proxyStacks().has(resourceName)) return;
+  const say = (text: string) => void pulumi.log.info(text, parent);
+  const warn = (text: string) => void pulumi.log.warn(text, parent);
+
+  const history = await context.history;
+  const [live, after, sources, isKept] = await Promise.all([
+    liveRelease(name, history.login),
+    known(snapshot),
+    known(plan.sources),
+    isUnchanged(context, attempt),
+  ]);
+  const rollback = live?.restores === live?.deployed ? undefined : live;
+  if (isKept) {
+    if (rollback) warn(rollbackHolds(name, rollback));
+    return;
+  }
+
+  const baseline = baselineOf(history);
+  if (!after || !sources) say("cannot tell what this release changes, because an input is not known yet");
+  else if (!baseline)
+    say("cannot tell what this release changes, because Pulumi's state lacks the last successful one");
+  else {
+    const changes = new Changes(baseline, after, new VariableSources(sources));
+    const lines = changes.lines.length > 0 ? changes.lines : ["changes no service's settings"];
+    say([headingOf(baseline.touched.length > 0, rollback), ...lines].join("\n  "));
+    changes.warnings(settingPrefix).forEach(warn);
+  }
+
+  if (rollback) warn(rollbackEnds(name, rollback, baseline?.before, after));
+  if (sources) checkoutWarnings(folderOf(sources.files), live ?? baseline?.before.origin).forEach(warn);
+}
+
+async function isUnchanged(context: StackContext, attempt: pulumi.Output<string>): Promise<boolean> {
+  const { deployedFor, login } = await context.history;
+  if (!deployedFor?.includes((await known(attempt)) ?? "")) return false;
+  // If the cluster is in another program, a new address also deploys the stack.
+  return context.cluster !== undefined || (await known(context.connection))?.host === login?.host;
+}
+
+function headingOf(hasFailed: boolean, rollback?: LiveRelease): string {
+  if (rollback) return `compared with release ${String(rollback.deployed)}, this release`;
+  return hasFailed ? "the last release failed. Compared with what ran before, this release" : "this release";
+}
+
+function rollbackHolds(stack: string, { restores = 0, deployed = 0 }: LiveRelease): string {
+  return `${stack} stays rolled back to release ${restores}, until one of its inputs changes. \`digitalocean-swarm rollback ${stack} --to ${deployed}\` undoes that`;
+}
+
+function rollbackEnds(
+  stack: string,
+  { restores = 0, deployed = 0 }: LiveRelease,
+  before?: Snapshot,
+  after?: Snapshot,
+): string {
+  const sameImage = Object.entries(after?.services ?? {})
+    .filter(([name, { settings }]) => own(before?.services, name)?.settings.image === settings.image)
+    .map(([name]) => name);
+  const images =
+    sameImage.length > 0 ? `. ${sameImage.join(", ")} will run the same image as in release ${deployed}` : "";
+  return `this release ends the rollback of ${stack} to release ${restores}${images}`;
+}

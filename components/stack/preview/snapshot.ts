@@ -1,0 +1,87 @@
+/** Reduces a deployment to what a preview compares. */
+import { createHash } from "node:crypto";
+
+import type { Attempts, Deployment, ServiceSnapshot, Snapshot, StackHistory } from "../../last-state/stacks";
+import { isEnvFile, parseEnvFile } from "../compose/load/env-file";
+import { isTree, listOf, mapValues, own, type Tree, treeOf } from "../compose/tree";
+
+const NOTHING: Snapshot = { services: {} };
+
+export function snapshotOf(deployment: Deployment): Snapshot {
+  const { compose, redeploy, prune, origin } = deployment;
+  const services = mapValues(treeOf(treeOf(compose).services), service =>
+    serviceSnapshot(treeOf(service), deployment),
+  );
+  return { services, redeploy, prune, origin };
+}
+
+/** Returns the last successful deployment, and what has been tried since. `undefined` if the state does not tell. */
+export function baselineOf({ isKnown, isNew, deployment, record }: StackHistory): Attempts | undefined {
+  if (!isKnown) return undefined;
+  if (isNew) return { before: NOTHING, touched: [] };
+  return deployment ? { before: snapshotOf(deployment), touched: [] } : record?.attempts;
+}
+
+/** Returns the baseline that the next preview needs if this deployment fails. */
+export function withAttempt(history: StackHistory, next: Snapshot): Attempts | undefined {
+  const baseline = baselineOf(history);
+  if (!baseline) return undefined;
+
+  const touched = [...baseline.touched, ...changedKeys(baseline.before.services, next.services)];
+  return { before: baseline.before, touched: [...new Set(touched)] };
+}
+
+/** Returns the keys that were added, changed or removed. */
+export function changedKeys(before: Readonly<Tree> = {}, after: Readonly<Tree> = {}): string[] {
+  return Object.keys({ ...before, ...after })
+    .filter(key => canonical(own(before, key)) !== canonical(own(after, key)))
+    .sort();
+}
+
+function serviceSnapshot(service: Tree, { compose, contents }: Deployment): ServiceSnapshot {
+  const { environment, deploy, configs, secrets, ...others } = service;
+  const declared = (kind: string, key: unknown) => own(treeOf(treeOf(compose)[kind]), String(key));
+  const settings: Tree = {
+    ...others,
+    ...Object.fromEntries(Object.entries(treeOf(deploy)).map(([key, value]) => [`deploy.${key}`, value])),
+    volumes: listOf(others.volumes).map(mount => [mount, declared("volumes", treeOf(mount).source)]),
+    networks: mapValues(treeOf(others.networks ?? { default: {} }), (use, key) => [
+      use,
+      declared("networks", key),
+    ]),
+  };
+
+  const envFiles: Record<string, Record<string, string>> = {};
+  for (const [kind, mounts] of Object.entries({ configs, secrets }))
+    for (const mount of listOf(mounts) as { source: string; target?: string }[]) {
+      const { source, target = source } = mount;
+      const data = own(contents[kind], source) ?? "";
+      const name = `${kind.slice(0, -1)} ${target}`;
+      settings[name] = [mount, declared(kind, source), data];
+      if (isEnvFile(target)) envFiles[name] = mapValues(variablesIn(data), digest);
+    }
+
+  return {
+    settings: mapValues(settings, digest),
+    variables: mapValues(treeOf(environment), digest),
+    envFiles,
+  };
+}
+
+/** Skips lines without a value, because the "name" of such a line may be part of an unquoted key in base64. */
+function variablesIn(base64: string): Tree {
+  const lines = parseEnvFile(Buffer.from(base64, "base64").toString(), () => undefined);
+  return Object.fromEntries(
+    lines.filter(({ value = "" }) => /[^=]/.test(value)).map(({ name, value }) => [name, value]),
+  );
+}
+
+const digest = (value: unknown): string =>
+  createHash("sha256").update(canonical(value)).digest("hex").slice(0, 16);
+
+/** Returns JSON that does not depend on the order of keys. */
+function canonical(value: unknown): string {
+  return JSON.stringify(value ?? null, (_, part: unknown) =>
+    isTree(part) ? Object.fromEntries(Object.entries(part).sort(([a], [b]) => (a < b ? -1 : 1))) : part,
+  );
+}
