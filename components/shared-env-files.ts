@@ -1,5 +1,5 @@
 /** Finds the uncommitted env files that this Pulumi stack shares with another one of the project, such as staging. */
-import { readdirSync, statSync } from "node:fs";
+import { existsSync, readdirSync, statSync } from "node:fs";
 import * as path from "node:path";
 
 import * as pulumi from "@pulumi/pulumi";
@@ -11,7 +11,8 @@ import { VariableSources } from "./stack/preview/variable-sources";
 
 export function sharedEnvFileWarnings(): string[] {
   const current = pulumi.getStack();
-  const others = readdirSync(pulumi.getRootDirectory() || ".")
+  const folder = pulumi.getRootDirectory() || ".";
+  const others = (existsSync(folder) ? readdirSync(folder) : [])
     .flatMap(file => /^Pulumi\.(.+)\.yaml$/.exec(file)?.[1] ?? [])
     .filter(stack => stack !== current);
   if (others.length === 0) return [];

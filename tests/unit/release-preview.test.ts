@@ -189,7 +189,7 @@ test("the preview names the uncommitted and git-ignored files that an image copi
     (await preview(undefined, { build: { repository: "example.com/shop" } })).warnings;
   compose({ web: { build: "web" } });
   write({
-    "web/Dockerfile": "FROM base\nCOPY src /src",
+    "web/Dockerfile": "FROM base\nCOPY s*c /src",
     "web/src/a": "",
     "web/.dockerignore": "src/left.dump",
   });
@@ -212,6 +212,7 @@ test("the ingress's own stack has no summary", async () => {
   new SwarmIngress("ingress", {
     cluster: new SwarmCluster("demo", CLUSTER).access,
     domains: ["example.com"],
+    dns: "elsewhere",
   });
   await quiet();
   expect(said.join()).not.toContain("this release");
@@ -224,6 +225,7 @@ test.each<[string, object, string?]>([
   ["its own files", { overrides: ["staging.yaml"], envFiles: [] }, undefined],
 ])("another Pulumi stack with %s", async (_, settings, shared) => {
   await startRecording({ preview: true });
+  (pulumi.runtime as unknown as { _setRootDirectory(folder: string): void })._setRootDirectory(dir);
   const config = (more: object) =>
     JSON.stringify({
       config: { "digitalocean-swarm:stacks": { shop: { compose: "compose.yaml", ...more } } },

@@ -3,12 +3,17 @@ import * as path from "node:path";
 
 import { gitFiles } from "../../common/git";
 import type { Build } from "../compose/translate/builds";
-import { isInside } from "../compose/translate/folders";
 import { briefly } from "../preview/brief";
 import { type Entry, ignoreFileOf } from "./context";
 import { imageOf } from "./dockerfile";
 
 const MAX_NAMES = 3;
+
+/** Matches the files at or below a source of `COPY`, which may have wildcards. */
+function patternOf(source: string): RegExp {
+  const escaped = source.replaceAll(/[$()+.[\\\]^{|}]/g, "\\$&");
+  return new RegExp(`^${escaped.replaceAll("?", "[^/]").replaceAll("*", "[^/]*")}(/|$)`);
+}
 
 /** Returns a warning if a build copies uncommitted or git-ignored files. Without a commit, there is none. */
 export function uncommittedFilesIn(service: string, build: Build, entries: readonly Entry[]): string[] {
@@ -18,12 +23,12 @@ export function uncommittedFilesIn(service: string, build: Build, entries: reado
 
   const stage = imageOf(build);
   const copies = [...stage.copies, ...stage.inputs, ...stage.runs.flatMap(run => run.copies)];
-  const roots = [...new Set(copies.map(({ from }) => from))];
+  const roots = [...new Set(copies.map(({ from }) => from))].map(patternOf);
   const copied = new Set(
     entries
       .filter(({ type }) => !type.isDirectory())
       .map(({ name }) => path.resolve(context, name))
-      .filter(file => roots.some(root => isInside(file, root))),
+      .filter(file => roots.some(root => root.test(file))),
   );
   if ("path" in dockerfile) copied.add(path.resolve(context, dockerfile.path));
   // Git lists an ignored folder or a submodule as one name. The loop also visits the folders that it adds.
