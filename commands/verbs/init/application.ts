@@ -3,6 +3,7 @@ import * as path from "node:path";
 
 import { whyNoBuildx } from "../../../components/stack/build/buildx";
 import { isEnvFile } from "../../../components/stack/compose/load/env-file";
+import { linesIn } from "../../../components/stack/compose/load/env-lines";
 import { isFile } from "../../../components/stack/compose/load/files";
 import { isInside } from "../../../components/stack/compose/translate/folders";
 import { run } from "../../common/process";
@@ -10,7 +11,6 @@ import { requireValid } from "./checks";
 import { askFiles } from "./compose-files";
 import { type Application, Draft } from "./draft/draft";
 import { envFilesOf } from "./draft/env-files";
-import { linesIn } from "../../../components/stack/compose/load/env-lines";
 import { namesOf } from "./draft/finding";
 import { COMPOSE_FOLDER, LOADED_FILES, PRODUCTION } from "./guesses";
 import { pathsIn, shown, textOf } from "./local-files";

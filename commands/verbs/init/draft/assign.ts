@@ -1,8 +1,8 @@
 /** Gives settings a new value where they are defined, so that precedence and references between variables stay. */
 import { isCommitted } from "../../../../components/common/git";
+import { linesIn, quoted, unquoted } from "../../../../components/stack/compose/load/env-lines";
 import type { Draft } from "./draft";
 import { openedFilesOf } from "./env-files";
-import { linesIn, quoted, unquoted } from "../../../../components/stack/compose/load/env-lines";
 import { type Change, combine, type Edit, type NewValue } from "./finding";
 import { labelOf, type Setting, settingsOf } from "./settings";
 import type { ServiceView } from "./view";

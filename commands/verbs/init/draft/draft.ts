@@ -2,10 +2,10 @@
 import * as path from "node:path";
 
 import type { Sources } from "../../../../components/stack/compose/compose";
+import { replaceLines } from "../../../../components/stack/compose/load/env-lines";
 import { folderOf, isFile } from "../../../../components/stack/compose/load/files";
 import { exactTextOf, textOf } from "../local-files";
 import type { Flags } from "../questions";
-import { replaceLines } from "../../../../components/stack/compose/load/env-lines";
 import type { Change, Finding } from "./finding";
 import { overrideText } from "./override";
 import { readView, type View } from "./view";

@@ -2,11 +2,11 @@
 import * as path from "node:path";
 
 import { hasErrorMarker } from "../../../../components/stack/compose/error-markers";
+import { linesIn, unquoted } from "../../../../components/stack/compose/load/env-lines";
 import { own, treeOf } from "../../../../components/stack/compose/tree";
 import { LOADED_FILES } from "../guesses";
 import type { Draft } from "./draft";
 import { listedFilesOf, openedFilesOf } from "./env-files";
-import { linesIn, unquoted } from "../../../../components/stack/compose/load/env-lines";
 import type { ServiceView } from "./view";
 
 export interface Setting {

@@ -3,13 +3,13 @@
  * except for the listed changes. Both sides are read by the deployment's own parser.
  */
 import { hasErrorMarker } from "../../../../components/stack/compose/error-markers";
+import { linesIn, replaceLines } from "../../../../components/stack/compose/load/env-lines";
 import type { Mount } from "../../../../components/stack/compose/translate/folder-kinds";
 import { own } from "../../../../components/stack/compose/tree";
 import { exactTextOf, shown, textOf } from "../local-files";
 import { refuse } from "../questions";
 import type { Draft } from "./draft";
 import { openedFilesOf } from "./env-files";
-import { linesIn, replaceLines } from "../../../../components/stack/compose/load/env-lines";
 import { type Change, type Finding, mountText, type NewValue, type Port, portText } from "./finding";
 import { allSettingsOf, argumentLabel, labelOf } from "./settings";
 import { serviceName, type ServiceView } from "./view";

@@ -7,6 +7,7 @@ import { isFile } from "../../../../components/stack/compose/load/files";
 import type { Draft } from "../draft/draft";
 import { type Finding, namesOf } from "../draft/finding";
 import { isUnset, servicesOf, type Setting, settingsOf } from "../draft/settings";
+import { hostNamesOf } from "../draft/view";
 import {
   ADDRESS_VARIABLE,
   BUILD_VARIABLE,
@@ -18,7 +19,6 @@ import {
   SECRET,
   SETTINGS_VARIABLE,
 } from "../guesses";
-import { hostNamesOf } from "../draft/view";
 import { shown, textOf } from "../local-files";
 import { isDataStore } from "../site/fronts";
 import { startScriptOf } from "./commands";
