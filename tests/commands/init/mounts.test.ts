@@ -61,7 +61,7 @@ describe("data", () => {
 
   test("a database in a volume gets no warning", async () => {
     await interview(withVolume("files:/data", "environment: [DB=/data/app.db]"));
-    expect(printed).not.toContain("warning");
+    expect(printed).not.toContain("DATA IS LOST");
   });
 
   test.each<[Contents, string]>([

@@ -50,9 +50,9 @@ test.each<[Typed, Partial<Flags>, string | undefined, string[], string]>([
 
 describe("the site's address", () => {
   test.each<[object, string, object]>([
-    [{ APP_URL: "http://localhost:8080/login" }, "", { APP_URL: "https://example.com/login" }],
-    [{ APP_URL: "http://shop.test" }, "", { APP_URL: "https://example.com" }],
-    [{ APP_URL: "http://localhost:8080" }, "none", {}],
+    [{ APP_URL: "http://localhost:8080/login" }, "1", { APP_URL: "https://example.com/login" }],
+    [{ APP_URL: "http://shop.test" }, "1", { APP_URL: "https://example.com" }],
+    [{ APP_URL: "http://localhost:8080" }, "", {}],
     [{ SEARCH_URL: "http://localhost:9200", URLS: "http://0.0.0.0:3000", SELF: "http://web:3000" }, "", {}],
     [{ BASE_URL: "replace-me" }, "1", { BASE_URL: "https://example.com" }],
     [{ ALLOWED_HOSTS: "localhost,127.0.0.1" }, "1", { ALLOWED_HOSTS: "example.com,localhost,127.0.0.1" }],
@@ -70,17 +70,23 @@ describe("the site's address", () => {
       "build: .",
       'build: { args: ["VITE_API=http://127.0.0.1:4001/v1"] }',
     );
-    const { builds } = await interview({ "compose.yaml": compose }, { "Port 4001": ["route"] });
+    const { builds } = await interview(
+      { "compose.yaml": compose },
+      { "Port 4001": ["route"], "Which variables": ["1"] },
+    );
     expect(builds.web?.args).toEqual({ VITE_API: "https://api.example.com/v1" });
   });
 
   test.each(["hook?key=Zq8vT1xKp0wLm4N", "Zq8vT1x"])(
     "the path %s from an uncommitted file stays encrypted",
     async rest => {
-      const { containers } = await interview({
-        "compose.yaml": built("env_file: .env"),
-        ".env": `ADMIN_URL=http://localhost:8080/${rest}`,
-      });
+      const { containers } = await interview(
+        {
+          "compose.yaml": built("env_file: .env"),
+          ".env": `ADMIN_URL=http://localhost:8080/${rest}`,
+        },
+        { "Which variables": ["1"] },
+      );
       expect(containers.web?.environment).toEqual({ ADMIN_URL: `https://example.com/${rest}` });
       expect(plainText()).not.toContain("Zq8");
     },
