@@ -18,6 +18,7 @@ import { after } from "./next-up";
 const cluster = { host: "127.0.0.1", privateKey: "KEY" };
 const WEB = { image: "web:1", env_file: "app.env", environment: { DEBUG: "${VERBOSE:-false}" } };
 const DB = { image: "db:1" };
+const runtime = jest.requireActual<{ getRootDirectory(): string }>("@pulumi/pulumi/runtime/settings");
 const START = process.cwd();
 
 let dir = "";
@@ -225,7 +226,7 @@ test.each<[string, object, string?]>([
   ["its own files", { overrides: ["staging.yaml"], envFiles: [] }, undefined],
 ])("another Pulumi stack with %s", async (_, settings, shared) => {
   await startRecording({ preview: true });
-  (pulumi.runtime as unknown as { _setRootDirectory(folder: string): void })._setRootDirectory(dir);
+  jest.spyOn(runtime, "getRootDirectory").mockReturnValue(dir);
   const config = (more: object) =>
     JSON.stringify({
       config: { "digitalocean-swarm:stacks": { shop: { compose: "compose.yaml", ...more } } },
