@@ -212,8 +212,7 @@ test("the ingress's own stack has no summary", async () => {
   await startRecording({ preview: true });
   new SwarmIngress("ingress", {
     cluster: new SwarmCluster("demo", CLUSTER).access,
-    domains: ["example.com"],
-    dns: "elsewhere",
+    domain: "example.org",
   });
   await quiet();
   expect(said.join()).not.toContain("this release");
