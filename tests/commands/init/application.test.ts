@@ -151,6 +151,16 @@ volumes: { modules: , logs: }`,
       { "compose.yaml": `${built("secrets: [a]")}secrets: { a: { external: true } }` },
       /will refuse secrets.a/,
     ],
+    [{ "compose.yaml": built('restart: "no"') }, /stays down after a crash or a reboot.\n +Restart it/],
+    [
+      { "compose.yaml": built(), "app.js": 'const jwtSecret = "strongest-avenger";' },
+      /app.js: .* key in the code \(jwtSecret\)/,
+    ],
+    [
+      { "compose.yaml": built("env_file: a.env"), "a.env": "A=1\n#SECRET_KEY=x" },
+      /has SECRET_KEY only as a comment/,
+    ],
+    [{ "compose.yaml": built("environment: [SMTP_HOST=mailhog]") }, /no service of this stack in SMTP_HOST/],
   ])("%j gets the warning %s", async (files, warning) => {
     await interview(files);
     expect(printed).toMatch(warning);
