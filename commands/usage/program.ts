@@ -104,12 +104,13 @@ program
 const access = program.command("access").description("temporarily opens SSH to one more IP address");
 access
   .command("allow")
-  .description("opens SSH to an address until `access revoke`; replaces the previously allowed address")
+  .description("opens SSH to an address until `access revoke`; replaces the address that you allowed before")
   .argument("<address>", "one IP address, such as a CI runner's")
   .action(verb("access", "allowAccess"));
 access
   .command("revoke")
-  .description("removes the firewall rule that `access allow` added")
+  .description("removes the firewall rules that `access allow` added, for everybody")
+  .option("--own", "remove only your own rule; all CI runs count as one owner")
   .action(verb("access", "revokeAccess"));
 
 program.commandsGroup("Nodes:");

@@ -1,10 +1,13 @@
 /**
  * Temporarily opens SSH to one more address, such as a CI runner's. The rule goes into a separate firewall, so Pulumi's
  * state does not change. DigitalOcean combines the rules of that firewall with those of the cluster's firewall.
+ * Each owner, a person or CI, has one such firewall.
  */
+import { createHash } from "node:crypto";
 import { isIP } from "node:net";
 import { setTimeout as sleep } from "node:timers/promises";
 
+import { currentUser } from "../../components/common/git";
 import { Api } from "../common/api";
 import { print } from "../common/print";
 import { CommandFailed } from "../common/process";
@@ -17,13 +20,34 @@ import { wantedOf } from "../pulumi/wanted";
 /** The longest wait for DigitalOcean to apply a firewall, in seconds. */
 const MAX_WAIT_SECONDS = 120;
 
+interface RevokeOptions {
+  readonly own?: boolean;
+}
+
 interface Firewall {
   readonly id: string;
   readonly name: string;
   readonly status: string;
+  readonly tags?: readonly string[];
 }
 
-const firewallOf = (tag: string): string => `${tag}-access`;
+/** The start of each owner's firewall name. Up to version 0.7.0, everybody shared one firewall with this name. */
+const prefixOf = (tag: string): string => `${tag}-access`;
+
+/** Returns the name of the caller's own firewall. */
+function firewallOf(tag: string): string {
+  if (!["", "false", "0"].includes(process.env.CI ?? "")) return `${prefixOf(tag)}-ci`;
+
+  // A firewall's name allows few characters, so a hash keeps similar names apart.
+  const person = currentUser(process.cwd());
+  const words =
+    person
+      .slice(0, 20)
+      .toLowerCase()
+      .match(/[a-z\d]+/g) ?? [];
+  const hash = createHash("sha256").update(person).digest("hex").slice(0, 8);
+  return [prefixOf(tag), ...words, hash].join("-");
+}
 
 export async function allowAccess(source: Source, written: string): Promise<void> {
   const address = written.trim();
@@ -33,14 +57,18 @@ export async function allowAccess(source: Source, written: string): Promise<void
   if (tags.length === 0)
     throw new CommandFailed("the stack has no cluster yet: create it from an address in `firewall.sshFrom`");
   const { port } = clusterOf(source.outputs === undefined ? stack : await readStack(source));
-  await revoke(api, tags);
+  await revoke(api, tags, { own: true });
   for (const tag of tags) await allow(api, tag, address, port);
-  print(`SSH is open to ${address} until \`digitalocean-swarm access revoke\`.\n`);
+  print(`SSH is open to ${address} until \`digitalocean-swarm access revoke --own\`.\n`);
 }
 
-export async function revokeAccess(source: Source): Promise<void> {
-  await revoke(await apiOf(source), tagsIn(await readState(source)));
-  print("Temporary SSH access is revoked. Only the cluster's own firewall rules apply.\n");
+export async function revokeAccess(source: Source, options: RevokeOptions): Promise<void> {
+  await revoke(await apiOf(source), tagsIn(await readState(source)), options);
+  print(
+    options.own
+      ? "Your temporary SSH access is revoked.\n"
+      : "Temporary SSH access is revoked. Only the cluster's own firewall rules apply.\n",
+  );
 }
 
 async function apiOf(source: Source): Promise<Api> {
@@ -66,8 +94,12 @@ async function allow(api: Api, tag: string, address: string, port: number): Prom
     );
 }
 
-async function revoke(api: Api, tags: readonly string[]): Promise<void> {
-  const names = tags.map(firewallOf);
-  for (const { id, name } of await api.list<Firewall>("firewalls", "firewalls"))
-    if (names.includes(name)) await api.remove(`firewalls/${id}`);
+async function revoke(api: Api, tags: readonly string[], { own }: RevokeOptions): Promise<void> {
+  const names = tags.map(own ? firewallOf : prefixOf);
+  const hasAnyOwner = (firewall: Firewall): boolean =>
+    tags.some(tag => firewall.name.startsWith(`${prefixOf(tag)}-`) && firewall.tags?.includes(tag));
+
+  for (const firewall of await api.list<Firewall>("firewalls", "firewalls"))
+    if (names.includes(firewall.name) || (!own && hasAnyOwner(firewall)))
+      await api.remove(`firewalls/${firewall.id}`);
 }

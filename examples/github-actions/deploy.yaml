@@ -28,6 +28,8 @@ jobs:
     timeout-minutes: 15
     steps:
       - uses: actions/checkout@v4
+        # The whole history shows whether this checkout has the live commit.
+        with: { fetch-depth: 0 }
       - uses: actions/setup-node@v4
         with: { node-version: 22 }
       - uses: pulumi/actions@v6
@@ -46,6 +48,7 @@ jobs:
       packages: write
     steps:
       - uses: actions/checkout@v4
+        with: { fetch-depth: 0 }
       - uses: actions/setup-node@v4
         with: { node-version: 22 }
       - uses: pulumi/actions@v6
@@ -64,4 +67,4 @@ jobs:
         run: pulumi up --stack "$STACK" --yes
       - name: Close SSH
         if: always()
-        run: digitalocean-swarm --stack "$STACK" access revoke
+        run: digitalocean-swarm --stack "$STACK" access revoke --own

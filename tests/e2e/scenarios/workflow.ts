@@ -175,7 +175,13 @@ class Team {
       assert.equal(await isSshOpen(host), false, "SSH is open before the job");
       for (const { run, env } of JOBS[name].steps) {
         const PATH = [...fs.readFileSync(paths, "utf8").trim().split("\n"), this.outside.env.PATH].join(":");
-        const own = { REGISTRY: this.outside.server, GITHUB_ACTOR: "me", GITHUB_PATH: paths, PATH };
+        const own = {
+          REGISTRY: this.outside.server,
+          CI: "true",
+          GITHUB_ACTOR: "me",
+          GITHUB_PATH: paths,
+          PATH,
+        };
         if (run)
           output += await this.shell(run, path.join(checkout, DEFAULTS.run["working-directory"]), {
             ...withSecrets({ ...ENV, ...env }),

@@ -1,0 +1,76 @@
+import { Api } from "../../commands/common/api";
+import { allowAccess, revokeAccess } from "../../commands/verbs/access";
+import { currentUser } from "../../components/common/git";
+import { FakePrograms } from "./fake-programs";
+import { OUTPUTS } from "./fixtures";
+
+jest.mock("../../components/common/git");
+
+interface Firewall {
+  readonly id: string;
+  readonly name: string;
+  readonly tags: readonly string[];
+}
+
+const RESOURCES = [
+  { type: "pulumi:pulumi:Stack", urn: "stack", outputs: OUTPUTS },
+  {
+    type: "digitalocean:index/tag:Tag",
+    urn: "digitalocean-swarm:index:Network$tag",
+    outputs: { name: "shop" },
+  },
+];
+
+let fake: FakePrograms;
+/** The ID of a new firewall is the address that it allows. */
+let firewalls: Firewall[];
+
+beforeEach(() => {
+  fake = new FakePrograms({ pulumi: 'cat "$DIR/$1"' });
+  fake.write("config", JSON.stringify({ "digitalocean:token": { value: "token" } }));
+  fake.write("stack", JSON.stringify({ deployment: { resources: RESOURCES } }));
+  firewalls = [
+    { id: "cluster", name: "shop", tags: ["shop"] },
+    { id: "neighbour", name: "shop-access-logs", tags: ["shop-access-logs"] },
+    { id: "released", name: "shop-access", tags: ["shop"] },
+  ];
+
+  jest.spyOn(process.stdout, "write").mockReturnValue(true);
+  jest.spyOn(Api.prototype, "list").mockImplementation(() => Promise.resolve(firewalls));
+  jest.spyOn(Api.prototype, "make").mockImplementation((_, body) => {
+    const id = String(/192[\d.]+/.exec(JSON.stringify(body))?.[0]);
+    firewalls.push({ ...(body as Firewall), id });
+    return Promise.resolve({ status: "succeeded" });
+  });
+  jest.spyOn(Api.prototype, "remove").mockImplementation(path => {
+    firewalls = firewalls.filter(({ id }) => path !== `firewalls/${id}`);
+    return Promise.resolve();
+  });
+});
+afterEach(() => {
+  jest.restoreAllMocks();
+  fake.remove();
+});
+
+function allowAs(person: string, address: string, CI = ""): Promise<void> {
+  jest.mocked(currentUser).mockReturnValue(person);
+  jest.replaceProperty(process, "env", { ...process.env, CI });
+  return allowAccess({}, address);
+}
+
+test("each person and CI have one address, and only a bare `revoke` removes those of others", async () => {
+  const ids = (): string => firewalls.map(({ id }) => id).join(" ");
+  await allowAs("Zoë O'Neil", "192.0.2.1");
+  await allowAs("Zoé O'Neil", "192.0.2.2");
+  await allowAs("Zoë O'Neil", "192.0.2.3");
+  await allowAs("Zoë O'Neil", "192.0.2.4", "true");
+  await allowAs("Ben", "192.0.2.5", "true");
+  expect(ids()).toBe("cluster neighbour released 192.0.2.2 192.0.2.3 192.0.2.5");
+  for (const { name } of firewalls) expect(name).toMatch(/^[a-z\d-]+$/);
+
+  await revokeAccess({}, { own: true });
+  expect(ids()).toBe("cluster neighbour released 192.0.2.2 192.0.2.3");
+
+  await revokeAccess({}, {});
+  expect(ids()).toBe("cluster neighbour");
+});
