@@ -11,6 +11,7 @@ import { addToCompose, type Tutorial } from "../tutorial";
 
 const PAGE = "docs/recipes.md";
 const PASSWORD = "the-second-password";
+const PAYMENT_KEY = "live-Zq7Lw2Xv9Rk4TpNe";
 
 export async function hasBooks({ world, swarm }: Tutorial, stack = "prod"): Promise<void> {
   await world.eventually(120, "the tutorial's table", () =>
@@ -106,32 +107,85 @@ export async function newLaptop({ reader, site }: Tutorial): Promise<void> {
   await reader.paste(blockOf("docs/first-site.md", "read -rs"));
 }
 
+/** Gives production an override file and a mounted, stored `.env`. Both files of secrets are also on the disk. */
+async function addPaymentKey({ reader }: Tutorial): Promise<void> {
+  await reader.save(
+    "compose.swarm.yaml",
+    "services: { web: { env_file: .env, volumes: ['./.env:/app/.env:ro'], environment: { MODE: swarm } } }",
+  );
+  await reader.save("../.env", `PAYMENT_KEY=${PAYMENT_KEY}\n`);
+  await reader.save("../db.env", `POSTGRES_PASSWORD=${FIRST_PASSWORD}\n`);
+  await reader.run(`echo .env >>../.dockerignore
+    pulumi config set --path 'stacks.shop.overrides[0]' compose.swarm.yaml
+    pulumi config set --secret --path 'stacks.shop.storedFiles["../.env"]' <../.env
+    pulumi up --yes --skip-preview`);
+}
+
 export async function staging(tutorial: Tutorial): Promise<void> {
-  const { world, reader, site, swarm, storage, url } = tutorial;
+  const { world, reader, site, swarm } = tutorial;
+  await addPaymentKey(tutorial);
   const production = () =>
     reader.run(
       "cat Pulumi.prod.yaml; pulumi stack history --json; digitalocean-swarm exec db printenv HOSTNAME",
     );
   const before = await production();
+
   await reader.save("compose.staging.yaml", reader.adapted(blockOf(PAGE, "!override")));
-  const secrets = [world.lab.token, "of-staging"];
-  await reader.follow(
-    PAGE,
-    "Staging",
-    secrets.map(secret => [new RegExp(VALUE), secret, "once"]),
-  );
+  await reader.follow(PAGE, "Staging");
   await hasBooks(tutorial, "staging");
-  await logIn(tutorial, "of-staging", "staging");
+  await logIn(tutorial, "$POSTGRES_PASSWORD", "staging");
   const address = await reader.run("pulumi stack output --stack staging ingressAddress");
   await world.eventually(120, "staging's certificate", () =>
     pageOf({ ...site, name: "staging.example.org", address }),
   );
   assert.doesNotMatch(await swarm("status --stack staging"), /invoices/);
-  const state = await reader.run("pulumi stack export --stack staging --show-secrets");
-  for (const secret of [PASSWORD, url, storage.forVolumes.secretAccessKey])
-    assert.ok(!state.includes(secret), secret);
+  assert.match(await swarm("ssh --stack staging manager-0 hostname"), /^staging-manager-0/m);
+
+  await inheritsNoSecret(tutorial);
+  await refusesTrailingStack(tutorial);
+  await namesStaging(tutorial);
+  await reader.run("pulumi preview --expect-no-changes");
+
   await reader.paste("pulumi destroy --stack staging --remove");
   assert.equal(await production(), before);
+}
+
+async function inheritsNoSecret({ reader, swarm, storage, url }: Tutorial): Promise<void> {
+  const values = `exec web sh -c 'echo "$MODE,$PAYMENT_KEY,$(cat /app/.env)"'`;
+  assert.match(await swarm(values), new RegExp(`^Pulumi stack: prod\nswarm,${PAYMENT_KEY},PAYMENT_KEY=`));
+  assert.match(await swarm(`--stack staging ${values}`), /^Pulumi stack: staging\nswarm,,# unset\n/);
+
+  const stored = await reader.run(
+    "pulumi stack export --stack staging --show-secrets; pulumi config --stack staging --show-secrets",
+  );
+  for (const secret of [PAYMENT_KEY, FIRST_PASSWORD, PASSWORD, url, storage.forVolumes.secretAccessKey])
+    assert.ok(!stored.includes(secret), secret);
+}
+
+async function refusesTrailingStack({ swarm }: Tutorial): Promise<void> {
+  for (const target of ["exec web", "ssh manager-0"]) {
+    assert.match(await swarm(`${target} true --stack staging`, 2), /nothing was run/);
+    assert.match(await swarm(`${target} -- echo --stack staging`), /^--stack staging$/m);
+  }
+  assert.match(await swarm("exec web echo '`pulumi up`'"), /^`pulumi up`$/m);
+}
+
+/** Checks the advice of the CLI, of the program and of the manager's script, and a question. */
+async function namesStaging({ reader, swarm }: Tutorial): Promise<void> {
+  const refusal = await swarm("volumes export nothing --stack staging", 2);
+  const [, advice = ""] = /`digitalocean-swarm (--stack staging .*?)`/.exec(refusal) ?? [];
+  assert.match(await swarm(advice), /^Pulumi stack: staging\n[^]*shop_data/);
+
+  const question = await reader.paste("! digitalocean-swarm replace manager --stack staging", [
+    [/Continue.*\(yes\/no\)/, "no"],
+  ]);
+  assert.match(question, /Continue in the Pulumi stack staging\?/);
+
+  await reader.run(`sed -i '2a [ "$HTTP_HOST" = staging.example.org ] && echo Status: 500 Error' ../page.sh`);
+  const log = await reader.run("! pulumi up --stack staging --yes --skip-preview 2>&1; sed -i 3d ../page.sh");
+  assert.match(log, /PAYMENT_KEY.*`pulumi config \w+ --stack staging /);
+  assert.match(log, /stack shop: error: [^]*`digitalocean-swarm --stack staging logs shop_web`/);
+  assert.doesNotMatch(log, /`digitalocean-swarm [a-z]|`pulumi up`/);
 }
 
 export async function leavingColleague(tutorial: Tutorial): Promise<void> {
