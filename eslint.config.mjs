@@ -93,6 +93,16 @@ export default tseslint.config(
     files: ["commands/{common,inspect,pulumi,remote,usage}/**/*.ts"],
     rules: { "no-restricted-imports": ["error", { patterns: ["**/lab/*", "**/verbs/*"] }] },
   },
+  {
+    files: ["components/**/*.ts"],
+    ignores: ["components/common/log.ts", "components/plugin-errors.ts"],
+    rules: {
+      "no-restricted-properties": [
+        "error",
+        { object: "pulumi", property: "log", message: "Use common/log.ts, which adds `--stack` to advice." },
+      ],
+    },
+  },
   ...LAYERS.flatMap(layered),
   {
     files: ["lab/rehearsal/**/*.ts"],

@@ -4,7 +4,7 @@ import "./common/broken-pipe";
 
 import { CommanderError } from "commander";
 
-import { EXIT_ERROR } from "./common/print";
+import { EXIT_ERROR, report } from "./common/print";
 import { CommandFailed } from "./common/process";
 import { program } from "./usage/program";
 
@@ -18,5 +18,5 @@ program.parseAsync().catch((error: unknown) => {
   const known = error instanceof CommandFailed;
   const text =
     error instanceof Error ? (known ? error.message : (error.stack ?? error.message)) : String(error);
-  process.stderr.write(`error: ${text}\n`);
+  report(`error: ${text}`);
 });

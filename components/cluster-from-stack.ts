@@ -71,12 +71,12 @@ function accessOf(reference: pulumi.StackReference): pulumi.Output<unknown> {
     const all = outputs as Readonly<Record<string, unknown>>;
     if (Object.keys(all).length === 0)
       throw new UserError(
-        `stack "${stack}" has no cluster: it was destroyed, or no \`pulumi up\` has succeeded there. Create the cluster first, or remove this stack with \`pulumi destroy\``,
+        `stack "${stack}" has no cluster: it was destroyed, or no update has succeeded there. Create the cluster first, or remove this stack with \`pulumi destroy\``,
       );
     const missing = ["controlEndpoint", "sshPrivateKey", "sshHostKey"].filter(name => !(name in all));
     if (missing.length > 0)
       throw new UserError(
-        `stack "${stack}" does not export ${missing.join(", ")}: export these outputs of its \`SwarmCluster\`, and run \`pulumi up\` there`,
+        `stack "${stack}" does not export ${missing.join(", ")}: export these outputs of its \`SwarmCluster\`, and deploy that stack`,
       );
     const [, user = "root", port = 22] = /^ssh:\/\/(.+)@[^:]+(?::(\d+))?$/.exec(String(all.dockerHost)) ?? [];
     return {
@@ -101,7 +101,7 @@ function outputOf(
     if (value !== undefined) return value;
     return reference.name.apply((stack): never => {
       throw new UserError(
-        `stack "${stack}" has no output "${name}": it is not the stack of a cluster, or no \`pulumi up\` has succeeded there, or its program does not export what \`SwarmCluster\` has as "${name}". If its index.js has \`briefOutputs\`, remove that`,
+        `stack "${stack}" has no output "${name}": it is not the stack of a cluster, or no update has succeeded there, or its program does not export what \`SwarmCluster\` has as "${name}". If its index.js has \`briefOutputs\`, remove that`,
       );
     });
   });

@@ -4,6 +4,7 @@ import type { SwarmClusterArgs } from "./args";
 import { ClusterGates } from "./cluster-gates";
 import { assignWorkerAddresses, createNetwork, createPools, createSwarm, type Pools } from "./cluster-parts";
 import { warnOfUnknownKeys } from "./common/arguments";
+import { log } from "./common/log";
 import { known } from "./common/run";
 import { DeletionProtection } from "./guards/deletion-protection";
 import { STATE_FORMAT } from "./last-state/format";
@@ -188,19 +189,19 @@ function warnOfArguments({ args, ignored, software }: ClusterSettings, cluster: 
   warnOfUnknownKeys(ignored, cluster);
   pulumi.output(args.firewall.sshFrom).apply(ranges => {
     if (ranges.some(isWorld))
-      void pulumi.log.warn(
+      void log.warn(
         "firewall.sshFrom opens SSH to the world; allowing only your own address is enough",
         cluster,
       );
   });
   pulumi.all(Object.values(software).map(({ daemon }) => daemon)).apply(daemons => {
     const warning = daemons.map(warningOf).find(Boolean);
-    if (warning) void pulumi.log.warn(warning, cluster);
+    if (warning) void log.warn(warning, cluster);
   });
   pulumi.all(Object.values(software).map(({ dockerVersion }) => dockerVersion)).apply(versions => {
     const cutting = versions.find(cutsConnections);
     if (cutting)
-      void pulumi.log.warn(
+      void log.warn(
         `Docker ${cutting} cuts open connections through the routing mesh whenever a task stops; set dockerVersion to 29.2.0 or later`,
         cluster,
       );

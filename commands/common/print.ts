@@ -1,4 +1,6 @@
 /** The output and the exit status of a command. */
+import { addStackFlag } from "../../components/common/advice";
+import { hasOtherStacks } from "../../components/common/pulumi-stacks";
 
 /** The exit status of a command that ran and found a problem. */
 export const EXIT_PROBLEM = 1;
@@ -9,12 +11,29 @@ export interface Json {
   readonly json?: boolean;
 }
 
-export const print = (text: string): void => void process.stdout.write(text);
+let announced: string | undefined;
+
+/** If the project has several Pulumi stacks, names this command's: on stderr now, and in all later advice. */
+export function announceStack(stack: string): void {
+  if (announced !== undefined || !hasOtherStacks(stack)) return;
+  announced = stack;
+  report(`Pulumi stack: ${stack}`);
+}
+
+export const announcedStack = (): string | undefined => announced;
+
+/** Prints a message. Users' own output, such as a log, must go directly to `process.stdout`, so that it stays unchanged. */
+export const print = (text: string): void => void process.stdout.write(addStackFlag(text, announced));
 
 /** Prints a line of progress to stderr. */
-export const report = (line: string): void => void process.stderr.write(`${line}\n`);
+export const report = (line: string): void => void process.stderr.write(`${addStackFlag(line, announced)}\n`);
 
 /** Prints a result as JSON with `--json`, and otherwise as text formatted by `textFor`. */
 export function show<T>({ json }: Json, result: T, textFor: (result: T) => string): void {
-  print(json ? `${JSON.stringify(result, null, 2)}\n` : textFor(result));
+  if (json) process.stdout.write(`${JSON.stringify(result, withStackInAdvice, 2)}\n`);
+  else print(textFor(result));
+}
+
+function withStackInAdvice(key: string, value: unknown): unknown {
+  return key === "todo" && typeof value === "string" ? addStackFlag(value, announced) : value;
 }

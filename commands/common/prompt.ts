@@ -1,6 +1,7 @@
 import { createInterface } from "node:readline";
 import { Writable } from "node:stream";
 
+import { announcedStack } from "./print";
 import { CommandFailed, Interrupted } from "./process";
 
 /** Reads one line from the terminal. @throws CommandFailed after Ctrl-C or Ctrl-D. */
@@ -26,5 +27,8 @@ export function prompt(question: string, isSecret = false): Promise<string> {
 export async function confirm(): Promise<boolean> {
   if (!process.stdin.isTTY)
     throw new CommandFailed("cannot ask for confirmation without a terminal: add `--yes`");
-  return (await prompt("Continue? (yes/no) ")).trim().toLowerCase() === "yes";
+
+  const stack = announcedStack();
+  const where = stack === undefined ? "" : ` in the Pulumi stack ${stack}`;
+  return (await prompt(`Continue${where}? (yes/no) `)).trim().toLowerCase() === "yes";
 }

@@ -60,7 +60,7 @@ export function containerOf(
   if (found) return found;
   const { Name } = service.Spec;
   throw new CommandFailed(
-    `${Name} runs no task${on ? ` on ${on}` : ""}; \`status\` and \`logs ${Name}\` say why`,
+    `${Name} runs no task${on ? ` on ${on}` : ""}; \`digitalocean-swarm status\` and \`digitalocean-swarm logs ${Name}\` say why`,
   );
 }
 

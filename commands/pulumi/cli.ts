@@ -2,6 +2,7 @@
 import { readFile } from "node:fs/promises";
 import { text } from "node:stream/consumers";
 
+import { announceStack } from "../common/print";
 import { CommandFailed, messageOf, type Result, run } from "../common/process";
 
 /** The stack or the file that outputs are read from. */
@@ -36,6 +37,8 @@ export async function pulumi(
   args: readonly string[],
   stdin?: string,
 ): Promise<string> {
+  if (stack !== undefined) announceStack(stack);
+
   const which = stack === undefined ? [] : ["--stack", stack];
   const result = await run("pulumi", [...args, ...which, "--non-interactive"], {
     stdin,

@@ -1,5 +1,6 @@
 /** Reads the state of a stack with `pulumi stack export`. */
 import { revealSecrets } from "../../components/last-state/secrets";
+import { announceStack } from "../common/print";
 import { parse, pulumi, readFileOrStdin, type Source } from "./cli";
 
 /** A resource in the state, with the fields that are used here. */
@@ -42,11 +43,23 @@ export async function readStack(source: Source): Promise<Stack> {
   return { outputs: state.find(({ type }) => type === STACK)?.outputs ?? {}, state };
 }
 
+interface Deployment {
+  readonly resources?: readonly StateResource[];
+  /** `owner` is the stack's organization, if Pulumi Cloud encrypts its secrets. */
+  readonly secrets_providers?: { readonly state?: { readonly owner?: string } };
+}
+
+/** Parses an exported state, and announces its stack. That saves asking Pulumi which stack is selected. */
 export function resourcesOf(state: string): readonly StateResource[] {
   const { deployment } = parse(state, "`pulumi stack export`", "pulumi stack export", revealSecrets) as {
-    deployment?: { resources?: readonly StateResource[] };
+    deployment?: Deployment;
   };
-  return deployment?.resources ?? [];
+  const { resources = [], secrets_providers: provider } = deployment ?? {};
+
+  const stack = /^urn:pulumi:([^:]+)::/.exec(resources[0]?.urn ?? "")?.[1];
+  const organization = provider?.state?.owner;
+  if (stack !== undefined) announceStack(organization ? `${organization}/${stack}` : stack);
+  return resources;
 }
 
 /**

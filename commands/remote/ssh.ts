@@ -3,8 +3,10 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { constants, tmpdir } from "node:os";
 import * as path from "node:path";
 
+import { ALLOW_ACCESS } from "../../components/common/advice";
 import { quote } from "../../components/common/quote";
 import { NO_CONNECTION } from "../../components/ssh/remote-program";
+import { report } from "../common/print";
 import {
   type Result,
   run,
@@ -12,8 +14,10 @@ import {
   type RunOptions,
   startPiped,
   TERMINATION_SIGNALS,
+  waitForExit,
 } from "../common/process";
 import type { Cluster } from "../pulumi/cluster";
+import { Logins } from "./logins";
 import { shareConnection, writeSshFiles } from "./ssh-files";
 
 /** What ssh prints if the host has accepted the connection, but sshd has not responded in time. */
@@ -27,9 +31,13 @@ export const TOO_SLOW = "it accepts connections, but did not respond in time";
 
 /** Runs commands on the hosts of a cluster over SSH. */
 export class Ssh {
+  /** Whether to propose `access allow` if no host has responded. A command with its own diagnosis turns this off. */
+  public advisesAccess = true;
+
   private constructor(
     private readonly config: string,
     private readonly cluster: Cluster,
+    private readonly logins: Logins,
     private readonly signal?: AbortSignal,
   ) {}
 
@@ -51,7 +59,8 @@ export class Ssh {
     process.once("exit", remove);
     for (const [name, end] of signals) process.once(name, end);
     try {
-      return await act(new Ssh(writeSshFiles(dir, cluster), cluster));
+      const ssh = new Ssh(writeSshFiles(dir, cluster), cluster, new Logins());
+      return await act(ssh).finally(() => ssh.adviseIfShutOut());
     } finally {
       for (const [name, end] of signals) process.off(name, end);
       process.off("exit", remove);
@@ -66,7 +75,7 @@ export class Ssh {
 
   /** Returns the same access, but `bash` and `start` close their connections when `signal` is aborted. */
   public until(signal: AbortSignal): Ssh {
-    return new Ssh(this.config, this.cluster, signal);
+    return new Ssh(this.config, this.cluster, this.logins, signal);
   }
 
   /**
@@ -92,6 +101,7 @@ export class Ssh {
       });
     let result = await attempt();
     if (this.isBusy(result)) result = await attempt(...LONG_TIMEOUT);
+    this.logins.record(result);
     if (this.isBusy(result)) throw new Error(TOO_SLOW);
     if (result.code === null || result.code === NO_CONNECTION)
       throw new Error(/[^\n]+\n*$/.exec(result.stderr)?.[0].trim() ?? "the connection was lost");
@@ -100,17 +110,30 @@ export class Ssh {
 
   /** Starts a program on a host, as root. */
   public start(host: string, words: readonly string[]): ChildProcessWithoutNullStreams {
-    return startPiped("ssh", [...LONG_TIMEOUT, ...this.asRoot(host, words)], this.signal);
+    const child = startPiped("ssh", [...LONG_TIMEOUT, ...this.asRoot(host, words)], this.signal);
+    void waitForExit(child).then(status => this.logins.record(status));
+    return child;
   }
 
   /** Opens a shell on a host in this terminal, or runs a command there. @returns the exit status. */
-  public shell(host: string, command: readonly string[]): Promise<number> {
-    return runInTerminal("ssh", [...LONG_TIMEOUT, "-F", this.config, host, ...command]);
+  public async shell(host: string, command: readonly string[]): Promise<number> {
+    const code = await runInTerminal("ssh", [...LONG_TIMEOUT, "-F", this.config, host, ...command]);
+    // The reason went to the terminal, so a second, short login has to find it out.
+    if (code === NO_CONNECTION) this.logins.record(await run("ssh", ["-F", this.config, host, "true"]));
+    return code;
   }
 
   /** Runs a program on a host, as root, with this process's stdin and output. @returns the exit status. */
   public attach(host: string, words: readonly string[], hasTerminal: boolean): Promise<number> {
     return runInTerminal("ssh", [...LONG_TIMEOUT, hasTerminal ? "-t" : "-T", ...this.asRoot(host, words)]);
+  }
+
+  private adviseIfShutOut(): void {
+    // `access allow` does not change a bastion's firewall.
+    if (this.advisesAccess && this.logins.areBlocked && !this.cluster.bastion)
+      report(
+        `No response to SSH. ${ALLOW_ACCESS}. Otherwise \`digitalocean-swarm status\` looks for the cause.`,
+      );
   }
 
   /** Returns whether a login failed because the host is busy. Through a bastion, a host that is off gives the same error. */

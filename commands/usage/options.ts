@@ -1,6 +1,7 @@
 /** The options that several verbs share. */
 import { type Command, InvalidArgumentError } from "commander";
 
+import { isProjectStack } from "../../components/common/pulumi-stacks";
 import { CommandFailed } from "../common/process";
 import type { Source } from "../pulumi/cli";
 
@@ -34,4 +35,15 @@ export function withStack(source: Source, stack = source.stack): Source {
   if ((source.stack ?? stack) !== stack)
     throw new CommandFailed(`--stack is given twice, as "${source.stack}" and "${stack}": remove one`);
   return { ...source, stack };
+}
+
+/** @throws CommandFailed if a remote command has a `--stack` that names one of the project's Pulumi stacks. */
+export function refuseTrailingStack(verb: "exec" | "ssh", command: readonly string[]): void {
+  for (const [i, word] of command.entries()) {
+    const stack = word === "--stack" ? command[i + 1] : /^--stack=(.*)/.exec(word)?.[1];
+    if (stack !== undefined && isProjectStack(stack))
+      throw new CommandFailed(
+        `\`--stack ${stack}\` is part of the remote command, where it selects no Pulumi stack, so nothing was run. Move it to the front: \`digitalocean-swarm --stack ${stack} ${verb} ...\`. If it is meant for the remote command, put \`--\` directly before that command`,
+      );
+  }
 }

@@ -4,7 +4,7 @@ import { Command } from "commander";
 import { containerOf, serviceIn, withServices } from "../inspect/services";
 import type { Source } from "../pulumi/cli";
 import { currentCluster } from "../pulumi/current-cluster";
-import { STACK_FLAG, withExecOptions, withStack } from "../usage/options";
+import { refuseTrailingStack, STACK_FLAG, withExecOptions, withStack } from "../usage/options";
 
 const SHELL = ["sh", "-c", "command -v bash >/dev/null && exec bash || exec sh"];
 
@@ -20,7 +20,10 @@ export async function main(
   words: readonly string[],
   leading: ExecOptions,
 ): Promise<void> {
-  const cluster = await currentCluster(withStack(source, splitCommand(words, []).options.stack));
+  const typed = splitCommand(words, []);
+  if (words.at(-typed.command.length - 1) !== "--") refuseTrailingStack("exec", typed.command);
+
+  const cluster = await currentCluster(withStack(source, typed.options.stack));
   const { options, command } = splitCommand(
     words,
     cluster.nodes.map(node => node.name),

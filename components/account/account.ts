@@ -1,7 +1,8 @@
 import * as digitalocean from "@pulumi/digitalocean";
-import * as pulumi from "@pulumi/pulumi";
+import type * as pulumi from "@pulumi/pulumi";
 
 import { reasonOf, UserError } from "../common/errors";
+import { log } from "../common/log";
 import type { AccountDroplet, Image, Size } from "./checks";
 
 /** The limits and the status of an account. */
@@ -109,7 +110,7 @@ async function optionalQuery<Result>(
   try {
     return await query();
   } catch (error) {
-    void pulumi.log.warn(
+    void log.warn(
       `could not read ${what} from DigitalOcean, so the checks that need this information are skipped before droplets are created or deleted. The token needs the scope \`${scope}\` (${reasonOf(error)})`,
     );
     return undefined;

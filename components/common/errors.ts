@@ -1,5 +1,8 @@
 import * as pulumi from "@pulumi/pulumi";
 
+import { addStackFlag } from "./advice";
+import { stackForAdvice } from "./log";
+
 /** A validation error in one argument. */
 export interface Fault {
   /** Property path of the argument: `workers.web.count`. */
@@ -10,7 +13,8 @@ export interface Fault {
 
 /** An error that the user can fix. It is a `RunError`, so that the CLI prints the message without a stack trace. */
 export class UserError extends pulumi.RunError {
-  public constructor(message: string) {
+  public constructor(text: string) {
+    const message = addStackFlag(text, stackForAdvice());
     super(message);
     // Make the message read-only. An error thrown in an `apply` passes through every resource that waits for the value,
     // and Pulumi would prefix the message with the name of each resource.

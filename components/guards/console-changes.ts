@@ -1,10 +1,10 @@
 /** Detects and reports changes made outside of Pulumi, in DigitalOcean's control panel or through its API. */
 import type * as digitalocean from "@pulumi/digitalocean";
-import * as pulumi from "@pulumi/pulumi";
 
 import { inOtherVpc, withoutTag } from "../account/checks";
 import type { Findings } from "../account/findings";
 import { UserError } from "../common/errors";
+import { log } from "../common/log";
 import { known } from "../common/run";
 import type { LastCluster } from "../last-state/cluster";
 import { deletedVolume, type MissingVolume } from "../nodes/missing-volumes";
@@ -19,10 +19,10 @@ export function warnOfDroplets(found: Findings): void {
   const { tag } = found.last;
   const untagged = droplets.filter(({ tags }) => tag && !tags.includes(tag)).map(({ name }) => name);
   if (untagged.length > 0)
-    void pulumi.log.warn(`${withoutTag(String(tag), untagged)}. \`pulumi up --refresh\` restores the tag`);
+    void log.warn(`${withoutTag(String(tag), untagged)}. \`pulumi up --refresh\` restores the tag`);
   for (const { name } of droplets.filter(({ vpcId }) => vpcId !== droplets[0]?.vpcId)) {
     const { what, todo } = inOtherVpc(name);
-    void pulumi.log.warn(`${what}. ${todo}`);
+    void log.warn(`${what}. ${todo}`);
   }
 }
 
@@ -66,7 +66,7 @@ export async function warnOfFirewall(
 ): Promise<void> {
   const [{ firewallId }, id] = await Promise.all([last, known(firewall.id)]);
   if (firewallId !== undefined && id !== firewallId)
-    void pulumi.log.warn(
+    void log.warn(
       `the firewall ${firewallId} was deleted outside of Pulumi, and all ports of the nodes have been open since. This \`up\` creates a new firewall`,
       firewall,
     );
@@ -85,7 +85,7 @@ export async function warnOfAddress(
   ]);
   const was = addresses.find(address => address.dropletId === String(dropletId));
   if (!was || (id !== undefined && id === was.assignmentId)) return;
-  void pulumi.log.warn(
+  void log.warn(
     ip === was.ip
       ? `the reserved IP ${ip} was unassigned from ${was.node} outside of Pulumi. This \`up\` assigns it to the node again`
       : `the reserved IP ${was.ip} of ${was.node} was deleted outside of Pulumi, and the node gets a new one. Point your DNS records to the new IP, and run \`pulumi up\` in the stacks that use this cluster`,

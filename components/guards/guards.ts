@@ -2,11 +2,12 @@
  * Preflight checks (guards) that compare a cluster's arguments with its last Pulumi state and with the DigitalOcean
  * account, before the cluster registers any resource.
  */
-import * as pulumi from "@pulumi/pulumi";
+import type * as pulumi from "@pulumi/pulumi";
 
 import { Account } from "../account/account";
 import { checkSameName } from "../account/checks";
 import { Findings } from "../account/findings";
+import { log } from "../common/log";
 import { lastCluster } from "../last-state/cluster";
 import { lastSwarm } from "../last-state/swarm";
 import type { MissingVolume } from "../nodes/missing-volumes";
@@ -55,6 +56,6 @@ export async function runPreflightChecks(
   warnOfDroplets(found);
   if (last.isKnown && last.droplets.size === 0)
     for (const { what, todo = "" } of checkSameName(name, droplets ?? [], last.tag))
-      void pulumi.log.warn(`${what}. ${todo}`);
+      void log.warn(`${what}. ${todo}`);
   return { ...volumes, found, missing };
 }

@@ -4,6 +4,7 @@ import * as pulumi from "@pulumi/pulumi";
 import type { Findings } from "../account/findings";
 import { outagesOf } from "../account/outages";
 import { UserError } from "../common/errors";
+import { log } from "../common/log";
 import type { LastSwarm } from "../last-state/swarm";
 import type { SwarmNode } from "../nodes/node";
 import type { Wanted } from "./wanted";
@@ -36,7 +37,7 @@ export function checkManagers({ swarm, args }: Wanted, found: Findings, last: La
     throw new UserError(
       ["no manager of the swarm is running, so nothing was changed", ...lines].join("\n  - "),
     );
-  for (const line of lines) void pulumi.log.warn(line);
+  for (const line of lines) void log.warn(line);
 }
 
 /**

@@ -2,9 +2,10 @@
 import { createHash } from "node:crypto";
 
 import * as digitalocean from "@pulumi/digitalocean";
-import * as pulumi from "@pulumi/pulumi";
+import type * as pulumi from "@pulumi/pulumi";
 
 import { reasonOf } from "../common/errors";
+import { log } from "../common/log";
 import { lastCertificate } from "../last-state/ingress";
 import { wildcardOf } from "../network/ingress";
 
@@ -63,10 +64,7 @@ async function hasFailed(name: string, parent: pulumi.Resource): Promise<boolean
   try {
     return (await digitalocean.getCertificate({ name }, { parent })).state === "error";
   } catch (error) {
-    void pulumi.log.warn(
-      `could not read the certificate's state from DigitalOcean: ${reasonOf(error)}`,
-      parent,
-    );
+    void log.warn(`could not read the certificate's state from DigitalOcean: ${reasonOf(error)}`, parent);
     return false;
   }
 }

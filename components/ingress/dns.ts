@@ -1,9 +1,10 @@
 /** Manages the ingress's A records in DigitalOcean's DNS. */
 import * as digitalocean from "@pulumi/digitalocean";
-import * as pulumi from "@pulumi/pulumi";
+import type * as pulumi from "@pulumi/pulumi";
 
 import { requiredQuery } from "../account/account";
 import { raise, reasonOf } from "../common/errors";
+import { log } from "../common/log";
 import { hasEngine } from "../common/run";
 import { zonesOfRecords } from "../last-state/ingress";
 import { lookUp } from "../network/name-lookup";
@@ -79,7 +80,7 @@ export async function checkNameServers(zone: string, parent: pulumi.Resource): P
   } catch (error) {
     found = `has no name servers that this machine can look up (${reasonOf(error)})`;
   }
-  await pulumi.log.warn(
+  await log.warn(
     `${zone} ${found}. Its records and certificates work only with the name servers ns1.digitalocean.com, ns2 and ns3: enter these at your registrar, or set \`dns: elsewhere\``,
     parent,
   );

@@ -2,6 +2,7 @@ import * as digitalocean from "@pulumi/digitalocean";
 import * as pulumi from "@pulumi/pulumi";
 
 import { readArguments, warnOfUnknownKeys } from "../common/arguments";
+import { log } from "../common/log";
 import { Reader } from "../common/reader";
 import { deferred, known } from "../common/run";
 import { balancerWithoutProxyProtocol } from "../last-state/ingress";
@@ -73,7 +74,7 @@ export class SwarmIngress extends pulumi.ComponentResource {
     const isOpen = known(firewall.id);
     const switched = switchOf(name, site.controlAddress, balancer?.ip).then(change => {
       if (!change) return [];
-      void pulumi.log.warn(interruptionOf(change, hasDns, read.letsEncrypt?.retrySeconds), this);
+      void log.warn(interruptionOf(change, hasDns, read.letsEncrypt?.retrySeconds), this);
       const deployment = { ready: Promise.all([known(args.cluster), isOpen]), ended: proxyDeployed };
       return hasDns ? untilProxySwitches(change, deployment, this) : [];
     });
@@ -138,9 +139,7 @@ export class SwarmIngress extends pulumi.ComponentResource {
   }
 
   private logRecords(names: readonly string[]): void {
-    this.address.apply(address =>
-      pulumi.log.info(`point these A records to ${address}: ${names.join(", ")}`, this),
-    );
+    this.address.apply(address => log.info(`point these A records to ${address}: ${names.join(", ")}`, this));
   }
 
   private proxy(

@@ -3,6 +3,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 
 import * as pulumi from "@pulumi/pulumi";
 
+import { log } from "../common/log";
 import { hasEngine, known } from "../common/run";
 import { lastBalancerAddress, publishedAddresses } from "../last-state/ingress";
 import { respondsOk } from "../network/url-check";
@@ -69,7 +70,7 @@ export async function untilProxySwitches(
   if (pulumi.runtime.isDryRun()) return [];
   const [address] = await Promise.all([known(balancerAddress), ready]);
   if (!address || !hasEngine()) return [await ended];
-  void pulumi.log.info("the DNS records wait for the proxy to switch", parent, undefined, true);
+  void log.info("the DNS records wait for the proxy to switch", parent, undefined, true);
   const done = new AbortController();
   const watch = async (): Promise<never[]> => {
     // The timer must not keep the program alive after Pulumi has given up on the deployment.

@@ -9,6 +9,7 @@ import { promisify } from "node:util";
 import * as pulumi from "@pulumi/pulumi";
 
 import { reasonOf, UserError } from "../common/errors";
+import { log } from "../common/log";
 import { hasEngine, oncePerRun } from "../common/run";
 import { revealSecrets } from "./secrets";
 
@@ -89,7 +90,7 @@ export const lastState = oncePerRun(async (): Promise<LastState> => {
       return new LastState(await read(fromExport));
     } catch (error) {
       const reasons = [...new Set([refused, error].map(reasonOf))].join("; ");
-      void pulumi.log.warn(
+      void log.warn(
         `could not read the stack's last state (${reasons}). As a result, all nodes must be up, changes of \`imageCleanup\` are not applied to running nodes, and nothing checks that \`name\`, \`region\`, \`vpc\` and the other fixed settings are unchanged. ${STATE_ADVICE}`,
       );
       return new LastState({}, reasons);
@@ -108,7 +109,7 @@ export const pendingCommands = oncePerRun(async (): Promise<readonly LastResourc
       .filter(resource => resource.delete)
       .flatMap(resource => new LastState({ [resource.urn]: resource }).all("Command"));
   } catch (error) {
-    void pulumi.log.warn(
+    void log.warn(
       `\`pulumi stack export\` failed (${reasonOf(error)}), so this \`up\` may refuse to finish the removal of a node that an earlier \`up\` began. Make sure that \`pulumi\` is on the PATH`,
     );
     return [];

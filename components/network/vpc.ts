@@ -3,6 +3,7 @@ import * as pulumi from "@pulumi/pulumi";
 
 import type { Findings } from "../account/findings";
 import { type Fault, raise } from "../common/errors";
+import { log } from "../common/log";
 import { known } from "../common/run";
 import { SLOW_DELETES } from "../common/slow-deletes";
 import { keepOutOfVpc } from "./address-pools";
@@ -103,7 +104,7 @@ function ownVpc(
   const vpc = new digitalocean.Vpc(name, args, { parent, customTimeouts: SLOW_DELETES, ...stays });
   if (isDefault)
     vpc.region.apply(region =>
-      pulumi.log.warn(
+      log.warn(
         `this VPC has become the default one of ${region}, which DigitalOcean never deletes: \`destroy\` will leave the VPC in your account. To have it deleted, make another VPC the default (\`doctl vpcs update ID --default\`) and run \`pulumi up\` before you destroy the stack`,
         vpc,
       ),

@@ -1,5 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 
+import { log } from "../common/log";
+
 const DROPLET = "digitalocean:index/droplet:Droplet";
 
 /** Pulumi's autonaming configuration: https://www.pulumi.com/docs/iac/concepts/resources/names/#autonaming-configuration */
@@ -21,7 +23,7 @@ export function warnOfSameNames(resource: pulumi.Resource): void {
   const isFixed =
     pattern === undefined ? mode === "verbatim" : !/\$\{(hex|alphanum|string|num|uuid)\b/.test(pattern);
   if (isFixed)
-    void pulumi.log.warn(
+    void log.warn(
       `pulumi:autonaming gives a new droplet the name of the one that it replaces, and then no manager can be replaced. Exempt droplets from the setting: pulumi config set --path 'pulumi:autonaming.providers.digitalocean.resources["${DROPLET}"].mode' default`,
       resource,
     );

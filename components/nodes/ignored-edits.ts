@@ -1,6 +1,7 @@
 import type * as digitalocean from "@pulumi/digitalocean";
 import * as pulumi from "@pulumi/pulumi";
 
+import { log } from "../common/log";
 import type { MissingVolume } from "./missing-volumes";
 import type { WantedNode } from "./node";
 import { DROPLET } from "./table";
@@ -42,8 +43,7 @@ export function warnOfIgnoredEdits(
       const edits = ignoredEdits(name, is, asked);
       // Skip the warning if the node's volume was detached or deleted: that case has its own error, with different
       // advice.
-      if (edits && !(await missing).some(({ node }) => node.name === name))
-        void pulumi.log.warn(edits, droplet);
+      if (edits && !(await missing).some(({ node }) => node.name === name)) void log.warn(edits, droplet);
     });
 }
 

@@ -2,6 +2,7 @@ import * as digitalocean from "@pulumi/digitalocean";
 import * as pulumi from "@pulumi/pulumi";
 
 import { UserError } from "../common/errors";
+import { log } from "../common/log";
 import { integer, type Reader, type Report } from "../common/reader";
 import { SLOW_DELETES } from "../common/slow-deletes";
 import type { LastCluster } from "../last-state/cluster";
@@ -258,7 +259,7 @@ function createVolume(
 function warnIfSmaller(path: string, volume: digitalocean.Volume, size: pulumi.Input<number>): void {
   pulumi.all([volume.size, size]).apply(([has, wanted]) => {
     if (has < wanted)
-      void pulumi.log.warn(
+      void log.warn(
         `${path} has the ${has} GiB of its snapshot. Run \`pulumi up\` again to give it ${wanted} GiB; its file system grows with the next \`revision\``,
         volume,
       );

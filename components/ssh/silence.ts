@@ -1,9 +1,11 @@
 import { connect } from "node:net";
 import { networkInterfaces } from "node:os";
 
-import * as pulumi from "@pulumi/pulumi";
+import type * as pulumi from "@pulumi/pulumi";
 import * as ipaddr from "ipaddr.js";
 
+import { ALLOW_ACCESS } from "../common/advice";
+import { log } from "../common/log";
 import { isIn } from "../network/cidr";
 
 /** How long a booting host may be unreachable before the program checks for a firewall problem, in ms. */
@@ -57,7 +59,7 @@ export class SilenceWatch {
   private warn(message: string): void {
     if (this.hasWarned) return;
     this.hasWarned = true;
-    void pulumi.log.warn(message, this.resource);
+    void log.warn(message, this.resource);
   }
 }
 
@@ -69,9 +71,9 @@ export class SilenceWatch {
 export function adviceOn({ host, port, sshFrom }: SshAddress, own: readonly string[]): string {
   const silent = `no response to SSH at ${host}:${port}, not even a refused connection: the host is off, or a firewall drops this machine's packets`;
   if (!sshFrom)
-    return `${silent}. Allow this machine in the host's firewall, which for the nodes of a cluster is its firewall.sshFrom`;
+    return `${silent}. Allow this machine in the host's firewall: for the nodes of a cluster, with \`access allow\` in its project, or in its firewall.sshFrom`;
   const shut = own.filter(address => !isIn(address, sshFrom));
-  const allowed = `firewall.sshFrom allows ${sshFrom.join(", ")}`;
+  const allowed = `${ALLOW_ACCESS}. firewall.sshFrom allows ${sshFrom.join(", ")}`;
   if (own.length > 0 && shut.length === own.length)
     return `${silent}. ${allowed}; this machine's address is ${shut.join(" or ")}`;
   return `${silent}. ${allowed}: check that this includes this machine's public address, which \`curl https://api.ipify.org\` shows`;

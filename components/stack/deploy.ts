@@ -4,6 +4,8 @@ import { isDeepStrictEqual } from "node:util";
 import { remote } from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
 
+import { stackForAdvice } from "../common/log";
+import { quote } from "../common/quote";
 import { known, oncePerRun } from "../common/run";
 import { httpRanges } from "../network/ports";
 import type { OwnCluster } from "../ssh/access";
@@ -109,7 +111,9 @@ export function deploy(
         // The time limit covers waiting for other deployments, removing network aliases, deploying, checking routes and
         // rolling back.
         const limit = 12 * (seconds + MAX_EXTRA_SECONDS) + 600;
-        return `cd ${folderOf(name)} &&\ntar -xf ${ARCHIVE} &&\ntimeout ${limit} python3 -ES deploy-stack.py ${names}`;
+        const stack = stackForAdvice();
+        const environment = stack === undefined ? "" : `STACK_FOR_ADVICE=${quote(stack)} `;
+        return `cd ${folderOf(name)} &&\ntar -xf ${ARCHIVE} &&\n${environment}timeout ${limit} python3 -ES deploy-stack.py ${names}`;
       }),
       stdin,
       // These triggers make the changes visible in `pulumi preview --diff`. Pulumi masks all of stdin, because it

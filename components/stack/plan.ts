@@ -2,6 +2,7 @@
 import * as pulumi from "@pulumi/pulumi";
 
 import { raise } from "../common/errors";
+import { log } from "../common/log";
 import { deferred } from "../common/run";
 import { withoutState } from "../last-state/read";
 import { provideImages } from "./build/images";
@@ -64,11 +65,9 @@ export function planOf(context: StackContext): Plan {
     const folders = describeFolders(name, real, last.folders);
     // Each preview has the notes. After the first deployment, they stay out of the summary of `pulumi up`.
     const isEphemeral = !last.isNew && !pulumi.runtime.isDryRun();
-    for (const note of [...real.notes, ...folders.notes])
-      void pulumi.log.info(note, parent, undefined, isEphemeral);
+    for (const note of [...real.notes, ...folders.notes]) void log.info(note, parent, undefined, isEphemeral);
     const unused = unusedVariables(requested.variables, merged?.used);
-    for (const warning of [...real.warnings, ...folders.warnings, ...unused])
-      void pulumi.log.warn(warning, parent);
+    for (const warning of [...real.warnings, ...folders.warnings, ...unused]) void log.warn(warning, parent);
     // `real` masks nothing, and `shown` masks both secret variables and values from env files. `masked` is in between: it
     // masks only the secret variables.
     const masked = secret.length > 0 ? readCompose({ ...requested, variables, secrets }) : real;
@@ -106,7 +105,7 @@ export function planOf(context: StackContext): Plan {
     return { real: { ...real, hidden, plain, built }, shown, masked };
   });
   pulumi.all([both.masked, openPorts]).apply(([compose, open]) => {
-    for (const warning of open ? closedPorts(compose, open) : []) void pulumi.log.warn(warning, parent);
+    for (const warning of open ? closedPorts(compose, open) : []) void log.warn(warning, parent);
   });
   // No service may publish the cluster's SSH port. If the cluster is in another project, check this in a separate `apply`:
   // the port may be unknown in a preview, and waiting for it would keep the preview from reporting other validation errors.

@@ -4,6 +4,7 @@ import type { remote } from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
 
 import { readArguments, warnOfUnknownKeys } from "../common/arguments";
+import { log } from "../common/log";
 import { integer, Reader } from "../common/reader";
 import { known } from "../common/run";
 import { historyOf, registerStack } from "../last-state/stacks";
@@ -110,7 +111,7 @@ function servicesOf(
     const releases = isNew ? [] : Object.entries((await known(plan.real.release)) ?? {});
     const unchecked = releases.filter(([, { always_pull }]) => always_pull).map(([key]) => `services.${key}`);
     if (unchecked.length > 0)
-      void pulumi.log.warn(
+      void log.warn(
         `${unchecked.join(", ")}: the stack is unchanged, so its images were not checked, despite \`pull_policy: always\`. To deploy a tag that was pushed again, change \`${context.settingPrefix}redeploy\``,
         context.parent,
       );

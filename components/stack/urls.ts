@@ -4,6 +4,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import * as pulumi from "@pulumi/pulumi";
 
 import { UserError } from "../common/errors";
+import { log } from "../common/log";
 import { hasEngine, known, oncePerRun } from "../common/run";
 import { hasUrl } from "../network/ports";
 import {
@@ -68,10 +69,10 @@ export async function checkUrls(context: StackContext, deployed: Deployed): Prom
   if (!own && all.length === 0) all.push(...(await checkPorts(context, deployed)));
   const errors: string[] = [];
   for (const { url, service, problems } of all) {
-    if (problems.length === 0) void pulumi.log.info(`${service} serves ${url}`, parent);
+    if (problems.length === 0) void log.info(`${service} serves ${url}`, parent);
     for (const { kind, what, todo } of unreported(problems, reported()))
       if (kind === "answer" && required.has(url)) errors.push(`${what}. ${todo}`);
-      else void pulumi.log.warn(`${what}. ${todo}`, parent);
+      else void log.warn(`${what}. ${todo}`, parent);
   }
   if (errors.length > 0)
     throw new UserError(
@@ -128,7 +129,7 @@ async function waitForResponse(
     const status = await checkUrl(route, address);
     const isReached = status.problems.every(({ kind }) => kind !== "answer" && kind !== "connection");
     if (isReached || Date.now() >= deadline) return status;
-    void pulumi.log.info(`waiting for ${route.url} to respond`, parent, undefined, true);
+    void log.info(`waiting for ${route.url} to respond`, parent, undefined, true);
     await sleep(PAUSE_MS);
   }
 }

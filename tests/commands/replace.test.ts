@@ -62,7 +62,7 @@ test("managers are replaced one by one, whatever `parallel` is; workers are repl
 test("a replacement stops at the first node that fails, and continues there when it is run again", async () => {
   fake.write("broken", "urn:pulumi:dev::manager-1");
   await expect(run("manager")).rejects.toThrow(
-    /^the replacement of manager-1 failed.*run `replace manager` again/,
+    /^the replacement of manager-1 failed.*run `digitalocean-swarm replace manager` again/,
   );
   expect(ups()).toHaveLength(2);
   await expect(run("web")).rejects.toThrow(/replacement of manager is unfinished/);
@@ -86,7 +86,7 @@ test("if `up` refuses to remove a node, its data is moved, and `up` runs again",
 test("if the move fails, the replacement stops and says why", async () => {
   fake.write("broken", "urn:pulumi:dev::web-0");
   await expect(run("web", 1, () => Promise.reject(new Error("it is down")))).rejects.toThrow(
-    /run `replace web` again[^]*it is down/,
+    /run `digitalocean-swarm replace web` again[^]*it is down/,
   );
   expect(ups()).toHaveLength(1);
 });
@@ -104,7 +104,7 @@ test("a replacement that began in one stack is not finished in another", async (
   for (const { name } of CLUSTER.nodes) rmSync(fake.at(`urn:pulumi:dev::${name}`));
   fake.write("urn:pulumi:prod::manager-0", "1");
   await expect(run("manager")).rejects.toThrow(
-    /in the stack dev is unfinished.*run `--stack dev replace manager` first/,
+    /in the stack dev is unfinished.*run `digitalocean-swarm --stack dev replace manager` first/,
   );
   expect(ups()).toHaveLength(1);
 });

@@ -17,13 +17,20 @@ const newProgram = () => {
   return jest.requireActual<{ program: Command }>("../../commands/usage/program").program;
 };
 
+const printed = { stdout: "", stderr: "" };
 let fake: FakePrograms;
 beforeEach(() => {
   fake = new FakePrograms({
     pulumi: 'if [ "$1" = config ]; then echo {}; else cat "$DIR/state"; fi',
-    ssh: "exit 255",
+    ssh: 'cat "$DIR/ssh-error" >&2 2>/dev/null; exit 255',
   });
-  for (const stream of [process.stdout, process.stderr]) jest.spyOn(stream, "write").mockReturnValue(true);
+  for (const stream of ["stdout", "stderr"] as const) {
+    printed[stream] = "";
+    jest.spyOn(process[stream], "write").mockImplementation(text => {
+      printed[stream] += String(text);
+      return true;
+    });
+  }
   process.setMaxListeners(0);
 });
 afterEach(() => {
@@ -35,7 +42,7 @@ afterEach(() => {
 async function run(line: string, stateFormat = STATE_FORMAT) {
   const outputs = { ...OUTPUTS, sshPrivateKey: secret(OUTPUTS.sshPrivateKey) };
   const resources = [
-    { type: "pulumi:pulumi:Stack", urn: "stack", outputs },
+    { type: "pulumi:pulumi:Stack", urn: "urn:pulumi:prod::shop::pulumi:pulumi:Stack::shop-prod", outputs },
     { type: "digitalocean-swarm:index:SwarmCluster", urn: "cluster", outputs: { ...outputs, stateFormat } },
   ];
   fake.write("state", JSON.stringify({ deployment: { resources } }));
@@ -105,6 +112,56 @@ test.each([...READING, ...CHANGING])(
     expect([error.includes("a newer version"), logins.length === 0]).toEqual([changes, changes]);
   },
 );
+
+function addStacks(...names: readonly string[]): void {
+  fake.write("Pulumi.yaml", "name: shop");
+  for (const name of names) fake.write(`Pulumi.${name}.yaml`, "");
+}
+
+test.each([...READING, ...CHANGING])(
+  "`%s` names the selected stack if there is another, with one read",
+  async line => {
+    addStacks("prod");
+    await run(line);
+    expect(printed.stderr + printed.stdout).not.toMatch(/Pulumi stack:|--stack/);
+
+    addStacks("staging");
+    expect((await run(line)).reads).toHaveLength(1);
+    expect(printed.stderr.match(/^Pulumi stack: .*/gm)).toEqual(["Pulumi stack: prod"]);
+  },
+);
+
+test.each([
+  ["exec web ls --stack staging", true],
+  ["exec web ls --stack=acme/staging --node web-0", true],
+  ["exec web npm start -- --stack staging", true],
+  ["ssh web-0 ls --stack staging", true],
+  ["ssh web-0 ls -- --stack staging", true],
+  ["exec web ls --stack other", false],
+  ["exec web --stack staging ls", false],
+  ["exec web --user me -- ls --stack staging", false],
+  ["ssh web-0 -t -- ls --stack staging", false],
+])("`%s` is refused for its trailing stack: %s", async (line, isRefused) => {
+  addStacks("prod", "staging");
+  const { error, logins } = await run(line);
+  expect([error.includes("nothing was run"), logins.length === 0]).toEqual([isRefused, isRefused]);
+});
+
+test.each([...READING, "status --json", "restart web", "run dump", "volumes backup", "bundle"])(
+  "`%s` advises `access allow` once if it is shut out",
+  async line => {
+    addStacks("prod", "staging");
+    fake.write("ssh-error", "ssh: connect to host 203.0.113.10 port 22: Connection timed out\n");
+    await run(`--stack staging ${line}`);
+    expect((printed.stdout + printed.stderr).match(/swarm --stack staging access allow/g)).toHaveLength(1);
+  },
+);
+
+test("a rejected key is not blamed on the firewall", async () => {
+  fake.write("ssh-error", "Permission denied (publickey).\n");
+  expect((await run("logs web")).error).toContain("Permission denied");
+  expect(printed.stderr).toBe("");
+});
 
 test("the help names `pulumi up`, and then the daily verbs", () => {
   expect(newProgram().helpInformation()).toMatch(

@@ -116,7 +116,7 @@ export class Reader {
       // `read` has no prompt of its own.
       ...(commands.includes("pulumi login") ? [[/Logged in to/, PASSPHRASE] as const] : []),
       [VALUE, this.world.lab.token],
-      [/Do you want to perform this \w+\?|Continue\? \(yes\/no\)/, "yes"],
+      [/Do you want to perform this \w+\?|Continue.*\? \(yes\/no\)/, "yes"],
     ];
     return this.terminal.paste(commands, answers, LONGEST * this.world.labs);
   }

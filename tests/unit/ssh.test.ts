@@ -9,6 +9,7 @@ import * as pulumi from "@pulumi/pulumi";
 
 import { checkMachine } from "../../commands/verbs/doctor/machine";
 import { SwarmCluster } from "../../components";
+import { ALLOW_ACCESS } from "../../components/common/advice";
 import { deadAgent } from "../../components/ssh/agent";
 import { adviceOn, dropsPackets, publicAddresses, SilenceWatch } from "../../components/ssh/silence";
 import { CLUSTER } from "./cluster";
@@ -91,7 +92,7 @@ const DOOR = { host: "203.0.113.10", port: 2222, sshFrom: ["192.0.2.1/32", "2a00
 describe("the warning about a silent host", () => {
   const silent =
     "no response to SSH at 203.0.113.10:2222, not even a refused connection: the host is off, or a firewall drops this machine's packets";
-  const allowed = "firewall.sshFrom allows 192.0.2.1/32, 2a00::/16";
+  const allowed = `${ALLOW_ACCESS}. firewall.sshFrom allows 192.0.2.1/32, 2a00::/16`;
 
   test.each([
     [
@@ -122,7 +123,7 @@ describe("the warning about a silent host", () => {
       "a host that is not behind that firewall",
       { host: DOOR.host, port: 2222 },
       [],
-      "Allow this machine in the host's firewall, which for the nodes of a cluster is its firewall.sshFrom",
+      "Allow this machine in the host's firewall: for the nodes of a cluster, with `access allow` in its project, or in its firewall.sshFrom",
     ],
   ])("has advice for %s", (_, door, own, end) => {
     const said = adviceOn(door, own);

@@ -1,7 +1,6 @@
 import { readFileSync } from "node:fs";
 import * as path from "node:path";
 
-import { print } from "../../common/print";
 import { eachOf, messageOf } from "../../common/process";
 import { REDACTED, redactor, textsIn } from "../../common/redact";
 import { inspectCluster } from "../../inspect/inspect";
@@ -20,7 +19,9 @@ export async function main(
   source: Source,
   { lines, config }: { readonly lines: number; readonly config?: string },
 ): Promise<void> {
-  print(await bundle((await readStack(source)).outputs, await readConfig(source, config), lines));
+  process.stdout.write(
+    await bundle((await readStack(source)).outputs, await readConfig(source, config), lines),
+  );
 }
 
 /**

@@ -76,9 +76,10 @@ async function checkStack(source: Source, { config, address }: DoctorOptions): P
 }
 
 async function checkCluster(cluster: Cluster, account: AccountView): Promise<Check[]> {
-  const found = await Ssh.within(cluster, async ssh =>
-    diagnose(cluster, await inspectCluster(cluster, ssh), new Date(), account),
-  );
+  const found = await Ssh.within(cluster, async ssh => {
+    ssh.advisesAccess = false;
+    return diagnose(cluster, await inspectCluster(cluster, ssh), new Date(), account);
+  });
   return found.length === 0
     ? [{ what: "nothing is wrong with the cluster" }]
     : found.map(({ what, todo }) => ({ what, todo }));

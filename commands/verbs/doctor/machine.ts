@@ -57,7 +57,7 @@ export async function checkAddress(sshFrom: readonly string[], address?: string)
     : [
         {
           what: `\`firewall.sshFrom\` has ${sshFrom.join(", ")}, but not this machine's address, ${own}`,
-          todo: `Add ${own}/32 to \`firewall.sshFrom\``,
+          todo: `If the cluster exists, \`digitalocean-swarm access allow ${own}\` lets you in. Add ${own}/32 to \`firewall.sshFrom\` for a new cluster, or to keep the address`,
         },
       ];
 }

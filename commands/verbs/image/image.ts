@@ -121,6 +121,8 @@ function progressOfSshError(error: unknown): string {
 
 /** Waits until the host is provisioned, then removes its host-specific files. @returns the version of the Docker engine. */
 async function prepare(ssh: Ssh, droplets: Droplets, say: Say): Promise<string> {
+  // This droplet is not behind the cluster's firewall.
+  ssh.advisesAccess = false;
   let last = "";
   await droplets.waitFor("the Docker engine to be installed", PREPARE_SECONDS, async () => {
     const now = await ssh

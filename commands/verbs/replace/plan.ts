@@ -43,13 +43,13 @@ export function planOf(
   const savedPlan = existsSync(PLAN_FILE) ? (JSON.parse(readFileSync(PLAN_FILE, "utf8")) as Plan) : undefined;
   if (savedPlan && savedPlan.target !== target)
     throw new CommandFailed(
-      `the replacement of ${savedPlan.target} is unfinished: run \`replace ${savedPlan.target}\` first, or remove ${PLAN_FILE}`,
+      `the replacement of ${savedPlan.target} is unfinished: run \`digitalocean-swarm replace ${savedPlan.target}\` first, or remove ${PLAN_FILE}`,
     );
   if (savedPlan) {
     const [stack, present] = [savedPlan.nodes[0], resources[0]].map(stackOf);
     if (stack !== present)
       throw new CommandFailed(
-        `the replacement of ${target} in the stack ${stack} is unfinished: run \`--stack ${stack} replace ${target}\` first, or remove ${PLAN_FILE}`,
+        `the replacement of ${target} in the stack ${stack} is unfinished: run \`digitalocean-swarm --stack ${stack} replace ${target}\` first, or remove ${PLAN_FILE}`,
       );
     return { target, nodes: remainingNodes(savedPlan.nodes, resources), all: savedPlan.nodes, begun: true };
   }
@@ -144,7 +144,7 @@ export async function replace(
       }));
     if (hasMoved) return up(what, []);
     throw new CommandFailed(
-      `${what} failed, so no further nodes were replaced. Fix the error, then run \`replace ${target}\` again to resume${why}`,
+      `${what} failed, so no further nodes were replaced. Fix the error, then run \`digitalocean-swarm replace ${target}\` again to resume${why}`,
     );
   };
   if (!begun) writeFileSync(PLAN_FILE, JSON.stringify({ target, nodes } satisfies Plan));

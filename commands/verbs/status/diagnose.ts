@@ -1,4 +1,5 @@
 /** Finds a cluster's problems by comparing the stack's outputs with the inspected swarm and hosts. */
+import { ALLOW_ACCESS } from "../../../components/common/advice";
 import type { NodeOutput } from "../../../components/nodes/node";
 import { hostnameOf, isShort, percentUsed } from "../../inspect/facts";
 import type { Finding } from "../../inspect/finding";
@@ -139,7 +140,7 @@ function ofNode(
         )
       : finding(
           `does not respond to SSH (${host.error}), but is ready in the swarm`,
-          "Check that `firewall.sshFrom` has your address, and that sshd runs on the host",
+          `${ALLOW_ACCESS}. Otherwise check that sshd runs on the host`,
         );
   if (!host.view.engine)
     return finding(

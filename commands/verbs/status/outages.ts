@@ -1,4 +1,5 @@
 /** Explains why a cluster does not respond although its droplets exist: SSH is blocked, a disk is full, or the swarm's state is damaged. */
+import { ALLOW_ACCESS } from "../../../components/common/advice";
 import type { Finding } from "../../inspect/finding";
 import type { ClusterView } from "../../inspect/inspect";
 import { TOO_SLOW } from "../../remote/ssh";
@@ -19,19 +20,17 @@ export function ofUnreachable(
   if (!first || errors.length < hosts.size) return undefined;
   if (running?.length === 0 && findings.length > 0) return [];
   const what = `this machine cannot connect to any node over SSH (${first.name}: ${first.error})`;
-  const allow =
-    "If `firewall.sshFrom` lacks this machine's address, which `curl https://api.ipify.org` shows, add it and run `pulumi up`";
   return [
     running?.length
       ? {
           about: "swarm",
           what: `${what}, although DigitalOcean reports that droplet as running`,
-          todo: `${allow}. Otherwise reboot the droplet; see docs/recovery.md`,
+          todo: `${ALLOW_ACCESS}. Otherwise reboot the droplet; see docs/recovery.md`,
         }
       : {
           about: "swarm",
           what,
-          todo: `${allow}. Otherwise check that the droplets exist and are powered on`,
+          todo: `${ALLOW_ACCESS}. Otherwise check that the droplets exist and are powered on`,
         },
   ];
 }

@@ -23,6 +23,7 @@ export async function main(source: Source, options: Json & { readonly watch?: bo
   const cluster = clusterWithStacks(stack);
   const inspectAccount = accountOf(cluster, stack.state, () => readConfig(source));
   await Ssh.within(cluster, async ssh => {
+    ssh.advisesAccess = false;
     do {
       let urls: ReturnType<typeof checkUrls> | undefined;
       let files: Promise<FilesView> | undefined;

@@ -2,6 +2,7 @@
 
 import json
 import os
+import re
 import sys
 import time
 from collections.abc import Callable
@@ -12,6 +13,22 @@ from shared.engine import EngineError
 T = TypeVar("T")
 # How long the engine and the managers may take to answer, to agree, or to elect a leader.
 WAIT_SECONDS = int(os.environ.get("WAIT_SECONDS", "60"))
+# The Pulumi stack of a deployment, if its project has several.
+STACK_FOR_ADVICE = os.environ.get("STACK_FOR_ADVICE", "")
+
+PULUMI_VERBS = (
+    "up|preview|refresh|destroy|cancel"
+    "|config(?: (?:get|set|rm)(?:-all)?)?"
+    "|stack (?:output|export|import|history)"
+    "|stack(?=`)"
+    "|state (?:delete|unprotect)"
+)
+# Matches a command up to the place for `--stack`. components/common/advice.ts has the same pattern.
+COMMAND = (
+    r"(?:^|(?<=[`'])|(?<=[ :|&] ))"
+    rf"(?:digitalocean-swarm(?= (?!init)[a-z])|pulumi (?:{PULUMI_VERBS})(?![\w-]))"
+    r"(?![^`']* --stack[ =])"
+)
 
 
 def run_step(main: Callable[..., None]) -> None:
@@ -24,8 +41,18 @@ def run_step(main: Callable[..., None]) -> None:
         fail(node, str(error))
 
 
+def add_stack_flag(message: str) -> str:
+    """Adds `--stack` to each command that has none, except in the lines that quote a container's log."""
+    if not STACK_FOR_ADVICE:
+        return message
+    return "\n".join(
+        line if line.lstrip().startswith("| ") else re.sub(COMMAND, rf"\g<0> --stack {STACK_FOR_ADVICE}", line)
+        for line in message.split("\n")
+    )
+
+
 def say(who: str, text: str) -> None:
-    print(f"{who}: {text}", file=sys.stderr, flush=True)
+    print(f"{who}: {add_stack_flag(text)}", file=sys.stderr, flush=True)
 
 
 def fail(who: str, text: str) -> NoReturn:

@@ -6,6 +6,7 @@ import * as pulumi from "@pulumi/pulumi";
 
 import { type Fault, raise } from "../../common/errors";
 import { CLUSTER_REPOSITORY, storeRepository } from "../../common/image-store";
+import { log } from "../../common/log";
 import type { OwnCluster } from "../../ssh/access";
 import type { Compose } from "../compose/compose";
 import { HIDDEN } from "../compose/load/variables";
@@ -68,7 +69,7 @@ export async function provideImages(
   const usesStore = repository === CLUSTER_REPOSITORY;
   if (pulumi.runtime.isDryRun()) {
     for (const { service, image } of changed)
-      void pulumi.log.info(
+      void log.info(
         `services.${service}.build: will build ${image}, unless the ${usesStore ? "cluster" : "registry"} already has it`,
         parent,
       );
@@ -83,7 +84,7 @@ export async function provideImages(
 /** Returns the image name, tagged with its content hash, for each service that has a `build`. */
 function nameImages(real: Compose, building: BuildSettings): Map<string, string> {
   const { subject, stack, cluster, repository, redeploy, masked, parent } = building;
-  const { tags, faults } = checkBuilds(real, masked, redeploy, text => void pulumi.log.warn(text, parent));
+  const { tags, faults } = checkBuilds(real, masked, redeploy, text => void log.warn(text, parent));
   const usesStore = repository === CLUSTER_REPOSITORY;
   raise(subject, [
     ...(usesStore ? storeErrors(real.builds, cluster) : repositoryErrors(repository)),
@@ -165,7 +166,7 @@ function runsOf(real: Compose, images: ReadonlyMap<string, string>, building: Bu
         .filter(secret => secret.length >= 4)
         .reduce((all, secret) => all.replaceAll(secret, HIDDEN), text);
     const onProgress = (step: string) =>
-      void pulumi.log.info(`building ${service}: ${step}`, parent, undefined, true);
+      void log.info(`building ${service}: ${step}`, parent, undefined, true);
     if (!runs.has(image))
       runs.set(image, { service, image, build, pulls: redeploy !== "", hide, onProgress });
   }
@@ -175,5 +176,5 @@ function runsOf(real: Compose, images: ReadonlyMap<string, string>, building: Bu
 async function push(run: BuildRun, parent: pulumi.Resource): Promise<void> {
   if (await isPushed(run.image)) return;
   await runBuild(run, ["--push", `--tag=${run.image}`]);
-  void pulumi.log.info(`services.${run.service}.build: built and pushed ${run.image}`, parent);
+  void log.info(`services.${run.service}.build: built and pushed ${run.image}`, parent);
 }

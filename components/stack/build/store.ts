@@ -8,7 +8,7 @@ import type { ExportedImage, LayerFile } from "./exported";
 
 const SCRIPTS = "/usr/local/lib/digitalocean-swarm-store";
 const NO_STORE =
-  "the cluster has no image store. Set its `imageStore` to true, and run its `pulumi up` first";
+  "the cluster has no image store. Set its `imageStore` to true, and deploy the cluster's Pulumi stack first";
 /** A reserved IP needs a moment to reach a new droplet. */
 const CONNECT_SECONDS = 60;
 /** The manager may first copy an image from another one, or check a large layer. */

@@ -3,7 +3,9 @@ import { spawnSync } from "node:child_process";
 
 import * as pulumi from "@pulumi/pulumi";
 
+import { ALLOW_ACCESS } from "../../common/advice";
 import { type Fault, reasonOf, UserError } from "../../common/errors";
+import { log } from "../../common/log";
 import type { OwnCluster } from "../../ssh/access";
 import { type Login, NO_CONNECTION, RemoteError } from "../../ssh/remote-program";
 import type { Compose } from "../compose/compose";
@@ -60,7 +62,7 @@ export class Upload {
       const isCut = error instanceof RemoteError && [NO_CONNECTION, null].includes(error.code);
       const advice = store
         ? ". The next `pulumi up` resumes the upload"
-        : ". Check that the manager is on, and that `firewall.sshFrom` has your address. If its host key is unknown, set `hostKey`";
+        : `. ${ALLOW_ACCESS}. Otherwise check that the manager is on. If its host key is unknown, set \`hostKey\``;
       throw new UserError(
         `${this.subject}: the images could not be sent to ${login.host}, so the stack was not changed: ${reasonOf(error)}${isCut ? advice : ""}`,
       );
@@ -81,14 +83,14 @@ export class Upload {
     const bytes = await store.send(run.image, await this.build(run), (done, total) => {
       if (Date.now() - shownAt < PROGRESS_MS) return;
       shownAt = Date.now();
-      void pulumi.log.info(
+      void log.info(
         `sending ${run.service}: ${megabytes(done)} of ${megabytes(total)}`,
         this.parent,
         undefined,
         true,
       );
     });
-    void pulumi.log.info(
+    void log.info(
       `services.${run.service}.build: built ${run.image}, and sent ${megabytes(bytes)}`,
       this.parent,
     );

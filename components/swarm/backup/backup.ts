@@ -1,5 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 
+import { log } from "../../common/log";
 import type { SwarmContext } from "../commands/context";
 import { input, type Inputs } from "../commands/script";
 import { snapshotValues } from "./snapshots";
@@ -54,8 +55,6 @@ export function backUp(
     );
     // Logged only after the step has run, and so never in a preview or before the error of a refused `up`.
     if (!backup && !snapshots && !volumeBackups && !pulumi.runtime.isDryRun())
-      pulumi
-        .all([context.isNew, command.id])
-        .apply(([isNew]) => isNew && void pulumi.log.info(NOTHING, command));
+      pulumi.all([context.isNew, command.id]).apply(([isNew]) => isNew && void log.info(NOTHING, command));
   }
 }

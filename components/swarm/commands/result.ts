@@ -5,6 +5,7 @@ import type { remote } from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
 
 import { UserError } from "../../common/errors";
+import { log } from "../../common/log";
 
 /**
  * Regular expressions that match each kind of result at the end of a line of a script's output. Node IDs have 25
@@ -54,8 +55,7 @@ export function relayWarnings(command: remote.Command, last: Promise<readonly st
   pulumi.all([stderrOutput, command.triggers]).apply(async ([stderr = "", triggers]) => {
     if (isDeepStrictEqual(await last, triggers)) return;
     for (const [, text = ""] of stderr.matchAll(/^[^:\n]+: ((?:plan|note): .+)$/gm))
-      void pulumi.log.info(text, command);
-    for (const [, text = ""] of stderr.matchAll(/^[^:\n]+: warning: (.+)$/gm))
-      void pulumi.log.warn(text, command);
+      void log.info(text, command);
+    for (const [, text = ""] of stderr.matchAll(/^[^:\n]+: warning: (.+)$/gm)) void log.warn(text, command);
   });
 }

@@ -3,6 +3,7 @@ import type { remote } from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
 
 import type { Findings } from "../../account/findings";
+import { log } from "../../common/log";
 import { lastMounts } from "../../last-state/stacks";
 import type { LastLeave } from "../../last-state/swarm";
 import type { SwarmNode } from "../../nodes/node";
@@ -66,7 +67,7 @@ export function recordData(
     const disks = nodes.map((node, i) => diskOf(node, outputs[i] ?? "", paths[i] ?? []));
     for (const [i, { name }] of nodes.entries())
       if (cluster?.withPersistentVolumes.includes(name) && !disks[i]?.lasting.includes("volumes"))
-        void pulumi.log.warn(
+        void log.warn(
           `${name} still stores Docker's volumes on its droplet's own disk. Change its \`revision\` to put them on the block volume`,
         );
     const [last, found] = await Promise.all([context.last, cluster?.found]);

@@ -1,6 +1,7 @@
 /** Applies settings that every node has. A node gets a Command for a setting only once it has needed a change. */
 import * as pulumi from "@pulumi/pulumi";
 
+import { log } from "../../common/log";
 import type { LastNode, LastSwarm } from "../../last-state/swarm";
 import { loginAddress, type SwarmNode } from "../../nodes/node";
 import { isPortOpen } from "../../ssh/silence";
@@ -65,7 +66,7 @@ export function planSetting(
           ? `does not respond to SSH, so a later \`pulumi up\` will apply \`${setting.argument}\` to it`
           : exemption;
         if (warning === undefined) return { version, runs: true };
-        void pulumi.log.warn(`${node.name} ${warning}`, parent);
+        void log.warn(`${node.name} ${warning}`, parent);
         return kept;
       });
   };

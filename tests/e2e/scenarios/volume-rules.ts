@@ -348,7 +348,7 @@ async function copiesVolumeToPath(stack: DirectStack): Promise<void> {
   const db = mounting("/srv/busy:/data", { healthcheck: healthcheck("test -e /tmp/ready") });
   const importMeanwhile = async () => {
     await busy.container("db");
-    await command(world, advised(log, /then (volumes import .*?) </), 0, { input });
+    await command(world, advised(log, /&& digitalocean-swarm (volumes import .*?) </), 0, { input });
     await busy.exec("db", "touch /tmp/ready");
   };
   await Promise.all([importMeanwhile(), busy.deploy({ services: { db } })]);

@@ -23,7 +23,7 @@ def job_refusals(plan: Plan) -> list[str]:
     refusals = []
     for spec in (service.spec for service in plan.services.values() if service.spec.defines_job):
         if not timer_of("minute").exists():
-            return ["jobs: the managers have no timer yet. Update the cluster's project, and run `pulumi up`"]
+            return ["jobs: the managers have no timer yet. Update the cluster's project, and deploy it"]
         zone = Triggers.of(spec).timezone
         try:
             zone_of(zone)

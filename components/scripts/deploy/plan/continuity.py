@@ -90,7 +90,8 @@ def rename_or_copy(name: str, new: str) -> str:
     if not is_path(name) and not is_path(new):
         return f"give the new volume `name: {name}`"
     return (
-        f"copy it first: digitalocean-swarm volumes export --stop {shlex.quote(name)} >data.tar, then volumes"
+        f"copy it first: digitalocean-swarm volumes export --stop {shlex.quote(name)} >data.tar &&"
+        " digitalocean-swarm volumes"
         f" import {shlex.quote(new)} <data.tar, and then add the label below"
     )
 

@@ -1,0 +1,25 @@
+/** The program's messages. If the project has several Pulumi stacks, the commands in them name this one. */
+import * as pulumi from "@pulumi/pulumi";
+
+import { addStackFlag } from "./advice";
+import { hasOtherStacks } from "./pulumi-stacks";
+import { hasEngine } from "./run";
+
+/** The organization of every stack whose state is not in Pulumi Cloud. */
+const NO_ORGANIZATION = "organization";
+
+/** Returns the value for `--stack` in advice, or `undefined` if the project has no other stack. */
+export function stackForAdvice(): string | undefined {
+  if (!hasEngine()) return undefined;
+  // With `main` in Pulumi.yaml, the program runs in another folder than the project's.
+  const folder = pulumi.runtime.getRootDirectory() || process.cwd();
+  if (!hasOtherStacks(pulumi.getStack(), folder)) return undefined;
+
+  const organization = pulumi.getOrganization();
+  return organization === NO_ORGANIZATION ? pulumi.getStack() : `${organization}/${pulumi.getStack()}`;
+}
+
+export const log: Pick<typeof pulumi.log, "info" | "warn"> = {
+  info: (message, ...rest) => pulumi.log.info(addStackFlag(message, stackForAdvice()), ...rest),
+  warn: (message, ...rest) => pulumi.log.warn(addStackFlag(message, stackForAdvice()), ...rest),
+};

@@ -1,0 +1,31 @@
+/** Finds the Pulumi project's stacks by their configuration files, which is much faster than `pulumi stack ls`. */
+import { existsSync, readdirSync, readFileSync } from "node:fs";
+import * as path from "node:path";
+
+const PROJECT_FILES = ["Pulumi.yaml", "Pulumi.yml"];
+
+/** Maps each stack's name to its file. Like Pulumi, this also looks for the project in the parent folders. */
+export function stackFiles(folder = process.cwd()): Map<string, string> {
+  const project = PROJECT_FILES.map(name => path.join(folder, name)).find(file => existsSync(file));
+  const parent = path.dirname(folder);
+  if (project === undefined) return parent === folder ? new Map<string, string>() : stackFiles(parent);
+
+  // Loading a YAML parser would slow down the CLI's daily commands.
+  const [, configured = ""] = /^stackConfigDir: *["']?([^"'#\n]+)/m.exec(readFileSync(project, "utf8")) ?? [];
+  const configFolder = path.resolve(folder, configured.trim());
+
+  const files = new Map<string, string>();
+  for (const file of existsSync(configFolder) ? readdirSync(configFolder) : []) {
+    const name = /^Pulumi\.(.+)(?<!\.deploy)\.ya?ml$/.exec(file)?.[1];
+    if (name !== undefined) files.set(name, path.join(configFolder, file));
+  }
+  return files;
+}
+
+/** Removes the organization and the project from a name such as `acme/shop/prod`. */
+const unqualified = (stack: string): string => stack.slice(stack.lastIndexOf("/") + 1);
+
+export const isProjectStack = (stack: string): boolean => stackFiles().has(unqualified(stack));
+
+export const hasOtherStacks = (stack: string, folder?: string): boolean =>
+  [...stackFiles(folder).keys()].some(name => name !== unqualified(stack));
