@@ -1,4 +1,6 @@
 /** The program's messages. If the project has several Pulumi stacks, the commands in them name this one. */
+import * as path from "node:path";
+
 import * as pulumi from "@pulumi/pulumi";
 
 import { addStackFlag } from "./advice";
@@ -12,7 +14,7 @@ const NO_ORGANIZATION = "organization";
 export function stackForAdvice(): string | undefined {
   if (!hasEngine()) return undefined;
   // With `main` in Pulumi.yaml, the program runs in another folder than the project's.
-  const folder = pulumi.runtime.getRootDirectory() || process.cwd();
+  const folder = path.resolve(pulumi.runtime.getRootDirectory());
   if (!hasOtherStacks(pulumi.getStack(), folder)) return undefined;
 
   const organization = pulumi.getOrganization();

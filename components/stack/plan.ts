@@ -2,12 +2,14 @@
 import * as pulumi from "@pulumi/pulumi";
 
 import { raise } from "../common/errors";
+import { type Origin, originOf } from "../common/git";
 import { log } from "../common/log";
 import { deferred } from "../common/run";
 import { withoutState } from "../last-state/read";
 import { provideImages } from "./build/images";
 import type { Upload } from "./build/upload";
 import { type Compose, inspectCompose, readCompose } from "./compose/compose";
+import { folderOf } from "./compose/load/files";
 import { HIDDEN } from "./compose/load/variables";
 import { mapValues } from "./compose/tree";
 import type { StackContext } from "./context";
@@ -19,7 +21,7 @@ import { secretNames, unusedVariables, variablesAsText } from "./variables";
 /** The desired state of a stack, as read from its compose files. */
 export interface Plan {
   /** The stack with all its values, and the names of the images that are built for it. Secret. */
-  readonly real: pulumi.Output<Compose & { readonly built: string[] }>;
+  readonly real: pulumi.Output<Compose & { readonly built: string[]; readonly origin: Origin }>;
   /** The stack with each secret value replaced by `HIDDEN`, for display in a preview. */
   readonly shown: pulumi.Output<Compose>;
   /** What must be sent to the cluster's image store before a deployment. */
@@ -65,13 +67,16 @@ export function planOf(context: StackContext): Plan {
     const folders = describeFolders(name, real, last.folders);
     // Each preview has the notes. After the first deployment, they stay out of the summary of `pulumi up`.
     const isEphemeral = !last.isNew && !pulumi.runtime.isDryRun();
-    for (const note of [...real.notes, ...folders.notes]) void log.info(note, parent, undefined, isEphemeral);
+    for (const note of [...real.notes, ...folders.notes])
+      void log.info(note, parent, undefined, isEphemeral);
     const unused = unusedVariables(requested.variables, merged?.used);
-    for (const warning of [...real.warnings, ...folders.warnings, ...unused]) void log.warn(warning, parent);
+    for (const warning of [...real.warnings, ...folders.warnings, ...unused])
+      void log.warn(warning, parent);
     // `real` masks nothing, and `shown` masks both secret variables and values from env files. `masked` is in between: it
     // masks only the secret variables.
     const masked = secret.length > 0 ? readCompose({ ...requested, variables, secrets }) : real;
     const passwords = real.passwords.map(([, value]) => value);
+    const origin = originOf(folderOf(given.files));
     const building = {
       subject,
       stack: name,
@@ -102,7 +107,7 @@ export function planOf(context: StackContext): Plan {
       value => volumeNames.some(volume => volume.includes(value)) && !passwords.includes(value),
     );
     const plain = [...real.plain, ...inNames, ...inVolumes].filter(value => !secrets.includes(value));
-    return { real: { ...real, hidden, plain, built }, shown, masked };
+    return { real: { ...real, hidden, plain, built, origin }, shown, masked };
   });
   pulumi.all([both.masked, openPorts]).apply(([compose, open]) => {
     for (const warning of open ? closedPorts(compose, open) : []) void log.warn(warning, parent);
