@@ -181,10 +181,15 @@ async function namesStaging({ reader, swarm }: Tutorial): Promise<void> {
   ]);
   assert.match(question, /Continue in the Pulumi stack staging\?/);
 
-  await reader.run(`sed -i '2a [ "$HTTP_HOST" = staging.example.org ] && echo Status: 500 Error' ../page.sh`);
-  const log = await reader.run("! pulumi up --stack staging --yes --skip-preview 2>&1; sed -i 3d ../page.sh");
+  const breakPage = `docker exec {} sed -i "1a echo Status: 500 Error" cgi-bin/index.cgi`;
+  await swarm(`ssh --stack staging manager-0 'docker ps -q -f name=shop_web | xargs -I {} ${breakPage}'`);
+  assert.match(await swarm("status --stack staging", 1), /`digitalocean-swarm --stack staging logs shop_web`/);
+
+  const moveData = `  db: { volumes: ["/srv/db:/var/lib/postgresql/data"] }`;
+  await reader.run(`sed -i '1a\\${moveData}' compose.staging.yaml`);
+  const log = await reader.run("! pulumi up --stack staging --yes --skip-preview 2>&1");
   assert.match(log, /PAYMENT_KEY.*`pulumi config \w+ --stack staging /);
-  assert.match(log, /stack shop: error: [^]*`digitalocean-swarm --stack staging logs shop_web`/);
+  assert.match(log, /stack shop: error: [^]*digitalocean-swarm --stack staging volumes export/);
   assert.doesNotMatch(log, /`digitalocean-swarm [a-z]|`pulumi up`/);
 }
 
