@@ -95,7 +95,7 @@ export default tseslint.config(
   },
   {
     files: ["components/**/*.ts"],
-    ignores: ["components/common/log.ts", "components/plugin-errors.ts"],
+    ignores: ["components/common/{log,runner}.ts", "components/plugin-errors.ts"],
     rules: {
       "no-restricted-properties": [
         "error",

@@ -43,23 +43,25 @@ export async function readStack(source: Source): Promise<Stack> {
   return { outputs: state.find(({ type }) => type === STACK)?.outputs ?? {}, state };
 }
 
-interface Deployment {
+export interface Deployment {
   readonly resources?: readonly StateResource[];
   /** `owner` is the stack's organization, if Pulumi Cloud encrypts its secrets. */
   readonly secrets_providers?: { readonly state?: { readonly owner?: string } };
 }
 
-/** Parses an exported state, and announces its stack. That saves asking Pulumi which stack is selected. */
 export function resourcesOf(state: string): readonly StateResource[] {
   const { deployment } = parse(state, "`pulumi stack export`", "pulumi stack export", revealSecrets) as {
     deployment?: Deployment;
   };
-  const { resources = [], secrets_providers: provider } = deployment ?? {};
+  announceStackOf(deployment);
+  return deployment?.resources ?? [];
+}
 
+/** Announces the stack that a state belongs to. That saves asking Pulumi which stack is selected. */
+export function announceStackOf({ resources = [], secrets_providers: provider }: Deployment = {}): void {
   const stack = /^urn:pulumi:([^:]+)::/.exec(resources[0]?.urn ?? "")?.[1];
   const organization = provider?.state?.owner;
   if (stack !== undefined) announceStack(organization ? `${organization}/${stack}` : stack);
-  return resources;
 }
 
 /**

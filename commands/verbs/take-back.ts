@@ -6,7 +6,7 @@
 import { print } from "../common/print";
 import { pulumi, type Source } from "../pulumi/cli";
 import { refuseNewerFormat } from "../pulumi/current-cluster";
-import { DROPLET, type StateResource } from "../pulumi/state";
+import { announceStackOf, type Deployment, DROPLET, type StateResource } from "../pulumi/state";
 
 export async function main(source: Source): Promise<void> {
   print(await takeBack(source));
@@ -45,9 +45,9 @@ export function swapBack(resources: readonly StateResource[]): string[] {
 
 /** Edits the state of a stack, and returns a message for the user. The secrets in the state stay encrypted. */
 export async function takeBack(source: Source): Promise<string> {
-  const state = JSON.parse(await pulumi(source, ["stack", "export"])) as {
-    deployment?: { resources?: StateResource[] };
-  };
+  const state = JSON.parse(await pulumi(source, ["stack", "export"])) as { deployment?: Deployment };
+  announceStackOf(state.deployment);
+
   const resources = state.deployment?.resources ?? [];
   refuseNewerFormat({ outputs: {}, state: resources });
   const kept = swapBack(resources);

@@ -67,11 +67,9 @@ export function planOf(context: StackContext): Plan {
     const folders = describeFolders(name, real, last.folders);
     // Each preview has the notes. After the first deployment, they stay out of the summary of `pulumi up`.
     const isEphemeral = !last.isNew && !pulumi.runtime.isDryRun();
-    for (const note of [...real.notes, ...folders.notes])
-      void log.info(note, parent, undefined, isEphemeral);
+    for (const note of [...real.notes, ...folders.notes]) void log.info(note, parent, undefined, isEphemeral);
     const unused = unusedVariables(requested.variables, merged?.used);
-    for (const warning of [...real.warnings, ...folders.warnings, ...unused])
-      void log.warn(warning, parent);
+    for (const warning of [...real.warnings, ...folders.warnings, ...unused]) void log.warn(warning, parent);
     // `real` masks nothing, and `shown` masks both secret variables and values from env files. `masked` is in between: it
     // masks only the secret variables.
     const masked = secret.length > 0 ? readCompose({ ...requested, variables, secrets }) : real;

@@ -183,7 +183,10 @@ async function namesStaging({ reader, swarm }: Tutorial): Promise<void> {
 
   const breakPage = `docker exec {} sed -i "1a echo Status: 500 Error" cgi-bin/index.cgi`;
   await swarm(`ssh --stack staging manager-0 'docker ps -q -f name=shop_web | xargs -I {} ${breakPage}'`);
-  assert.match(await swarm("status --stack staging", 1), /`digitalocean-swarm --stack staging logs shop_web`/);
+  assert.match(
+    await swarm("status --stack staging", 1),
+    /`digitalocean-swarm --stack staging logs shop_web`/,
+  );
 
   const moveData = `  db: { volumes: ["/srv/db:/var/lib/postgresql/data"] }`;
   await reader.run(`sed -i '1a\\${moveData}' compose.staging.yaml`);

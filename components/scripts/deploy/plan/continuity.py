@@ -91,8 +91,7 @@ def rename_or_copy(name: str, new: str) -> str:
         return f"give the new volume `name: {name}`"
     return (
         f"copy it first: digitalocean-swarm volumes export --stop {shlex.quote(name)} >data.tar &&"
-        " digitalocean-swarm volumes"
-        f" import {shlex.quote(new)} <data.tar, and then add the label below"
+        f" digitalocean-swarm volumes import {shlex.quote(new)} <data.tar, and then add the label below"
     )
 
 
