@@ -4,6 +4,8 @@ import { isDeepStrictEqual } from "node:util";
 import { remote } from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
 
+import { stackForAdvice } from "../common/log";
+import { quote } from "../common/quote";
 import { known, oncePerRun } from "../common/run";
 import { httpRanges } from "../network/ports";
 import type { OwnCluster } from "../ssh/access";
@@ -63,7 +65,7 @@ export function deploy(
   // `release`, `plain`, `built`, the mounts and the local folders are sent on stdin but left out of the triggers, because they only
   // affect how a change is applied. For example, editing only `depends_on` does not redeploy the stack. Neither does
   // editing the files in a local folder whose bind mount was replaced by a volume.
-  const { release, plain, built } = real;
+  const { release, plain, built, origin } = real;
   const mounts = real.apply(async ({ file }) => mountsOf(name, file, await context.history));
   const stdin = pulumi
     .all([asked, real.apply(compose => foldersForManager(name, compose)), mounts])
@@ -75,6 +77,8 @@ export function deploy(
         release,
         plain,
         built,
+        // Not a trigger either: a commit that changes no input deploys nothing.
+        origin,
         // Without an ingress, these are the stack's URLs.
         address: connection.host,
         http_ranges: pulumi.output(context.openPorts).apply(open => httpRanges(open ?? ALL_PORTS)),
@@ -109,7 +113,9 @@ export function deploy(
         // The time limit covers waiting for other deployments, removing network aliases, deploying, checking routes and
         // rolling back.
         const limit = 12 * (seconds + MAX_EXTRA_SECONDS) + 600;
-        return `cd ${folderOf(name)} &&\ntar -xf ${ARCHIVE} &&\ntimeout ${limit} python3 -ES deploy-stack.py ${names}`;
+        const stack = stackForAdvice();
+        const environment = stack === undefined ? "" : `STACK_FOR_ADVICE=${quote(stack)} `;
+        return `cd ${folderOf(name)} &&\ntar -xf ${ARCHIVE} &&\n${environment}timeout ${limit} python3 -ES deploy-stack.py ${names}`;
       }),
       stdin,
       // These triggers make the changes visible in `pulumi preview --diff`. Pulumi masks all of stdin, because it
