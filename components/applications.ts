@@ -1,6 +1,7 @@
 /** Creates the ingress and the Docker stacks that the Pulumi stack's configuration declares. */
 import * as pulumi from "@pulumi/pulumi";
 
+import { log } from "./common/log";
 import type { ClusterConfig } from "./config";
 import { SwarmIngress } from "./ingress/swarm-ingress";
 import { hasUrl, urlAt } from "./network/ports";
@@ -45,7 +46,7 @@ function warnOfSharedEnvFiles(): void {
   // Like `SwarmStack`, load the compose parser only if there is a stack.
   // eslint-disable-next-line @typescript-eslint/no-require-imports
   const { sharedEnvFileWarnings } = require("./shared-env-files") as typeof SharedEnvFiles;
-  for (const warning of sharedEnvFileWarnings()) void pulumi.log.warn(warning);
+  for (const warning of sharedEnvFileWarnings()) void log.warn(warning);
 }
 
 /** Returns a URL at the control endpoint for each published port that is open to everyone. */

@@ -19,14 +19,12 @@ export class SavedValue {
 
 /** Returns this project's plain-text values in Pulumi.STACK.yaml, keyed by property path: `stacks.shop.variables.TAG`. */
 export function savedValues(): ReadonlyMap<string, SavedValue> {
-  return new Map(
-    Object.entries(savedConfig(pulumi.getStack())).flatMap(([key, value]) => leavesOf(value, key)),
-  );
+  const file = path.join(pulumi.getRootDirectory() || ".", `Pulumi.${pulumi.getStack()}.yaml`);
+  return new Map(Object.entries(savedConfig(file)).flatMap(([key, value]) => leavesOf(value, key)));
 }
 
-/** Returns the configuration of one of the project's Pulumi stacks, with a `SavedValue` for each scalar. */
-export function savedConfig(stack: string): Record<string, unknown> {
-  const file = path.join(pulumi.getRootDirectory() || ".", `Pulumi.${stack}.yaml`);
+/** Returns the configuration in a Pulumi stack's file, with a `SavedValue` for each scalar. */
+export function savedConfig(file: string): Record<string, unknown> {
   // Parse as YAML 1.1 to match Pulumi, which reads `012` as an octal number.
   const document = parseDocument(existsSync(file) ? readFileSync(file, "utf8") : "", { version: "1.1" });
   visit(document, {

@@ -1,5 +1,6 @@
 /** Reads the state of a stack with `pulumi stack export`. */
 import { revealSecrets } from "../../components/last-state/secrets";
+import { announceStack } from "../common/print";
 import { parse, pulumi, readFileOrStdin, type Source } from "./cli";
 
 /** A resource in the state, with the fields that are used here. */
@@ -42,11 +43,25 @@ export async function readStack(source: Source): Promise<Stack> {
   return { outputs: state.find(({ type }) => type === STACK)?.outputs ?? {}, state };
 }
 
+export interface Deployment {
+  readonly resources?: readonly StateResource[];
+  /** `owner` is the stack's organization, if Pulumi Cloud encrypts its secrets. */
+  readonly secrets_providers?: { readonly state?: { readonly owner?: string } };
+}
+
 export function resourcesOf(state: string): readonly StateResource[] {
   const { deployment } = parse(state, "`pulumi stack export`", "pulumi stack export", revealSecrets) as {
-    deployment?: { resources?: readonly StateResource[] };
+    deployment?: Deployment;
   };
+  announceStackOf(deployment);
   return deployment?.resources ?? [];
+}
+
+/** Announces the stack that a state belongs to. That saves asking Pulumi which stack is selected. */
+export function announceStackOf({ resources = [], secrets_providers: provider }: Deployment = {}): void {
+  const stack = /^urn:pulumi:([^:]+)::/.exec(resources[0]?.urn ?? "")?.[1];
+  const organization = provider?.state?.owner;
+  if (stack !== undefined) announceStack(organization ? `${organization}/${stack}` : stack);
 }
 
 /**

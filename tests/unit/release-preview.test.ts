@@ -233,6 +233,7 @@ test.each<[string, object, string?]>([
   write({
     ".env": "VERBOSE=1",
     "staging.yaml": "services: { web: { env_file: !reset null } }",
+    "Pulumi.yaml": "",
     "Pulumi.test.yaml": config({}),
     "Pulumi.staging.yaml": config(settings),
   });

@@ -1,11 +1,11 @@
 /** Asks the managers which releases are live. Only they know of a rollback. */
-import * as pulumi from "@pulumi/pulumi";
-
+import { ALLOW_ACCESS } from "../../common/advice";
 import type { Origin } from "../../common/git";
+import { log } from "../../common/log";
 import { hasEngine, oncePerRun } from "../../common/run";
 import { lastState } from "../../last-state/read";
 import { stacksIn } from "../../last-state/stacks";
-import { type Login, RemoteProgram } from "../../ssh/remote-program";
+import { type Login, NO_CONNECTION, RemoteError, RemoteProgram } from "../../ssh/remote-program";
 import { printable } from "./brief";
 
 const SECONDS = 3;
@@ -45,8 +45,10 @@ async function releasesOn(login: Login): Promise<ReadonlyMap<string, LiveRelease
     const releases = records.map(([stack, label]) => [stack, JSON.parse(label) as LiveRelease] as const);
     return new Map(releases.sort(([, a], [, b]) => a.number - b.number));
   } catch (error) {
-    void pulumi.log.warn(
-      `could not ask the manager at ${login.host} what is live (${printable((error as Error).message)}), so this preview cannot tell whether a rollback holds. If your address has changed, run \`digitalocean-swarm access allow\``,
+    const isSilent = error instanceof RemoteError && (error.code ?? NO_CONNECTION) === NO_CONNECTION;
+    const advice = isSilent && !login.proxy ? `. ${ALLOW_ACCESS}` : "";
+    void log.warn(
+      `could not ask the manager at ${login.host} what is live (${printable((error as Error).message)}), so this preview cannot tell whether a rollback holds${advice}`,
     );
     return undefined;
   } finally {

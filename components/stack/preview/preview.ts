@@ -1,6 +1,7 @@
 /** Says in a preview what a release will do. The update that follows it repeats none of this. */
 import * as pulumi from "@pulumi/pulumi";
 
+import { log } from "../../common/log";
 import { known } from "../../common/run";
 import type { Snapshot } from "../../last-state/stacks";
 import { folderOf } from "../compose/load/files";
@@ -23,8 +24,8 @@ export async function previewRelease(
 ): Promise<void> {
   const { name, resourceName, parent, settingPrefix } = context;
   if (!pulumi.runtime.isDryRun() || proxyStacks().has(resourceName)) return;
-  const say = (text: string) => void pulumi.log.info(text, parent);
-  const warn = (text: string) => void pulumi.log.warn(text, parent);
+  const say = (text: string) => void log.info(text, parent);
+  const warn = (text: string) => void log.warn(text, parent);
 
   const history = await context.history;
   const [live, after, sources, isKept] = await Promise.all([
