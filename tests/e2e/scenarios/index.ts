@@ -73,6 +73,7 @@ import { SPECS } from "./specs";
 import { STACK_CHANGES } from "./stack-changes";
 import { STACKS } from "./stacks";
 import { STOCK } from "./stock";
+import { TEAM } from "./team";
 import { TRUTHFUL_ALERTS } from "./truthful-alerts";
 import { UNATTENDED } from "./unattended";
 import { UPGRADE } from "./upgrade";
@@ -158,7 +159,7 @@ export const GROUPS: readonly (readonly Scenario[])[] = [
   CONTROL_PLANE,
   DOCKER_API,
   ...inParts(EXAMPLES, 1),
-  ...inParts([...SMOKE, WORKFLOW], 1),
+  ...inParts([...SMOKE, WORKFLOW, TEAM], 1),
   STOCK,
   NODE_VOLUMES,
   HOSTS,

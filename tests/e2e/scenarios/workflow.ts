@@ -8,6 +8,7 @@ import { parse, stringify } from "yaml";
 
 import { pack } from "../../package/consumer";
 import { limitDroplets } from "../account-api";
+import { fromAddress, isSshOpen } from "../other-address";
 import { Outside } from "../outside";
 import { ownAddress } from "../reader";
 import { ofItsOwnCluster, type Scenario } from "../scenario";
@@ -201,22 +202,4 @@ function withSecrets(env: Env): Env {
   const filled = (text: string) =>
     text.replace(/\$\{\{ secrets\.(\w+) \}\}/, (_, name: string) => SECRETS[name] ?? "");
   return Object.fromEntries(Object.entries(env).map(([key, value]) => [key, filled(value)]));
-}
-
-/** Makes this machine's connections to one host of the lab come from another address, while `act` runs. */
-async function fromAddress(address: string, host: string, act: () => Promise<void>): Promise<void> {
-  const ip = async (args: string) => (await execa("ip", args.split(" "))).stdout;
-  const [{ dev }] = JSON.parse(await ip(`-json route get ${host}`)) as [{ dev: string }];
-  await ip(`address add ${address}/32 dev ${dev}`);
-  try {
-    await ip(`route add ${host} dev ${dev} src ${address}`);
-    await act();
-  } finally {
-    // This removes the route, too.
-    await ip(`address delete ${address}/32 dev ${dev}`);
-  }
-}
-
-async function isSshOpen(host: string): Promise<boolean> {
-  return !(await execa("timeout", ["3", "bash", "-c", `: </dev/tcp/${host}/22`], { reject: false })).failed;
 }
