@@ -10,6 +10,7 @@ import { CONTROL } from "../remote/ssh-files";
 import type { DataView, FilesView, Subject } from "./data";
 import type { EngineNode, EngineService, EngineTask } from "./engine-objects";
 import type { Finding } from "./finding";
+import type { Release } from "./releases";
 
 /** How long the control endpoint may take before the other managers are asked too. */
 const HEAD_START_MS = 3000;
@@ -76,6 +77,8 @@ export interface SwarmView extends ServiceList, JobList {
   readonly ports?: readonly PortRoute[];
   /** Whether `volumeBackups` and `backup` are set. */
   readonly backsUp?: { readonly volumes: boolean; readonly swarm: boolean };
+  /** The live release of each stack. */
+  readonly releases?: readonly Release[];
   readonly raft: Raft;
   readonly violations: readonly Violation[];
 }
@@ -83,6 +86,7 @@ export interface SwarmView extends ServiceList, JobList {
 interface Views {
   readonly status: SwarmView;
   readonly services: ServiceList;
+  readonly releases: { readonly from: string; readonly releases: readonly Release[] };
 }
 
 /** Returns the first response of any manager. @throws CommandFailed if none responds. */

@@ -49,7 +49,7 @@ export class Manager {
     host = CONTROL,
   ): Promise<T> {
     // How long the script waits for the managers to elect a leader.
-    const seconds = ["status", "services"].includes(request.action) ? "15" : "60";
+    const seconds = ["status", "services", "releases"].includes(request.action) ? "15" : "60";
     const manager = new Manager(session, session.ssh.start(host, ["python3", "-BIS", "-c", LOADER, seconds]));
     const call = callOf(request);
     manager.say(packModules("cli.main", call.module));

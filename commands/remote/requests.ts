@@ -16,7 +16,7 @@ export interface Origin {
 
 /** A request to the script on the manager. */
 export type Request =
-  | { readonly action: "services" | "jobs" | "look" | "status" | "publish" | "report-loss" }
+  | { readonly action: "services" | "jobs" | "releases" | "look" | "status" | "publish" | "report-loss" }
   | { readonly action: "record-origins"; readonly origins: readonly Origin[] }
   | { readonly action: "dismiss"; readonly name: string }
   | { readonly action: "backup"; readonly may_wait: boolean }
@@ -32,6 +32,7 @@ export type Request =
   | { readonly action: "stop-for-swap"; readonly places: Places }
   | { readonly action: "swap"; readonly swaps: readonly object[] }
   | { readonly action: "run" | "restart"; readonly name: string }
+  | { readonly action: "rollback"; readonly stack: string; readonly who: string; readonly to?: number }
   | { readonly action: "remove"; readonly name: string; readonly source: string }
   | { readonly action: "move"; readonly name: string; readonly to: string; readonly source: string }
   | { readonly action: "export"; readonly name: string; readonly source: string; readonly stop: boolean }
@@ -47,6 +48,8 @@ const HANDLERS: Readonly<Record<Request["action"], readonly [string, string]>> =
   status: ["cli.status", "status"],
   run: ["cli.run", "run"],
   restart: ["cli.restart", "restart"],
+  releases: ["cli.releases", "releases"],
+  rollback: ["cli.rollback", "rollback"],
   files: ["cli.files", "files"],
   look: ["volumes.look", "look"],
   move: ["volumes.move", "move"],

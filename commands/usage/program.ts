@@ -65,6 +65,22 @@ program
   .argument("<service>", SERVICE)
   .action(verb("restart"));
 program
+  .command("releases")
+  .summary("lists who has released which commit")
+  .description("lists the releases of each stack, newest first, with commit, person and time")
+  .option(...JSON_FLAG)
+  .action(verb("releases"));
+program
+  .command("rollback")
+  .summary("returns to an earlier release")
+  .description(
+    "returns a stack's applications to an earlier release, without a build; databases, volumes and secrets stay as they are",
+  )
+  .argument("[stack]", "a stack such as shop; needed only if there are several")
+  .option("--to <number>", "a number from `releases`; by default the release before the live one", count)
+  .option(...YES_FLAG)
+  .action(verb("rollback"));
+program
   .command("run")
   .summary("runs a job or a one-off now")
   .description("runs a job or a one-off now, prints its output, and exits with its status")

@@ -13,6 +13,7 @@ import time
 from images import PREFIX
 from shared.engine import EngineError, Json, ask
 from shared.progress import run_step, say
+from shared.releases import protected_images
 from shared.reserve import keep_reserve
 
 # Has an empty file for each unused image. Its time is when the image was first seen unused.
@@ -24,7 +25,11 @@ NEEDS_LOGIN = "unauthorized|denied|no basic auth credentials|authentication requ
 
 
 def main(node: str, days: int) -> None:
-    keep_reserve(ask("GET", "/info").get("DockerRootDir", ""))
+    info = ask("GET", "/info")
+    keep_reserve(info.get("DockerRootDir", ""))
+    # Only a manager can read the records of releases. A worker pulls their images again.
+    recorded = protected_images(node) if info.get("Swarm", {}).get("ControlAvailable") else set()
+    protected = {image.partition("@")[2] for image in recorded}
     used = {one["ImageID"] for one in ask("GET", "/containers/json", all=1)}
     images = ask("GET", "/images/json")
     unused = {one["Id"]: one for one in images if one["Id"] not in used}
@@ -42,6 +47,8 @@ def main(node: str, days: int) -> None:
             names = [*(image["RepoTags"] or []), *digests_of(image)]
             reason = remove([name for name in names if name.startswith(PREFIX)] or [image_id])
             say(node, f"keeps {image_id}: {reason}" if reason else f"removed {image_id}")
+        elif any(source.partition("@")[2] in protected for source in sources[image_id]):
+            continue
         elif time.time() - mark.stat().st_mtime >= days * 86400:
             clean(node, image, sources[image_id])
             # An image that stays is looked at again a day later: registries count requests.

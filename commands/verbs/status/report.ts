@@ -7,6 +7,7 @@ import { backupOf, percentUsed, span, stackOf, taskCounts } from "../../inspect/
 import { mergeFiles } from "../../inspect/files";
 import type { Finding } from "../../inspect/finding";
 import type { ClusterView } from "../../inspect/inspect";
+import { type Release, releaseLines } from "../../inspect/releases";
 import type { JobStatus, Raft, SwarmView } from "../../inspect/swarm";
 import type { Cluster } from "../../pulumi/cluster";
 import { type AnonymousVolume, withRealNames } from "../../remote/inventory";
@@ -55,6 +56,8 @@ export interface StatusReport {
   readonly nodes: readonly NodeStatus[];
   readonly services: readonly ServiceStatus[];
   readonly jobs: readonly JobStatus[];
+  /** The live release of each stack. Missing if no manager responded. */
+  readonly releases?: readonly Release[];
   readonly ports: readonly PortStatus[];
   readonly urls: readonly UrlStatus[];
   /** The volumes and paths with data. `disk` is the usage of the file system that holds each, such as `12 %`. */
@@ -105,6 +108,7 @@ export function reportOn(
     files: mergeFiles([swarm?.files, filesElsewhere]),
     ...(swarm
       ? {
+          releases: swarm.releases,
           raft: swarm.raft,
           backsUp: swarm.backsUp,
           backup: backupOf(swarm, "backup")?.toISOString(),
@@ -183,6 +187,7 @@ export function textOf(report: StatusReport, now = new Date()): string {
     table(head, rows),
     "",
     ...(services.length > 0 ? [table(["SERVICE", "STACK", "TASKS"], services), ""] : []),
+    ...releaseLines(report.releases),
     ...(report.jobs.length > 0 ? [jobTable(report), ""] : []),
     ...(report.ports.length > 0 ? [portTable(report), ""] : []),
     ...(report.urls.length > 0 ? [urlTable(report.urls, now), ""] : []),

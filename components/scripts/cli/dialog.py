@@ -27,6 +27,12 @@ def reply(answer: Json) -> None:
         print(json.dumps(answer), flush=True)
 
 
+def keep_waiting() -> None:
+    """Resets the CLI's time limit for a response."""
+    with suppress(BrokenPipeError):
+        print(flush=True)
+
+
 def expect(word: str) -> None:
     """Waits for the CLI to send `word`, and raises a Refusal if it sends anything else or exits."""
     if read_line() != word:

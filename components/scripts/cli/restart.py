@@ -9,7 +9,7 @@ from collections.abc import Iterator
 from contextlib import suppress
 from dataclasses import asdict
 
-from cli.dialog import COMMAND, Refusal, read_line, reply
+from cli.dialog import COMMAND, Refusal, keep_waiting, read_line, reply
 from client.inspect import inspect_swarm
 from client.listening import record_listening
 from client.update import restore_service, update_service
@@ -59,12 +59,6 @@ def restart(name: str) -> None:
         keep_waiting()
         monitor.pause_and_poll()
     reply({"hasHealthCheck": spec.has_health_check})
-
-
-def keep_waiting() -> None:
-    """Resets the CLI's time limit for a response."""
-    with suppress(BrokenPipeError):
-        print(flush=True)
 
 
 def lock_stack(stack: str) -> None:

@@ -19,6 +19,7 @@ from client.state import State, find_config
 from data.inventory import Inventory
 from files.subjects import subjects_of
 from shared.progress import retry
+from shared.releases import list_releases
 from shared.swarm import look_at_swarm
 from shared.timers import has_volume_backups, timer_of
 from volumes.look import describe_data
@@ -42,6 +43,7 @@ def status() -> None:
             "nodes": nodes,
             "services": without_runs(services),
             **describe_jobs(swarm),
+            "releases": [release for release in list_releases(COMMAND) if release["live"]],
             "backsUp": {"volumes": has_volume_backups(), "swarm": timer_of("backup").exists()},
             "ports": [{**route.as_json, "isHttp": route.key in http_ports} for route in served_ports(swarm)],
             "tasks": [task for task in tasks if task["DesiredState"] == "running"],

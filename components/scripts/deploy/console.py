@@ -14,7 +14,10 @@ SHORTEST_SECRET = 4
 
 
 class Console:
-    def __init__(self, request: Request) -> None:
+    def __init__(self, request: Request, knows_secrets: bool = True) -> None:
+        # Without all secrets to mask, messages must quote no logs and no commands.
+        self.knows_secrets = knows_secrets
+        self.stack = request.name
         self.who = f"stack {request.name}"
         self.setting = request.setting
         values = [

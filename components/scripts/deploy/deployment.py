@@ -1,6 +1,6 @@
 """Applies and verifies a plan, and rolls it back if that fails."""
 
-from collections.abc import Collection, Mapping, Sequence
+from collections.abc import Callable, Collection, Mapping, Sequence
 from dataclasses import replace
 from typing import NoReturn
 
@@ -44,11 +44,14 @@ from deploy.verify.routes import RouteCheck
 from deploy.verify.statuses import StatusCheck
 from deploy.verify.written_files import WrittenFiles
 from model.health import is_failing
-from model.service import Lifecycle
+from model.service import Lifecycle, Service
 from model.spec import ServiceSpec
 from model.swarm import Swarm
 from shared.engine import EngineError
 from shared.progress import wait_until
+
+# Called once nothing will be undone any more, with the services and whether each listens on a port.
+OnLive = Callable[[Mapping[str, Service], Mapping[str, bool]], None]
 
 
 class Deployment:
@@ -87,7 +90,7 @@ class Deployment:
         urls = Urls(self.request, swarm, self.route_check.proxy)
         self.status_check = StatusCheck(self.console, urls, plan, is_takeover=lock.inherited is not None)
 
-    def run(self) -> Sequence[Mapping[str, object]]:
+    def run(self, on_live: OnLive) -> Sequence[Mapping[str, object]]:
         """Runs the deployment, and returns the services once all are healthy. If the deployment fails, the
         script exits with an error."""
         try:
@@ -111,18 +114,25 @@ class Deployment:
         if errors:
             self.give_up(errors)
 
-        for journal in (UNPROVEN, UNFINISHED, FAILED_ONE_OFFS):
-            journal.replace([])
-        BEGUN_STEPS.replace(postponed_steps(self.facts.begun_steps, self.plan))
+        self.clear_journals()
         self.report_limits()
         self.stages.label_servers()
-        self.clean_up(self.plan.removals, kept=())
+        self.clean_up(self.plan.removals, kept=UNFINISHED.read())
         self.written_files.report()
-        record_listening(self.client.who, self.monitor.services.values())
+        on_live(self.monitor.services, record_listening(self.client.who, self.monitor.services.values()))
         if errors := self.status_check.remaining_errors(self.monitor, self.hand_over_if_asked):
             self.console.fail("\n".join(["the stack was deployed, but does not work.", *errors]))
         self.route_check.await_certificates()
         return report.output_of(self.console, self.monitor.services)
+
+    def clear_journals(self) -> None:
+        if self.plan.is_partial:
+            proven = {name for name, service in self.plan.services.items() if service.has_changed}
+            UNPROVEN.replace(self.facts.unproven - proven)
+            return
+        for journal in (UNPROVEN, UNFINISHED, FAILED_ONE_OFFS):
+            journal.replace([])
+        BEGUN_STEPS.replace(postponed_steps(self.facts.begun_steps, self.plan))
 
     def report_limits(self) -> None:
         """Says what a successful deployment has not checked, has interrupted, or has not made live."""
@@ -309,6 +319,8 @@ class Deployment:
         forget_imports(who, self.swarm, {volume for _, volume in monitor.mounted})
         self.client.remove_unused_contents()
         remove_unused_job_configs(self.client, monitor.services)
+        if self.plan.is_partial:
+            return
         specs = [ServiceSpec(service["Spec"]) for service in list_objects(who, "services")]
         in_use = frozenset(network for spec in specs for network in spec.template.networks)
         self.client.remove_networks(unused_networks(self.request, inspect_networks(who), in_use))

@@ -25,6 +25,7 @@ from deploy.apply.journal import BEGUN_STEPS, FAILED_ONE_OFFS, UNFINISHED, UNPRO
 from deploy.apply.locks import DeploymentLock, SwarmLock, claim, claims_of_others, placement_lock
 from deploy.apply.records import pin_running_services, save_records
 from deploy.apply.recovery import find_templated, track_mounts
+from deploy.apply.releases import Recorder
 from deploy.apply.report import routes_output
 from deploy.console import Console
 from deploy.deployment import Deployment
@@ -76,11 +77,13 @@ def main() -> None:
         plan = with_health_checks(plan, swarm, images)
         show(console, swarm, facts, plan, images)
         plan = with_logins(client, plan, swarm.created_at)
+        recorder = Recorder(console, request, swarm, plan)
+        recorder.record_earlier(facts)
         # The services may take that long, and then their URLs.
         seconds = 2 * request.seconds + plan.extra_seconds
         with deploying(console.who, swarm, request.name, plan.services, seconds):
             deployment = Deployment(client, lock, swarm, facts, plan, images)
-            services = deployment.run()
+            services = deployment.run(recorder.record)
         record_deployment(console.who, request.name)
         stored = images_in(service.spec.template.image for service in deployment.monitor.services.values())
         if warning := await_second_copy(console.who, stored):

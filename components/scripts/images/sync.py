@@ -116,7 +116,11 @@ def images_in_the_way(leaving: Json) -> str:
     if not (reachability(leaving) == "reachable" and store.is_installed()):
         return ""
     responding = [address]
-    for image, error in fetch_all(images_in_use()).items():
+    needed = images_in_use()
+    errors = fetch_all(needed)
+    for image, error in fetch_all(images_in_use(with_previous=True) - needed).items():
+        say("image store", f"warning: no rollback can use {image.name}, which could not be copied: {error}")
+    for image, error in errors.items():
         if peers.has_image(responding, image.digest) or not responding:
             return f"its image {image.name} could not be copied: {error}. See `digitalocean-swarm status`"
     return ""

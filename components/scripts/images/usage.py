@@ -6,6 +6,7 @@ from typing import NamedTuple
 from images import REFERENCE
 from shared.engine import Json, ask
 from shared.progress import retry
+from shared.releases import protected_images
 from shared.service_labels import DOCKER_IMAGE_LABEL, IMAGE_LABEL
 
 
@@ -24,7 +25,8 @@ def images_in_use(with_previous: bool = False) -> set[Image]:
     services = retry("image store", lambda: ask("GET", "/services"))
     keys = ("Spec", "PreviousSpec") if with_previous else ("Spec",)
     specs = [service[key] for service in services for key in keys if key in service]
-    return images_in(reference for spec in specs for reference in references_of(spec))
+    recorded = protected_images("image store") if with_previous else set()
+    return images_in(recorded.union(*map(references_of, specs)))
 
 
 def references_of(spec: Json) -> Iterator[str]:

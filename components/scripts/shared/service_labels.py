@@ -60,6 +60,10 @@ ALLOW_5XX_LABEL = "digitalocean-swarm.allow-5xx"
 
 # On a config or secret: its key in the compose file.
 CONTENT_KEY_LABEL = "digitalocean-swarm.version-of"
+# On the config that records a release: its `Summary` and its images, as JSON.
+RELEASE_LABEL = "digitalocean-swarm.release"
+# On the config with a stack's registry logins: the stack's name.
+REGISTRIES_LABEL = "digitalocean-swarm.registries-of"
 
 # On the service that defines a job: its `triggers` as JSON, and the name of the config with its registry
 # login. components/stack/compose/translate/jobs.ts sets the first.

@@ -5,6 +5,7 @@ from functools import partial
 from typing import Optional
 
 from client.inspect import list_of_stack
+from client.releases import protected_configs
 from client.unavailable import before_route_change
 from client.update import restore_service, update_service
 from deploy.console import Console
@@ -92,9 +93,12 @@ class StackClient:
 
     def remove_unused_contents(self) -> None:
         """Removes the stack's unused configs and secrets. Trying to remove all of them is safe, because the
-        swarm refuses to remove any that a service uses."""
+        swarm refuses to remove any that a service uses. The configs of the last releases stay."""
+        protected = {("configs", name) for name in protected_configs(self.who, self.request.name)}
         for kind in CONTENT_KINDS:
             for version in list_of_stack(self.who, kind, self.request.name):
+                if (kind, version["Spec"]["Name"]) in protected:
+                    continue
                 try:
                     if CONTENT_KEY_LABEL in labels_of(version["Spec"]):
                         self.call("DELETE", f"/{kind}/{version['ID']}")

@@ -29,7 +29,7 @@ Specs = Mapping[str, ServiceSpec]
 
 
 class DeploymentLock:
-    """Locks the stack's folder until the script exits."""
+    """Locks the stack's folder until the script exits. With 0 `seconds`, it never takes over."""
 
     def __init__(self, console: Console, owner: str, seconds: int) -> None:
         self.console = console
@@ -45,6 +45,8 @@ class DeploymentLock:
             self.take_over(folder, seconds)
 
     def take_over(self, folder: int, seconds: int) -> None:
+        if not seconds:
+            self.console.fail("the stack is being changed. Try again when that has finished")
         self.console.say("takes over from an earlier deployment")
         self.pipe.unlink(missing_ok=True)
         os.mkfifo(self.pipe, 0o600)

@@ -20,7 +20,6 @@ from model.swarm import Swarm
 from shared.engine import Json
 from shared.swarm import change_node, with_labels
 
-SCRIPT = Path(__file__).with_name("own-volume.sh")
 TARGET = "/.digitalocean-swarm-volume"
 
 
@@ -40,12 +39,17 @@ def set_owners(
             )
 
 
+def read_script() -> str:
+    """The CLI imports this module from memory, without `__file__`. Its plans have no new volumes."""
+    return Path(__file__).with_name("own-volume.sh").read_text()
+
+
 def container_for(owner: Owner) -> Json:
     mounts = owner.spec.template.container["Mounts"]
     mount = next(mount for mount in mounts if mount["Target"] == owner.mount.target)
     covered = "" if mount["VolumeOptions"].get("NoCopy") else owner.mount.path
     return {
-        "Command": ["sh", "-c", SCRIPT.read_text(), "sh", *arguments_of(owner, TARGET, covered)],
+        "Command": ["sh", "-c", read_script(), "sh", *arguments_of(owner, TARGET, covered)],
         "User": "0:0",
         "Healthcheck": {"Test": ["NONE"]},
         "Mounts": [{**mount, "Target": TARGET}],
@@ -63,7 +67,7 @@ def retry_on_host(client: StackClient, owner: Owner, task: Task) -> str:
     folder = client.call("GET", f"/volumes/{owner.mount.source}")["Mountpoint"]
     try:
         as_root(
-            partial(run_script, SCRIPT.read_text(), client.request.seconds, *arguments_of(owner, folder, ""))
+            partial(run_script, read_script(), client.request.seconds, *arguments_of(owner, folder, ""))
         )
     except FilesError as error:
         return str(error)

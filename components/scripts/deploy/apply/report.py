@@ -147,12 +147,16 @@ def explain_pull(console: Console, monitor: Monitor, task: Task) -> str:
 def quoted(console: Console, lines: Sequence[str]) -> list[str]:
     """Formats log lines for an error. Secrets are masked before a line is truncated, so that no partial
     secret remains."""
+    if lines and not console.knows_secrets:
+        return [f"  (not shown, as it may contain secrets: see `digitalocean-swarm logs {console.stack}`)"]
     return [QUOTE + console.mask(line)[:LONGEST_LINE] for line in lines]
 
 
 def describe_health_check(console: Console, monitor: Monitor, task: Task) -> list[str]:
     check = health_check_of(task)
     command = f"runs `{check.command}`" if check.command else "is the HEALTHCHECK of its image"
+    if not console.knows_secrets:
+        return [f"  Its health check exits with {check.exit_code}."] if check.exit_code else []
     if check.exit_code is not None:
         output = quoted(console, check.output.splitlines()[-LOG_LINES:])
         return [

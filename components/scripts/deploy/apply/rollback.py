@@ -49,8 +49,7 @@ def running_one_offs(client: StackClient, monitor: Monitor, plan: Plan) -> Mappi
 
 
 def may_be_database(service: ServicePlan) -> bool:
-    """Even an application upgrades its files, and nothing shows what a pulled image does with its data."""
-    return service.role is Role.DATABASE or not service.is_built
+    return service.role.may_be_database(service.is_built)
 
 
 @dataclass

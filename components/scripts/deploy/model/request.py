@@ -93,6 +93,8 @@ class Request:
     # The secret values to mask in messages. A value that is also in `plain` is not masked.
     hidden: Sequence[str] = ()
     plain: Sequence[str] = ()
+    # The compose file as a preview shows it, without secrets, and that of the last deployment.
+    shown: Sequence[File] = ()
     # The volumes and paths that earlier deployments have mounted, according to Pulumi's state.
     earlier_mounts: Sequence[str] = ()
     # The volumes and paths that no earlier deployment has mounted.

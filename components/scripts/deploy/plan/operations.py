@@ -47,6 +47,10 @@ class Role(Enum):
     APPLICATION = auto()
     OTHER = auto()
 
+    def may_be_database(self, is_built: bool) -> bool:
+        """Even an application upgrades its files, and nothing shows what a pulled image does with them."""
+        return self is Role.DATABASE or not is_built
+
 
 Needs = Mapping[str, Condition]
 
@@ -95,6 +99,10 @@ class ServicePlan:
     def has_changed(self) -> bool:
         """Whether its tasks differ from those of the last successful deployment."""
         return self.action.changes_tasks or self.is_unproven
+
+    @property
+    def is_expected_to_serve(self) -> bool:
+        return self.spec.replicas > 0 and not self.was_failing
 
     @property
     def must_listen(self) -> bool:
@@ -156,11 +164,13 @@ class Plan:
 
     refusals: Sequence[str] = ()
     warnings: Sequence[Notice] = ()
+    # Whether the plan was made without a compose file. It leaves one-offs and networks to `pulumi up`.
+    is_partial: bool = False
     # The plan for each service by name, including the temporary services that run `pre_start` steps.
     services: Mapping[str, ServicePlan] = field(default_factory=dict)
     # The services to remove once all others are healthy.
     removals: Sequence[str] = ()
-    # The services that are no longer in the compose file, but are kept because `prune` is false.
+    # The services that are kept without a plan, because `prune` is false or the plan is partial.
     unpruned: Mapping[str, ServiceSpec] = field(default_factory=dict)
     # The one-offs that are still running, each with the services that must not change until it exits.
     running_one_offs: Mapping[str, frozenset[str]] = field(default_factory=dict)

@@ -71,7 +71,7 @@ def plan_deployment(
     ]
     left = [service.spec for name, service in swarm.services_of(request.name).items() if name not in services]
     removals = sorted(spec.name for spec in left if request.prune or spec.is_step)
-    serving = [draft for draft in drafts if is_expected_to_serve(services[draft.name])]
+    serving = [draft for draft in drafts if services[draft.name].is_expected_to_serve]
     lost, new = lost_data(swarm, drafts, facts), new_data(swarm, drafts, facts)
     copies, uncopied = plan_copies(swarm, facts.covered, placement)
     refusals = [
@@ -164,10 +164,6 @@ def plan_services(
             service = replace(service, needs={steps[-1].name: Condition.COMPLETED})
         services[service.name] = service
     return with_changing_dependencies(request.name, services)
-
-
-def is_expected_to_serve(service: ServicePlan) -> bool:
-    return service.spec.replicas > 0 and not service.was_failing
 
 
 def running_one_offs(

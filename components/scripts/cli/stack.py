@@ -1,0 +1,161 @@
+"""Lets a command change a running stack with the checks of a deployment, but without Pulumi."""
+
+import io
+import os
+import threading
+from collections.abc import Iterator, Mapping, Sequence
+from contextlib import contextmanager, redirect_stderr
+from dataclasses import asdict, dataclass, replace
+from pathlib import Path
+
+from cli.dialog import COMMAND, Refusal, keep_waiting, reply
+from client.inspect import inspect_networks, inspect_swarm, list_objects
+from client.listening import record_listening
+from client.releases import read_releases
+from deploy.apply.client import StackClient
+from deploy.apply.journal import BEGUN_STEPS, UNFINISHED, UNPROVEN
+from deploy.apply.locks import DeploymentLock, SwarmLock
+from deploy.apply.releases import read_logins
+from deploy.console import Console
+from deploy.deployment import Deployment, OnLive
+from deploy.inspect.urls import failures
+from deploy.model.compose import File
+from deploy.model.facts import Facts, ImageConfig
+from deploy.model.request import Request
+from deploy.plan.operations import Plan
+from deploy.plan.releases import values_of
+from deploy.verify.statuses import symptom
+from images import store
+from model.releases import ReleaseRecord
+from model.swarm import Swarm
+from shared.locks import try_lock
+from shared.service_labels import ROUTES_LABEL
+
+HEARTBEAT_SECONDS = 60
+NO_FILE: File = {"services": {}, "networks": {}, "volumes": {}, "configs": {}, "secrets": {}}
+
+
+@dataclass(frozen=True)
+class LiveStack:
+    request: Request
+    swarm: Swarm
+    facts: Facts
+    history: Sequence[ReleaseRecord]
+
+    @property
+    def console(self) -> Console:
+        return Console(self.request, knows_secrets=False)
+
+    def lock(self) -> DeploymentLock:
+        """Makes deployments wait until this script exits. They do not take over, as the owner differs."""
+        lock = DeploymentLock(self.console, COMMAND, seconds=0)
+        SwarmLock(self.console, self.request.seconds)
+        return_to_user(Path("../.deploying"))
+        if store.is_installed():
+            store.keep_files(COMMAND)
+        return lock
+
+    def deploy(self, lock: DeploymentLock, plan: Plan, images: Mapping[str, ImageConfig], on_live: OnLive) -> bool:
+        """Returns whether the plan has passed its checks. Otherwise the error has been printed."""
+        client = StackClient(self.request, self.console)
+        deployment = Deployment(client, lock, self.swarm, self.facts, plan, images)
+        try:
+            deployment.run(on_live)
+        except SystemExit:
+            return False
+
+        check = deployment.status_check
+        for url, status in failures(check.planned(deployment.monitor, check.already_failing)).items():
+            if status:
+                self.console.warn(f"{url.text} still {symptom(status)}")
+        return True
+
+
+def inspect_stack(stack: str) -> LiveStack:
+    """Call this in the stack's folder."""
+    history = read_releases(COMMAND, stack)
+    if not history:
+        raise Refusal(f"the stack {stack} has just been removed")
+
+    configs = {config["Spec"]["Name"]: config["ID"] for config in list_objects(COMMAND, "configs")}
+    swarm = replace(
+        inspect_swarm(COMMAND, stack),
+        networks=inspect_networks(COMMAND),
+        external_contents={"configs": configs, "secrets": {}},
+    )
+    facts = Facts(
+        unproven=UNPROVEN.read(),
+        unfinished=UNFINISHED.read(),
+        begun_steps=BEGUN_STEPS.read(),
+        listening=record_listening(COMMAND, swarm.services_of(stack).values()),
+    )
+    request = Request(
+        name=stack,
+        compose=NO_FILE,
+        contents={"configs": {}, "secrets": {}},
+        registries=read_logins(COMMAND, stack),
+        hidden=list(secret_variables(stack, swarm, history[-1])),
+        **asdict(history[-1].settings),
+    )
+    return LiveStack(request, swarm, facts, history)
+
+
+def secret_variables(stack: str, swarm: Swarm, live: ReleaseRecord) -> Iterator[str]:
+    """Yields the values to mask in the engine's errors. Names stay readable, as in a deployment."""
+    specs = [service.spec for service in swarm.services_of(stack).values()]
+    names = " ".join(f"{spec.name} {spec.template.image} https://{spec.label(ROUTES_LABEL)}" for spec in specs)
+    for spec in specs:
+        hidden = live.services[spec.name].version.hidden if spec.name in live.services else {}
+        for key, value in values_of(spec.template).items():
+            if key in hidden and isinstance(value, str) and value not in names:
+                yield value
+
+
+@contextmanager
+def in_folder_of(stack: str) -> Iterator[None]:
+    """Enters the folder of the stack's locks and journals, which a new manager lacks."""
+    folder = Path("swarm-stacks", stack).absolute()
+    folder.mkdir(parents=True, exist_ok=True)
+    return_to_user(folder.parent, folder)
+    os.chdir(folder)
+
+    descriptor = os.open(".", os.O_RDONLY)
+    is_free = try_lock(descriptor)
+    os.close(descriptor)
+    if not is_free:
+        raise Refusal(f"the stack {stack} is being changed. Try again when that has finished")
+
+    try:
+        yield
+    finally:
+        return_to_user(*folder.glob("*"))
+
+
+def return_to_user(*paths: Path) -> None:
+    """A command runs as root, but the next deployment as the SSH user."""
+    for path in paths if "SUDO_UID" in os.environ else ():
+        os.chown(path, int(os.environ["SUDO_UID"]), int(os.environ["SUDO_GID"]), follow_symlinks=False)
+
+
+class Progress(io.StringIO):
+    def write(self, text: str) -> int:
+        if text.strip():
+            reply({"progress": text})
+        return len(text)
+
+
+@contextmanager
+def relaying_progress() -> Iterator[None]:
+    """Sends messages to the CLI as they come, and drops them once it is gone."""
+    done = threading.Event()
+
+    def send_heartbeats() -> None:
+        while not done.wait(HEARTBEAT_SECONDS):
+            keep_waiting()
+
+    threading.Thread(target=send_heartbeats).start()
+    try:
+        with redirect_stderr(Progress()):
+            yield
+    finally:
+        done.set()

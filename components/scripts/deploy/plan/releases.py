@@ -1,0 +1,149 @@
+"""Describes a running stack for the record of a release.
+
+A value is stored only if Pulumi's preview shows it too. Searching for known secrets instead would miss short
+ones, and those of earlier deployments.
+"""
+
+from collections.abc import Iterator, Mapping, Sequence
+from typing import cast
+
+from deploy.model.request import Request
+from deploy.plan.compare import normal
+from deploy.plan.operations import Action, Plan, Role, ServicePlan, with_dependencies
+from deploy.plan.templates import escape_values
+from deploy.plan.translate import health_check, words
+from model.exposure import key_of
+from model.hashing import hash_of
+from model.releases import ReleaseRecord, ServiceRecord, Settings, Summary, Version
+from model.service import Lifecycle, Service
+from model.spec import ServiceSpec, TaskTemplate
+from model.swarm import Swarm
+from model.traefik import urls_of
+from shared.service_labels import IMAGE_CHECK_LABEL, PRE_START_LABEL, PRE_START_PENDING_LABEL, VERSION_LABEL
+
+# The fields of a container spec that go back unless they have a secret, with their names in a compose file.
+FIELDS = {
+    "Command": "entrypoint",
+    "Args": "command",
+    "Dir": "working_dir",
+    "User": "user",
+    "Healthcheck": "healthcheck",
+}
+VARIABLE = "$"
+
+# Those fields, and each variable as `$NAME`.
+Values = Mapping[str, object]
+
+
+def describe_release(
+    summary: Summary, request: Request, swarm: Swarm, plan: Plan, listening: Mapping[str, bool]
+) -> ReleaseRecord:
+    services = {}
+    for name, service in swarm.services_of(request.name).items():
+        if is_one_off(service) or name in plan.unpruned:
+            continue
+        role = Role.DATABASE if service.spec.data else Role.OTHER
+        planned = plan.services.get(name, ServicePlan(service.spec, Action.KEEP, service.lifecycle, role=role))
+        shown = list(shown_values(request, key_of(name, request.name)))
+        services[name] = ServiceRecord(
+            describe_version(service.spec, shown, swarm.created_at),
+            role=planned.role.name,
+            is_built=planned.is_built,
+            has_listened=listening.get(name),
+            needs=sorted(with_dependencies(planned.needs, plan.services)),
+            behind=sorted(planned.behind),
+        )
+
+    settings = Settings(
+        request.owner, request.seconds, request.address, request.http_ranges, request.setting_prefix
+    )
+    return ReleaseRecord(summary, settings, services, steps_of(swarm.services_of(request.name)))
+
+
+def is_one_off(service: Service) -> bool:
+    """Returns whether an update could repeat a migration. The definition of a job runs nothing."""
+    has_finished = service.lifecycle is Lifecycle.UNDECIDED and service.has_completed
+    return (service.lifecycle is Lifecycle.ONE_OFF or has_finished) and not service.spec.defines_job
+
+
+def steps_of(services: Mapping[str, Service]) -> Mapping[str, str]:
+    steps = {}
+    for name, service in services.items():
+        spec = service.spec
+        if is_one_off(service) and not spec.is_step and (spec.replicas or spec.is_parked):
+            steps[name] = spec.label(VERSION_LABEL)
+        if spec.label(PRE_START_LABEL) and not spec.label(PRE_START_PENDING_LABEL):
+            steps[pre_start_of(name)] = spec.label(VERSION_LABEL)
+    return steps
+
+
+def pre_start_of(name: str) -> str:
+    return f"the `pre_start` of {name}"
+
+
+def shown_values(request: Request, key: str) -> Iterator[Values]:
+    for service in (file["services"][key] for file in request.shown if key in file["services"]):
+        variables = escape_values(service.get("environment", {}))
+        yield {
+            "Command": words(service.get("entrypoint")),
+            "Args": words(service.get("command")),
+            "Dir": service.get("working_dir"),
+            "User": service.get("user"),
+            "Healthcheck": health_check({"test": service.get("healthcheck", {}).get("test", [])}),
+            **{VARIABLE + name: value for name, value in variables.items()},
+        }
+
+
+def values_of(template: TaskTemplate) -> Values:
+    variables = (entry.partition("=") for entry in template.environment)
+    return {
+        **{field: normal(template.container.get(field)) or None for field in FIELDS},
+        **{VARIABLE + name: value for name, _, value in variables},
+    }
+
+
+def with_values(template: TaskTemplate, values: Values) -> TaskTemplate:
+    variables = (f"{key.removeprefix(VARIABLE)}={values[key]}" for key in values.keys() - FIELDS.keys())
+    return template.with_container(**{field: values[field] for field in FIELDS}, Env=sorted(variables))
+
+
+def describe_version(spec: ServiceSpec, shown: Sequence[Values], salt: str) -> Version:
+    """shown: values that are known to have no secret."""
+
+    def is_public(key: str, value: object) -> bool:
+        return text_of(value) in (None, ["NONE"], *(text_of(known.get(key)) for known in shown))
+
+    container = spec.template.container
+    values = values_of(spec.template)
+    public = {key: value for key, value in values.items() if is_public(key, value)}
+    return Version(
+        image=spec.template.image,
+        has_image_check=IMAGE_CHECK_LABEL in spec.labels,
+        public=public,
+        hidden={key: fingerprint(salt, value) for key, value in values.items() if key not in public},
+        configs=[
+            {key: value for key, value in config.items() if key != "ConfigID"}
+            for config in container.get("Configs") or []
+        ],
+        secrets={secret["File"]["Name"]: secret["SecretName"] for secret in container.get("Secrets") or []},
+        shape={part: fingerprint(salt, value) for part, value in shape_of(spec).items()},
+    )
+
+
+def text_of(value: object) -> object:
+    """Of a health check only the test can have a secret. A deployment adapts its durations."""
+    return cast(Values, value).get("Test") if isinstance(value, dict) else value
+
+
+def fingerprint(salt: str, value: object) -> str:
+    return hash_of([salt, value])
+
+
+def shape_of(spec: ServiceSpec) -> Mapping[str, object]:
+    routed_ports = {port for key, port in spec.labels.items() if key.lower().endswith(".server.port")}
+    return {
+        "mounts": sorted((mount.path, mount.source, mount.subpath) for mount in spec.template.mounts),
+        "ports": normal({"Ports": (spec.body.get("EndpointSpec") or {}).get("Ports")}),
+        "networks": sorted(spec.template.networks),
+        "routes": [sorted(urls_of(spec)), sorted(routed_ports)],
+    }

@@ -1,0 +1,217 @@
+"""What a release records, and what `rollback` plans with it."""
+
+import base64
+import json
+from dataclasses import asdict, replace
+
+import pytest
+from cluster import Cluster, actions, request, service
+
+from client import releases, state
+from deploy.apply.report import quoted
+from deploy.console import Console
+from deploy.model.facts import Facts
+from deploy.plan.operations import Action
+from deploy.plan.releases import describe_release
+from deploy.plan.rollback import NoRollbackError, plan_rollback
+from model.releases import Summary
+from shared import releases as listing
+from shared.service_labels import JOB_LABEL
+
+MIGRATION = {"migrate": {"lifecycle": "one-off"}}
+
+
+class Shop(Cluster):
+    def __init__(self):
+        super().__init__(1)
+        self.history = []
+        self.configs = {}
+
+    def release(self, services, secret="s3cret", content="a", listening=None, **fields):
+        """The preview masks `secret`."""
+        asked = request(services, **fields)
+        for kind in ("configs", "secrets"):
+            asked.compose[kind]["file"] = {}
+            asked.contents[kind]["file"] = base64.b64encode(content.encode()).decode()
+        asked = replace(asked, shown=[json.loads(json.dumps(asked.compose).replace(secret, "[secret]"))])
+        plan = self.deploy(asked)
+        assert not plan.refusals
+        self.configs.update({content.name: "id" for content in plan.contents})
+        summary = Summary(len(self.history) + 1, "now")
+        self.history.append(describe_release(summary, asked, self.swarm, plan, listening or {}))
+        return plan
+
+    def roll_back(self, to=None, **facts):
+        swarm = replace(self.swarm, external_contents={"configs": self.configs})
+        rollback = plan_rollback("shop", swarm, Facts(**facts), self.history, to)
+        for planned in rollback.plan.services.values():
+            if not planned.is_skipped:
+                self.run(planned.spec)
+        self.history.append(rollback.record)
+        return rollback
+
+    @property
+    def web(self):
+        return self.services["shop_web"].spec.template
+
+
+def web(number, *mounts, **keys):
+    return {"web": service(*mounts, image=f"app:{number}", **keys)}
+
+
+def released(*versions, **fields):
+    shop = Shop()
+    for services in versions:
+        shop.release(services, **fields)
+    return shop
+
+
+def test_the_version_goes_back_and_secrets_and_replicas_stay():
+    shop = Shop()
+    files = {"configs": [{"source": "file"}], "secrets": [{"source": "file"}]}
+    shop.release(web(1, command="a b", environment={"A": "{{x", "KEY": "s3cret1", "SAME": "s3cret"}, **files))
+    first = shop.web
+    variables = {"NEW": "", "KEY": "s3cret2", "SAME": "s3cret"}
+    shop.release(web(2, replicas=2, user="1", environment=variables, **files), content="b")
+    second = shop.web
+
+    rollback = shop.roll_back()
+    assert rollback.changes == ["shop_web: image, configs, $A, $NEW, command, user"]
+    assert rollback.stays == ["shop_web: the current $KEY, secret file, as secrets never go back"]
+    assert shop.web.environment == [first.environment[0], "KEY=s3cret2", "SAME=s3cret"]
+    assert (shop.web.image, shop.web.command, shop.services["shop_web"].wanted) == ("app:1", ["a", "b"], 2)
+    assert shop.web.container["Configs"] == first.container["Configs"]
+    assert shop.web.container["Secrets"] == second.container["Secrets"]
+
+
+@pytest.mark.parametrize("keys", [("s3cret", "plain"), ("plain", "s3cret")])
+def test_a_value_that_is_secret_in_either_release_stays(keys):
+    shop = released(*(web(number, environment={"KEY": key}) for number, key in enumerate(keys)))
+    shop.roll_back()
+    assert shop.web.environment == [f"KEY={keys[1]}"]
+
+
+def test_no_record_has_a_secret_however_short_or_old():
+    keys = dict.fromkeys(("command", "entrypoint", "user", "working_dir"), "/Zq")
+    keys |= {"environment": {"URL": "db://Zq@db"}, "healthcheck": {"test": "check Zq"}}
+    shop = released(web(1, **keys), web(2, **keys), secret="Zq")
+    shop.roll_back()
+    later = request(web(3, environment={"URL": "plain"}))
+    later = replace(later, shown=[later.compose])
+    earlier = describe_release(Summary(1, "now"), later, shop.swarm, shop.plan(later), {})
+    assert "Zq" not in json.dumps([asdict(record) for record in (*shop.history, earlier)])
+    assert shop.web.command == ["/Zq", "/Zq"]
+
+
+def test_each_rollback_goes_to_what_was_live_before():
+    shop = released(web(1), web(2), web(3))
+    assert [shop.roll_back(to).record.summary.restores for to in (None, None, 3, 4)] == [2, 1, 3, 2]
+    assert {record.summary.deployed for record in shop.history[3:]} == {3}
+    shop.release(web(4))
+    shop.roll_back()
+    assert shop.web.image == "app:2"
+
+
+def test_an_unrecorded_version_returns_to_the_live_release():
+    shop = released(web(1), web(2))
+    shop.deploy(request(web(3)))
+    shop.roll_back()
+    assert shop.web.image == "app:2"
+
+
+@pytest.mark.parametrize("built", [[], ["db:1", "db:2"]])
+def test_a_database_and_an_added_service_stay(built):
+    first, second = ({**web(n), "db": service("rows", image=f"db:{n}")} for n in (1, 2))
+    rollback = released(first, {**second, "new": service()}, built=built).roll_back()
+    assert actions(rollback.plan) == {"web": Action.RESTART, "db": Action.KEEP, "new": Action.KEEP}
+    assert [line.partition(",")[0] for line in rollback.stays] == ["shop_db", "shop_new"]
+
+
+def test_an_application_with_data_goes_back_only_if_it_is_built():
+    versions = [web(n, "code", deploy={"labels": {"caddy": "shop"}}) for n in (1, 2)]
+    assert "/mnt/code, including any code" in released(*versions, built=["app:1", "app:2"]).roll_back().stays[0]
+    with pytest.raises(NoRollbackError, match="may be a database"):
+        released(*versions, built=["app:2"]).roll_back()
+
+
+def test_migrations_are_named_and_run_neither_now_nor_in_the_next_deployment():
+    versions = [{**web(n, pre_start=[{"command": "x"}]), "migrate": service(image=f"app:{n}")} for n in (1, 2)]
+    shop = released(*versions, release=MIGRATION)
+    with pytest.raises(NoRollbackError, match="shop_migrate is still running"):
+        shop.roll_back()
+
+    shop.exit("shop_migrate")
+    rollback = shop.roll_back()
+    assert (actions(rollback.plan), list(rollback.plan.unpruned)) == ({"web": Action.RESTART}, ["shop_migrate"])
+    assert "of shop_migrate" in rollback.stays[0]
+    assert "`pre_start` of shop_web" in rollback.stays[1]
+    assert actions(shop.release(versions[1], release=MIGRATION)) == {"web": Action.RESTART, "migrate": Action.KEEP}
+    assert shop.web.image == "app:2"
+
+
+def test_a_job_goes_back_without_a_run():
+    versions = [web(n, deploy={"labels": {JOB_LABEL: "{}"}}) for n in (1, 2)]
+    shop = released(*versions, release={"web": {"lifecycle": "one-off"}})
+    shop.roll_back()
+    assert (shop.web.image, shop.services["shop_web"].wanted) == ("app:1", 0)
+
+
+def test_the_order_of_services_holds_across_their_steps():
+    versions = [{**web(n, pre_start=[{"command": "x"}]), "api": service(image=f"api:{n}")} for n in (1, 2)]
+    shop = released(*versions, release={"web": {"depends_on": {"api": "service_healthy"}}})
+    assert list(shop.roll_back().plan.services["shop_web"].needs) == ["shop_api"]
+
+
+@pytest.mark.parametrize("listened", [False, True])
+def test_the_old_version_must_listen_if_it_did(listened):
+    shop = released(web(1), web(2), listening={"shop_web": listened})
+    assert shop.roll_back(listening={"shop_web": True}).plan.services["shop_web"].must_listen is listened
+
+
+@pytest.mark.parametrize(
+    ("versions", "reason"),
+    [
+        ([web(1)], "no earlier release"),
+        ([web(1), web(1, replicas=2)], "nothing that can go back"),
+        ([web(1), web(2, "/etc/app:ro")], "other mounts"),
+        ([web(1), web(2, ports=[{"target": 80, "published": 80}])], "other ports"),
+        ([web(1), web(2, deploy={"labels": {"traefik.http.services.a.loadbalancer.server.port": "1"}})], "other routes"),
+        ([{**web(1), "queue": service()}, web(2)], "shop_queue, which has been removed"),
+        ([web(1, environment={"KEY": "s3cret"}), web(2)], "KEY, which is gone"),
+        ([web(1, secrets=[{"source": "file"}]), web(2)], "secret file, which is gone"),
+        ([web(1, configs=[{"source": "file"}]), web(2)], "config shop_file.*gone"),
+    ],
+)
+def test_refusals(versions, reason):
+    shop = released(*versions)
+    shop.configs.clear()
+    with pytest.raises(NoRollbackError, match=reason):
+        shop.roll_back()
+
+
+def test_fifty_records_are_kept_and_five_protect_their_images_and_configs(monkeypatch):
+    configs = {}
+
+    def ask(method, path, body=None, **_):
+        if method == "POST":
+            configs[body["Name"]] = {"ID": body["Name"], "Spec": body}
+        if method == "DELETE":
+            del configs[path.rpartition("/")[2]]
+        return [configs[name] for name in sorted(configs)]
+
+    for module in (state, listing):
+        monkeypatch.setattr(module, "ask", ask)
+    shop = Shop()
+    for number in range(52):
+        shop.release(web(number, configs=[{"source": "file"}]), content=str(number))
+        releases.write_release("test", "shop", shop.history[-1])
+
+    read = releases.read_releases("test", "shop")
+    assert [record.services for record in read] == [record.services for record in shop.history[2:]]
+    assert listing.protected_images("test") == {f"app:{number}" for number in range(47, 52)}
+    assert releases.protected_configs("test", "shop") == set(list(shop.configs)[-5:])
+
+
+def test_no_log_is_quoted_without_the_secrets_to_mask():
+    [line] = quoted(Console(request({}), knows_secrets=False), ["s3cret"])
+    assert "s3cret" not in line
