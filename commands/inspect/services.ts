@@ -1,24 +1,17 @@
 /** Resolves the names of services for `logs`, `exec`, `restart` and `run`, without any check of the cluster. */
 import { CommandFailed } from "../common/process";
-import { type Cluster, managerNames } from "../pulumi/cluster";
-import { inSession, type Session } from "../remote/session";
-import { CONTROL } from "../remote/ssh-files";
+import type { Cluster } from "../pulumi/cluster";
+import type { Session } from "../remote/session";
 import type { EngineService } from "./engine-objects";
 import { liveTasks, stackOf } from "./facts";
-import { inspectSwarm, type ServiceList } from "./swarm";
+import { type ServiceList, withView } from "./swarm";
 
 /** Lists the services, and runs `act` over the same login. Its result is the command's exit status. */
 export async function withServices(
   cluster: Cluster,
   act: (session: Session, swarm: ServiceList) => Promise<number>,
 ): Promise<void> {
-  // Address a single manager by its name, so that `exec` can use the login too.
-  const [only = CONTROL, second] = managerNames(cluster);
-  const host = second ? CONTROL : only;
-  process.exitCode = await inSession(cluster, async session => {
-    session.ssh.share(host);
-    return act(session, await inspectSwarm(cluster, session.ssh, "services", host));
-  });
+  process.exitCode = await withView(cluster, "services", act);
 }
 
 /** Returns whether `name` is a service's full name, or its name in the compose file. */

@@ -5,6 +5,7 @@ import type { PortRoute, Route } from "../../components/network/url-check";
 import { CommandFailed, messageOf } from "../common/process";
 import { type Cluster, managerNames } from "../pulumi/cluster";
 import { Manager } from "../remote/manager";
+import { inSession, type Session } from "../remote/session";
 import type { Ssh } from "../remote/ssh";
 import { CONTROL } from "../remote/ssh-files";
 import type { DataView, FilesView, Subject } from "./data";
@@ -87,6 +88,21 @@ interface Views {
   readonly status: SwarmView;
   readonly services: ServiceList;
   readonly releases: { readonly from: string; readonly releases: readonly Release[] };
+}
+
+/** Inspects the swarm, and runs `act` over the same login. `control` is the manager behind the control endpoint. */
+export function withView<Action extends keyof Views, T>(
+  cluster: Cluster,
+  action: Action,
+  act: (session: Session, view: Views[Action], control: string) => Promise<T>,
+): Promise<T> {
+  // Address a single manager by its name, so that `exec` can use the login too.
+  const [only = CONTROL, second] = managerNames(cluster);
+  const host = second ? CONTROL : only;
+  return inSession(cluster, async session => {
+    session.ssh.share(host);
+    return act(session, await inspectSwarm(cluster, session.ssh, action, host), host);
+  });
 }
 
 /** Returns the first response of any manager. @throws CommandFailed if none responds. */

@@ -99,6 +99,9 @@ def test_the_clean_up_keeps_what_is_used_or_new_and_shared_layers(root, monkeypa
         for key, i, image in (("PreviousSpec", 1, previous), ("Spec", 2, live))
     }
     monkeypatch.setattr(usage, "ask", lambda _, path, **__: [service] if path == "/services" else [])
+    monkeypatch.setattr(usage, "protected_images", lambda _: {f"{PREFIX}shop:{0:016}@{old}"})
+    assert old in {image.digest for image in usage.images_in_use(with_previous=True)}
+    monkeypatch.setattr(usage, "protected_images", lambda _: set())
     sync.sync("manager-0")
     assert [store.has_image(image) for image in (old, previous, live, new)] == [False, True, True, True]
     assert store.digest_of(digest(bytes([0]))) is None

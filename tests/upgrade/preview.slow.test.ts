@@ -121,6 +121,7 @@ const NO_TRIGGERS = [
   "folders",
   "earlier_mounts",
   "new_mounts",
+  "shown",
   "setting_prefix",
   "address",
   "http_ranges",

@@ -31,6 +31,8 @@ def ask_and_run(name: str, who: str, to: Optional[int]) -> None:
         {
             "live": asdict(stack.history[-1].summary),
             "target": asdict(shown.target),
+            "restores": shown.record.summary.restores,
+            "deployed": shown.record.summary.deployed,
             "changes": shown.changes,
             "stays": shown.stays,
             "warnings": [*warnings, *(warning.text for warning in shown.plan.warnings)],

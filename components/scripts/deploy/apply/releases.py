@@ -22,7 +22,6 @@ from shared.engine import EngineError, Json
 from shared.releases import label_of, record_configs
 from shared.service_labels import INGRESS_LABEL, REGISTRIES_LABEL, STACK_LABEL
 
-LONGEST_SUBJECT = 200
 EARLIER_SUBJECT = "(what ran before releases were recorded)"
 
 
@@ -48,10 +47,10 @@ class Recorder:
             summary = Summary(
                 self.next_number(),
                 timestamp(),
-                commit=origin.get("commit", ""),
-                subject=self.console.mask(origin.get("subject", ""))[:LONGEST_SUBJECT],
-                dirty=origin.get("dirty", False),
-                who=origin.get("who", ""),
+                commit=origin["commit"],
+                subject=self.console.mask(origin["subject"]),
+                dirty=origin["dirty"],
+                who=origin["who"],
             )
             self.write(summary, replace(self.swarm, services=services), listening)
 
