@@ -29,7 +29,9 @@ const commitOf = ({ commit, dirty }: Summary): string => commit.slice(0, 8) + (d
 
 export function describeRelease(release: Summary): string {
   const commit = `${commitOf(release)} ${release.subject}`.trim();
-  return asText([`release ${release.number}`, timeOf(release), release.who, commit].filter(Boolean).join(", "));
+  return asText(
+    [`release ${release.number}`, timeOf(release), release.who, commit].filter(Boolean).join(", "),
+  );
 }
 
 /** Returns the lines of a table, and a paragraph for each rollback that holds. */

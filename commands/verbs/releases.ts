@@ -8,6 +8,8 @@ import { currentCluster } from "../pulumi/current-cluster";
 const NONE = "No release is recorded yet. The next `pulumi up` that changes a stack records one.\n";
 
 export async function main(source: Source, options: Json): Promise<void> {
-  const releases = await withView(await currentCluster(source), "releases", (_, view) => Promise.resolve(view.releases));
+  const releases = await withView(await currentCluster(source), "releases", (_, view) =>
+    Promise.resolve(view.releases),
+  );
   show(options, releases, () => releaseLines(releases).join("\n") || NONE);
 }

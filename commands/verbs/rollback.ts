@@ -55,15 +55,23 @@ async function askAndRun(manager: Manager, stack: string, { yes }: Options): Pro
   print(textOf(stack, plan));
   if (!yes && !(await confirm())) throw new CommandFailed("nothing was changed");
 
-  report("The manager continues if this command is interrupted. `digitalocean-swarm releases` then shows the result.");
+  report(
+    "The manager continues if this command is interrupted. `digitalocean-swarm releases` then shows the result.",
+  );
   const { restores, deployed } = plan;
   const { hasPassed } = await manager.answer<{ hasPassed: boolean }>("go");
   if (!hasPassed) {
-    report(`error: release ${restores} of ${stack} has failed its checks. \`digitalocean-swarm status\` shows what is live`);
+    report(
+      `error: release ${restores} of ${stack} has failed its checks. \`digitalocean-swarm status\` shows what is live`,
+    );
     return EXIT_PROBLEM;
   }
 
-  print(restores === deployed ? `${stack} runs release ${restores} again.\n` : `${holding(stack, restores, deployed)}\n`);
+  print(
+    restores === deployed
+      ? `${stack} runs release ${restores} again.\n`
+      : `${holding(stack, restores, deployed)}\n`,
+  );
   return 0;
 }
 

@@ -82,7 +82,10 @@ export function deploy(
         http_ranges: pulumi.output(context.openPorts).apply(open => httpRanges(open ?? ALL_PORTS)),
         setting_prefix: context.settingPrefix,
         // The record of a release stores only values that these files show. The second is that of the last deployment.
-        shown: shown.apply(async ({ file }) => [file, ...((await context.history).deployedFor ?? []).slice(0, 1)]),
+        shown: shown.apply(async ({ file }) => [
+          file,
+          ...((await context.history).deployedFor ?? []).slice(0, 1),
+        ]),
       }),
     );
   // The hashes in the triggers are keyed with the SSH private key. If the cluster is in this program, read that key directly

@@ -13,7 +13,7 @@ import { withSite } from "./application/site";
 import { measureBackup } from "./backup";
 import { measureBusy } from "./busy";
 import { measureCompose } from "./compose";
-import { measureDaily } from "./daily";
+import { measureDaily, measureRollback } from "./daily";
 import { measureHash } from "./hash";
 import { measureImages } from "./images";
 import { measurePlan } from "./plan";
@@ -36,6 +36,7 @@ const BENCHMARKS = {
   readiness: () => measureReadiness(runsBySize({ 5: 3, 20: 3, 50: 3 }), SCRATCH, say),
   whole: () => measureWhole(runsBySize({ 5: 3, 50: 1 }), SCRATCH, say),
   daily: () => measureDaily("bench"),
+  rollback: () => measureRollback("bench"),
   images: measureImages,
   busy: () => measureBusy(program.opts<{ stacks: string[] }>().stacks.map(Number), say),
   plan: measurePlan,
@@ -61,6 +62,7 @@ program
       "readiness: creating a swarm on running hosts that already have Docker",
       "whole: a cluster's first `pulumi up`, an unchanged `up`, and `destroy`",
       "daily: releases, `logs`, `exec` and `status` of the installed package, on one droplet",
+      "rollback: `rollback` on that droplet, compared with Docker's own",
       "images: releases of a large built image, through the image store and through a registry",
       "busy: operating a cluster with many stacks",
       "plan: planning the deployment of many services",

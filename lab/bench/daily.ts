@@ -25,7 +25,10 @@ interface Case {
   readonly check?: (round: number) => Promise<void>;
 }
 
-export function measureDaily(lab: string): Promise<string> {
+export const measureDaily = (lab: string): Promise<string> => measureCases(lab, dailyCases);
+export const measureRollback = (lab: string): Promise<string> => measureCases(lab, rollbackCases);
+
+function measureCases(lab: string, casesOf: (example: Example) => Promise<Case[]>): Promise<string> {
   return withWorlds(lab, 1, {}, async ([world = assert.fail()]) => {
     const rows: string[][] = [];
     await withFirstExample(world, {}, async example => {
@@ -35,12 +38,40 @@ export function measureDaily(lab: string): Promise<string> {
   });
 }
 
-async function casesOf({ reader, site, compose }: Example): Promise<Case[]> {
+/** Returns a function that makes a command run on the droplet. */
+async function plainSsh({ reader, site }: Example): Promise<(command: string) => string> {
   await reader.run(`umask 077
     pulumi stack output --show-secrets sshPrivateKey >~/key
     echo "${site.address} $(pulumi stack output --show-secrets sshHostKey)" >~/known_hosts`);
-  const ssh = (command: string) =>
+  return command =>
     `ssh -i ~/key -o BatchMode=yes -o UserKnownHostsFile=~/known_hosts root@${site.address} '${command}'`;
+}
+
+/** Both commands swap the same two images: `rollback` goes to the first, and Docker returns to the second. */
+async function rollbackCases(example: Example): Promise<Case[]> {
+  const { reader, site } = example;
+  const baseline = (await plainSsh(example))("docker service rollback shop_web");
+  await reader.save("../second", "");
+  await reader.run(UP);
+  return [
+    {
+      title: "`rollback`",
+      rounds: 5,
+      command: "digitalocean-swarm rollback --to 1 --yes",
+      baseline,
+      edit: async round => {
+        // The round that is not counted has no baseline.
+        if (round === 1) await reader.run(baseline);
+        assert.match(await pageOf(site), /second/);
+      },
+      check: async () => assert.doesNotMatch(await pageOf(site), /second/),
+    },
+  ];
+}
+
+async function dailyCases(example: Example): Promise<Case[]> {
+  const { reader, site, compose } = example;
+  const ssh = await plainSsh(example);
   const changedVariable = (replicas: number): Case => ({
     title: `a changed variable, \`replicas: ${replicas}\``,
     rounds: 3,

@@ -16,7 +16,9 @@ const release = (fields: Partial<Release> = {}): Release => ({
 const textOf = (fields: Partial<Release>) => releaseLines([release(fields)]).join("\n");
 
 test("a release has its commit, person and time, and without Git the last two", () => {
-  expect(textOf({ dirty: true })).toMatch(/^shop +3 \(live\) +2026-03-04 05:06 UTC +Ada +01234567\+uncommitted +Add a cart$/m);
+  expect(textOf({ dirty: true })).toMatch(
+    /^shop +3 \(live\) +2026-03-04 05:06 UTC +Ada +01234567\+uncommitted +Add a cart$/m,
+  );
   expect(textOf({ commit: "", subject: "" })).toMatch(/ BY\n.* Ada\n$/);
 });
 

@@ -129,23 +129,33 @@ def test_a_database_and_an_added_service_stay(built):
 
 def test_an_application_with_data_goes_back_only_if_it_is_built():
     versions = [web(n, "code", deploy={"labels": {"caddy": "shop"}}) for n in (1, 2)]
-    assert "/mnt/code, including any code" in released(*versions, built=["app:1", "app:2"]).roll_back().stays[0]
+    assert (
+        "/mnt/code, including any code" in released(*versions, built=["app:1", "app:2"]).roll_back().stays[0]
+    )
     with pytest.raises(NoRollbackError, match="may be a database"):
         released(*versions, built=["app:2"]).roll_back()
 
 
 def test_migrations_are_named_and_run_neither_now_nor_in_the_next_deployment():
-    versions = [{**web(n, pre_start=[{"command": "x"}]), "migrate": service(image=f"app:{n}")} for n in (1, 2)]
+    versions = [
+        {**web(n, pre_start=[{"command": "x"}]), "migrate": service(image=f"app:{n}")} for n in (1, 2)
+    ]
     shop = released(*versions, release=MIGRATION)
     with pytest.raises(NoRollbackError, match="shop_migrate is still running"):
         shop.roll_back()
 
     shop.exit("shop_migrate")
     rollback = shop.roll_back()
-    assert (actions(rollback.plan), list(rollback.plan.unpruned)) == ({"web": Action.RESTART}, ["shop_migrate"])
+    assert (actions(rollback.plan), list(rollback.plan.unpruned)) == (
+        {"web": Action.RESTART},
+        ["shop_migrate"],
+    )
     assert "of shop_migrate" in rollback.stays[0]
     assert "`pre_start` of shop_web" in rollback.stays[1]
-    assert actions(shop.release(versions[1], release=MIGRATION)) == {"web": Action.RESTART, "migrate": Action.KEEP}
+    assert actions(shop.release(versions[1], release=MIGRATION)) == {
+        "web": Action.RESTART,
+        "migrate": Action.KEEP,
+    }
     assert shop.web.image == "app:2"
 
 
@@ -175,7 +185,10 @@ def test_the_old_version_must_listen_if_it_did(listened):
         ([web(1), web(1, replicas=2)], "nothing that can go back"),
         ([web(1), web(2, "/etc/app:ro")], "other mounts"),
         ([web(1), web(2, ports=[{"target": 80, "published": 80}])], "other ports"),
-        ([web(1), web(2, deploy={"labels": {"traefik.http.services.a.loadbalancer.server.port": "1"}})], "other routes"),
+        (
+            [web(1), web(2, deploy={"labels": {"traefik.http.services.a.loadbalancer.server.port": "1"}})],
+            "other routes",
+        ),
         ([{**web(1), "queue": service()}, web(2)], "shop_queue, which has been removed"),
         ([web(1, environment={"KEY": "s3cret"}), web(2)], "KEY, which is gone"),
         ([web(1, secrets=[{"source": "file"}]), web(2)], "secret file, which is gone"),

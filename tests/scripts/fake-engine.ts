@@ -175,7 +175,7 @@ export class FakeEngine {
     if (path === "/info") return this.info();
     if (path === "/volumes") return { Volumes: this.volumes.map(() => ({ Mountpoint: "" })) };
     if (path.startsWith("/volumes/")) throw refuse("no such volume", 404);
-    if (this.objects.has(path)) return this.objects.route(method, path, body);
+    if (this.objects.has(path)) return this.objects.route(method, path, body, query);
     if (what === "POST /swarm/join") return this.join(body);
     if (what === "POST /swarm/init") return this.goOn(body);
     this.requireManager();

@@ -29,14 +29,14 @@ export class FakeObjects {
     return /^\/(networks|configs|secrets|distribution|images|containers)\b/.test(path);
   }
 
-  public route(method: string, path: string, body: string): unknown {
+  public route(method: string, path: string, body: string, query: URLSearchParams): unknown {
     const [, kind = "", ...rest] = decodeURIComponent(path).split("/");
     const name = rest.join("/");
     if (kind === "distribution") return this.lookUp(name.replace(/\/json$/, ""));
     if (kind === "containers" && name !== "json") return this.inspectContainer(rest[0] ?? "");
     if (kind === "containers") return this.inUse.map(ImageID => ({ ImageID }));
     if (kind === "images" && name.endsWith("/json")) return this.inspectImage(name.replace(/[:@/].*/, ""));
-    if (method === "GET") return kind === "images" ? this.images : Object.values(this[kind as Kind]);
+    if (method === "GET") return kind === "images" ? this.images : this.list(kind as Kind, query);
     if (method === "DELETE") {
       this.changed(`remove ${kind} ${name}`);
       if (kind !== "images") Reflect.deleteProperty(this[kind as Kind], name);
@@ -47,6 +47,17 @@ export class FakeObjects {
     this[kind as Kind][Spec.Name] =
       kind === "networks" ? network : { ID: Spec.Name, Version: { Index: 1 }, Spec };
     return { ID: Spec.Name };
+  }
+
+  private list(kind: Kind, query: URLSearchParams): object[] {
+    const { label = [] } = JSON.parse(query.get("filters") ?? "{}") as { label?: string[] };
+    return Object.values(this[kind]).filter((entry: { Spec?: { Labels?: Record<string, string> } }) => {
+      const labels = Object.entries(entry.Spec?.Labels ?? {}).flatMap(([key, value]) => [
+        key,
+        `${key}=${value}`,
+      ]);
+      return kind === "networks" || label.every(wanted => labels.includes(wanted));
+    });
   }
 
   private inspectContainer(id: string): object {

@@ -105,6 +105,17 @@ const withIngress: Cluster = async (world, use) => {
         const address = world.output("ingressAddress");
         const site = { name: `shop.${DOMAIN}`, address, ca: await labAuthority(world) };
         await world.eventually(60, "the shop's page", async () => assert.match(await pageOf(site), /built/));
+
+        const web = {
+          ...SHOP.services.web,
+          environment: { NEW: "1" },
+          healthcheck: { test: "true", interval: "2s" },
+        };
+        const compose = JSON.stringify({ ...SHOP, services: { ...SHOP.services, web } });
+        await world.up(config({ compose }), { env: outside.env });
+        assert.match(await command(world, "releases"), /^shop +1 .*what ran before/m);
+        assert.match(await command(world, "rollback --to 1 --yes"), /shop_web: \$NEW, healthcheck\n/);
+        assert.equal(await inContainer(world, "shop_web", "echo ${NEW-unset}"), "unset");
       },
     });
     await ask(world, "DELETE", `domains/${DOMAIN}`);

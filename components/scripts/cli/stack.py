@@ -55,7 +55,9 @@ class LiveStack:
             store.keep_files(COMMAND)
         return lock
 
-    def deploy(self, lock: DeploymentLock, plan: Plan, images: Mapping[str, ImageConfig], on_live: OnLive) -> bool:
+    def deploy(
+        self, lock: DeploymentLock, plan: Plan, images: Mapping[str, ImageConfig], on_live: OnLive
+    ) -> bool:
         """Returns whether the plan has passed its checks. Otherwise the error has been printed."""
         client = StackClient(self.request, self.console)
         deployment = Deployment(client, lock, self.swarm, self.facts, plan, images)
@@ -103,7 +105,9 @@ def inspect_stack(stack: str) -> LiveStack:
 def secret_variables(stack: str, swarm: Swarm, live: ReleaseRecord) -> Iterator[str]:
     """Yields the values to mask in the engine's errors. Names stay readable, as in a deployment."""
     specs = [service.spec for service in swarm.services_of(stack).values()]
-    names = " ".join(f"{spec.name} {spec.template.image} https://{spec.label(ROUTES_LABEL)}" for spec in specs)
+    names = " ".join(
+        f"{spec.name} {spec.template.image} https://{spec.label(ROUTES_LABEL)}" for spec in specs
+    )
     for spec in specs:
         hidden = live.services[spec.name].version.hidden if spec.name in live.services else {}
         for key, value in values_of(spec.template).items():

@@ -102,7 +102,7 @@ test.each([
   ["swarm", "shop-prod"],
   ["other", undefined],
 ])("beside a cluster named %s, `name` is %s", async (cluster, name) => {
-const lab = await ownAccount();
+  const lab = await ownAccount();
   const { status } = await lab.call("POST", "/v2/droplets", {
     name: `${cluster}-manager-0-0123abc`,
     tags: [`${cluster}-0123abc`],

@@ -150,7 +150,7 @@ test.each<[string, Partial<Flags>, true | undefined]>([
   ["./data:/data", {}, undefined],
   ["./data:/data", { deletionProtection: true }, true],
 ])("with the mount %s and %j, Enter sets `deletionProtection` to %s", async (mount, flags, expected) => {
-rmSync("Dockerfile");
+  rmSync("Dockerfile");
   const compose = `services: { db: { image: postgres, volumes: ["${mount}"] } }`;
   const config = await run(compose, flags);
   expect(config["shop:deletionProtection"]).toBe(expected);
@@ -197,7 +197,7 @@ test.each([
   ["GET", 401, /DIGITALOCEAN_TOKEN: DigitalOcean refuses this token/],
   ["POST", 403, /the token lacks these scopes/],
 ])("a token that gets to a %s the status %i is refused", async (method, status, error) => {
-const lab = await ownAccount();
+  const lab = await ownAccount();
   await lab.post("/lab/faults", { method, path: "/v2/", status, times: 100 });
   await expect(run(TWO_PORTS, { port: "80" })).rejects.toThrow(error);
 });

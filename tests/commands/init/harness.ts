@@ -77,7 +77,12 @@ export function startOver(): void {
 
 /** Gives an account the domain example.com, and returns the URL of its API. */
 async function serve({ app }: Api): Promise<string> {
-  await app.inject({ method: "POST", url: "/v2/domains", headers: { authorization: `Bearer ${TOKEN}` }, payload: { name: "example.com" } });
+  await app.inject({
+    method: "POST",
+    url: "/v2/domains",
+    headers: { authorization: `Bearer ${TOKEN}` },
+    payload: { name: "example.com" },
+  });
   return app.listen({ host: "127.0.0.1", port: 0 });
 }
 
@@ -89,7 +94,11 @@ export async function ownAccount(): Promise<Lab> {
 }
 
 beforeAll(async () => {
-  api = await createApi({ publicRange: "198.18.0.0/24", hosts: new NoHosts(), limits: { requestsPerMinute: 5000 } });
+  api = await createApi({
+    publicRange: "198.18.0.0/24",
+    hosts: new NoHosts(),
+    limits: { requestsPerMinute: 5000 },
+  });
   apiUrl = await serve(api);
 });
 afterAll(() => api.close());

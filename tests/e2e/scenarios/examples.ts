@@ -73,7 +73,13 @@ export const EXAMPLES: readonly Scenario[] = [
         await app.shell("echo '<p>Edited.</p>' >stack/index.html && pulumi up");
         const pages = await Promise.all(world.nodes.map(({ publicAddress }) => pageOf(publicAddress)));
         assert.equal(pages.filter(page => page.includes("Edited")).length, (await hasMesh()) ? 3 : 2);
-        assert.equal((await world.onControl("docker config ls --quiet")).split("\n").length, 1);
+        // The earlier version stays for `rollback`.
+        assert.equal(
+          await world.onControl(
+            "docker config ls --quiet --filter label=digitalocean-swarm.version-of | wc -l",
+          ),
+          "2",
+        );
         assert.deepEqual(await requests.stop(), [], "requests to the service failed");
         await app.follow("Remove it");
       });

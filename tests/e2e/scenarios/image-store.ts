@@ -130,7 +130,10 @@ async function cleanedAndPruned(app: BuiltApp): Promise<void> {
   assert.equal(await tags(), "6");
   await world.onControl("docker container prune --force");
   await app.cleanUp(world.node("manager-0"));
-  assert.ok(Number(await tags()) <= 4);
+  assert.equal(await tags(), "6", "the records of the releases protect their images");
+  await world.onControl("docker config rm release-2-shop");
+  await app.cleanUp(world.node("manager-0"));
+  assert.equal(await tags(), "4");
   assert.equal(await world.onControl("docker images --digests | grep -c ^127.0.0.1:7948"), "1");
 
   await command(world, "run report");

@@ -55,6 +55,7 @@ import { RELEASE_FAILURES } from "./release-failures";
 import { RELEASE_ORDER } from "./release-order";
 import { RELEASE_VISITORS } from "./release-visitors";
 import { RELEASES } from "./releases";
+import { ROLLBACK } from "./rollback";
 import { ROLLOUTS } from "./rollouts";
 import { ROOM_AND_DRAINS } from "./room-and-drains";
 import { ROTATIONS } from "./rotations";
@@ -144,6 +145,7 @@ export const GROUPS: readonly (readonly Scenario[])[] = [
   VOLUME_SNAPSHOTS,
   IMAGE_CLEANUP,
   ...inParts(IMAGE_STORE, 1),
+  ...inParts(ROLLBACK, 1),
   ...inParts(SURVIVED, 1),
   WALKS,
   ACCOUNT,

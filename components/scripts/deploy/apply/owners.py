@@ -66,9 +66,7 @@ def retry_on_host(client: StackClient, owner: Owner, task: Task) -> str:
         return task.error
     folder = client.call("GET", f"/volumes/{owner.mount.source}")["Mountpoint"]
     try:
-        as_root(
-            partial(run_script, read_script(), client.request.seconds, *arguments_of(owner, folder, ""))
-        )
+        as_root(partial(run_script, read_script(), client.request.seconds, *arguments_of(owner, folder, "")))
     except FilesError as error:
         return str(error)
     return ""

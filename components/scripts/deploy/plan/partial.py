@@ -30,7 +30,9 @@ def plan_partial(
         if record := live.services.get(name):
             planned = replace(
                 planned,
-                needs={other: Condition.STARTED for other in record.needs if other in specs and name in specs},
+                needs={
+                    other: Condition.STARTED for other in record.needs if other in specs and name in specs
+                },
                 is_built=record.is_built,
                 role=Role[record.role],
                 behind=frozenset(record.behind),

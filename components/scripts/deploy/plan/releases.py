@@ -43,7 +43,9 @@ def describe_release(
         if is_one_off(service) or name in plan.unpruned:
             continue
         role = Role.DATABASE if service.spec.data else Role.OTHER
-        planned = plan.services.get(name, ServicePlan(service.spec, Action.KEEP, service.lifecycle, role=role))
+        planned = plan.services.get(
+            name, ServicePlan(service.spec, Action.KEEP, service.lifecycle, role=role)
+        )
         shown = list(shown_values(request, key_of(name, request.name)))
         services[name] = ServiceRecord(
             describe_version(service.spec, shown, swarm.created_at),
