@@ -204,7 +204,10 @@ export interface Container {
   readonly files: Record<string, string>;
 }
 
-export function containersOf({ file, contents }: Compose): Record<string, Container> {
+export function containersOf({
+  file,
+  contents,
+}: Pick<Compose, "file" | "contents">): Record<string, Container> {
   const textOf = (secret = "") => Buffer.from(contents.secrets[secret] ?? "", "base64").toString();
   const containerOf = ({ environment, volumes = [], ports = [], secrets = [] }: Service): Container => ({
     environment: { ...environment } as Container["environment"],
