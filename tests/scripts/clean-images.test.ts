@@ -96,3 +96,15 @@ test("an image of the cluster's store is removed in the next run, although the s
     `remove images ${name}`,
   ]);
 });
+
+test("a manager keeps the image of a recent release", async () => {
+  const Labels = {
+    "com.docker.stack.namespace": "shop",
+    "digitalocean-swarm.release": JSON.stringify({ number: 1, images: ["web:1@sha256:1"] }),
+  };
+  const outcome = await clean(PULLED, 15, "sha256:1", ({ engine }) => {
+    engine.manager = true;
+    engine.objects.configs["release-1-shop"] = { Spec: { Labels } };
+  });
+  expect(outcome).toMatchObject({ code: 0, removed: [] });
+});

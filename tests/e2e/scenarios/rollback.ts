@@ -193,8 +193,7 @@ async function withoutIngress(world: World): Promise<void> {
   // A new manager lacks that folder too.
   await world.onControl("sudo touch /srv/first && rm -r swarm-stacks");
   const failed = await run(world, "rollback --yes", 1);
-  say(failed);
-  assert.match(failed, /responds with 500[^]*not shown[^]*release 1 of shop has failed/);
+  assert.match(failed, /responds with 500[^]*not shown[^]*runs as before[^]*release 1 of shop has failed/);
   assert.doesNotMatch(failed + (await world.onControl(READ_RECORDS)), /Z~q/);
   assert.deepEqual([await page(), (await liveRelease(world)).number], ["second", 2]);
 

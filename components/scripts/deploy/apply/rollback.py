@@ -103,10 +103,11 @@ class Rollback:
             errors = self.restore(restored, stopped, removed, sound)
         except EngineError as error:
             errors = [str(error)]
+        outcome = "runs as before this command" if self.plan.is_partial else "was rolled back"
         end = (
             ["The rollback failed, too.", *errors]
             if errors
-            else [f"The {'rest of the ' if self.kept else ''}stack was rolled back."]
+            else [f"The {'rest of the ' if self.kept else ''}stack {outcome}."]
         )
         return Outcome(not errors, [*self.lines, *end], frozenset(self.kept))
 
