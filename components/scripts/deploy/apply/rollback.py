@@ -49,8 +49,7 @@ def running_one_offs(client: StackClient, monitor: Monitor, plan: Plan) -> Mappi
 
 
 def may_be_database(service: ServicePlan) -> bool:
-    """Even an application upgrades its files, and nothing shows what a pulled image does with its data."""
-    return service.role is Role.DATABASE or not service.is_built
+    return service.role.may_be_database(service.is_built)
 
 
 @dataclass
@@ -104,10 +103,11 @@ class Rollback:
             errors = self.restore(restored, stopped, removed, sound)
         except EngineError as error:
             errors = [str(error)]
+        outcome = "runs as before this command" if self.plan.is_partial else "was rolled back"
         end = (
             ["The rollback failed, too.", *errors]
             if errors
-            else [f"The {'rest of the ' if self.kept else ''}stack was rolled back."]
+            else [f"The {'rest of the ' if self.kept else ''}stack {outcome}."]
         )
         return Outcome(not errors, [*self.lines, *end], frozenset(self.kept))
 
