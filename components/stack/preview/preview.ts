@@ -63,8 +63,9 @@ async function isUnchanged(context: StackContext, attempt: pulumi.Output<string>
 }
 
 function headingOf(hasFailed: boolean, rollback?: LiveRelease): string {
-  if (rollback) return `compared with release ${String(rollback.deployed)}, this release`;
-  return hasFailed ? "the last release failed. Compared with what ran before, this release" : "this release";
+  const baseline = rollback ? `release ${String(rollback.deployed)}` : "what ran before";
+  if (hasFailed) return `the last release failed. Compared with ${baseline}, this release`;
+  return rollback ? `compared with ${baseline}, this release` : "this release";
 }
 
 function rollbackHolds(stack: string, { restores = 0, deployed = 0 }: LiveRelease): string {

@@ -56,6 +56,7 @@ export const TEAM: Scenario = ofItsOwnCluster(
       world.adopt(await ann.run("pulumi stack output --json --show-secrets", { isQuiet: true }));
       await staleCheckout(world, ann, bob);
       await goodRelease(world, bob);
+      await unchangedAfterRollback(world, bob);
       await failedRelease(bob);
       await access(world, ann, bob);
 
@@ -76,6 +77,16 @@ class Checkout {
     gitIn(this.dir, "config", "user.name", path.basename(this.dir));
     fs.symlinkSync(path.join(ROOT, "node_modules"), path.join(this.dir, "deploy/node_modules"));
     save(this.dir, FIRST_ENV);
+  }
+
+  /** Returns a preview in which the manager has responded. On a busy machine, it may miss the time limit. */
+  public async answeredPreview(flags = ""): Promise<string> {
+    let preview = "";
+    await this.world.eventually(300, "the manager to respond to a preview", async () => {
+      preview = await this.run(`pulumi preview ${flags}`);
+      assert.doesNotMatch(preview, /did not respond/);
+    });
+    return preview;
   }
 
   /** Runs a script in the Pulumi project, and returns all that it printed. */
@@ -169,13 +180,6 @@ async function staleCheckout(world: World, ann: Checkout, bob: Checkout): Promis
 
 async function goodRelease(world: World, bob: Checkout): Promise<void> {
   save(bob.dir, CURRENT_ENV);
-  commitAll(bob.dir, "Change no input");
-  const staged = await bob.run(
-    "cp Pulumi.prod.yaml Pulumi.staging.yaml; pulumi preview --expect-no-changes; rm Pulumi.staging.yaml",
-  );
-  assert.match(staged, /prod and staging both read the uncommitted \.\.\/app\.env, \.\.\/db\.env/);
-  assert.doesNotMatch(staged, /this release/);
-
   save(bob.dir, { "web/version": "3" });
   commitAll(bob.dir, "Show version 3");
   const [preview = ""] = (await bob.run("pulumi up --yes")).split("Updating (prod)");
@@ -186,13 +190,26 @@ async function goodRelease(world: World, bob: Checkout): Promise<void> {
   assert.equal(await page(world), "3 s3cret-new false");
 }
 
+async function unchangedAfterRollback(world: World, bob: Checkout): Promise<void> {
+  await bob.run("digitalocean-swarm rollback shop --yes; cp Pulumi.prod.yaml Pulumi.staging.yaml");
+  commitAll(bob.dir, "Add staging");
+
+  const preview = await bob.answeredPreview("--expect-no-changes");
+  assert.match(preview, /shop stays rolled back to release 2/);
+  assert.match(preview, /prod and staging both read the uncommitted \.\.\/app\.env, \.\.\/db\.env/);
+  assert.doesNotMatch(preview, /this release/);
+  assert.equal(await page(world), "2 s3cret-new false");
+}
+
 async function failedRelease(bob: Checkout): Promise<void> {
   const services = { ...SERVICES, queue: { ...IDLE, command: "false" } };
   save(bob.dir, { "compose.yaml": stringify({ services }) });
   await bob.run("! pulumi up --yes --skip-preview");
 
   save(bob.dir, FIRST_ENV);
-  const preview = await bob.run("git checkout --quiet ..; pulumi preview");
+  gitIn(bob.dir, "checkout", ".");
+  const preview = await bob.answeredPreview();
+  assert.match(preview, /ends the rollback of shop to release 2/);
   assert.match(
     preview,
     /the last release failed.*\s+changes web: PAYMENT_KEY from \S+\s+undoes .* in queue$/m,
