@@ -3,6 +3,7 @@ import { createReadStream } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 
 import { STORE_PREFIX } from "../../common/image-store";
+import { quote } from "../../common/quote";
 import { type Login, NO_CONNECTION, RemoteError, RemoteProgram } from "../../ssh/remote-program";
 import type { ExportedImage, LayerFile } from "./exported";
 
@@ -26,7 +27,7 @@ export class Store {
   /** Logs in, and asks for these images. @throws RemoteError */
   public static async open(login: Login, images: readonly string[]): Promise<Store> {
     const sudo = (login.user ?? "root") === "root" ? "" : "sudo -n";
-    const command = `cd ${SCRIPTS} 2>/dev/null || { echo '${NO_STORE}' >&2; exit 1; }; exec ${sudo} python3 -ES -m images.receive`;
+    const command = `cd ${SCRIPTS} 2>/dev/null || { echo ${quote(NO_STORE)} >&2; exit 1; }; exec ${sudo} python3 -ES -m images.receive`;
     const deadline = Date.now() + CONNECT_SECONDS * 1000;
     for (;;) {
       const program = new RemoteProgram(login, command);
