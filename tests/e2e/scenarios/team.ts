@@ -157,7 +157,7 @@ async function staleCheckout(world: World, ann: Checkout, bob: Checkout): Promis
   const [preview = "", update = ""] = (await ann.run("pulumi up --yes")).split("Updating (prod)");
   assert.match(preview, /adds queue\s+changes web: image; PAYMENT_KEY from \.\.\/app\.env$/m);
   assert.match(update, /Resources:/);
-  assert.doesNotMatch(update, /this release/);
+  assert.doesNotMatch(update, /adds queue|PAYMENT_KEY|deployed values/);
   assert.equal(await page(world), "2 s3cret-new false");
 
   save(bob.dir, { ".env": "DEBUG=true\n", "web/version": "1-draft", "web/customers.dump": "rows" });
