@@ -2,7 +2,7 @@
 import { ALLOW_ACCESS } from "../../common/advice";
 import type { Origin } from "../../common/git";
 import { log } from "../../common/log";
-import { hasEngine, oncePerRun } from "../../common/run";
+import { deferred, hasEngine, oncePerRun } from "../../common/run";
 import { lastState } from "../../last-state/read";
 import { stacksIn } from "../../last-state/stacks";
 import { type Login, NO_CONNECTION, RemoteError, RemoteProgram } from "../../ssh/remote-program";
@@ -11,7 +11,7 @@ import { printable } from "./brief";
 const SECONDS = 3;
 const LABEL = "digitalocean-swarm.release";
 const FORMAT = `[{{json (.Label "com.docker.stack.namespace")}},{{json (.Label "${LABEL}")}}]`;
-const LIST = `all=$(timeout ${SECONDS} docker config ls --filter label=${LABEL} --format '${FORMAT}') && printf '{"records":[%s]}\\n' "$(printf %s "$all" | paste -sd, -)"`;
+const LIST = `all=$(timeout 30 docker config ls --filter label=${LABEL} --format '${FORMAT}') && printf '{"records":[%s]}\\n' "$(printf %s "$all" | paste -sd, -)"`;
 
 /** The label of a release's record. */
 export interface LiveRelease extends Origin {
@@ -22,9 +22,21 @@ export interface LiveRelease extends Origin {
   readonly deployed?: number;
 }
 
-/** Returns a stack's live release; `undefined` if it has no record, or after a warning that its manager did not tell. */
-export async function liveRelease(stack: string, login?: Login): Promise<LiveRelease | undefined> {
+/** The time limit starts when the first stack has nothing else to wait for. Until then, the login delays nothing. */
+const waiting = oncePerRun(() => deferred<unknown>());
+
+/**
+ * Returns a stack's live release; `undefined` if it has no record, or after a warning that its manager did not tell.
+ * @param otherWork - What the stack's preview waits for anyway.
+ */
+export async function liveRelease(
+  stack: string,
+  login: Login | undefined,
+  otherWork: Promise<unknown>,
+): Promise<LiveRelease | undefined> {
   if (!login || !hasEngine()) return undefined;
+  const [, startWaiting] = waiting();
+  void otherWork.then(startWaiting, startWaiting);
   return (await (await queries()).get(keyOf(login)))?.get(stack);
 }
 
@@ -41,6 +53,8 @@ async function releasesOn(login: Login): Promise<ReadonlyMap<string, LiveRelease
   let program: RemoteProgram | undefined;
   try {
     program = new RemoteProgram(login, LIST);
+    const [hasStarted] = waiting();
+    await hasStarted;
     const { records } = await program.response<{ records: [stack: string, label: string][] }>(SECONDS);
     const releases = records.map(([stack, label]) => [stack, JSON.parse(label) as LiveRelease] as const);
     return new Map(releases.sort(([, a], [, b]) => a.number - b.number));

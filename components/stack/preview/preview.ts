@@ -29,7 +29,7 @@ export async function previewRelease(
 
   const history = await context.history;
   const [live, after, sources, isKept] = await Promise.all([
-    liveRelease(name, history.login),
+    liveRelease(name, history.login, known(pulumi.all([attempt, context.connection]))),
     known(snapshot),
     known(plan.sources),
     isUnchanged(context, attempt),
