@@ -58,7 +58,7 @@ export interface MountRecord {
   readonly clusterId?: string;
   /** Set when a deployment follows a successful one, whose Command a failure would remove from the state. */
   readonly wasDeployed?: true;
-  /** Current only while the state has no deploy Command. */
+  /** Current only if the last attempt has failed. */
   readonly attempts?: Attempts;
 }
 
@@ -80,7 +80,9 @@ export interface StackHistory {
   readonly attempt: number;
   /** The triggers of the last deployment that succeeded. */
   readonly deployedFor?: readonly string[];
-  /** The input of the last deployment, unless it failed. */
+  /** Whether the last attempt has succeeded. */
+  readonly hasSucceeded: boolean;
+  /** The input of the last successful deployment, if the state still has its Command. */
   readonly deployment?: Deployment;
   readonly login?: LastLogin;
   /** The keys of the volumes that the last deployment created from local folders. */
@@ -111,6 +113,8 @@ export async function historyOf(stem: string, name: string): Promise<StackHistor
   const namesakes = last.filter(stack => stack.name === name);
   const same = namesakes.find(stack => stack.stem === stem) ?? namesakes.at(0);
   const stdin = same && state.byName<CommandOutputs>("Command").get(`${same.stem}-stack-deploy`)?.stdin;
+  // A renamed `SwarmStack` has no triggers under its new name.
+  const hasSucceeded = deployedFor?.includes(copiedFor) ?? stdin !== undefined;
   return {
     // A renamed `SwarmStack` finds its record by the name in the swarm.
     record: records.get(`${stem}-stack-mounts`) ?? [...records.values()].find(({ stack }) => stack === name),
@@ -119,6 +123,7 @@ export async function historyOf(stem: string, name: string): Promise<StackHistor
     removed: undeclaredStacks(state),
     attempt: Number(copiedFor.split("#")[1]) + (deployedFor?.includes(copiedFor) ? 0 : 1),
     deployedFor,
+    hasSucceeded,
     deployment: stdin ? (JSON.parse(stdin) as Deployment) : undefined,
     login: same?.login,
     folders: Object.keys(settings?.versions?.folders ?? {}),

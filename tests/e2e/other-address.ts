@@ -1,15 +1,19 @@
 import execa from "execa";
 
-/** Makes this machine's connections to one host of the lab come from another address, while `act` runs. */
-export async function fromAddress(address: string, host: string, act: () => Promise<void>): Promise<void> {
+/** Makes this machine's connections to some hosts of the lab come from another address, while `act` runs. */
+export async function fromAddress(
+  address: string,
+  hosts: readonly string[],
+  act: () => Promise<void>,
+): Promise<void> {
   const ip = async (args: string) => (await execa("ip", args.split(" "))).stdout;
-  const [{ dev }] = JSON.parse(await ip(`-json route get ${host}`)) as [{ dev: string }];
+  const [{ dev }] = JSON.parse(await ip(`-json route get ${String(hosts[0])}`)) as [{ dev: string }];
   await ip(`address add ${address}/32 dev ${dev}`);
   try {
-    await ip(`route add ${host} dev ${dev} src ${address}`);
+    for (const host of hosts) await ip(`route add ${host} dev ${dev} src ${address}`);
     await act();
   } finally {
-    // This removes the route, too.
+    // This removes the routes, too.
     await ip(`address delete ${address}/32 dev ${dev}`);
   }
 }

@@ -69,9 +69,10 @@ async function run(
 const up = run.bind(null, false);
 const preview = run.bind(null, true);
 
-function failed(world: Recording): Recording {
+/** @param last - The run whose deploy Command stays in the state. */
+function failed(world: Recording, last?: Recording): Recording {
   const kept = Object.entries(world.state).filter(([urn]) => !urn.endsWith("-stack-deploy"));
-  return { ...world, state: Object.fromEntries(kept) };
+  return { ...world, state: { ...last?.state, ...Object.fromEntries(kept) } };
 }
 
 const originIn = (world: Recording) =>
@@ -127,20 +128,23 @@ test("the preview names the changed lines of a mounted env file", async () => {
   expect((await preview(first)).summary).toBe("this release\n  changes web: secret /app/.env (KEY)");
 });
 
-test("after failed releases, the preview compares with the last successful one", async () => {
-  const first = await up();
-  compose({ web: WEB, db: { image: "db:2" } });
-  const second = failed(await up(first));
-  compose({ web: { ...WEB, image: "web:2" }, db: DB });
-  const third = failed(await up(second));
-  expect((await preview(third)).summary).toMatch(
-    /^the last release failed.*\n {2}changes web: image\n.* left in db$/,
-  );
+test.each([true, false])(
+  "after failures, the preview compares with the last success (Command kept: %s)",
+  async isKept => {
+    const first = await up();
+    compose({ web: WEB, db: { image: "db:2" } });
+    const second = failed(await up(first), isKept ? first : undefined);
+    compose({ web: { ...WEB, image: "web:2" }, db: DB });
+    const third = failed(await up(second), second);
+    expect((await preview(third)).summary).toMatch(
+      /^the last release failed.*\n {2}changes web: image\n.* left in db$/,
+    );
 
-  const fourth = await up(third);
-  compose({ web: { ...WEB, image: "web:2" } });
-  expect((await preview(fourth)).summary).toBe("this release\n  removes db");
-});
+    const fourth = await up(third);
+    compose({ web: { ...WEB, image: "web:2" } });
+    expect((await preview(fourth)).summary).toBe("this release\n  removes db");
+  },
+);
 
 test("a checkout that lacks the live commit is warned, and one that cannot tell says so", async () => {
   commitAll(dir, "Second\u001b[2J");

@@ -16,10 +16,18 @@ export function snapshotOf(deployment: Deployment): Snapshot {
 }
 
 /** Returns the last successful deployment, and what has been tried since. `undefined` if the state does not tell. */
-export function baselineOf({ isKnown, isNew, deployment, record }: StackHistory): Attempts | undefined {
+export function baselineOf({
+  isKnown,
+  isNew,
+  hasSucceeded,
+  deployment,
+  record,
+}: StackHistory): Attempts | undefined {
   if (!isKnown) return undefined;
   if (isNew) return { before: NOTHING, touched: [] };
-  return deployment ? { before: snapshotOf(deployment), touched: [] } : record?.attempts;
+  if (!deployment) return record?.attempts;
+  // After a failure, Pulumi may keep the deleted Command in the state until it is replaced.
+  return { before: snapshotOf(deployment), touched: hasSucceeded ? [] : (record?.attempts?.touched ?? []) };
 }
 
 /** Returns the baseline that the next preview needs if this deployment fails. */

@@ -220,14 +220,14 @@ async function access(world: World, ann: Checkout, bob: Checkout): Promise<void>
   const host = world.output("controlEndpoint");
   const isOpenOnlyTo = async (...expected: string[]) => {
     for (const address of Object.values(ADDRESSES))
-      await fromAddress(address, host, () =>
+      await fromAddress(address, [host], () =>
         world.eventually(60, `the firewall's rule for ${address}`, async () =>
           assert.equal(await isSshOpen(host), expected.includes(address)),
         ),
       );
   };
 
-  await fromAddress(ADDRESSES.ann, host, async () => {
+  await fromAddress(ADDRESSES.ann, [host, world.node("manager-0").publicAddress], async () => {
     for (const command of ["logs web", "status"])
       assert.match(await ann.run(`! digitalocean-swarm ${command}`), /digitalocean-swarm access allow/);
 

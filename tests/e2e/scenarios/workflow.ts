@@ -172,7 +172,7 @@ class Team {
     // Only the workflow's own login lets it push.
     await this.outside.logIn("wrong");
     let output = "";
-    await fromAddress(address, host, async () => {
+    await fromAddress(address, [host], async () => {
       assert.equal(await isSshOpen(host), false, "SSH is open before the job");
       for (const { run, env } of JOBS[name].steps) {
         const PATH = [...fs.readFileSync(paths, "utf8").trim().split("\n"), this.outside.env.PATH].join(":");
