@@ -1,4 +1,5 @@
 /** The releases that the swarm has recorded: see components/scripts/model/releases.py. */
+import { printable } from "../../components/common/advice";
 import { table } from "../common/table";
 
 export interface Summary {
@@ -22,14 +23,12 @@ export interface Release extends Summary {
   readonly deployed?: number;
 }
 
-/** Keeps a commit's text from controlling the terminal. */
-const asText = (text: string): string => text.replaceAll(/[\p{Cc}\p{Bidi_Control}]/gu, " ");
 const timeOf = ({ time }: Summary): string => `${time.slice(0, 16).replace("T", " ")} UTC`;
 const commitOf = ({ commit, dirty }: Summary): string => commit.slice(0, 8) + (dirty ? "+uncommitted" : "");
 
 export function describeRelease(release: Summary): string {
   const commit = `${commitOf(release)} ${release.subject}`.trim();
-  return asText(
+  return printable(
     [`release ${release.number}`, timeOf(release), release.who, commit].filter(Boolean).join(", "),
   );
 }
@@ -47,7 +46,7 @@ export function releaseLines(releases: readonly Release[] = []): string[] {
       release.who,
       commitOf(release),
       release.subject,
-    ].map(asText),
+    ].map(printable),
   );
   return [
     table(["STACK", "RELEASE", "RESTORES", "TIME", "BY", "COMMIT", "SUBJECT"], rows),

@@ -63,12 +63,14 @@ export async function allowAccess(source: Source, written: string): Promise<void
 }
 
 export async function revokeAccess(source: Source, options: RevokeOptions): Promise<void> {
-  await revoke(await apiOf(source), tagsIn(await readState(source)), options);
+  const others = await revoke(await apiOf(source), tagsIn(await readState(source)), options);
   print(
     options.own
       ? "Your temporary SSH access is revoked.\n"
       : "Temporary SSH access is revoked. Only the cluster's own firewall rules apply.\n",
   );
+  if (others.length > 0)
+    print(`SSH stays open through ${others.join(", ")}, until \`digitalocean-swarm access revoke\`.\n`);
 }
 
 async function apiOf(source: Source): Promise<Api> {
@@ -94,12 +96,17 @@ async function allow(api: Api, tag: string, address: string, port: number): Prom
     );
 }
 
-async function revoke(api: Api, tags: readonly string[], { own }: RevokeOptions): Promise<void> {
-  const names = tags.map(own ? firewallOf : prefixOf);
-  const hasAnyOwner = (firewall: Firewall): boolean =>
-    tags.some(tag => firewall.name.startsWith(`${prefixOf(tag)}-`) && firewall.tags?.includes(tag));
+/** Returns the names of the temporary firewalls that stay. */
+async function revoke(api: Api, tags: readonly string[], { own }: RevokeOptions): Promise<string[]> {
+  const isTemporary = (firewall: Firewall): boolean =>
+    tags.some(
+      tag =>
+        firewall.name === prefixOf(tag) ||
+        (firewall.name.startsWith(`${prefixOf(tag)}-`) && firewall.tags?.includes(tag)),
+    );
+  const all = (await api.list<Firewall>("firewalls", "firewalls")).filter(isTemporary);
+  const revoked = own ? all.filter(({ name }) => tags.map(firewallOf).includes(name)) : all;
 
-  for (const firewall of await api.list<Firewall>("firewalls", "firewalls"))
-    if (names.includes(firewall.name) || (!own && hasAnyOwner(firewall)))
-      await api.remove(`firewalls/${firewall.id}`);
+  for (const { id } of revoked) await api.remove(`firewalls/${id}`);
+  return all.filter(firewall => !revoked.includes(firewall)).map(({ name }) => name);
 }

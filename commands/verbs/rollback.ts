@@ -59,7 +59,13 @@ async function askAndRun(manager: Manager, stack: string, { yes }: Options): Pro
     "The manager continues if this command is interrupted. `digitalocean-swarm releases` then shows the result.",
   );
   const { restores, deployed } = plan;
-  const { hasPassed } = await manager.answer<{ hasPassed: boolean }>("go");
+  const { hasPassed, isLive } = await manager.answer<{ hasPassed: boolean; isLive: boolean }>("go");
+  if (!hasPassed && isLive) {
+    report(
+      `error: ${stack} now runs release ${restores}, but a URL still fails. \`digitalocean-swarm logs ${stack}\` may show why. Another \`rollback\` would go further back`,
+    );
+    return EXIT_PROBLEM;
+  }
   if (!hasPassed) {
     report(
       `error: release ${restores} of ${stack} has failed its checks. \`digitalocean-swarm status\` shows what is live`,

@@ -24,13 +24,24 @@ const COMMAND = new RegExp(
 /** Matches a line that quotes a container's log. */
 const LOG_LINE = /^\s*\| /;
 
+/** Precedes a command's name in a user's text, until the message is printed. */
+const NOT_ADVICE = "\0";
+
+/** Keeps a user's text, such as a commit's subject, from controlling the terminal or Pulumi's colours, or being taken for advice. */
+export const printable = (text: string): string =>
+  text
+    .replaceAll(/[\p{Cc}\p{Bidi_Control}]/gu, " ")
+    .replaceAll("<{%", "<{ %")
+    .replaceAll(/(?=(pulumi|digitalocean-swarm) )/g, NOT_ADVICE);
+
 /** Adds `--stack` to each command in a message that has none. */
 export function addStackFlag(message: string, stack: string | undefined): string {
-  if (stack === undefined) return message;
+  if (stack === undefined) return message.replaceAll(NOT_ADVICE, "");
 
   const withFlag = (command: string): string => `${command} --stack ${quote(stack)}`;
   return message
     .split("\n")
     .map(line => (LOG_LINE.test(line) ? line : line.replace(COMMAND, withFlag)))
-    .join("\n");
+    .join("\n")
+    .replaceAll(NOT_ADVICE, "");
 }

@@ -2,7 +2,7 @@ import { spawnSync } from "node:child_process";
 import { mkdirSync } from "node:fs";
 import * as path from "node:path";
 
-import { addStackFlag } from "../../components/common/advice";
+import { addStackFlag, printable } from "../../components/common/advice";
 import { stackFiles } from "../../components/common/pulumi-stacks";
 import { needing } from "../needs";
 import { FakePrograms } from "./fake-programs";
@@ -52,4 +52,9 @@ test("a project's stacks are found from a subfolder, and in its `stackConfigDir`
   } finally {
     fake.remove();
   }
+});
+
+test.each([undefined, "prod"])("with the stack %s, a commit's subject is no advice", stack => {
+  const subject = "ci: pulumi up, and `digitalocean-swarm status`";
+  expect(addStackFlag(printable(subject), stack)).toBe(subject);
 });

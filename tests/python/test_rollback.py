@@ -228,3 +228,16 @@ def test_fifty_records_are_kept_and_five_protect_their_images_and_configs(monkey
 def test_no_log_is_quoted_without_the_secrets_to_mask():
     [line] = quoted(Console(request({}), knows_secrets=False), ["s3cret"])
     assert "s3cret" not in line
+
+
+@pytest.mark.parametrize("built", [[], ["db:1", "db:2"]])
+def test_a_global_database_stays(built):
+    versions = [{**web(n), "db": service("rows", image=f"db:{n}")} for n in (1, 2)]
+    for services in versions:
+        services["db"]["deploy"] = {"mode": "global"}
+    assert released(*versions, built=built).roll_back().changes == ["shop_web: image"]
+
+
+def test_a_migration_of_a_failed_release_is_named():
+    rollback = released(web(1), web(2)).roll_back(failed_one_offs=frozenset({"shop_migrate"}))
+    assert rollback.stays == ["the effects of shop_migrate, which a failed release may have run"]

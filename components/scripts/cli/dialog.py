@@ -46,8 +46,7 @@ def read_line() -> str:
 
     def give_up(*_: object) -> NoReturn:
         raise Refusal(
-            f"the `volumes` command was silent for {SILENCE_SECONDS} s, so the manager gave up and the data"
-            " stays where it was"
+            f"the command was silent for {SILENCE_SECONDS} s, so the manager gave up. No data was moved"
         )
 
     former = signal.signal(signal.SIGALRM, give_up)

@@ -48,14 +48,18 @@ def ask_and_run(name: str, who: str, to: Optional[int]) -> None:
     if planned.record != shown.record:
         raise NoRollbackError("it has changed meanwhile. Run the command again")
 
+    is_live = False
+
     def record(*_: object) -> None:
+        nonlocal is_live
+        is_live = True
         summary = replace(planned.record.summary, time=timestamp(), who=who)
         with recording(stack.console):
             write_release(stack.console.who, name, replace(planned.record, summary=summary))
 
     with relaying_progress():
         has_passed = stack.deploy(lock, planned.plan, images, record)
-    reply({"hasPassed": has_passed})
+    reply({"hasPassed": has_passed, "isLive": is_live})
 
 
 def check_images(stack: LiveStack, planned: RollbackPlan) -> tuple[Mapping[str, ImageConfig], list[str]]:

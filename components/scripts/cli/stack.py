@@ -13,18 +13,16 @@ from client.inspect import inspect_networks, inspect_swarm, list_objects
 from client.listening import record_listening
 from client.releases import read_releases
 from deploy.apply.client import StackClient
-from deploy.apply.journal import BEGUN_STEPS, UNFINISHED, UNPROVEN
+from deploy.apply.journal import BEGUN_STEPS, FAILED_ONE_OFFS, UNFINISHED, UNPROVEN
 from deploy.apply.locks import DeploymentLock, SwarmLock
 from deploy.apply.releases import read_logins
 from deploy.console import Console
 from deploy.deployment import Deployment, OnLive
-from deploy.inspect.urls import failures
 from deploy.model.compose import File
 from deploy.model.facts import Facts, ImageConfig
 from deploy.model.request import Request
 from deploy.plan.operations import Plan
 from deploy.plan.releases import values_of
-from deploy.verify.statuses import symptom
 from images import store
 from model.releases import ReleaseRecord
 from model.swarm import Swarm
@@ -58,7 +56,7 @@ class LiveStack:
     def deploy(
         self, lock: DeploymentLock, plan: Plan, images: Mapping[str, ImageConfig], on_live: OnLive
     ) -> bool:
-        """Returns whether the plan has passed its checks. Otherwise the error has been printed."""
+        """Returns whether the plan has passed its checks, and all URLs work. Otherwise it has said why."""
         client = StackClient(self.request, self.console)
         deployment = Deployment(client, lock, self.swarm, self.facts, plan, images)
         try:
@@ -66,11 +64,10 @@ class LiveStack:
         except SystemExit:
             return False
 
-        check = deployment.status_check
-        for url, status in failures(check.planned(deployment.monitor, check.already_failing)).items():
-            if status:
-                self.console.warn(f"{url.text} still {symptom(status)}")
-        return True
+        failing = deployment.status_check.still_failing(deployment.monitor)
+        for line in failing:
+            self.console.warn(line)
+        return not failing
 
 
 def inspect_stack(stack: str) -> LiveStack:
@@ -88,6 +85,7 @@ def inspect_stack(stack: str) -> LiveStack:
     facts = Facts(
         unproven=UNPROVEN.read(),
         unfinished=UNFINISHED.read(),
+        failed_one_offs=FAILED_ONE_OFFS.read(),
         begun_steps=BEGUN_STEPS.read(),
         listening=record_listening(COMMAND, swarm.services_of(stack).values()),
     )

@@ -31,6 +31,15 @@ def data_of(spec: Json) -> set[str]:
     return names_of([mount for mount in mounts_of(spec) if not mount.get("ReadOnly") and not is_cache(mount)])
 
 
+def has_lasting_files(spec: Json) -> bool:
+    """Unlike `data_of`, this also counts network volumes, and the volumes of a global service."""
+    return not has_disposable_label(spec) and any(
+        name_on_node(mount) if mount.get("Type") == "bind" else mount.get("Source")
+        for mount in mounts_of(spec)
+        if not (mount.get("ReadOnly") or is_cache(mount) or is_in_memory(mount))
+    )
+
+
 def disposable_of(spec: Json) -> set[str]:
     """Returns the volumes and paths that a service writes to but that do not count as data, because they are
     labelled as disposable or because the service is global."""

@@ -1,12 +1,11 @@
 /** Asks the managers which releases are live. Only they know of a rollback. */
-import { ALLOW_ACCESS } from "../../common/advice";
+import { ALLOW_ACCESS, printable } from "../../common/advice";
 import type { Origin } from "../../common/git";
 import { log } from "../../common/log";
 import { hasEngine, oncePerRun } from "../../common/run";
 import { lastState } from "../../last-state/read";
 import { stacksIn } from "../../last-state/stacks";
 import { type Login, NO_CONNECTION, RemoteError, RemoteProgram } from "../../ssh/remote-program";
-import { printable } from "./brief";
 
 const SECONDS = 3;
 const LABEL = "digitalocean-swarm.release";

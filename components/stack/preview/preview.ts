@@ -52,7 +52,10 @@ export async function previewRelease(
   }
 
   if (rollback) warn(rollbackEnds(name, rollback, baseline?.before, after));
-  if (sources) checkoutWarnings(folderOf(sources.files), live ?? baseline?.before.origin).forEach(warn);
+  // A rollback leaves parts of the last deployed commit live, such as its databases.
+  const origins = [live, live && !rollback ? undefined : baseline?.before.origin];
+  const [stale] = sources ? origins.flatMap(origin => checkoutWarnings(folderOf(sources.files), origin)) : [];
+  if (stale) warn(stale);
 }
 
 async function isUnchanged(context: StackContext, attempt: pulumi.Output<string>): Promise<boolean> {

@@ -11,11 +11,12 @@ from client.releases import timestamp, write_release
 from client.state import create_config, remove
 from deploy.console import Console
 from deploy.model.facts import Facts
+from deploy.model.logins import registry_of, server_key
 from deploy.model.request import Login, Request
 from deploy.plan.operations import Plan
 from deploy.plan.releases import describe_release, is_one_off
 from model.hashing import hash_of
-from model.releases import Summary
+from model.releases import ReleaseRecord, Summary
 from model.service import Service
 from model.swarm import Swarm
 from shared.engine import EngineError, Json
@@ -39,7 +40,8 @@ class Recorder:
         servers = {name for name, service in running.items() if not is_one_off(service)}
         with recording(self.console):
             if servers - facts.unproven - self.plan.unpruned.keys() and self.next_number() == 1:
-                self.write(Summary(1, timestamp(), subject=EARLIER_SUBJECT), self.swarm, facts.listening)
+                summary = Summary(1, timestamp(), subject=EARLIER_SUBJECT)
+                self.write(describe_release(summary, self.request, self.swarm, self.plan, facts.listening))
 
     def record(self, services: Mapping[str, Service], listening: Mapping[str, bool]) -> None:
         origin = self.request.origin
@@ -52,19 +54,21 @@ class Recorder:
                 dirty=origin["dirty"],
                 who=origin["who"],
             )
-            self.write(summary, replace(self.swarm, services=services), listening)
+            # What the last deployment has shown may have become a secret.
+            request = replace(self.request, shown=self.request.shown[:1])
+            swarm = replace(self.swarm, services=services)
+            self.write(describe_release(summary, request, swarm, self.plan, listening))
 
     def next_number(self) -> int:
         configs = record_configs(self.console.who).get(self.request.name)
         return int(label_of(configs[-1])["number"]) + 1 if configs else 1
 
-    def write(self, summary: Summary, swarm: Swarm, listening: Mapping[str, bool]) -> None:
+    def write(self, record: ReleaseRecord) -> None:
         # The ingress is a part of the cluster, and has no releases.
         if any(service.spec.label(INGRESS_LABEL) for service in self.plan.services.values()):
             return
-        record = describe_release(summary, self.request, swarm, self.plan, listening)
         write_release(self.console.who, self.request.name, record)
-        store_logins(self.console.who, self.request, swarm.created_at)
+        store_logins(self.console.who, self.request, self.swarm.created_at)
 
 
 @contextmanager
@@ -81,12 +85,16 @@ def login_configs(who: str, stack: str) -> list[Json]:
 
 
 def store_logins(who: str, request: Request, salt: str) -> None:
-    """Keeps only the current logins. The engine does not return those that it stores with the services."""
-    name = f"registry-logins-{hash_of([salt, request.name, request.registries])}"
+    """Keeps the current logins for the recorded images. The engine does not return a service's own."""
+    records = record_configs(who).get(request.name, [])
+    servers = {server_key(registry_of(image)) for record in records for image in label_of(record)["images"]}
+    logins = [login for login in request.registries if server_key(login["server"]) in servers]
+
+    name = f"registry-logins-{hash_of([salt, request.name, logins])}"
     stored = {config["Spec"]["Name"] for config in login_configs(who, request.name)}
-    if request.registries and name not in stored:
+    if logins and name not in stored:
         labels = {STACK_LABEL: request.name, REGISTRIES_LABEL: request.name}
-        create_config(name, json.dumps(request.registries).encode(), labels)
+        create_config(name, json.dumps(logins).encode(), labels)
     for former in stored - {name}:
         remove("configs", former)
 

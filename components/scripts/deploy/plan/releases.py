@@ -50,7 +50,8 @@ def describe_release(
         services[name] = ServiceRecord(
             describe_version(service.spec, shown, swarm.created_at),
             role=planned.role.name,
-            is_built=planned.is_built,
+            # Before a stack's first record, another image runs than the planned one.
+            is_built=planned.is_built and repository_of(service.spec) == repository_of(planned.spec),
             has_listened=listening.get(name),
             needs=sorted(with_dependencies(planned.needs, plan.services)),
             behind=sorted(planned.behind),
@@ -60,6 +61,10 @@ def describe_release(
         request.owner, request.seconds, request.address, request.http_ranges, request.setting_prefix
     )
     return ReleaseRecord(summary, settings, services, steps_of(swarm.services_of(request.name)))
+
+
+def repository_of(spec: ServiceSpec) -> str:
+    return spec.template.image.partition("@")[0].rsplit(":", 1)[0]
 
 
 def is_one_off(service: Service) -> bool:

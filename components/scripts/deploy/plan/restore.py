@@ -8,6 +8,7 @@ from deploy.plan.compare import normal
 from deploy.plan.operations import Role
 from deploy.plan.releases import FIELDS, Values, describe_version, fingerprint, values_of, with_values
 from deploy.plan.versions import without_tag
+from model.mounts import has_lasting_files
 from model.releases import ServiceRecord, Version
 from model.spec import ServiceSpec
 from shared.service_labels import IMAGE_CHECK_LABEL
@@ -32,7 +33,7 @@ def restore(
     unchanged = Restored(spec, replace(live, version=now))
     if old is None:
         return replace(unchanged, stays=[f"{spec.name}, which was added later"])
-    if spec.data and not spec.defines_job and (may_be_database(live) or may_be_database(old)):
+    if may_be_database(spec, live) or may_be_database(spec, old):
         return replace(unchanged, stays=[f"{spec.name}, which has data and may be a database"])
 
     target = old.version
@@ -60,7 +61,12 @@ def restore(
     return Restored(restored, record, changes, stays, refusals)
 
 
-def may_be_database(service: ServiceRecord) -> bool:
+def may_be_database(spec: ServiceSpec, service: ServiceRecord) -> bool:
+    if spec.defines_job or not has_lasting_files(spec.body):
+        return False
+    # A role is derived from the data on a node, and says nothing about other volumes.
+    if not spec.data and not (spec.takes_requests or service.needs):
+        return True
     return Role[service.role].may_be_database(service.is_built)
 
 

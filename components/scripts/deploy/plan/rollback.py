@@ -1,16 +1,17 @@
 """Plans the command `rollback`, which changes what runs in a stack's containers, and never the stack's shape.
 apply/rollback.py undoes a failed deployment instead."""
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from typing import Optional
 
 from deploy.model.facts import Facts
-from deploy.plan.operations import Plan
+from deploy.plan.operations import Notice, Plan
 from deploy.plan.outages import outage_warnings
 from deploy.plan.partial import plan_partial
 from deploy.plan.releases import is_one_off, pre_start_of, steps_of
-from deploy.plan.restore import restore
+from deploy.plan.restore import Restored, restore
+from model.mounts import has_lasting_files
 from model.releases import ReleaseRecord, Summary
 from model.swarm import Swarm
 
@@ -104,13 +105,28 @@ def plan_return(
         f"the effects of {step}, which has run since. It is neither undone nor run again"
         for step in sorted(set(steps_since(target, [*history, record], facts)))
     ]
+    stays += [
+        f"the effects of {name}, which a failed release may have run"
+        for name in sorted(facts.failed_one_offs)
+    ]
     return RollbackPlan(
         target.summary,
-        replace(plan, refusals=refusals, warnings=list(outage_warnings(plan, swarm))),
+        replace(plan, refusals=refusals, warnings=[*outage_warnings(plan, swarm), *risks_of(services)]),
         record,
         changes=[f"{name}: {', '.join(services[name].changes)}" for name in specs],
         stays=stays,
     )
+
+
+def risks_of(services: Mapping[str, Restored]) -> Iterator[Notice]:
+    for name, service in services.items():
+        if "image" in service.changes and has_lasting_files(service.spec.body):
+            yield Notice(
+                f"the old image of {name} will run on its present files. Do not continue if the new one has"
+                " upgraded a database there"
+            )
+        if "configs" in service.changes:
+            yield Notice(f"the old configs of {name} return with any password that is written in them")
 
 
 def steps_since(target: ReleaseRecord, history: Sequence[ReleaseRecord], facts: Facts) -> Iterator[str]:

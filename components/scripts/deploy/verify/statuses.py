@@ -99,6 +99,16 @@ class StatusCheck:
         WORKING_URLS.replace({*self.unrepaired, *(url.text for url in failed)})
         return [f"After the rollback, {url.text} still {symptom(status)}." for url, status in failed.items()]
 
+    def still_failing(self, monitor: Monitor) -> list[str]:
+        """Returns a line for each URL that failed before, and that this change has not repaired."""
+        found = failures(self.planned(monitor, self.already_failing))
+        # An open port that has never responded may not be for HTTP.
+        urls = [
+            url for url, status in found.items() if status or self.plan.services[url.service].spec.is_routed
+        ]
+        failed = self.await_statuses(urls, lambda *_: min(self.seconds, WAIT_SECONDS), monitor.poll)
+        return [f"{url.text} still {symptom(status)}" for url, status in failed.items()]
+
     def planned(self, monitor: Monitor, texts: Collection[str]) -> list[Url]:
         return [url for url in self.urls.after(self.plan, monitor.swarm) if url.text in texts]
 
