@@ -64,6 +64,11 @@ export class AppStack {
     return names.split("\n").filter(Boolean).sort();
   }
 
+  /** Returns the names of the compose file's configs, without the records of releases. */
+  public async ownConfigs(): Promise<string[]> {
+    return (await this.names("config")).filter(name => name.startsWith("shop_"));
+  }
+
   /** Returns a field of each task that a service runs. */
   public tasks(service: string, field = "ID"): Promise<string> {
     return this.world.onControl(

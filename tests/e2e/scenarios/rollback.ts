@@ -6,7 +6,7 @@ import type { Release } from "../../../commands/inspect/releases";
 import { save } from "../../compose/folder";
 import { run, swarm as runCommand } from "../commands";
 import { inContainer } from "../data";
-import { type Example, FIRST_PASSWORD, withFirstExample } from "../first-example";
+import { type Example, withFirstExample } from "../first-example";
 import { failuresDuring, pageOf } from "../https";
 import { say } from "../make-world";
 import { ofItsOwnCluster, type Scenario } from "../scenario";
@@ -20,7 +20,7 @@ for config in json.load(sys.stdin): print(config["Spec"]["Labels"], zlib.decompr
 
 export const ROLLBACK: readonly Scenario[] = [
   {
-    name: "rollback: the README's example goes back without a failed request, and keeps its data and secrets",
+    name: "rollback: the README's example goes back without a failed request, also after a migration and on a new manager",
     alone: true,
     run: world =>
       withFirstExample(world, { registry: "available" }, async example => {
@@ -38,14 +38,10 @@ export const ROLLBACK: readonly Scenario[] = [
       }),
   },
   ofItsOwnCluster(
-    "rollback: without an ingress or root, it outlasts Ctrl-C, and is undone if a URL fails",
+    "rollback: without an ingress or root, it is undone if a URL fails, outlasts Ctrl-C, and holds until the next change",
     withoutIngress,
   ),
 ];
-
-const up = ({ reader }: Example) => reader.run("pulumi up --yes --skip-preview 2>&1");
-const tasksOf = (world: World, services: string) =>
-  world.onControl(`docker service ps --quiet ${services} | sort`);
 
 async function liveRelease(world: World): Promise<Release> {
   const { stdout, stderr } = await runCommand(world, ["releases", "--json"]);
@@ -58,7 +54,7 @@ async function release(example: Example, version: string): Promise<void> {
   await example.reader.run(
     `cd .. && rm -f version-* && touch version-${version} && git add --all && git commit --quiet --message 'Ship ${version}'`,
   );
-  await up(example);
+  await example.reader.run("pulumi up --yes --skip-preview 2>&1");
 }
 
 async function serves({ site }: Example, version?: string): Promise<void> {
@@ -103,35 +99,16 @@ async function extend({ reader, compose }: Example, version: string): Promise<vo
 }
 
 async function afterMigration(example: Example): Promise<void> {
-  const { world, reader } = example;
   for (const version of ["old", "new"]) {
     await extend(example, version);
     await release(example, version);
   }
-  const tasks = await tasksOf(world, "shop_db shop_migrate");
-  const values = () => inContainer(world, "shop_web", "echo $PLAIN $KEY $(cat /run/secrets/key)");
 
   const printed = await rollBack(example, "a rollback after a migration");
   assert.match(
     printed,
     /shop_db, which[^]*current \$KEY, secret \S*key[^]*of shop_migrate[^]*`pre_start` of shop_web/,
   );
-  assert.equal(await values(), "old payment-new payment-new");
-  const records = await world.onControl(READ_RECORDS);
-  assert.match(records, /"\$PLAIN": "old"/);
-  assert.doesNotMatch(records + printed, new RegExp(`payment-|${FIRST_PASSWORD}`));
-
-  await reader.run("git commit --quiet --allow-empty --message Nothing");
-  say(await reader.run("pulumi up --yes --skip-preview --expect-no-changes 2>&1 | tail -n 40"));
-  await serves(example, "old");
-
-  await reader.run("pulumi config set --path stacks.shop.timeoutSeconds 500");
-  const changed = await up(example);
-  say(changed.slice(changed.indexOf("Diagnostics:")));
-  assert.doesNotMatch(changed, /pre-start/);
-  await serves(example, "new");
-  assert.equal(await values(), "new payment-new payment-new");
-  assert.equal(await tasksOf(world, "shop_db shop_migrate"), tasks);
 }
 
 async function afterReplacement(example: Example): Promise<void> {
@@ -168,40 +145,65 @@ function siteOf(version: string): object {
     init: true,
     command: ["sh", "-c", "echo $$PIN; exec httpd -f -h /www"],
     env_file: "web.env",
+    environment: { PLAIN: version },
+    secrets: ["key"],
+    pre_start: [{ command: "true" }],
+    depends_on: { migrate: { condition: "service_completed_successfully" } },
     ports: [{ target: 80, published: 80, mode: "host" }],
     volumes: ["/srv:/host:ro"],
     configs: [{ source: "page", target: "/www/cgi-bin/index.cgi", mode: "0555" }],
   };
-  return { services: { web }, configs: { page: { content } } };
+  const migrate = { image: "lab/workload:1", command: `echo ${version}` };
+  return { services: { web, migrate }, configs: { page: { content } }, secrets: { key: { file: "key" } } };
+}
+
+/** Writes a version's files, with its own secrets, and returns the configuration. */
+function checkOut(world: World, version: string, settings: object = {}): Record<string, unknown> {
+  const folder = save(path.join(world.dir, "site"), {
+    "compose.yaml": JSON.stringify(siteOf(version)),
+    "web.env": `PIN=Z~${version.charAt(0)}\n`,
+    key: `key-${version}`,
+  });
+  const shop = { compose: path.join(folder, "compose.yaml"), ...settings };
+  return { managers: managers(1), workers: {}, ssh: { user: "deploy" }, stacks: { shop } };
+}
+
+/** Asserts which version runs. Its secrets are always the second one's. */
+async function runs(world: World, version: string): Promise<void> {
+  assert.equal(await pageAt(`http://${world.node("manager-0").publicAddress}/`), version);
+  assert.equal(
+    await inContainer(world, "shop_web", "echo $PLAIN $PIN $(cat /run/secrets/key)"),
+    `${version} Z~s key-second`,
+  );
 }
 
 async function withoutIngress(world: World): Promise<void> {
-  const page = () => pageAt(`http://${world.node("manager-0").publicAddress}/`);
-  const deploy = (version: string) => {
-    const files = { "compose.yaml": JSON.stringify(siteOf(version)), "web.env": "PIN=Z~q\n" };
-    const compose = path.join(save(path.join(world.dir, "site"), files), "compose.yaml");
-    return world.up({
-      managers: managers(1),
-      workers: {},
-      ssh: { user: "deploy" },
-      stacks: { shop: { compose } },
-    });
-  };
-  await deploy("first");
-  await deploy("second");
+  for (const version of ["first", "second"]) await world.up(checkOut(world, version));
+  const migrations = () => world.onControl("docker service ps --quiet shop_migrate");
+  const before = await migrations();
+  await failedCheck(world);
+  await interruption(world);
+  await nextDeployments(world);
+  assert.equal(await migrations(), before);
+}
 
+async function failedCheck(world: World): Promise<void> {
   // A new manager lacks that folder too.
   await world.onControl("sudo touch /srv/first && rm -r swarm-stacks");
   const failed = await run(world, "rollback --yes", 1);
   assert.match(failed, /responds with 500[^]*not shown[^]*runs as before[^]*release 1 of shop has failed/);
-  assert.doesNotMatch(failed + (await world.onControl(READ_RECORDS)), /Z~q/);
-  assert.deepEqual([await page(), (await liveRelease(world)).number], ["second", 2]);
+  assert.doesNotMatch(failed + (await world.onControl(READ_RECORDS)), /Z~|key-(first|second)/);
+  assert.equal((await liveRelease(world)).number, 2);
+  await runs(world, "second");
+}
 
+async function interruption(world: World): Promise<void> {
   await world.onControl("sudo rm /srv/first && echo shop_other:1 >swarm-stacks/shop/begun-steps");
   const interrupted = await runCommand(world, ["rollback", "--yes"], { interruptAt: /deploys shop_web/ });
   assert.equal(interrupted.exitCode, 130, interrupted.stderr);
   await world.onControl("flock swarm-stacks/shop true");
-  assert.deepEqual([await page(), (await liveRelease(world)).restores], ["first", 1]);
+  assert.equal((await liveRelease(world)).restores, 1);
+  await runs(world, "first");
   assert.equal(
     await world.onControl("cat swarm-stacks/shop/begun-steps; find swarm-stacks -user root"),
     "shop_other:1",
@@ -209,7 +211,21 @@ async function withoutIngress(world: World): Promise<void> {
 
   assert.match(await run(world, "rollback --yes", 2), /no earlier release/);
   assert.match(await run(world, "rollback shop --to 2 --yes"), /shop runs release 2 again/);
-  assert.equal(await page(), "second");
-  await deploy("third");
-  assert.equal(await page(), "third");
+  await runs(world, "second");
+}
+
+async function nextDeployments(world: World): Promise<void> {
+  const preview = async (config: Record<string, unknown>) =>
+    (await world.driver.preview(world.config(config))).log;
+  await run(world, "rollback --yes");
+
+  const same = checkOut(world, "second");
+  assert.match(await preview(same), /shop stays rolled back to release 1/);
+  await world.unchanged(same);
+  await runs(world, "first");
+
+  const changed = checkOut(world, "second", { timeoutSeconds: 500 });
+  assert.match(await preview(changed), /ends the rollback of shop to release 1/);
+  assert.doesNotMatch((await world.up(changed)).log, /pre-start/);
+  await runs(world, "second");
 }

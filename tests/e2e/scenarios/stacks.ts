@@ -84,8 +84,8 @@ export const STACKS: readonly Scenario[] = [
       const secrets = [login.password, app.password, (app.password = newPassword())];
       await app.up(shop("second", web, {}), args);
       assert.deepEqual([await page(world), await page(world, "secrets/password")], ["second", app.password]);
-      for (const kind of ["service", "config", "secret"])
-        assert.equal((await app.names(kind)).length, 1, kind);
+      for (const kind of ["service", "secret"]) assert.equal((await app.names(kind)).length, 1, kind);
+      assert.equal((await app.ownConfigs()).length, 2, "the earlier page stays for `rollback`");
 
       assert.deepEqual(await watched.stop(), []);
       const needles = [...secrets, ...[...secrets, `ci:${login.password}`].map(one => btoa(one))];
@@ -123,7 +123,7 @@ export const STACKS: readonly Scenario[] = [
     assert.equal(await page(world), "first");
     assert.deepEqual(await app.names("service"), ["shop_db", "shop_old", "shop_web"]);
     assert.match(await world.onControl("docker service ls --filter name=shop_old"), /1\/1.*8080/);
-    assert.equal((await app.names("config")).length, 1);
+    assert.equal((await app.ownConfigs()).length, 1);
 
     const good = shop("first", {}, { db: sleeper(), renamed });
     await app.up(good);
