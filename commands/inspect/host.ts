@@ -8,6 +8,7 @@ import type { Ssh } from "../remote/ssh";
 import type { EngineInfo } from "./engine-objects";
 import type { Finding } from "./finding";
 import { tasksIn, type TaskView } from "./listeners";
+import { type Usage, usageIn } from "./usage";
 
 const SCRIPT = [
   "../../components/scripts/shared/whole.sh",
@@ -41,6 +42,8 @@ export interface HostView {
   readonly memory: Share;
   /** The containers of the tasks on this host. */
   readonly tasks: readonly TaskView[];
+  /** By the ID of the container. */
+  readonly usage: ReadonlyMap<string, Usage>;
   readonly inventory: Inventory;
   /**
    * What is wrong with the host's provisioning, worded to follow the node's name in a message: "has not finished its first
@@ -84,6 +87,7 @@ export async function inspectHost(ssh: Ssh, name: string): Promise<HostView> {
     outOfMemory: rows("out-of-memory").flat(),
     memory: share("memory"),
     tasks: tasksIn(fields.get("tasks") ?? ""),
+    usage: usageIn(printed),
     inventory: inventoryIn(printed),
     lacking: fields.get("lacking") ?? "",
     ...(pem === "" ? {} : { certificate: lifetimeOf(new X509Certificate(pem)) }),

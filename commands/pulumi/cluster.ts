@@ -141,7 +141,7 @@ export function nodeOf(cluster: Cluster, name: string): NodeOutput {
 
 /** The names of the outputs that are not secret. */
 const PUBLIC_OUTPUTS =
-  /^(clusterId|controlEndpoint|dockerHost|sshUser|sshHostKey|tag|firewallId|vpcId|vpcRange|host|ca|certificate)$/;
+  /^(clusterId|controlEndpoint|dockerHost|sshUser|sshHostKey|tag|firewallId|vpcId|vpcRange|host|ca|certificate|toAll|toSome)$/;
 
 /**
  * Returns all strings in a stack's outputs, except those known not to be secret. Outputs that do not belong to the cluster

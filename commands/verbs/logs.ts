@@ -5,27 +5,13 @@ import { CommandFailed } from "../common/process";
 import { stackOf } from "../inspect/facts";
 import { isNamed, servicesIn, withServices } from "../inspect/services";
 import type { JobList, JobStatus, ServiceList } from "../inspect/swarm";
+import { type LogOptions, ServiceLogs } from "../logs/service-logs";
 import type { Source } from "../pulumi/cli";
 import { currentCluster } from "../pulumi/current-cluster";
 import { Manager } from "../remote/manager";
 import type { Ssh } from "../remote/ssh";
 
-/** The options of `docker service logs`. */
-interface LogOptions {
-  readonly follow?: boolean;
-  readonly tail: string;
-  readonly since?: string;
-  readonly timestamps?: boolean;
-}
-
-export async function main(
-  source: Source,
-  names: readonly string[],
-  { follow, tail, since, timestamps }: LogOptions,
-): Promise<void> {
-  const flags = Object.entries({ follow, tail, since, timestamps }).flatMap(([key, value]) =>
-    value === undefined ? [] : `--${key}=${value}`,
-  );
+export async function main(source: Source, names: readonly string[], options: LogOptions): Promise<void> {
   await withServices(await currentCluster(source), async (session, swarm) => {
     const { jobs = [], removedJobs = [] } = names.some(name => mayBeJob(swarm, name))
       ? await Manager.request<JobList>(session, { action: "jobs" }, swarm.from)
@@ -37,15 +23,10 @@ export async function main(
     ).map(({ ID, Spec }) => jobs.find(({ name }) => name === Spec.Name) ?? { service: ID });
     const ids: string[] = [];
     for (const origin of [...deployed, ...removed])
-      if ("log" in origin && !origin.service) await printLastRun(session.ssh, swarm.from, origin, tail);
+      if ("log" in origin && !origin.service)
+        await printLastRun(session.ssh, swarm.from, origin, options.tail);
       else ids.push(origin.service);
-    // `docker service logs` accepts only one service. It prefixes each line with the task's name.
-    const each = `echo ${ids.join(" ")} | xargs -r -n 1 -P ${follow ? 0 : 1} "$@" || exit 1`;
-    return session.ssh.attach(
-      swarm.from,
-      ["sh", "-c", each, "sh", "docker", "service", "logs", ...flags],
-      false,
-    );
+    return new ServiceLogs(words => session.ssh.start(swarm.from, words), options).print(ids);
   });
 }
 

@@ -1,9 +1,11 @@
 /** `restart`: replaces the tasks of a service. See components/scripts/cli/restart.py. */
+import { httpRanges } from "../../components/network/ports";
 import { EXIT_PROBLEM, print, report } from "../common/print";
 import { CommandFailed } from "../common/process";
 import type { Subject } from "../inspect/data";
 import { inspectFiles } from "../inspect/files";
-import { serviceIn, withServices } from "../inspect/services";
+import { serviceIn } from "../inspect/services";
+import { withView } from "../inspect/swarm";
 import type { Source } from "../pulumi/cli";
 import { managerNames } from "../pulumi/cluster";
 import { clusterToChange } from "../pulumi/current-cluster";
@@ -16,17 +18,21 @@ interface Outcome {
 }
 
 export async function main(source: Source, service: string): Promise<void> {
-  await withServices(await clusterToChange(source), async (session, swarm) => {
+  const cluster = await clusterToChange(source);
+  const { controlEndpoint: address, openPorts } = cluster;
+  process.exitCode = await withView(cluster, "services", async (session, swarm, control) => {
+    const first = swarm.nodes.find(({ ID }) => ID === cluster.nodes[0]?.nodeId);
     const name = serviceIn(swarm, service).Spec.Name;
     const { error, hasHealthCheck } = await Manager.with(
       session,
-      { action: "restart", name },
+      { action: "restart", name, address, http_ranges: openPorts ? httpRanges(openPorts) : [] },
       async manager => {
         const { containers } = await manager.answer<{ containers: Subject[] }>();
         await refuseToDropFiles(session, name, containers);
         return manager.answer<Outcome>("go");
       },
-      swarm.from,
+      // The first manager has the locks of deployments, so another one acts only while that one is down.
+      first?.Status.State === "ready" ? control : swarm.from,
     );
     if (error) report(`error: ${error}`);
     else

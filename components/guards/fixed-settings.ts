@@ -2,7 +2,8 @@
 import type { Findings } from "../account/findings";
 import { type Fault, raise, UserError } from "../common/errors";
 import { known } from "../common/run";
-import { lastClusterNames } from "../last-state/cluster";
+import { clusterNamesIn } from "../last-state/cluster";
+import { lastState } from "../last-state/read";
 import type { RunningSettings } from "../last-state/settings";
 import type { Wanted } from "./wanted";
 
@@ -12,7 +13,7 @@ const TAKE_BACK = "`digitalocean-swarm take-back`";
 
 /** @throws UserError if the stack's configuration renames the cluster, which would delete the cluster and its data. */
 export async function refuseOtherName(name: string): Promise<void> {
-  const names = await lastClusterNames();
+  const names = clusterNamesIn(await lastState());
   if (names[0] !== undefined && !names.includes(name))
     raise("Stack configuration", [
       {

@@ -8,7 +8,8 @@ import { Account } from "../account/account";
 import { checkSameName } from "../account/checks";
 import { Findings } from "../account/findings";
 import { log } from "../common/log";
-import { lastCluster } from "../last-state/cluster";
+import { clusterIn } from "../last-state/cluster";
+import { lastState } from "../last-state/read";
 import { lastSwarm } from "../last-state/swarm";
 import type { MissingVolume } from "../nodes/missing-volumes";
 import { missingVolumes, warnOfDroplets } from "./console-changes";
@@ -40,7 +41,7 @@ export async function runPreflightChecks(
 ): Promise<PreflightResult> {
   const account = new Account(opts);
   const [last, swarm, droplets] = await Promise.all([
-    lastCluster(name),
+    lastState().then(state => clusterIn(state, name)),
     lastSwarm(name),
     account.droplets(),
     refuseNewerState(),

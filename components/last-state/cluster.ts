@@ -1,7 +1,7 @@
 /** Extracts facts about a stack's clusters from the Pulumi state saved by the last update. */
 import { formatIn } from "./format";
-import { type LastResource, type LastState, lastState } from "./read";
 import { type RunningSettings, runningSettings } from "./settings";
+import type { LastResource, LastState } from "./state";
 
 /** A droplet, as the provider describes it. */
 export interface DropletOutputs {
@@ -99,20 +99,14 @@ interface Assignment {
 }
 
 /** Returns the highest `stateFormat` recorded in the last state, or 0 if none is recorded. */
-export async function lastFormat(): Promise<number> {
-  const state = await lastState();
+export function formatOf(state: LastState): number {
   return formatIn([state.outputs, ...state.byName<ClusterOutputs>("SwarmCluster").values()]);
 }
 
 /** Returns the names of all fully created clusters in the last state. */
-export async function lastClusterNames(): Promise<string[]> {
-  const clusters = (await lastState()).all<ClusterOutputs>("SwarmCluster");
+export function clusterNamesIn(state: LastState): string[] {
+  const clusters = state.all<ClusterOutputs>("SwarmCluster");
   return clusters.filter(({ outputs }) => outputs.clusterId).map(({ name }) => name);
-}
-
-/** Returns the named cluster's resources and settings from the last state. */
-export async function lastCluster(name: string): Promise<LastCluster> {
-  return clusterIn(await lastState(), name);
 }
 
 /** Finds a cluster in a state. */

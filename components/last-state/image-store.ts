@@ -1,7 +1,7 @@
 /** What the last Pulumi state says about the cluster's image store. */
 import { STORE_PREFIX } from "../common/image-store";
+import type { CommandOutputs } from "./commands";
 import { lastState } from "./read";
-import type { CommandOutputs } from "./swarm";
 
 /** Returns whether a node of the cluster has the store. See swarm/updates/timers.ts. */
 export async function hadImageStore(cluster: string): Promise<boolean> {

@@ -12,70 +12,11 @@ import { reasonOf, UserError } from "../common/errors";
 import { log } from "../common/log";
 import { hasEngine, oncePerRun } from "../common/run";
 import { revealSecrets } from "./secrets";
+import { byUrn, type Exported, type LastResource, LastState, type OutputsByUrn } from "./state";
 
 const MAX_ATTEMPTS = 100;
 const PAUSE_MS = 100;
 const EXPORT_MS = 120_000;
-
-type OutputsByUrn = Readonly<Record<string, { readonly outputs?: object }>>;
-
-/** A resource as `pulumi stack export` prints it. */
-interface Exported {
-  readonly urn: string;
-  readonly delete?: boolean;
-  readonly outputs?: object;
-}
-
-/**
- * A resource in the last state. Any output may be missing, because another version of the package may have written the
- * state.
- */
-export interface LastResource<Outputs> {
-  readonly urn: string;
-  readonly name: string;
-  readonly outputs: Partial<Outputs>;
-}
-
-/** The resources in the last state, excluding replaced resources that are pending deletion. */
-export class LastState {
-  private readonly byType = new Map<string, LastResource<object>[]>();
-
-  /** @param readError - Why the state could not be read. If this is set, `resources` is empty. */
-  public constructor(
-    resources: OutputsByUrn,
-    public readonly readError?: string,
-  ) {
-    for (const [urn, { outputs = {} }] of Object.entries(resources)) {
-      const [, , types = "", ...name] = urn.split("::");
-      const type = types.slice(types.lastIndexOf(":") + 1);
-      const key = types.includes("command:local:") ? `local ${type}` : type;
-      if (!this.byType.has(key)) this.byType.set(key, []);
-      this.byType.get(key)?.push({ urn, name: name.join("::"), outputs });
-    }
-  }
-
-  /**
-   * Returns the resources of a type that this package has registered.
-   *
-   * @param type - The last part of the type name, such as `Droplet`. Pass `local Command` for Commands that run on this
-   * machine.
-   */
-  public all<Outputs>(type: string): readonly LastResource<Outputs>[] {
-    return (this.byType.get(type) ?? []).filter(({ urn }) => urn.includes("digitalocean-swarm:index:"));
-  }
-
-  /** Returns the outputs of this package's resources of one type, keyed by resource name. */
-  public byName<Outputs>(type: string): ReadonlyMap<string, Partial<Outputs>> {
-    return new Map(this.all<Outputs>(type).map(({ name, outputs }) => [name, outputs]));
-  }
-
-  /** The outputs of the stack. */
-  public get outputs(): Readonly<Record<string, unknown>> {
-    return {
-      ...this.byType.get("Stack")?.find(({ urn }) => urn.includes("::pulumi:pulumi:Stack::"))?.outputs,
-    };
-  }
-}
 
 /**
  * Returns the last state. It is read once, before the first component is registered, because the running update
@@ -182,11 +123,4 @@ async function exported(stack: string, withSecrets: boolean): Promise<Exported[]
     deployment?: { resources?: Exported[] };
   };
   return deployment?.resources ?? [];
-}
-
-/** Indexes the resources of an exported state by URN, excluding replaced resources that are pending deletion. */
-export function byUrn(resources: readonly Exported[]): OutputsByUrn {
-  return Object.fromEntries(
-    resources.filter(resource => !resource.delete).map(resource => [resource.urn, resource]),
-  );
 }

@@ -2,8 +2,8 @@
  * Determines the settings that a running cluster was created with. They are taken from the Commands that ran on its
  * nodes, because the most recent arguments may never have been applied.
  */
-import type { LastState } from "./read";
-import { type CommandOutputs, valuesIn } from "./swarm";
+import { type CommandOutputs, valuesIn } from "./commands";
+import type { LastState } from "./state";
 
 /**
  * The settings of the running cluster, keyed by argument path, such as `ssh.port`. A setting can have several values,

@@ -1,11 +1,9 @@
 /** Extracts facts about `SwarmStack`s from the Pulumi state saved by the last update. */
 import type { Origin } from "../common/git";
 import { oncePerRun } from "../common/run";
-import { type LastState, lastState } from "./read";
-import type { CommandOutputs } from "./swarm";
-
-/** The connection of a stack's Commands. It also has the keys, and any bastion. */
-type LastLogin = CommandOutputs["connection"] & { readonly host: string };
+import { type CommandOutputs, type LastLogin, type LastStack, stacksIn } from "./commands";
+import { lastState } from "./read";
+import type { LastState } from "./state";
 
 /** The part of a deployment's input that a preview compares. Secret. */
 export interface Deployment {
@@ -32,20 +30,6 @@ export interface ServiceSnapshot {
 export interface Attempts {
   readonly before: Snapshot;
   readonly touched: readonly string[];
-}
-
-/** A Docker stack that is recorded in the last Pulumi state. */
-interface LastStack {
-  /** The Docker stack's name in the swarm. */
-  readonly name: string;
-  /** The Pulumi name of the `SwarmStack`. */
-  readonly stem: string;
-  /** The SSH host key of its cluster's managers. */
-  readonly hostKey?: string;
-  readonly login?: LastLogin;
-  readonly removesVolumes: boolean;
-  /** Whether the stored script for its removal obeys `deletionProtection`. Up to version 0.7.0, it does not. */
-  readonly obeysProtection: boolean;
 }
 
 /** What Pulumi's state remembers of a stack's data. See stack/mounts.ts. */
@@ -147,23 +131,6 @@ export async function stacksOn(cluster: object): Promise<ClusterStacks> {
     return !isNew && (deployedFor ?? record?.wasDeployed) ? [name] : [];
   });
   return { declared: stacks.map(({ name }) => name), deployed: (await Promise.all(deployed)).flat() };
-}
-
-/** Returns the Docker stacks in a state, including those whose deployment has failed. */
-export function stacksIn(state: LastState): LastStack[] {
-  return state.all<CommandOutputs>("Command").flatMap(({ urn, name: command, outputs }) => {
-    // Parses the delete command that stack/removal.ts generates.
-    const [, name, volumes] = / bash -s (\S+) \d+ (keep|remove)-volumes /.exec(outputs.delete ?? "") ?? [];
-    if (!name || !urn.includes(":SwarmStack$")) return [];
-    return {
-      name,
-      stem: command.replace(/-stack-remove.*$/, ""),
-      hostKey: outputs.connection?.hostKey,
-      login: outputs.connection?.host ? { ...outputs.connection, host: outputs.connection.host } : undefined,
-      removesVolumes: volumes === "remove",
-      obeysProtection: String(outputs.stdin).includes("digitalocean-swarm.data.protected"),
-    };
-  });
 }
 
 /** Returns the Docker stacks in a state that the program has not declared so far. */

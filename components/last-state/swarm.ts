@@ -1,21 +1,7 @@
 /** Extracts facts about a swarm's Command resources from the Pulumi state saved by the last update. */
-import { type LastResource, type LastState, lastState, pendingCommands } from "./read";
-
-/** The outputs of a `Command` or `CopyToRemote` resource. */
-export interface CommandOutputs {
-  readonly create: string;
-  readonly update: string;
-  readonly delete: string;
-  readonly stdin: string;
-  readonly triggers: readonly string[];
-  readonly connection: {
-    readonly host?: string;
-    readonly port?: number;
-    readonly user?: string;
-    readonly hostKey?: string;
-  };
-  readonly remotePath: string;
-}
+import { type CommandOutputs, valuesIn } from "./commands";
+import { lastState, pendingCommands } from "./read";
+import type { LastResource, LastState } from "./state";
 
 /** The Commands that ran on one node, as recorded in the last Pulumi state. */
 export interface LastNode {
@@ -166,16 +152,4 @@ function isUnguarded(leave?: Partial<CommandOutputs>): boolean {
 /** Returns the named swarm's Commands from the last Pulumi state. */
 export async function lastSwarm(name: string): Promise<LastSwarm> {
   return new LastSwarm(await lastState(), name, await pendingCommands());
-}
-
-/**
- * Parses the values that a script received on stdin. The current format is JSON. Releases 6a7ebbe and 05cfbd2 sent
- * `KEY='value'` lines followed by the script.
- */
-export function valuesIn(stdin: unknown): Readonly<Record<string, string | number | undefined>> {
-  // The CLI commands read the state without decrypting its secrets, so `stdin` may be an encrypted object.
-  if (typeof stdin !== "string") return {};
-  if (stdin.startsWith("{")) return JSON.parse(stdin) as Record<string, string | number>;
-  const lines = [...stdin.matchAll(/^([A-Z_]+)='([^']*)'/gm)].reverse();
-  return Object.fromEntries(lines.map(([, key = "", value]) => [key.toLowerCase(), value]));
 }

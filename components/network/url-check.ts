@@ -63,6 +63,8 @@ export interface UrlStatus {
   readonly service: string;
   /** The HTTP status code. Absent if there was no response. */
   readonly status?: number;
+  /** The median time from connecting to the response's headers. Absent if there was no response. */
+  readonly responseMs?: number;
   /** The certificate's expiry time in ISO format. Absent unless the certificate covers the URL's hostname. */
   readonly certificateExpires?: string;
   readonly problems: readonly UrlProblem[];
@@ -91,11 +93,7 @@ export async function checkUrl(
   const { url, service } = route;
   const { hostname, pathname } = new URL(url.replace("*", "ingress-check"));
   const [result, records] = await Promise.all([
-    sample(
-      requests,
-      () => get(hostname, pathname, address),
-      ({ response }) => response,
-    ).catch((error: unknown) => reasonOf(error)),
+    sample(requests, () => get(hostname, pathname, address)).catch((error: unknown) => reasonOf(error)),
     address ? dnsProblems(hostname, address.replace(/:\d+$/, "")) : [],
   ]);
   if (typeof result === "string") {
@@ -107,6 +105,7 @@ export async function checkUrl(
     url,
     service,
     status: result.response.statusCode,
+    responseMs: result.responseMs,
     ...(result.isForHost && { certificateExpires: result.expires.toISOString() }),
     problems: [...responseProblems(route, result), ...records, ...certificateProblems(hostname, result, now)],
   };
@@ -133,11 +132,12 @@ export async function checkPort(
       sent.on("error", reject).end();
     });
   try {
-    const response = await sample(requests, send, own => own);
+    const { response, responseMs } = await sample(requests, async () => ({ response: await send() }));
     return {
       url,
       service,
       status: response.statusCode,
+      responseMs,
       problems: statusProblems({ ...route, url }, response, String(port)),
     };
   } catch (error) {
@@ -169,17 +169,19 @@ export function respondsOk(host: string, path: string, address: string): Promise
   );
 }
 
-/** Repeats a request until it gives a server error, and returns the last result. */
-async function sample<Result>(
+/** Repeats a request until it gives a server error. Returns the last result, and the median time of all. */
+async function sample<Result extends Pick<HttpResult, "response">>(
   requests: number,
   send: () => Promise<Result>,
-  responseOf: (result: Result) => IncomingMessage,
-): Promise<Result> {
+): Promise<Result & { responseMs: number }> {
   const deadline = Date.now() + SHORT_MS;
-  for (let sent = 1; ; sent++) {
+  const times: number[] = [];
+  for (;;) {
+    const began = performance.now();
     const result = await send();
-    if (sent >= requests || Date.now() > deadline || (responseOf(result).statusCode ?? 0) >= 500)
-      return result;
+    times.push(Math.round(performance.now() - began));
+    if (times.length >= requests || Date.now() > deadline || (result.response.statusCode ?? 0) >= 500)
+      return { ...result, responseMs: times.sort((a, b) => a - b)[Math.floor(times.length / 2)] ?? 0 };
   }
 }
 

@@ -13,11 +13,12 @@ import { withSite } from "./application/site";
 import { measureBackup } from "./backup";
 import { measureBusy } from "./busy";
 import { measureCompose } from "./compose";
-import { measureDaily, measureRollback } from "./daily";
+import { measureDaily, measureReleases, measureRollback } from "./daily";
 import { measureHash } from "./hash";
 import { measureImages } from "./images";
 import { measurePlan } from "./plan";
 import { measureReadiness } from "./readiness/measure";
+import { measureStart } from "./start";
 import { measureStock } from "./stock/measure";
 import { measureWhole } from "./whole/measure";
 
@@ -35,7 +36,9 @@ const BENCHMARKS = {
   stock: () => measureStock(runsBySize({ 5: 3, 20: 1 }), SCRATCH, say),
   readiness: () => measureReadiness(runsBySize({ 5: 3, 20: 3, 50: 3 }), SCRATCH, say),
   whole: () => measureWhole(runsBySize({ 5: 3, 50: 1 }), SCRATCH, say),
+  start: () => measureStart(SCRATCH),
   daily: () => measureDaily("bench"),
+  releases: () => measureReleases("bench"),
   rollback: () => measureRollback("bench"),
   images: measureImages,
   busy: () => measureBusy(program.opts<{ stacks: string[] }>().stacks.map(Number), say),
@@ -61,7 +64,9 @@ program
       "stock: creating a swarm on new droplets, including the installation of Docker",
       "readiness: creating a swarm on running hosts that already have Docker",
       "whole: a cluster's first `pulumi up`, an unchanged `up`, and `destroy`",
-      "daily: releases, `logs`, `exec` and `status` of the installed package, on one droplet",
+      "start: loading Pulumi's SDK in a preview",
+      "daily: `logs`, `exec` and `status` of the installed package, on one droplet",
+      "releases: `pulumi up` of a changed source file or variable on that droplet",
       "rollback: `rollback` on that droplet, compared with Docker's own",
       "images: releases of a large built image, through the image store and through a registry",
       "busy: operating a cluster with many stacks",

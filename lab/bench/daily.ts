@@ -25,7 +25,8 @@ interface Case {
   readonly check?: (round: number) => Promise<void>;
 }
 
-export const measureDaily = (lab: string): Promise<string> => measureCases(lab, dailyCases);
+export const measureDaily = (lab: string): Promise<string> => measureCases(lab, commandCases);
+export const measureReleases = (lab: string): Promise<string> => measureCases(lab, releaseCases);
 export const measureRollback = (lab: string): Promise<string> => measureCases(lab, rollbackCases);
 
 function measureCases(lab: string, casesOf: (example: Example) => Promise<Case[]>): Promise<string> {
@@ -69,7 +70,31 @@ async function rollbackCases(example: Example): Promise<Case[]> {
   ];
 }
 
-async function dailyCases(example: Example): Promise<Case[]> {
+async function commandCases(example: Example): Promise<Case[]> {
+  const ssh = await plainSsh(example);
+  return [
+    {
+      title: "`logs`",
+      rounds: 7,
+      command: "digitalocean-swarm logs db",
+      baseline: `${OUTPUTS} && ${ssh("docker service logs --tail 100 shop_db")}`,
+    },
+    {
+      title: "`exec`",
+      rounds: 7,
+      command: "digitalocean-swarm exec web true",
+      baseline: `${OUTPUTS} && ${ssh(`${IN_WEB} true`)}`,
+    },
+    {
+      title: "`status`",
+      rounds: 7,
+      command: "digitalocean-swarm status",
+      baseline: `${OUTPUTS} && ${ssh("docker node ls && docker service ls")}`,
+    },
+  ];
+}
+
+async function releaseCases(example: Example): Promise<Case[]> {
   const { reader, site, compose } = example;
   const ssh = await plainSsh(example);
   const changedVariable = (replicas: number): Case => ({
@@ -85,19 +110,6 @@ async function dailyCases(example: Example): Promise<Case[]> {
     check: async round => assert.equal(await reader.run(ssh(`${IN_WEB} printenv ROUND`)), String(round)),
   });
   return [
-    {
-      title: "`logs`",
-      rounds: 7,
-      command: "digitalocean-swarm logs db",
-      baseline: `${OUTPUTS} && ${ssh("docker service logs --tail 100 shop_db")}`,
-    },
-    {
-      title: "`exec`",
-      rounds: 7,
-      command: "digitalocean-swarm exec web true",
-      baseline: `${OUTPUTS} && ${ssh(`${IN_WEB} true`)}`,
-    },
-    { title: "`status`", rounds: 5, command: "digitalocean-swarm status" },
     {
       title: "a changed source file, with its build",
       rounds: 3,

@@ -103,6 +103,7 @@ export const HOST: HostView = {
   problems: [],
   outOfMemory: [],
   tasks: [],
+  usage: new Map(),
   memory: { total: 4e9, free: 3e9 },
   inventory: { volumes: [], anonymous: [] },
   lacking: "",

@@ -1,3 +1,4 @@
+import { usageIn } from "../../commands/inspect/usage";
 import { diagnose } from "../../commands/verbs/status/diagnose";
 import { reportOn, textOf } from "../../commands/verbs/status/report";
 import { topologyOf } from "../../commands/verbs/topology/model";
@@ -249,4 +250,19 @@ test("a sound first manager is not blamed if the control endpoint does not lead 
 test("nobody is told to replace a node while no manager can say whether it has data", () => {
   const look = { ...found({}, { "manager-0": "timed out" }), swarm: { error: "the swarm has no leader" } };
   expect(JSON.stringify(diagnose(CLUSTER, look, NOW))).not.toContain("digitalocean-swarm replace");
+});
+
+test("a service's usage is the sum of its tasks, and unknown if one of them was not measured", () => {
+  const sampled = (id: string, end: string) =>
+    `sample\t${id} 2027-01-01T00:00:00Z 1000000000 1\nsample\t${id} ${end} 1300000000 ${2 ** 20}\n`;
+  const later = "2027-01-01T00:00:00.500000001Z";
+  const usage = usageIn(sampled("a", later) + sampled("b", later) + sampled("gone", "0001-01-01T00:00:00Z"));
+  const running = (name: string, ContainerID: string) =>
+    task(name, "running", {
+      NodeID: "id-of-web-0",
+      Status: { State: "running", ContainerStatus: { ContainerID } },
+    });
+  const tasks = [running("api", "a"), running("api", "b"), running("db", "a"), running("db", "gone")];
+  const view = found({ services: [service("api"), service("db")], tasks }, { "web-0": { ...HOST, usage } });
+  expect(textOf(reportOn(CLUSTER, view, NOW))).toMatch(/^api .* 120 % +2.0 MiB\ndb .* unknown +unknown$/m);
 });

@@ -115,7 +115,7 @@ test("status lists a URL, and fails only for what nobody can have meant", async 
   pointsTo([]);
   expect(await wrong("https://example.net")).toEqual([]);
   expect(urlTable([await checkUrl(ROUTE, address())], new Date())).toMatch(
-    /api +shop_web +200 +[\d-]{10} \(in 59 days\)/,
+    /api +shop_web +200 +\d+ ms +[\d-]{10} \(in 59 days\)/,
   );
 });
 

@@ -157,6 +157,15 @@ test.each([...READING, "status --json", "restart web", "run dump", "volumes back
   },
 );
 
+test("after a failed first `up`, `bundle` finds the cluster in the state, and masks its secrets", async () => {
+  const outputs = { ...OUTPUTS, workerToken: secret("of-no-known-shape") };
+  const resources = [{ type: "digitalocean-swarm:index:SwarmCluster", urn: "cluster", outputs }];
+  fake.write("state", JSON.stringify({ deployment: { resources } }));
+  fake.write("ssh-error", "saw of-no-known-shape\n");
+  await newProgram().parseAsync(["bundle"], { from: "user" });
+  expect(printed.stdout).toMatch(/==== web-0 ====\s+could not collect logs: saw \[secret\]/);
+});
+
 test("a rejected key is not blamed on the firewall", async () => {
   fake.write("ssh-error", "Permission denied (publickey).\n");
   expect((await run("logs web")).error).toContain("Permission denied");
@@ -187,11 +196,11 @@ test.each([
   expect(options.map(({ long }) => long)).toEqual(expect.arrayContaining(flags));
 });
 
-test("the daily verbs, except `status`, load no library but the parser of the command line", () => {
+test("the daily verbs load no library but the parser of the command line", () => {
   const script = `require("sucrase/register/ts");
     require("./commands/common/print");
     const before = new Set(Object.keys(require.cache));
-    for (const file of ["../usage/program", "logs", "exec", "restart", "run", "ssh", "volumes/volumes"]) require("./commands/verbs/" + file);
+    for (const file of ["../usage/program", "status/status", "logs", "exec", "restart", "run", "ssh", "volumes/volumes"]) require("./commands/verbs/" + file);
     console.log(Object.keys(require.cache).filter(file => !before.has(file)).join("\\n"));`;
   const loaded = execFileSync(process.execPath, ["-e", script], {
     cwd: path.join(__dirname, "../.."),

@@ -20,27 +20,51 @@ block_volumes() {
   done
 }
 
-# Prints the service ID and the listening sockets of each task's container. In /proc/net, listening TCP sockets have the
+# Prints a line for each task's container: its ID, its service's ID, its PID or 0, and whether it has run out of memory.
+task_containers() {
+  timeout 25 docker ps --quiet --all --filter label=com.docker.swarm.task.id |
+    xargs -r timeout 25 docker inspect --format '{{.Id}} {{index .Config.Labels "com.docker.swarm.service.id"}} {{.State.Pid}} {{.State.OOMKilled}}'
+}
+
+# Prints the service ID and the listening sockets of each container on stdin. In /proc/net, listening TCP sockets have the
 # state 0A, and UDP sockets 07.
 listeners() {
   local service pid kind
-  timeout 25 docker ps --quiet --filter label=com.docker.swarm.task.id |
-    xargs -r timeout 25 docker inspect --format '{{index .Config.Labels "com.docker.swarm.service.id"}} {{.State.Pid}}' |
-    while read -r service pid; do
-      [ -e "/proc/$pid/net/tcp" ] || continue
-      printf %s "$service"
-      for kind in tcp:0A udp:07; do
-        cat "/proc/$pid/net/${kind%:*}"{,6} | awk -v kind="${kind%:*}" -v state="${kind#*:}" '$4 "" == state { printf " %s:%s", kind, $2 }'
-      done
-      printf ';'
+  while read -r _ service pid _; do
+    [[ $pid && -e /proc/$pid/net/tcp ]] || continue
+    printf %s "$service"
+    for kind in tcp:0A udp:07; do
+      cat "/proc/$pid/net/${kind%:*}"{,6} | awk -v kind="${kind%:*}" -v state="${kind#*:}" '$4 "" == state { printf " %s:%s", kind, $2 }'
     done
+    printf ';'
+  done
 }
 
-out_of_memory() {
-  timeout 25 docker ps --quiet --all --filter label=com.docker.swarm.task.id |
-    xargs -r timeout 25 docker inspect --format '{{if .State.OOMKilled}}{{.Id}}{{end}}'
+# sample CONTAINER: prints the time, the CPU time in ns, and the memory in bytes if the engine knows it.
+sample() {
+  local stats counters memory=
+  stats=$(ask "/containers/$1/stats?stream=false&one-shot=true" 5)
+  [[ $stats =~ \"read\":\"([^\"]+)\".*\"cpu_stats\":\{\"cpu_usage\":\{\"total_usage\":([0-9]+) ]] || return
+  counters="${BASH_REMATCH[1]} ${BASH_REMATCH[2]}"
+  [[ ! $stats =~ \"usage\":([0-9]+) ]] || memory=${BASH_REMATCH[1]}
+  # The names of cgroup v1 and v2: https://docs.docker.com/reference/cli/docker/container/stats/
+  if [[ $stats =~ \"total_inactive_file\":([0-9]+) || $stats =~ \"inactive_file\":([0-9]+) ]]; then
+    ((BASH_REMATCH[1] >= memory)) || memory=$((memory - BASH_REMATCH[1]))
+  fi
+  tell sample "$1 $counters $memory"
 }
 
+# Samples each running container on stdin twice. `docker stats` would take two seconds.
+samples() {
+  local id pid
+  while read -r id _ pid _; do
+    ((pid > 0)) || continue
+    sample "$id" && sleep 0.5 && sample "$id" &
+  done
+  wait
+}
+
+# tell_host INFO CONTAINERS
 tell_host() {
   local root images
   root=$(sed -n 's/.*"DockerRootDir":"\([^"]*\)".*/\1/p' <<<"$1")
@@ -54,20 +78,25 @@ tell_host() {
   tell volumes-disk "$(df --output=size,avail "$root/volumes" | tail -n 1)"
   tell mounts "$(block_volumes | tr '\n' ';')"
   disk_problems "$NODE" "$root"
-  tell out-of-memory "$([ -z "$1" ] || out_of_memory 2>/dev/null | tr '\n' ';')"
+  tell out-of-memory "$(echo "$2" | awk '$4 == "true" { printf "%s;", $1 }')"
   tell memory "$(sed -n 's/^Mem\(Total\|Available\): *\([0-9]*\).*/\2/p' /proc/meminfo | tr '\n' ' ')"
-  tell tasks "$([ -z "$1" ] || listeners 2>/dev/null)"
+  tell tasks "$(echo "$2" | listeners 2>/dev/null)"
   [ -z "$1" ] || volume_inventory
   tell lacking "$(what_is_lacking)"
   tell certificate "$(base64 --wrap=0 "$root/swarm/certificates/swarm-node.crt" 2>/dev/null)"
 }
 
 main() {
-  local info=
+  local info='' containers=''
   # A manager without a leader needs 20 s for /info. An engine that hangs is detected sooner.
   [ -z "$(ask /version 10)" ] || info=$(ask /info 25)
   tell info "$info"
-  tell_host "$info"
+  [ -z "$info" ] || containers=$(task_containers 2>/dev/null)
+  # The samples are taken meanwhile, and printed afterwards.
+  echo "$containers" | samples | {
+    tell_host "$info" "$containers" </dev/null
+    cat
+  }
 }
 
 NODE=$1

@@ -5,9 +5,10 @@ import { eachOf, messageOf } from "../../common/process";
 import { REDACTED, redactor, textsIn } from "../../common/redact";
 import { inspectCluster } from "../../inspect/inspect";
 import type { Source } from "../../pulumi/cli";
-import { type Cluster, readCluster, secretsIn } from "../../pulumi/cluster";
+import { type Cluster, hostsOf, secretsIn } from "../../pulumi/cluster";
 import { type Config, readConfig } from "../../pulumi/config";
-import { readStack } from "../../pulumi/state";
+import { clusterOf, componentOf } from "../../pulumi/current-cluster";
+import { readStack, type Stack } from "../../pulumi/state";
 import { Ssh } from "../../remote/ssh";
 import { reportOn, textOf } from "../status/report";
 
@@ -19,9 +20,7 @@ export async function main(
   source: Source,
   { lines, config }: { readonly lines: number; readonly config?: string },
 ): Promise<void> {
-  process.stdout.write(
-    await bundle((await readStack(source)).outputs, await readConfig(source, config), lines),
-  );
+  process.stdout.write(await bundle(await readStack(source), await readConfig(source, config), lines));
 }
 
 /**
@@ -29,12 +28,8 @@ export async function main(
  * anything that looks like a secret.
  * @param lines - How many of the last lines of each log to include.
  */
-export async function bundle(
-  outputs: Readonly<Record<string, unknown>>,
-  config: Config,
-  lines: number,
-): Promise<string> {
-  const cluster = readCluster(outputs);
+async function bundle(stack: Stack, config: Config, lines: number): Promise<string> {
+  const cluster = clusterOf(stack);
   const entries = Object.entries(config);
   const open = entries.map(([key, { value, secret }]) => [key, secret ? REDACTED : value]);
   const sections = await Ssh.within(cluster, ssh => sectionsOf(cluster, ssh, lines));
@@ -42,12 +37,14 @@ export async function bundle(
     .map(([title = "", content = ""]) => `==== ${title} ====\n\n${content.trim()}\n`)
     .join("\n");
   const secrets = entries.flatMap(([, { value, secret }]) => (secret ? textsIn(value) : []));
-  return redactor([...secretsIn(outputs), ...secrets])(text);
+  // The stack's outputs may be missing, outdated, or only some of the cluster's.
+  const outputs = [stack.outputs, componentOf(cluster, stack.state)?.outputs ?? {}];
+  return redactor([...outputs.flatMap(secretsIn), ...secrets])(text);
 }
 
 async function sectionsOf(cluster: Cluster, ssh: Ssh, lines: number): Promise<string[][]> {
   const report = reportOn(cluster, await inspectCluster(cluster, ssh));
-  const hosts = await eachOf(cluster.nodes, AT_A_TIME, async ({ name }) => [
+  const hosts = await eachOf(hostsOf(cluster), AT_A_TIME, async ({ name }) => [
     name,
     await collect(ssh, name, lines),
   ]);

@@ -2,7 +2,7 @@
 import { inOtherVpc, withoutTag } from "../../../components/account/checks";
 import { outagesOf } from "../../../components/account/outages";
 import { clusterIn, type LastCluster } from "../../../components/last-state/cluster";
-import { byUrn, LastState } from "../../../components/last-state/read";
+import { byUrn, LastState } from "../../../components/last-state/state";
 import { attachAgain } from "../../../components/nodes/missing-volumes";
 import { Api } from "../../common/api";
 import { CommandFailed } from "../../common/process";

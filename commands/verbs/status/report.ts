@@ -1,14 +1,15 @@
 /** Builds the report of `status`, and formats it as text. */
 import type { UrlStatus } from "../../../components/network/url-check";
 import type { NodeOutput } from "../../../components/nodes/node";
-import { table } from "../../common/table";
+import { bytesText, table } from "../../common/table";
 import type { Copy, FilesView } from "../../inspect/data";
-import { backupOf, percentUsed, span, stackOf, taskCounts } from "../../inspect/facts";
+import { backupOf, liveTasks, percentUsed, span, stackOf, taskCounts } from "../../inspect/facts";
 import { mergeFiles } from "../../inspect/files";
 import type { Finding } from "../../inspect/finding";
 import type { ClusterView } from "../../inspect/inspect";
 import { type Release, releaseLines } from "../../inspect/releases";
 import type { JobStatus, Raft, SwarmView } from "../../inspect/swarm";
+import { totalUsage, type Usage } from "../../inspect/usage";
 import type { Cluster } from "../../pulumi/cluster";
 import { type AnonymousVolume, withRealNames } from "../../remote/inventory";
 import { anonymousTable, dataTable } from "../volumes/list";
@@ -38,8 +39,8 @@ export interface NodeStatus extends Pick<NodeOutput, "name" | "role" | "pool" | 
   readonly certificateEnds?: string;
 }
 
-/** A service, with its running and desired task counts. */
-export interface ServiceStatus {
+/** A service, with its running and desired task counts, and what its running tasks use together. */
+export interface ServiceStatus extends Usage {
   readonly name: string;
   /** Missing if the service belongs to no stack. */
   readonly stack?: string;
@@ -96,7 +97,7 @@ export function reportOn(
     healthy: findings.length === 0,
     looked: swarm !== undefined || nodes.some(({ answers }) => answers),
     nodes,
-    services: swarm ? servicesOf(swarm) : [],
+    services: swarm ? servicesOf(swarm, inspection) : [],
     jobs: swarm?.jobs ?? [],
     ports,
     urls,
@@ -124,10 +125,18 @@ function causesOf({ ports, urls }: Pick<StatusReport, "ports" | "urls">): Cause[
   return [...ports.flatMap(({ causes }) => causes), ...causesOfUrls(urls)];
 }
 
-function servicesOf(swarm: SwarmView): ServiceStatus[] {
+function servicesOf(swarm: SwarmView, { hosts }: ClusterView): ServiceStatus[] {
+  const usage = new Map([...hosts.values()].flatMap(host => ("view" in host ? [...host.view.usage] : [])));
   return swarm.services
     .filter(({ Spec }) => !swarm.jobs.some(({ name }) => name === Spec.Name))
-    .map(service => ({ name: service.Spec.Name, stack: stackOf(service), ...taskCounts(service, swarm) }))
+    .map(service => ({
+      name: service.Spec.Name,
+      stack: stackOf(service),
+      ...taskCounts(service, swarm),
+      ...totalUsage(
+        liveTasks(service, swarm).map(({ Status }) => usage.get(Status.ContainerStatus?.ContainerID ?? "")),
+      ),
+    }))
     .sort((first, second) => first.name.localeCompare(second.name));
 }
 
@@ -174,11 +183,6 @@ export function textOf(report: StatusReport, now = new Date()): string {
     node.memory ?? "",
     node.certificateEnds ? span(Date.parse(node.certificateEnds) - now.getTime()) : "",
   ]);
-  const services = report.services.map(({ name, stack = "", running, desired }) => [
-    name,
-    stack,
-    `${running}/${desired}`,
-  ]);
   const notes = causesOf(report).filter(({ mayBeMeant }) => mayBeMeant);
   const head = ["NODE", "ROLE", "STATE", "AVAILABILITY", "ENGINE", "DISK", "MEMORY", "CERTIFICATE"];
   return [
@@ -186,7 +190,7 @@ export function textOf(report: StatusReport, now = new Date()): string {
     "",
     table(head, rows),
     "",
-    ...(services.length > 0 ? [table(["SERVICE", "STACK", "TASKS"], services), ""] : []),
+    ...(report.services.length > 0 ? [serviceTable(report), ""] : []),
     ...releaseLines(report.releases),
     ...(report.jobs.length > 0 ? [jobTable(report), ""] : []),
     ...(report.ports.length > 0 ? [portTable(report), ""] : []),
@@ -221,6 +225,20 @@ export function textOf(report: StatusReport, now = new Date()): string {
 }
 
 const paragraphOf = ({ what, todo }: Finding): string => `\n  ${what}.\n    ${todo}.`;
+
+function serviceTable({ services }: StatusReport): string {
+  const rows = services.map(({ name, stack = "", running, desired, cpuPercent, memoryBytes }) => {
+    const unknown = running > 0 ? "unknown" : "";
+    return [
+      name,
+      stack,
+      `${running}/${desired}`,
+      cpuPercent === undefined ? unknown : `${Math.round(cpuPercent)} %`,
+      memoryBytes === undefined ? unknown : bytesText(memoryBytes),
+    ];
+  });
+  return table(["SERVICE", "STACK", "TASKS", "CPU", "MEMORY"], rows);
+}
 
 function jobTable({ jobs }: StatusReport): string {
   const rows = jobs.map(({ name, isRunning, lastRun, error, nextRun }) => [

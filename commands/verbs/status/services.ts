@@ -1,6 +1,6 @@
 /** Finds problems with the services of a swarm. */
-import { byUrn, LastState } from "../../../components/last-state/read";
-import { stacksIn } from "../../../components/last-state/stacks";
+import { stacksIn } from "../../../components/last-state/commands";
+import { byUrn, LastState } from "../../../components/last-state/state";
 import { stackOf } from "../../inspect/facts";
 import type { Finding } from "../../inspect/finding";
 import type { ClusterView } from "../../inspect/inspect";

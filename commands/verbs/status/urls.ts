@@ -58,11 +58,12 @@ export function urlTable(urls: readonly UrlStatus[], now: Date): string {
     const left = Date.parse(time) - now.getTime();
     return `${time.slice(0, 10)} (${left > 0 ? `in ${span(left)}` : "expired"})`;
   };
-  const rows = urls.map(({ url, service, status, certificateExpires }) => [
+  const rows = urls.map(({ url, service, status, responseMs, certificateExpires }) => [
     url,
     service,
     String(status ?? "none"),
+    responseMs === undefined ? "" : `${responseMs} ms`,
     expiry(certificateExpires),
   ]);
-  return table(["URL", "SERVICE", "STATUS", "CERTIFICATE EXPIRES"], rows);
+  return table(["URL", "SERVICE", "STATUS", "TIME", "CERTIFICATE EXPIRES"], rows);
 }

@@ -3,77 +3,84 @@
 A restart changes only the spec's ForceUpdate counter, which deployments keep and do not compare.
 """
 
-import fcntl
-import os
-from collections.abc import Iterator
-from contextlib import suppress
-from dataclasses import asdict
+from collections.abc import Iterator, Sequence
+from dataclasses import asdict, replace
 
-from cli.dialog import COMMAND, Refusal, keep_waiting, read_line, reply
+from cli.dialog import COMMAND, Refusal, read_line, reply
+from cli.stack import LiveStack, in_folder_of, inspect_stack, relaying_progress
 from client.inspect import inspect_swarm
-from client.listening import record_listening
-from client.update import restore_service, update_service
-from deploy.apply.failures import Failure, FailureDetector, Reason
+from client.update import restore_service
+from deploy.apply.journal import UNPROVEN
+from deploy.apply.locks import DeploymentLock
 from deploy.apply.monitor import Monitor
-from deploy.apply.report import REASONS, most_relevant_task, reason_of_service, reason_of_task
-from deploy.plan.operations import Action, ServicePlan
-from deploy.plan.order import extra_seconds
+from deploy.plan.partial import plan_partial
+from deploy.plan.releases import is_one_off
 from files.subjects import subjects_of
-from model.service import Lifecycle, Service
-from model.spec import ServiceSpec
+from model.releases import Settings
+from model.service import Service
 from model.swarm import Swarm
-from shared.locks import try_lock
 from shared.progress import wait_until
 
-# How long the new tasks may take to become healthy, as by a stack's default `timeoutSeconds`.
-HEALTHY_SECONDS = 600
+# The default of `timeoutSeconds`.
+DEFAULT_SECONDS = 600
 
 
-def restart(name: str) -> None:
-    swarm = inspect_swarm(COMMAND)
+def restart(name: str, address: str, http_ranges: Sequence[Sequence[int]]) -> None:
+    """address, http_ranges: as in a deployment's request. A release record has its own."""
+    defaults = Settings(COMMAND, DEFAULT_SECONDS, address, http_ranges, setting_prefix="")
+    stack_name = restartable(inspect_swarm(COMMAND), name).spec.stack
+    with in_folder_of(stack_name), relaying_progress():
+        lock = inspect_stack(stack_name, defaults).lock()
+        # A deployment may have ended before the lock was taken.
+        stack = inspect_stack(stack_name, defaults)
+        service = restartable(stack.swarm, name)
+
+        subjects = subjects_of(stack.swarm, [service])
+        reply({"containers": [asdict(subject) for subject in subjects if subject.is_live]})
+        if read_line() == "go":
+            error = replace_tasks(stack, lock, service)
+            reply({"error": error, "hasHealthCheck": service.spec.has_health_check})
+
+
+def restartable(swarm: Swarm, name: str) -> Service:
     if name not in swarm.services:
         raise Refusal(f"{name} has just been removed")
-    service = swarm.services[name]
-    lock_stack(service.spec.stack)
-    if obstacle := next(obstacles(swarm, service), ""):
+    if obstacle := next(obstacles(swarm, swarm.services[name]), ""):
         raise Refusal(f"{name} was not restarted: {obstacle}")
-    reply({"containers": [asdict(subject) for subject in subjects_of(swarm, [service]) if subject.is_live]})
-    if read_line() != "go":
-        return
+    return swarm.services[name]
 
-    monitor = Monitor(COMMAND, service.spec.stack)
-    old = monitor.services[name]
-    has_listened = record_listening(COMMAND, [old]).get(name)
-    spec = update_service(COMMAND, service.id, ServiceSpec.forced)
-    plan = ServicePlan(spec, Action.RESTART, service.lifecycle, is_forced=True, has_listened=has_listened)
-    monitor.watch([plan])
-    seconds = HEALTHY_SECONDS + int(extra_seconds(swarm, {name: plan}, []))
+
+def replace_tasks(stack: LiveStack, lock: DeploymentLock, service: Service) -> str:
+    """Returns an error unless the new tasks pass the checks of a release."""
+    name, spec = service.name, service.spec
+    records = stack.history[-1].services if stack.history else {}
+    plan = plan_partial(spec.stack, stack.swarm, stack.facts, records, {name: spec.forced()})
+    seconds = stack.request.seconds + int(plan.extra_seconds)
     order = "start-first" if spec.starts_first else "stop-first"
     reply({"progress": f"restarting {name} ({order}), and waiting up to {seconds} s until it is healthy"})
-    detector = FailureDetector(monitor, seconds)
-    while not monitor.health(name).is_final:
-        if failures := detector.check_and_resume(lambda line: reply({"progress": line}), [name]):
-            cause = cause_of(monitor, failures[0], seconds)
-            reply({"error": f"{cause}. {keep_old_tasks(monitor, old)}"})
-            return
-        keep_waiting()
-        monitor.pause_and_poll()
-    reply({"hasHealthCheck": spec.has_health_check})
 
+    is_live = False
 
-def lock_stack(stack: str) -> None:
-    """Makes deployments of the stack wait until this script exits. See deploy/apply/locks.py."""
-    # The folder is missing if the stack was never deployed through this manager.
-    with suppress(FileNotFoundError):
-        if stack and not try_lock(os.open(f"swarm-stacks/{stack}", os.O_RDONLY), fcntl.LOCK_SH):
-            raise Refusal(f"the stack {stack} is being deployed. Try again when that has finished")
+    def on_live(*_: object) -> None:
+        nonlocal is_live
+        is_live = True
+
+    # There is no other version to roll back to, and none that the next deployment would have to prove.
+    if replace(stack, request=replace(stack.request, rollback=False)).deploy(lock, plan, {}, on_live):
+        return ""
+    UNPROVEN.replace(UNPROVEN.read() & stack.facts.unproven)
+
+    if is_live:
+        logs = f"`digitalocean-swarm logs {spec.stack}` may show why"
+        return f"{name} has restarted, but a URL of its stack still fails. {logs}"
+    return f"the restart of {name} has failed. {keep_old_tasks(service)}"
 
 
 def obstacles(swarm: Swarm, service: Service) -> Iterator[str]:
     """Yields the reasons why a restart would do nothing, or leave the service worse off."""
     name, spec = service.name, service.spec
     nodes = [node for node in swarm.fitting(spec.template.constraints) if node.takes_tasks]
-    if spec.defines_job or service.lifecycle is Lifecycle.ONE_OFF:
+    if spec.defines_job or is_one_off(service):
         yield f"it is a job or a one-off. `digitalocean-swarm run {name}` runs it"
     if not spec.stack:
         yield f"it belongs to no stack. Run `docker service update --force {name}` on a manager"
@@ -87,21 +94,12 @@ def obstacles(swarm: Swarm, service: Service) -> Iterator[str]:
         yield "its last update is unfinished, so the new tasks would run another version. Run `pulumi up`"
 
 
-def cause_of(monitor: Monitor, failure: Failure, seconds: int) -> str:
-    """Quotes no log, because only a deployment knows the secrets to mask."""
-    name = failure.service
-    if failure.reason is Reason.REMOVED:
-        raise Refusal(f"{name} was removed during its restart")
-    task = most_relevant_task(monitor, failure)
-    why = reason_of_task(monitor, name, task) if task else reason_of_service(monitor, name)
-    what = (
-        f"is not healthy after {seconds} s" if failure.reason is Reason.TIMEOUT else REASONS[failure.reason]
-    )
-    return f"{name} {what}: {task.public_error if task and task.error else why}"
-
-
-def keep_old_tasks(monitor: Monitor, old: Service) -> str:
+def keep_old_tasks(old: Service) -> str:
     """Cancels the restart if an old task still runs. Otherwise that would only be a second restart."""
+    monitor = Monitor(COMMAND, old.spec.stack)
+    if old.name not in monitor.services:
+        return "The service was removed meanwhile"
+
     logs = f"`digitalocean-swarm logs {old.name}` shows its output"
     if not any(task.is_running and old.is_current(task) for task in monitor.services[old.name].tasks):
         return logs

@@ -7,6 +7,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from contextlib import contextmanager, redirect_stderr
 from dataclasses import asdict, dataclass, replace
 from pathlib import Path
+from typing import Optional
 
 from cli.dialog import COMMAND, Refusal, keep_waiting, reply
 from client.inspect import inspect_networks, inspect_swarm, list_objects
@@ -22,9 +23,9 @@ from deploy.model.compose import File
 from deploy.model.facts import Facts, ImageConfig
 from deploy.model.request import Request
 from deploy.plan.operations import Plan
-from deploy.plan.releases import values_of
+from deploy.plan.releases import VARIABLE, values_of
 from images import store
-from model.releases import ReleaseRecord
+from model.releases import ReleaseRecord, Settings
 from model.swarm import Swarm
 from shared.locks import try_lock
 from shared.service_labels import ROUTES_LABEL
@@ -70,10 +71,12 @@ class LiveStack:
         return not failing
 
 
-def inspect_stack(stack: str) -> LiveStack:
-    """Call this in the stack's folder."""
+def inspect_stack(stack: str, defaults: Optional[Settings] = None) -> LiveStack:
+    """Call this in the stack's folder. defaults: the settings of a stack without a release record."""
     history = read_releases(COMMAND, stack)
-    if not history:
+    live = history[-1] if history else None
+    settings = live.settings if live else defaults
+    if not settings:
         raise Refusal(f"the stack {stack} has just been removed")
 
     configs = {config["Spec"]["Name"]: config["ID"] for config in list_objects(COMMAND, "configs")}
@@ -94,22 +97,23 @@ def inspect_stack(stack: str) -> LiveStack:
         compose=NO_FILE,
         contents={"configs": {}, "secrets": {}},
         registries=read_logins(COMMAND, stack),
-        hidden=list(secret_variables(stack, swarm, history[-1])),
-        **asdict(history[-1].settings),
+        hidden=list(secret_variables(stack, swarm, live)),
+        **asdict(settings),
     )
     return LiveStack(request, swarm, facts, history)
 
 
-def secret_variables(stack: str, swarm: Swarm, live: ReleaseRecord) -> Iterator[str]:
+def secret_variables(stack: str, swarm: Swarm, live: Optional[ReleaseRecord]) -> Iterator[str]:
     """Yields the values to mask in the engine's errors. Names stay readable, as in a deployment."""
     specs = [service.spec for service in swarm.services_of(stack).values()]
     names = " ".join(
         f"{spec.name} {spec.template.image} https://{spec.label(ROUTES_LABEL)}" for spec in specs
     )
     for spec in specs:
-        hidden = live.services[spec.name].version.hidden if spec.name in live.services else {}
+        record = live.services.get(spec.name) if live else None
         for key, value in values_of(spec.template).items():
-            if key in hidden and isinstance(value, str) and value not in names:
+            is_secret = key in record.version.hidden if record else key.startswith(VARIABLE)
+            if is_secret and isinstance(value, str) and value not in names:
                 yield value
 
 

@@ -264,7 +264,10 @@ class Deployment:
         FAILED_ONE_OFFS.add(service.name for service in planned if service.lifecycle is Lifecycle.ONE_OFF)
         lines = [*errors, *map(report.left_running, sorted(running))]
         moved = {name for name, spec in self.fallback.items() if has_moved_files(spec)}
-        lines += self.roll_back(protected | moved) if self.request.rollback else ["Nothing was rolled back."]
+        if self.request.rollback:
+            lines += self.roll_back(protected | moved)
+        elif not self.plan.is_partial:
+            lines.append("Nothing was rolled back.")
         self.clean_up([], kept=protected | UNFINISHED.read())
         self.written_files.report()
         lines += after_copies(self.plan.copies, self.monitor.services, moved)

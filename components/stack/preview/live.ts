@@ -3,8 +3,8 @@ import { ALLOW_ACCESS, printable } from "../../common/advice";
 import type { Origin } from "../../common/git";
 import { log } from "../../common/log";
 import { hasEngine, oncePerRun } from "../../common/run";
+import { stacksIn } from "../../last-state/commands";
 import { lastState } from "../../last-state/read";
-import { stacksIn } from "../../last-state/stacks";
 import { type Login, NO_CONNECTION, RemoteError, RemoteProgram } from "../../ssh/remote-program";
 
 const SECONDS = 3;

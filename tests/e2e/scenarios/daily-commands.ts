@@ -41,22 +41,6 @@ export async function dailyCommands({ reader, site, swarm }: Example, storage: S
   await onHost(
     'flock swarm-stacks/shop timeout 600 sh -c "touch /tmp/held; while [ -e /tmp/held ]; do sleep 0.1; done" &>/dev/null </dev/null &',
   );
-  assert.match(await swarm("restart web", 2), /shop is being deployed/);
+  assert.match(await swarm("restart web", 2), /shop is being changed/);
   await onHost("rm /tmp/held");
-
-  const flags =
-    "--label com.docker.stack.namespace=api --update-order start-first --mount type=bind,src=/tmp,dst=/host,ro --health-cmd true --health-interval 1s";
-  await onHost(
-    `docker service create --quiet --no-resolve-image --name api_api ${flags} --entrypoint sh postgres:17 -c "[ ! -e /host/broken ] && exec sleep 3600"`,
-  );
-  const old = await containers("api_api");
-  await onHost("touch /tmp/broken");
-  const failure = await swarm("restart api", 1);
-  say(failure);
-  assert.match(failure, /exit \(1\).*old tasks keep running/);
-  assert.equal(await containers("api_api"), old);
-  await onHost("rm /tmp/broken");
-  await swarm("restart api");
-  assert.notEqual(await containers("api_api"), old);
-  await onHost("docker service rm api_api");
 }

@@ -197,7 +197,7 @@ async function serves(world: World, config: Config, env: Env, site: Site, log: s
   world.report(status.stdout);
   assert.match(
     status.stdout,
-    /^https:\/\/shop.example.org\/api +shop_api +200 +\d{4}-\d\d-\d\d \(in \d+ days\)/m,
+    /^https:\/\/shop.example.org\/api +shop_api +200 +\d+ ms +\d{4}-\d\d-\d\d \(in \d+ days\)/m,
   );
   assert.match(status.stdout, /www.example.org points to 192.0.2.9/);
   assert.equal(status.exitCode, 0, status.stdout);

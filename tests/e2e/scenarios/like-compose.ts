@@ -4,6 +4,7 @@ import * as assert from "node:assert/strict";
 import { sleeper } from "../app-stack";
 import { command } from "../data";
 import { DirectStack, onThreeNodes, sideBySide } from "../direct-stack";
+import { cancelledRestart, checkedRestart, orderedLogs, usageByService } from "../incident";
 import type { Scenario } from "../scenario";
 import { mounting, onNode } from "../workloads";
 
@@ -113,7 +114,21 @@ export const LIKE_COMPOSE: readonly Scenario[] = [
         (await command(world, `exec ${line}`)).includes(`NODE=${world.node("worker-1").hostname}`),
         line,
       );
-    const talkers = async (line: string) => (await command(world, line)).match(/(?<=from )\w/g)?.join("");
+    const talkers = async (line: string) =>
+      (await command(world, line))
+        .match(/(?<=from )\w/g)
+        ?.sort()
+        .join("");
     assert.deepEqual([await talkers("logs talk"), await talkers("logs c talk_a")], ["aaabbbccc", "aaaccc"]);
   }),
+  onThreeNodes(
+    "like compose: `logs` is in order of time, `status` shows usage, and `restart` checks URLs",
+    world =>
+      sideBySide(world, {
+        ordered: orderedLogs,
+        usage: usageByService,
+        checked: checkedRestart,
+        cancelled: cancelledRestart,
+      }),
+  ),
 ];

@@ -72,7 +72,7 @@ export const STACKS: readonly Scenario[] = [
       );
       const { changes } = await app.up(shop("first"), args);
       assert.equal(changes.create + changes.update + changes.replace + changes.delete, 0);
-      assert.match((await swarm(world, ["status"])).stdout, /^shop_web +shop +1\/1$/m);
+      assert.match((await swarm(world, ["status"])).stdout, /^shop_web +shop +1\/1 /m);
       assert.match((await swarm(world, ["topology"])).stdout, /shop_web<br\/>stack shop/);
 
       const db = await app.tasks("db");

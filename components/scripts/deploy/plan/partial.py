@@ -10,7 +10,7 @@ from deploy.plan.operations import Action, Condition, Plan, Role, ServicePlan
 from deploy.plan.order import extra_seconds
 from deploy.plan.releases import is_one_off
 from model.health import is_failing
-from model.releases import ReleaseRecord
+from model.releases import ServiceRecord
 from model.service import Service
 from model.spec import ServiceSpec
 from model.swarm import Swarm
@@ -18,7 +18,11 @@ from model.traefik import routes_of, token_in
 
 
 def plan_partial(
-    stack: str, swarm: Swarm, facts: Facts, live: ReleaseRecord, specs: Mapping[str, ServiceSpec]
+    stack: str,
+    swarm: Swarm,
+    facts: Facts,
+    records: Mapping[str, ServiceRecord],
+    specs: Mapping[str, ServiceSpec],
 ) -> Plan:
     """specs: those of the services that change. The other servers are watched, and one-offs are left out."""
     running = swarm.services_of(stack)
@@ -27,7 +31,7 @@ def plan_partial(
         if is_one_off(service):
             continue
         planned = changed(service, specs[name]) if name in specs else kept(swarm, service)
-        if record := live.services.get(name):
+        if record := records.get(name):
             planned = replace(
                 planned,
                 needs={
@@ -50,6 +54,9 @@ def plan_partial(
 
 
 def changed(service: Service, spec: ServiceSpec) -> ServicePlan:
+    if spec == service.spec.forced():
+        return ServicePlan(spec, Action.RESTART, service.lifecycle, is_forced=True, gets_login=False)
+
     has_moved = registry_of(spec.template.image) != registry_of(service.spec.template.image)
     return ServicePlan(spec, Action.RESTART, service.lifecycle, is_new_version=True, gets_login=has_moved)
 

@@ -85,7 +85,9 @@ def plan_return(
 
     # The old version need not listen on a port if only a later one has done so.
     silent = {name: False for name in specs if target.services[name].has_listened is False}
-    plan = plan_partial(stack, swarm, replace(facts, listening={**facts.listening, **silent}), live, specs)
+    plan = plan_partial(
+        stack, swarm, replace(facts, listening={**facts.listening, **silent}), live.services, specs
+    )
     removed = sorted(target.services.keys() - running.keys())
     refusals = [f"there was {name}, which has been removed or renamed" for name in removed]
     refusals += [refusal for service in services.values() for refusal in service.refusals]

@@ -1,0 +1,38 @@
+/** Calculates the CPU and memory usage of containers from the samples of inspect.sh. */
+
+/** A field is missing if it is unknown. */
+export interface Usage {
+  /** 100 is one core. */
+  readonly cpuPercent?: number;
+  /** Without the file cache that is not in use, as in `docker stats`. */
+  readonly memoryBytes?: number;
+}
+
+const SAMPLE = /^sample\t(\w+) (\S+) (\d+) (\d*)$/gm;
+
+/** Returns the usage of each container that has two samples, by its ID. */
+export function usageIn(printed: string): ReadonlyMap<string, Usage> {
+  const earlier = new Map<string, { ms: number; cpuMs: number }>();
+  const usage = new Map<string, Usage>();
+  for (const [, id = "", time = "", nanoseconds, bytes] of printed.matchAll(SAMPLE)) {
+    const sample = { ms: Date.parse(time), cpuMs: Number(nanoseconds) / 1e6 };
+    const first = earlier.get(id);
+    earlier.set(id, sample);
+    // A container that has stopped has a sample of the year 1.
+    if (first && sample.ms > first.ms)
+      usage.set(id, {
+        cpuPercent: (100 * (sample.cpuMs - first.cpuMs)) / (sample.ms - first.ms),
+        memoryBytes: bytes ? Number(bytes) : undefined,
+      });
+  }
+  return usage;
+}
+
+/** A sum is unknown if any of its parts is, or if it has none. */
+export function totalUsage(parts: readonly (Usage | undefined)[]): Usage {
+  const total = (field: keyof Usage) => {
+    const sum = parts.reduce((before, part) => before + (part?.[field] ?? NaN), 0);
+    return parts.length === 0 || Number.isNaN(sum) ? undefined : Math.round(10 * sum) / 10;
+  };
+  return { cpuPercent: total("cpuPercent"), memoryBytes: total("memoryBytes") };
+}
