@@ -1,4 +1,7 @@
 /** A client of DigitalOcean's API. */
+import { type IncomingMessage, request as plainRequest } from "node:http";
+import { request } from "node:https";
+import { text as readText } from "node:stream/consumers";
 import { setTimeout as sleep } from "node:timers/promises";
 
 import type { AccountDroplet } from "../../components/account/checks";
@@ -58,19 +61,25 @@ export class Api {
     return this.send(method, path, body);
   }
 
+  /** Avoids `fetch`, whose first call takes a third of a second of CPU time. `status` would wait for that. */
   private async send(method: Method, path: string, body?: object): Promise<ApiResponse> {
     const url = new URL(`/v2/${path}`, this.endpoint).href;
+    const headers = {
+      authorization: `Bearer ${this.token.trim()}`,
+      "content-type": "application/json",
+      "user-agent": "digitalocean-swarm",
+    };
+    const signal = AbortSignal.timeout(TIMEOUT_MS);
     try {
-      const response = await fetch(url, {
-        method,
-        headers: { authorization: `Bearer ${this.token}`, "content-type": "application/json" },
-        body: body && JSON.stringify(body),
-        signal: AbortSignal.timeout(TIMEOUT_MS),
+      const response = await new Promise<IncomingMessage>((resolve, reject) => {
+        (url.startsWith("https:") ? request : plainRequest)(url, { method, headers, signal }, resolve)
+          .on("error", reject)
+          .end(body && JSON.stringify(body));
       });
-      const text = await response.text();
-      const retryAfter = response.headers.get("retry-after") ?? "";
+      const text = await readText(response);
+      const retryAfter = response.headers["retry-after"] ?? "";
       return {
-        status: response.status,
+        status: Number(response.statusCode),
         retryAfter: /^\d+$/.test(retryAfter) ? Number(retryAfter) : undefined,
         body: text.startsWith("{") ? (JSON.parse(text) as ApiResponse["body"]) : {},
       };
