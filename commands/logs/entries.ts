@@ -72,8 +72,8 @@ function settlesWithin(promise: Promise<unknown>, ms: number): Promise<boolean> 
 
 /** Prints each entry to the stream that its task has written it to. */
 export class Printer {
-  /** The task whose line is unfinished, on each stream. */
-  private readonly open: Partial<Record<Stream, string>> = {};
+  /** The last entry, if its line is unfinished. */
+  private open?: Entry;
 
   public constructor(private readonly showsTime: boolean) {}
 
@@ -81,22 +81,28 @@ export class Printer {
   public async print(entries: Iterable<Entry>): Promise<void> {
     let stream: Stream = "stdout";
     let batch = "";
-    for (const entry of entries) {
+    for (const entry of this.format(entries)) {
       if (entry.stream !== stream || batch.length > BATCH_BYTES) {
         await write(stream, batch);
         stream = entry.stream;
         batch = "";
       }
-      batch += this.format(entry);
+      batch += entry.text;
     }
     await write(stream, batch);
   }
 
-  private format({ time, task, stream, text }: Entry): string {
-    const open = this.open[stream];
-    this.open[stream] = text.endsWith("\n") ? undefined : task;
-    if (open === task) return text;
-    return `${open === undefined ? "" : "\n"}${this.showsTime && time ? `${time} ` : ""}${task}${text}`;
+  private *format(entries: Iterable<Entry>): Generator<Pick<Entry, "stream" | "text">> {
+    for (const entry of entries) {
+      const { time, task, stream, text } = entry;
+      const { open } = this;
+      this.open = text.endsWith("\n") ? undefined : entry;
+
+      const continues = open?.task === task && open.stream === stream;
+      if (open && !continues) yield { stream: open.stream, text: "\n" };
+      const header = this.showsTime && time ? `${time} ${task}` : task;
+      yield { stream, text: continues ? text : header + text };
+    }
   }
 }
 

@@ -5,7 +5,7 @@
 import type { ChildProcessWithoutNullStreams } from "node:child_process";
 
 import { addStackFlag } from "../../components/common/advice";
-import { announcedStack, EXIT_PROBLEM } from "../common/print";
+import { announcedStack, EXIT_PROBLEM, report } from "../common/print";
 import { eachOf, waitForExit } from "../common/process";
 import { Backlog } from "./backlog";
 import { type Entry, Printer, readEntries } from "./entries";
@@ -13,7 +13,12 @@ import { type Entry, Printer, readEntries } from "./entries";
 /** sshd allows ten sessions for each login. */
 const AT_A_TIME = 6;
 /** Docker waits without limit for a node that has stopped responding. */
-const SILENT_SECONDS = 20;
+const SILENT_SECONDS = 30;
+/** The first entry may take this many times longer, because a busy node searches its whole logs for `--since`. */
+const FIRST_ENTRY_FACTOR = 4;
+const SLOW_MS = 10_000;
+/** How many lines a task may write between both requests. Without a limit, Docker would read its whole log again. */
+const OVERLAP = "--tail=100000";
 const LOGS = ["docker", "service", "logs", "--timestamps"];
 
 /** The options of `docker service logs`. */
@@ -44,14 +49,17 @@ export class ServiceLogs {
 
   /** @returns the exit status. */
   public async print(ids: readonly string[]): Promise<number> {
-    const codes = await eachOf(ids, AT_A_TIME, id => this.readBacklog(id));
+    const slow = setTimeout(() => {
+      if (process.stderr.isTTY) report("waiting for the nodes to send their logs");
+    }, SLOW_MS);
+    const codes = await eachOf(ids, AT_A_TIME, id => this.readBacklog(id)).finally(() => clearTimeout(slow));
     const code = Math.max(0, ...codes);
     const printer = new Printer(this.options.timestamps ?? false);
     try {
       await printer.print(this.backlog.drain());
       await printer.print(this.messages);
       // A node that is down does not keep the others from being followed, but a refused option does.
-      const isRefused = this.messages.some(({ text }) => text.includes('invalid value for "since"'));
+      const isRefused = this.messages.some(({ text }) => /\b(since|tail)\b/.test(text));
       return this.options.follow && this.began.size > 0 && !isRefused ? await this.follow(printer) : code;
     } catch (error) {
       if ((error as NodeJS.ErrnoException).code !== "EPIPE") throw error;
@@ -64,15 +72,17 @@ export class ServiceLogs {
     const flags = [`--tail=${tail}`, ...(since === undefined ? [] : [`--since=${since}`])];
     const child = this.start(["sh", "-c", 'date +%s.%N; exec "$@"', "sh", ...LOGS, ...flags, id]);
 
+    let seconds = FIRST_ENTRY_FACTOR * this.silentSeconds;
     let timer: NodeJS.Timeout | undefined;
     const silence = new Error(
-      `warning: the log may be incomplete, because Docker has sent nothing for ${this.silentSeconds} s. \`digitalocean-swarm status\` shows whether a node is down\n`,
+      `warning: the log may be incomplete, because Docker has sent nothing for too long. Try a smaller --tail. \`digitalocean-swarm status\` shows whether a node is down\n`,
     );
     try {
       return await consume(child, entries => {
         for (const entry of entries) this.keep(id, entry);
+        if (entries.some(({ time }) => time)) seconds = this.silentSeconds;
         clearTimeout(timer);
-        timer = setTimeout(() => child.stdout.destroy(silence), this.silentSeconds * 1000).unref();
+        timer = setTimeout(() => child.stdout.destroy(silence), seconds * 1000).unref();
       });
     } catch (error) {
       if (error !== silence) throw error;
@@ -98,7 +108,7 @@ export class ServiceLogs {
     const pairs = [...this.began].map(([id, time]) => `--since=${time} ${id}`);
     const each = `echo ${pairs.join(" ")} | xargs -n 2 -P 0 "$@" || exit 1`;
     const isNew = (entry: Entry) => !entry.time || entry.time > (this.newest.get(sourceOf(entry)) ?? "");
-    return consume(this.start(["sh", "-c", each, "sh", ...LOGS, "--follow"]), entries =>
+    return consume(this.start(["sh", "-c", each, "sh", ...LOGS, OVERLAP, "--follow"]), entries =>
       printer.print(entries.filter(isNew)),
     );
   }

@@ -5,9 +5,9 @@ import { CommandFailed } from "../common/process";
 import type { Subject } from "../inspect/data";
 import { inspectFiles } from "../inspect/files";
 import { serviceIn } from "../inspect/services";
-import { withView } from "../inspect/swarm";
+import { type ServiceList, withView } from "../inspect/swarm";
 import type { Source } from "../pulumi/cli";
-import { managerNames } from "../pulumi/cluster";
+import { type Cluster, managerNames } from "../pulumi/cluster";
 import { clusterToChange } from "../pulumi/current-cluster";
 import { Manager } from "../remote/manager";
 import type { Session } from "../remote/session";
@@ -21,7 +21,6 @@ export async function main(source: Source, service: string): Promise<void> {
   const cluster = await clusterToChange(source);
   const { controlEndpoint: address, openPorts } = cluster;
   process.exitCode = await withView(cluster, "services", async (session, swarm, control) => {
-    const first = swarm.nodes.find(({ ID }) => ID === cluster.nodes[0]?.nodeId);
     const name = serviceIn(swarm, service).Spec.Name;
     const { error, hasHealthCheck } = await Manager.with(
       session,
@@ -31,8 +30,7 @@ export async function main(source: Source, service: string): Promise<void> {
         await refuseToDropFiles(session, name, containers);
         return manager.answer<Outcome>("go");
       },
-      // The first manager has the locks of deployments, so another one acts only while that one is down.
-      first?.Status.State === "ready" ? control : swarm.from,
+      swarm.from === control ? control : fallbackManager(cluster, swarm),
     );
     if (error) report(`error: ${error}`);
     else
@@ -41,6 +39,12 @@ export async function main(source: Source, service: string): Promise<void> {
       );
     return error ? EXIT_PROBLEM : 0;
   });
+}
+
+/** The first manager has the locks of deployments, so another one acts only while that one is down. */
+function fallbackManager({ nodes: [first] }: Cluster, { nodes, from }: ServiceList): string {
+  const isReady = nodes.some(({ ID, Status }) => ID === first?.nodeId && Status.State === "ready");
+  return first && isReady ? first.name : from;
 }
 
 /** Unlike `docker compose restart`, a swarm replaces the containers and their anonymous volumes. */

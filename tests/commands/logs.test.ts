@@ -53,11 +53,16 @@ test("the parts of a long line are joined, and a last line without a newline swa
   expect(stdout).toBe(line(1, "b", "fatal\n") + line(2, "a", "long\n"));
 });
 
+test("an unfinished line also ends before a line of the other stream", async () => {
+  const web = `${out(line(1, "a", "fatal"))} >&2; ${out(line(2, "b"))}`;
+  expect((await logs({ web })).texts).toBe("fatal 2");
+});
+
 test("following repeats nothing, and keeps a line that is older than another task's last", async () => {
   const later = out(line(3, "a"), line(2, "b"), line(4, "a"));
   const web = `if [[ $* == *--follow* ]]; then ${later}; else ${out(line(3, "a"), line(1, "b"))}; fi`;
   expect((await logs({ web }, { follow: true })).texts).toBe("1 3 2 4");
-  expect(fake.calls().at(-1)).toMatch(/--timestamps --follow --since=1798783200.000000001 web$/);
+  expect(fake.calls().at(-1)).toMatch(/--follow --since=1798783200.000000001 web$/);
 });
 
 test("Docker's error follows the lines that it has sent", async () => {

@@ -34,7 +34,8 @@ export async function orderedLogs(stack: DirectStack): Promise<void> {
       numbers,
       numbers.map((_, i) => i + 1),
     );
-  assert.match(await run(world, `logs ${name} --follow --since never`, 1), /never/);
+  for (const flag of ["since", "tail"])
+    assert.match(await run(world, `logs ${name} --follow --${flag} never`, 1), new RegExp(flag));
   await world.onControl(`docker service rm ${name}_a ${name}_b`);
 }
 

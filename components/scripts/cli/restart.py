@@ -55,6 +55,7 @@ def replace_tasks(stack: LiveStack, lock: DeploymentLock, service: Service) -> s
     name, spec = service.name, service.spec
     records = stack.history[-1].services if stack.history else {}
     plan = plan_partial(spec.stack, stack.swarm, stack.facts, records, {name: spec.forced()})
+    plan = replace(plan, is_restart=True)
     seconds = stack.request.seconds + int(plan.extra_seconds)
     order = "start-first" if spec.starts_first else "stop-first"
     reply({"progress": f"restarting {name} ({order}), and waiting up to {seconds} s until it is healthy"})

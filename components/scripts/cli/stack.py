@@ -1,5 +1,6 @@
 """Lets a command change a running stack with the checks of a deployment, but without Pulumi."""
 
+import errno
 import io
 import os
 import threading
@@ -133,6 +134,12 @@ def in_folder_of(stack: str) -> Iterator[None]:
 
     try:
         yield
+    except OSError as error:
+        if error.errno != errno.ENOSPC:
+            raise
+        raise Refusal(
+            "the manager's disk is full. `digitalocean-swarm status` says how to free it"
+        ) from error
     finally:
         return_to_user(*folder.glob("*"))
 

@@ -266,7 +266,7 @@ class Deployment:
         moved = {name for name, spec in self.fallback.items() if has_moved_files(spec)}
         if self.request.rollback:
             lines += self.roll_back(protected | moved)
-        elif not self.plan.is_partial:
+        elif not self.plan.is_restart:
             lines.append("Nothing was rolled back.")
         self.clean_up([], kept=protected | UNFINISHED.read())
         self.written_files.report()
@@ -278,7 +278,7 @@ class Deployment:
         forget_unused_records(inventory, self.plan.records, self.monitor.mounted)
         lines += report.running_now(self.monitor.services)
         text = "\n".join([*lines, *(report.cause(errors) if len(lines) > report.VISIBLE_LINES else [])])
-        self.console.fail(f"the deployment failed.\n{text}")
+        self.console.fail(text if self.plan.is_restart else f"the deployment failed.\n{text}")
 
     def roll_back(self, protected: frozenset[str]) -> Sequence[str]:
         before = self.swarm.services_of(self.request.name)

@@ -166,6 +166,8 @@ class Plan:
     warnings: Sequence[Notice] = ()
     # Whether the plan was made without a compose file. It leaves one-offs and networks to `pulumi up`.
     is_partial: bool = False
+    # Whether it is that of the command `restart`.
+    is_restart: bool = False
     # The plan for each service by name, including the temporary services that run `pre_start` steps.
     services: Mapping[str, ServicePlan] = field(default_factory=dict)
     # The services to remove once all others are healthy.

@@ -101,7 +101,10 @@ class StatusCheck:
 
     def still_failing(self, monitor: Monitor) -> list[str]:
         """Returns a line for each URL that failed before, and that this change has not repaired."""
-        found = failures(self.planned(monitor, self.already_failing))
+        urls = self.planned(monitor, self.already_failing)
+        found = failures(
+            [url for url in urls if not self.plan.is_restart or self.changes_behind(url.service)]
+        )
         # An open port that has never responded may not be for HTTP.
         urls = [
             url for url, status in found.items() if status or self.plan.services[url.service].spec.is_routed
