@@ -15,8 +15,8 @@ import { hasPulumiCli } from "../lab/drivers/cli";
 const ROOT = path.resolve(__dirname, "..");
 /** The versions to test. `node_modules` has the last SDK that runs on Node.js 20, so newer ones are tested here. */
 const NEWER = [
-  { node: "22.23.3", sdk: "3.270.0" },
-  { node: "24.21.0", sdk: "3.270.0" },
+  { node: "22.23.3", sdk: "3.280.0" },
+  { node: "24.21.0", sdk: "3.280.0" },
 ];
 /** The tests that make a graph and check it. */
 const TESTS = [

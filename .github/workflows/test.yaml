@@ -13,7 +13,7 @@ jobs:
     timeout-minutes: 45
     steps:
       # The upgrade tests need the released commits.
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v6
         with: { fetch-depth: 0 }
       - uses: ./.github/actions/setup
       - run: npm test
@@ -23,3 +23,11 @@ jobs:
         run: sudo --preserve-env env "PATH=$PATH" npm run check
       - name: Run the slow tests
         run: sudo --preserve-env env "PATH=$PATH" npm run test:slow
+  # The lock file has the last Pulumi SDK for Node.js 20, but users get a newer one.
+  newer-sdk:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 45
+    steps:
+      - uses: actions/checkout@v6
+      - uses: ./.github/actions/setup
+      - run: sudo --preserve-env env "PATH=$PATH" npm run test:nodes

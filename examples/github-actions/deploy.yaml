@@ -19,6 +19,9 @@ env:
   # For a state in the bucket that `backend.url` in Pulumi.yaml names:
   AWS_ACCESS_KEY_ID: ${{ secrets.AWS_ACCESS_KEY_ID }}
   AWS_SECRET_ACCESS_KEY: ${{ secrets.AWS_SECRET_ACCESS_KEY }}
+  # For a bucket at Google, the JSON key of a service account instead:
+  GOOGLE_CREDENTIALS: ${{ secrets.GOOGLE_CREDENTIALS }}
+  # For a state in a bucket, and for one that you have moved to Pulumi Cloud, which keeps its passphrase:
   PULUMI_CONFIG_PASSPHRASE: ${{ secrets.PULUMI_CONFIG_PASSPHRASE }}
 jobs:
   preview:
@@ -27,12 +30,12 @@ jobs:
     runs-on: ubuntu-latest
     timeout-minutes: 15
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v6
         # The whole history shows whether this checkout has the live commit.
         with: { fetch-depth: 0 }
-      - uses: actions/setup-node@v4
+      - uses: actions/setup-node@v6
         with: { node-version: 22 }
-      - uses: pulumi/actions@v6
+      - uses: pulumi/actions@v7
       - run: npm ci
       - run: pulumi preview --stack "$STACK" --diff
 
@@ -47,11 +50,11 @@ jobs:
       # Only for ghcr.io.
       packages: write
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v6
         with: { fetch-depth: 0 }
-      - uses: actions/setup-node@v4
+      - uses: actions/setup-node@v6
         with: { node-version: 22 }
-      - uses: pulumi/actions@v6
+      - uses: pulumi/actions@v7
       - name: Install
         run: |
           npm ci

@@ -3,9 +3,9 @@ description: Installs Node.js, the Pulumi CLI, Docker Compose and the project's 
 runs:
   using: composite
   steps:
-    - uses: actions/setup-node@v4
+    - uses: actions/setup-node@v6
       with: { node-version: 22, cache: npm }
-    - uses: pulumi/actions@v6
+    - uses: pulumi/actions@v7
     # The comparison with Compose needs version 5. Root runs the tests, so it goes on the PATH, not into a home folder.
     - run: |
         sudo curl --fail --silent --show-error --location --retry 3 --max-time 300 --output /usr/local/bin/docker-compose \

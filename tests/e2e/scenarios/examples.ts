@@ -119,9 +119,9 @@ export const EXAMPLES: readonly Scenario[] = [
     name: "example: one page shows every node's load, also that of a node that comes later",
     async run(world) {
       await world.destroy();
-      await provide(world, "prom/prometheus", "v3.5.0");
+      await provide(world, "prom/prometheus", "v3.13.5");
       await provide(world, "prom/node-exporter", "v1.9.1");
-      const cloudInit = awaiting("prom/prometheus:v3.5.0", "prom/node-exporter:v1.9.1");
+      const cloudInit = awaiting("prom/prometheus:v3.13.5", "prom/node-exporter:v1.9.1");
       await world.up({ managers: managers(1), workers: workers(1), cloudInit });
       await withApp(world, async app => {
         const readme = "../monitoring/README.md";
