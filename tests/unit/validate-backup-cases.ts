@@ -70,6 +70,7 @@ export const BACKUP_CASES: Record<string, Case[]> = {
     ),
     one("a storage with a path", "endpoint", "https://s3.example.com/x", /contains "x"/),
     one("no bucket", "bucket", "", `"" is not a bucket's name`),
+    one("a bucket with capitals", "bucket", "Shop-Files", /write it in lower case, as "shop-files"/),
     one("a prefix that ends in a slash", "prefix", "prod/", /^"prod\/" is not a path made of letters/),
     one("no key", "secretAccessKey", "", "is empty, or contains spaces"),
     one("a schedule of two lines", "schedule", "daily\nExecStart=x", /is not a schedule/),

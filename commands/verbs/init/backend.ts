@@ -104,7 +104,17 @@ function stateUrl(typed: string): string {
   if (bucket === undefined) return typed.replace(/^local$/i, HOME).replace(/^cloud$/i, CLOUD);
   if (!bucket) refuse(`add the bucket's name, as in ${typed.replace(/\/$/, "")}/BUCKET`);
   const { endpoint, region = DEFAULT_REGION } = readEndpoint({ endpoint: typed, bucket }, refuse);
+  // Google alters a header that Pulumi's S3 client signs: https://github.com/rclone/rclone/issues/6670
+  if (endpoint === "https://storage.googleapis.com") return `gs://${bucket}`;
   return `s3://${bucket}?endpoint=${endpoint}&region=${region}`;
+}
+
+function loginAdvice(url: string): string {
+  if (/^gs:|storage\.googleapis\.com/.test(url))
+    return ". A bucket at Google needs the URL gs://BUCKET, and `gcloud auth application-default login` or GOOGLE_CREDENTIALS in the environment";
+  return url.startsWith("s3:")
+    ? ". A bucket needs AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY in the environment"
+    : "";
 }
 
 function logIn(questions: Questions): Promise<string> {
@@ -124,9 +134,7 @@ function logIn(questions: Questions): Promise<string> {
       const flags = questions.isInteractive && url.startsWith("http") ? [] : ["--non-interactive"];
       return (await runInTerminal("pulumi", ["login", url, ...flags])) === 0
         ? url
-        : refuse(
-            `\`pulumi login\` has failed${url.startsWith("s3:") ? ". A bucket needs AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY in the environment" : ""}`,
-          );
+        : refuse(`\`pulumi login\` has failed${loginAdvice(url)}`);
     },
   });
 }

@@ -45,7 +45,7 @@ export function resolveStorage(
   const words = pulumi.all({
     endpoint: api.endpoint,
     region: api.apply(known => known.region ?? DEFAULT_REGION),
-    bucket: read("bucket", bucket, like(/^[a-z0-9][a-z0-9.-]{1,61}[a-z0-9]$/, "a bucket's name")),
+    bucket: read("bucket", bucket, checkBucket),
     prefix: read(
       "prefix",
       backup.prefix ?? own,
@@ -56,6 +56,13 @@ export function resolveStorage(
   });
   const storage = pulumi.secret(words.apply(known => JSON.stringify(known)));
   return { storage, schedule: reader.read(`${path}.schedule`, backup.schedule ?? "daily", readSchedule) };
+}
+
+/** Backblaze B2 shows a name with the capitals that it was given, but ignores their case. */
+function checkBucket(name: string, report: Report): void {
+  const lowerCase = name.toLowerCase();
+  if (!/^[a-z0-9][a-z0-9.-]{1,61}[a-z0-9]$/.test(lowerCase)) report(`"${name}" is not a bucket's name`);
+  else if (name !== lowerCase) report(`"${name}" has capitals: write it in lower case, as "${lowerCase}"`);
 }
 
 export function like(pattern: RegExp, what: string) {

@@ -89,6 +89,7 @@ test.each([
   ["local", undefined],
   ["cloud", "https://api.pulumi.com"],
   ["s3://state?region=eu-west-1", "s3://state?region=eu-west-1"],
+  ["https://storage.googleapis.com/state", "gs://state"],
   ["postgres://me:state-secret@db.example/state", undefined],
 ])("the state %s gives Pulumi.yaml the `backend.url` %s", async (state, url) => {
   await interview(PLAIN, {}, { state });
