@@ -7,6 +7,9 @@ services:
     stop_signal: SIGKILL
     configs: [{ source: page, target: /www/index.html }]
     ports: ["80:80"]
+    healthcheck:
+      test: [CMD, wget, -q, -O, /dev/null, "http://127.0.0.1/"]
+      interval: 5s
     deploy: { mode: global }
 
 configs:
