@@ -3,13 +3,14 @@ import * as assert from "node:assert/strict";
 import { readdirSync } from "node:fs";
 import * as path from "node:path";
 
+import { MANIFEST } from "../../../commands/common/package";
 import type { BackupList } from "../../../commands/verbs/volumes/backups";
 import { STATE_FORMAT } from "../../../components/last-state/format";
 import { pack } from "../../package/consumer";
 import { pageOf, provideProxy } from "../https";
 import { provide } from "../images/images";
 import { blockOf, runnableIn, VALUE } from "../reader";
-import type { Scenario } from "../scenario";
+import { inGate, type Scenario } from "../scenario";
 import { addToCompose, REPOSITORY, type Tutorial, withTutorial } from "../tutorial";
 import {
   databasePassword,
@@ -66,16 +67,19 @@ export const GUIDES: readonly Scenario[] = [
         for (const step of STEPS) await step(tutorial);
       }),
   },
-  {
-    name: "docs: a project of 0.6.0's init is upgraded without a restart, and its backups, job and alerts go on",
-    run: world =>
-      withTutorial(
-        world,
-        { source: `${REPOSITORY}#c2302c0a`, version: "0.6.0", registry: "chosen" },
-        upgrade,
-      ),
-  },
+  upgradeOf("0.6.0", "c2302c0a"),
+  inGate(upgradeOf("0.7.0", "b64a5605")),
 ];
+
+function upgradeOf(version: string, commit: string): Scenario {
+  return {
+    name: `docs: a project of ${version}'s init is upgraded without a restart, and its backups, job and alerts go on`,
+    run: world =>
+      withTutorial(world, { source: `${REPOSITORY}#${commit}`, version, registry: "chosen" }, tutorial =>
+        upgrade(tutorial, version),
+      ),
+  };
+}
 
 /** Lifts the account's limit, and gives workers the stand-ins for public images too. */
 async function prepareForWorkers({ world }: Tutorial): Promise<void> {
@@ -126,7 +130,7 @@ async function nothingIsLeft(tutorial: Tutorial): Promise<void> {
   assert.deepEqual(left, [UPGRADE]);
 }
 
-async function upgrade(tutorial: Tutorial): Promise<void> {
+async function upgrade(tutorial: Tutorial, version: string): Promise<void> {
   const { world, reader, storage, swarm, pings } = tutorial;
   const onHost = (command: string) => reader.run(`digitalocean-swarm ssh manager-0 ${command}`);
   const containers = () => onHost("docker ps --quiet -f name=shop_web -f name=shop_db -f name=ingress");
@@ -135,7 +139,7 @@ async function upgrade(tutorial: Tutorial): Promise<void> {
       .map(({ time }) => time)
       .sort();
   // Version 0.6.0 does not retry such a write.
-  storage.limitsWrites = false;
+  if (version === "0.6.0") storage.limitsWrites = false;
   await reader.follow("docs/first-site.md", "Look around");
   await addToCompose(
     reader,
@@ -144,13 +148,14 @@ async function upgrade(tutorial: Tutorial): Promise<void> {
   await reader.paste(
     "pulumi config set --path volumeBackups.schedule '*:0/2' && pulumi up && digitalocean-swarm volumes backup",
   );
-  assert.match(await swarm("--version"), /^0\.6\.0$/m);
+  assert.equal(await reader.run("digitalocean-swarm --version"), version);
   const [before, [oldBackup]] = [await containers(), await backups()];
 
   const [install = ""] = blockOf("README.md", "digitalocean-swarm init").split("\n");
   await reader.paste(install.replace("SOURCE", (await pack(world.dir)).file));
   await reader.follow(...UPGRADE);
   const upgraded = Date.now();
+  assert.equal(await reader.run("digitalocean-swarm --version"), MANIFEST.version);
   assert.equal(await reader.run("pulumi stack output stateFormat"), String(STATE_FORMAT));
   assert.match(await reader.run("pulumi stack output dockerHost"), /^ssh:/);
   await world.eventually(240, "two heartbeats", () => {
