@@ -30,7 +30,7 @@ export function writeSshFiles(dir: string, cluster: Cluster, prefix = ""): strin
 
 /** Adds to a configuration that the connection to one host stays open for two seconds after each command. */
 export function shareConnection(config: string, alias: string): void {
-  const socket = path.join(path.dirname(config), "s");
+  const socket = path.join(path.dirname(config), `@${alias}`);
   if (process.platform === "win32" || Buffer.byteLength(socket) > LONGEST_SOCKET_PATH) return;
   appendFileSync(
     config,

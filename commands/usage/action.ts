@@ -1,6 +1,7 @@
 import type { Command } from "commander";
 
 import type { Source } from "../pulumi/cli";
+import type { Checked, Verbs } from "./handlers";
 import { withStack } from "./options";
 
 type Handler = (source: Source, ...values: unknown[]) => Promise<void>;
@@ -9,8 +10,12 @@ type Handler = (source: Source, ...values: unknown[]) => Promise<void>;
  * Returns an action that calls a function of a file in verbs/ with the stack, the verb's arguments and its options. Only
  * then is the file loaded, because Pulumi's SDK or the compose parser would slow down every other verb.
  */
-export function verb(file: string, name = "main"): (this: Command) => Promise<void> {
-  return function () {
+export function verb<File extends keyof Verbs, Values extends unknown[], Name extends string = "main">(
+  file: File,
+  name?: Name,
+): (...values: Values) => Checked<Verbs[File], Name, Values>;
+export function verb(file: string, name = "main"): unknown {
+  return function (this: Command) {
     // eslint-disable-next-line @typescript-eslint/no-require-imports
     const handler = (require(`../verbs/${file}`) as Partial<Record<string, Handler>>)[name];
     if (!handler) throw new Error(`verbs/${file} does not export ${name}`);

@@ -1,5 +1,5 @@
 /** The options that several verbs share. */
-import { type Command, InvalidArgumentError } from "commander";
+import { InvalidArgumentError } from "commander";
 
 import { isProjectStack } from "../../components/common/pulumi-stacks";
 import { CommandFailed } from "../common/process";
@@ -15,20 +15,27 @@ export const CONFIG_FLAG = [
   "--config <file>",
   "read the configuration from a file with the output of `pulumi config --json --show-secrets`",
 ] as const;
+export const NODE_FLAG = [
+  "--node <name>",
+  "the node of the task; by default the first replica's node",
+] as const;
+export const USER_FLAG = [
+  "-u, --user <user>",
+  "the user name or ID to run as in the container; by default the service's own user",
+] as const;
 
 export function count(text: string): number {
   if (!/^[1-9]\d*$/.test(text)) throw new InvalidArgumentError("It must be a whole number of at least 1.");
   return Number(text);
 }
 
-export const withExecOptions = (command: Command): Command =>
-  command
-    .option("--node <name>", "the node of the task; by default the first replica's node")
-    .option(
-      "-u, --user <user>",
-      "the user name or ID to run as in the container; by default the service's own user",
-    )
-    .passThroughOptions();
+export const MAX_PORT = 65_535;
+
+export function tcpPort(text: string): number {
+  if (!/^[1-9]\d*$/.test(text) || Number(text) > MAX_PORT)
+    throw new InvalidArgumentError("It must be one TCP port of the container, such as 5432.");
+  return Number(text);
+}
 
 /** Adds a later `--stack` of the command line. @throws CommandFailed if it contradicts an earlier one. */
 export function withStack(source: Source, stack = source.stack): Source {

@@ -1,13 +1,23 @@
 /** The verbs and options of the CLI, in the order of its help. */
 import * as path from "node:path";
 
+import type { Command as TypedCommand } from "@commander-js/extra-typings";
 import { Command } from "commander";
 
 import { DEFAULT_IMAGE, DOCKER_MIRROR } from "../../components/nodes/args";
 import { MANIFEST, PACKAGE_ROOT } from "../common/package";
 import { verb } from "./action";
 import { addInit } from "./init";
-import { CONFIG_FLAG, count, JSON_FLAG, STACK_FLAG, withExecOptions, YES_FLAG } from "./options";
+import {
+  CONFIG_FLAG,
+  count,
+  JSON_FLAG,
+  NODE_FLAG,
+  STACK_FLAG,
+  tcpPort,
+  USER_FLAG,
+  YES_FLAG,
+} from "./options";
 import { addVolumes } from "./volumes";
 
 const SERVICE = "a service such as shop_web, or just web if only one stack has such a service";
@@ -15,7 +25,7 @@ const FOOTER = `
 Add --help after a command for its options. Messages refer to the manual in
 ${path.join(PACKAGE_ROOT, "docs")}`;
 
-export const program = new Command("digitalocean-swarm")
+const root = new Command("digitalocean-swarm")
   .description(
     "Inspects and manages a Docker Swarm. Run it in your Pulumi project's folder.\nTo deploy your application, or to change the cluster, run `pulumi up` there.",
   )
@@ -31,6 +41,9 @@ export const program = new Command("digitalocean-swarm")
     "--outputs <file>",
     "read the stack's outputs from a JSON file (- for stdin) instead of from Pulumi",
   );
+
+/** The same object, with types that follow the declared arguments and options. */
+export const program = root as unknown as TypedCommand;
 
 program.commandsGroup("Daily commands:");
 program
@@ -50,12 +63,25 @@ program
   .option("--since <time>", "only lines newer than this, such as 10m, or 2026-01-02T13:00:00")
   .option("-t, --timestamps", "show the time of each line")
   .action(verb("logs"));
-withExecOptions(program.command("exec"))
+program
+  .command("exec")
   .summary("runs a shell or a command in a container")
   .description("opens a shell in a task of a service, or runs a command in it")
   .argument("<service>", SERVICE)
   .argument("[command...]", "the command to run instead of a shell")
+  .option(...NODE_FLAG)
+  .option(...USER_FLAG)
+  .passThroughOptions()
   .action(verb("exec"));
+program
+  .command("forward")
+  .summary("opens a tunnel to a service, such as a database")
+  .description(
+    "forwards a port of 127.0.0.1 to a task of a service over SSH, until Ctrl-C; if that port is taken on this machine, it uses another",
+  )
+  .argument("<service>", SERVICE)
+  .argument("<port>", "the TCP port in the container, such as 5432", tcpPort)
+  .action(verb("forward/forward"));
 program
   .command("restart")
   .summary("restarts a service, and waits until it is healthy")
@@ -197,5 +223,5 @@ program
   )
   .action(verb("take-back"));
 
-for (const command of program.commands.flatMap(parent => [parent, ...parent.commands]))
+for (const command of root.commands.flatMap(parent => [parent, ...parent.commands]))
   if (!command.options.some(({ long }) => long === "--stack")) command.option(...STACK_FLAG);

@@ -1,4 +1,4 @@
-import type { Command } from "commander";
+import type { Command } from "@commander-js/extra-typings";
 
 import { verb } from "./action";
 import { JSON_FLAG, YES_FLAG } from "./options";
@@ -62,7 +62,7 @@ export function addVolumes(program: Command): void {
   addBackups(volumes);
 }
 
-function addBackups(volumes: Command): void {
+function addBackups(volumes: Command<[], { json?: true }>): void {
   volumes
     .command("backup")
     .description("backs up all data now, to the bucket of `volumeBackups`")

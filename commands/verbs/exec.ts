@@ -4,7 +4,7 @@ import { Command } from "commander";
 import { containerOf, serviceIn, withServices } from "../inspect/services";
 import type { Source } from "../pulumi/cli";
 import { currentCluster } from "../pulumi/current-cluster";
-import { refuseTrailingStack, STACK_FLAG, withExecOptions, withStack } from "../usage/options";
+import { NODE_FLAG, refuseTrailingStack, STACK_FLAG, USER_FLAG, withStack } from "../usage/options";
 
 const SHELL = ["sh", "-c", "command -v bash >/dev/null && exec bash || exec sh"];
 
@@ -51,13 +51,14 @@ export function splitCommand(
   words: readonly string[],
   nodes: readonly string[],
 ): { options: ExecOptions; command: string[] } {
-  const parser = withExecOptions(
-    new Command()
-      .exitOverride()
-      .helpOption(false)
-      .option(...STACK_FLAG)
-      .argument("[command...]"),
-  );
+  const parser = new Command()
+    .exitOverride()
+    .helpOption(false)
+    .option(...STACK_FLAG)
+    .option(...NODE_FLAG)
+    .option(...USER_FLAG)
+    .passThroughOptions()
+    .argument("[command...]");
   const { args: command } = parser.parse(words, { from: "user" });
   const [, node = ""] = /\0--node[\0=]([^\0]+)$/.exec(command.join("\0")) ?? [];
   if (!nodes.includes(node) || words.includes("--")) return { options: parser.opts(), command };

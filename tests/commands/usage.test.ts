@@ -61,6 +61,7 @@ const READING = [
   "status",
   "logs web",
   "exec web",
+  "forward db 5432",
   "ssh web-0",
   "topology",
   "volumes",
@@ -191,7 +192,7 @@ test("the daily verbs, except `status`, load no library but the parser of the co
   const script = `require("sucrase/register/ts");
     require("./commands/common/print");
     const before = new Set(Object.keys(require.cache));
-    for (const file of ["../usage/program", "logs", "exec", "restart", "run", "ssh", "volumes/volumes"]) require("./commands/verbs/" + file);
+    for (const file of ["../usage/program", "logs", "exec", "forward/forward", "restart", "run", "ssh", "volumes/volumes"]) require("./commands/verbs/" + file);
     console.log(Object.keys(require.cache).filter(file => !before.has(file)).join("\\n"));`;
   const loaded = execFileSync(process.execPath, ["-e", script], {
     cwd: path.join(__dirname, "../.."),

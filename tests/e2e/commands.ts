@@ -2,6 +2,7 @@ import * as assert from "node:assert/strict";
 import { randomUUID } from "node:crypto";
 import { rmSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
+import { createInterface } from "node:readline";
 
 import execa from "execa";
 
@@ -32,13 +33,15 @@ export interface CommandOptions {
   readonly cwd?: string;
   /** Presses Ctrl-C when the command has printed this on stderr. */
   readonly interruptAt?: RegExp;
+  /** Gets the first line on stdout. The command is interrupted when this has finished. */
+  readonly meanwhile?: (line: string) => Promise<void>;
 }
 
 /** Runs a command of `digitalocean-swarm` on the world's stack, as a user does. */
 export async function swarm(
   world: World,
   args: readonly string[],
-  { outputs = {}, env = {}, cwd = path.dirname(CLI), interruptAt }: CommandOptions = {},
+  { outputs = {}, env = {}, cwd = path.dirname(CLI), interruptAt, meanwhile }: CommandOptions = {},
 ): Promise<CommandResult> {
   const file = path.join(world.dir, `outputs-${randomUUID()}.json`);
   writeFileSync(file, JSON.stringify({ ...world.outputs, ...outputs }), { mode: 0o600 });
@@ -52,11 +55,23 @@ export async function swarm(
       detached: Boolean(interruptAt),
     });
     if (interruptAt) interrupt(child, interruptAt);
+    if (meanwhile) await afterFirstLine(child, meanwhile);
     const { exitCode, stdout, stderr } = await child;
     return { exitCode, stdout, stderr };
   } finally {
     rmSync(file);
   }
+}
+
+async function afterFirstLine(
+  child: execa.ExecaChildProcess,
+  act: (line: string) => Promise<void>,
+): Promise<void> {
+  const { stdout: input } = child;
+  assert.ok(input);
+  const line = new Promise<string>(resolve => createInterface({ input }).once("line", resolve));
+  const first = await Promise.race([line, child]);
+  if (typeof first === "string") await act(first).finally(() => child.kill("SIGINT"));
 }
 
 /** Like a terminal, this signals the whole process group. */

@@ -21,7 +21,7 @@ export async function move(
   source: Source,
   name: string,
   node: string,
-  { from }: ExportOptions,
+  { from }: Pick<ExportOptions, "from">,
 ): Promise<void> {
   await inSession(await clusterToChange(source), session => moveData(session, name, node, from));
 }
@@ -33,7 +33,7 @@ export async function exportArchive(source: Source, name: string, options: Expor
   await inSession(cluster, session => exportData(session, name, options, process.stdout));
 }
 
-export async function importArchive(source: Source, name: string, node?: string): Promise<void> {
+export async function importArchive(source: Source, name: string, node: string | undefined): Promise<void> {
   if (process.stdin.isTTY)
     throw new CommandFailed("this command reads a tar archive from stdin: add `<data.tar`");
   await inSession(await clusterToChange(source), session => importData(session, name, node, process.stdin));

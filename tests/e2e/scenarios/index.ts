@@ -24,6 +24,7 @@ import { FIRST_HOUR } from "./first-hour";
 import { FIRST_SHOP } from "./first-shop";
 import { FIXED_SETTINGS } from "./fixed-settings";
 import { FORMS } from "./forms";
+import { FORWARD } from "./forward";
 import { GROWTH } from "./growth";
 import { GUIDES } from "./guides";
 import { HOST_FIREWALLS } from "./host-firewalls";
@@ -102,6 +103,7 @@ const inParts = (scenarios: readonly Scenario[], size: number) =>
 export const GROUPS: readonly (readonly Scenario[])[] = [
   [
     RANDOM_EDITS,
+    inGate(FORWARD),
     ...[RELEASE_ORDER, RELEASE_FAILURES, ...VOLUME_RULES, ...LIFECYCLE_RULES].map(inGate),
     ...ROOM_AND_DRAINS,
     ...RULES_IN_PULUMI,

@@ -1,0 +1,57 @@
+import { CommandFailed, messageOf } from "../../common/process";
+import { containerOf, serviceIn } from "../../inspect/services";
+import { inspectSwarm } from "../../inspect/swarm";
+import type { Session } from "../../remote/session";
+import { type Container, Relay } from "./relay";
+
+/** A port of a service, whose task may be replaced. */
+export class Target {
+  /** Connections that fail together share one lookup. */
+  private lookup?: Promise<void>;
+
+  public constructor(
+    private readonly session: Session,
+    private readonly service: string,
+    private readonly port: number,
+    private container: Container,
+  ) {
+    session.ssh.share(container.node);
+  }
+
+  public get title(): string {
+    return `${this.service}:${this.port} on ${this.container.node}`;
+  }
+
+  /** Connects to the last known task, or else to the one that runs now. */
+  public async connect(): Promise<Relay> {
+    const tried = this.container.id;
+    try {
+      return await this.open();
+    } catch (error) {
+      this.lookup ??= this.findTask().finally(() => (this.lookup = undefined));
+      await this.lookup;
+      if (this.container.id === tried) throw error;
+      return this.open();
+    }
+  }
+
+  private open(): Promise<Relay> {
+    const { title } = this;
+    return Relay.open(this.session.ssh, this.container, this.port).catch((error: unknown) => {
+      throw new CommandFailed(
+        `cannot connect to ${title}: ${messageOf(error)}. Check the port, and \`digitalocean-swarm logs ${this.service}\``,
+      );
+    });
+  }
+
+  private async findTask(): Promise<void> {
+    const { cluster, ssh, report } = this.session;
+    const swarm = await inspectSwarm(cluster, ssh, "services");
+    const container = containerOf(cluster, swarm, serviceIn(swarm, this.service));
+    if (container.id === this.container.id) return;
+
+    this.container = container;
+    ssh.share(container.node);
+    report(`Now forwarding to another task: ${this.title}`);
+  }
+}
