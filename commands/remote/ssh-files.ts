@@ -1,4 +1,5 @@
 /** Writes the configuration, private keys and known_hosts file that the system's `ssh` needs to connect to a cluster. */
+import { createHash } from "node:crypto";
 import { appendFileSync } from "node:fs";
 import * as path from "node:path";
 
@@ -30,7 +31,8 @@ export function writeSshFiles(dir: string, cluster: Cluster, prefix = ""): strin
 
 /** Adds to a configuration that the connection to one host stays open for two seconds after each command. */
 export function shareConnection(config: string, alias: string): void {
-  const socket = path.join(path.dirname(config), `@${alias}`);
+  const name = createHash("sha256").update(alias).digest("hex").slice(0, 12);
+  const socket = path.join(path.dirname(config), name);
   if (process.platform === "win32" || Buffer.byteLength(socket) > LONGEST_SOCKET_PATH) return;
   appendFileSync(
     config,

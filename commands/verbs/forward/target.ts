@@ -29,7 +29,9 @@ export class Target {
       return await this.open();
     } catch (error) {
       this.lookup ??= this.findTask().finally(() => (this.lookup = undefined));
-      await this.lookup;
+      await this.lookup.catch((reason: unknown) => {
+        throw new CommandFailed(`${messageOf(error)}\n${messageOf(reason)}`);
+      });
       if (this.container.id === tried) throw error;
       return this.open();
     }
@@ -38,9 +40,7 @@ export class Target {
   private open(): Promise<Relay> {
     const { title } = this;
     return Relay.open(this.session.ssh, this.container, this.port).catch((error: unknown) => {
-      throw new CommandFailed(
-        `cannot connect to ${title}: ${messageOf(error)}. Check the port, and \`digitalocean-swarm logs ${this.service}\``,
-      );
+      throw new CommandFailed(`cannot connect to ${title}: ${messageOf(error)}`);
     });
   }
 

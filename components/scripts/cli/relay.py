@@ -15,6 +15,7 @@ from shared.engine import EngineError, Json, ask
 
 CONNECT_SECONDS = 5
 CHUNK_BYTES = 65536
+EXITED = "its task has exited"
 
 
 def main(container_id: str, port: str, greeting: str) -> None:
@@ -28,12 +29,13 @@ def main(container_id: str, port: str, greeting: str) -> None:
         threading.Thread(target=upload, args=[server], daemon=True).start()
         download(server)
     except (EngineError, OSError) as error:
-        sys.exit(str(error))
+        is_removed = isinstance(error, EngineError) and error.status == 404
+        sys.exit(EXITED if is_removed else str(error))
 
 
 def enter_network(pid: int) -> None:
     if not pid:
-        raise ConnectionError("its task has exited")
+        raise ConnectionError(EXITED)
     with open(f"/proc/{pid}/ns/net", "rb") as namespace:
         # `os.setns` needs Python 3.12.
         if ctypes.CDLL(None, use_errno=True).setns(namespace.fileno(), 0):
@@ -49,7 +51,7 @@ def addresses_of(container: Json) -> list[str]:
 
 
 def connect(addresses: list[str], port: int) -> socket.socket:
-    reason = f"nothing listens on TCP port {port} in its container"
+    reason = f"nothing listens on TCP port {port} in its container. Check the port, and the service's logs"
     for address in addresses:
         try:
             server = socket.create_connection((address, port), CONNECT_SECONDS)
