@@ -31,8 +31,9 @@ test("README.md links to every page of docs/", () => {
   expect(pages.filter(page => !listed.includes(page))).toEqual([]);
 });
 
-test("the README installs this version, and the changelog begins with it", () => {
-  expect(pageAt("README.md")).toContain(`~/digitalocean-swarm-${version}.tgz`);
+test("the manual installs this version, and the changelog begins with it", () => {
+  const tarballs = [...PAGES.values()].join().match(/digitalocean-swarm-[\d.]+tgz/g);
+  expect(new Set(tarballs)).toEqual(new Set([`digitalocean-swarm-${version}.tgz`]));
   expect(/^## (?!Unreleased)(.*)/m.exec(pageAt("CHANGELOG.md"))?.[1]).toBe(version);
 });
 
