@@ -13,6 +13,7 @@ import type { Scenario } from "../scenario";
 import { addToCompose, REPOSITORY, type Tutorial, withTutorial } from "../tutorial";
 import {
   databasePassword,
+  existingDump,
   hasBooks,
   largerDroplet,
   leavingColleague,
@@ -20,6 +21,7 @@ import {
   newLaptop,
   redirectWww,
   refusesOldKey,
+  secondRepository,
   staging,
 } from "./recipes";
 
@@ -39,9 +41,12 @@ const STEPS: readonly Step[] = [
   ({ reader, url }) => reader.follow("docs/alerts.md", undefined, [[VALUE, url]]),
   serviceAndJob,
   ...["production", "commands", "configure", "networking", "backups"].map(page => follow(page)),
+  follow("recipes", "A slow site"),
+  existingDump,
   redirectWww,
   databasePassword,
   moveState,
+  secondRepository,
   newLaptop,
   largerDroplet,
   follow("recipes", "More nodes"),

@@ -4,6 +4,7 @@ import * as path from "node:path";
 
 import execa from "execa";
 
+import { ask } from "../account-api";
 import { FIRST_PASSWORD } from "../first-example";
 import { failuresDuring, pageOf } from "../https";
 import { blockOf, PASSPHRASE, runnableIn, VALUE } from "../reader";
@@ -70,6 +71,38 @@ export async function databasePassword(tutorial: Tutorial): Promise<void> {
   ]);
   await logIn(tutorial, "$POSTGRES_PASSWORD");
   await assert.rejects(logIn(tutorial, FIRST_PASSWORD), /password authentication failed/);
+}
+
+/** The dump's table belongs to a user whom this database lacks, and replaces one with other rows. */
+export async function existingDump({ reader }: Tutorial): Promise<void> {
+  const sql = (text: string) =>
+    reader.run(
+      `digitalocean-swarm exec db psql --username postgres --no-align --tuples-only --command '${text}'`,
+    );
+  await sql("CREATE ROLE former; CREATE TABLE orders AS SELECT 7 AS id; ALTER TABLE orders OWNER TO former");
+  await reader.run("digitalocean-swarm exec db pg_dump --username postgres --format custom >~/old.dump");
+  await sql("DROP TABLE orders; DROP ROLE former; CREATE TABLE orders AS SELECT 1 AS id");
+
+  await reader.follow(PAGE, "An existing database dump");
+  assert.equal(await sql("TABLE orders"), "7");
+}
+
+export async function secondRepository({ world, reader, site, swarm }: Tutorial): Promise<void> {
+  const blog = "../../blog";
+  await reader.run(`mkdir -p ${blog}/deploy && cp ../Dockerfile ../page.sh ${blog} && touch ${blog}/POST`);
+  await reader.save(`${blog}/compose.yaml`, reader.adapted(blockOf(PAGE, "x-ports: [blog")));
+  await reader.save(`${blog}/deploy/index.js`, blockOf(PAGE, "clusterFromStack"));
+
+  const release = () => reader.follow(PAGE, "A second repository");
+  assert.deepEqual(await failuresDuring(site, "a second repository's first release", release), []);
+  assert.match(JSON.stringify(await ask(world, "GET", "domains/example.org/records")), /"name":"blog"/);
+  await world.eventually(120, "the blog's page", async () => {
+    assert.match(await pageOf({ ...site, name: "blog.example.org" }), /POST/);
+  });
+  assert.match(await swarm("releases blog"), /^blog +1 \(live\)/m);
+
+  await reader.paste("pulumi destroy --remove && cd -");
+  assert.doesNotMatch(await swarm("status"), /blog_site/);
 }
 
 export async function moveState({ reader, storage }: Tutorial): Promise<void> {
