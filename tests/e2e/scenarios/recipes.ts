@@ -99,7 +99,7 @@ export async function secondRepository({ world, reader, site, swarm }: Tutorial)
   await world.eventually(120, "the blog's page", async () => {
     assert.match(await pageOf({ ...site, name: "blog.example.org" }), /POST/);
   });
-  assert.match(await swarm("releases blog"), /^blog +1 \(live\)/m);
+  assert.match(await swarm("releases"), /^blog +1 \(live\)/m);
 
   await reader.paste("pulumi destroy --remove && cd -");
   assert.doesNotMatch(await swarm("status"), /blog_site/);
