@@ -35,7 +35,7 @@ export async function switchOf(
   return { turnsOn: balancerAddress !== undefined, balancerAddress: balancerAddress ?? other };
 }
 
-/** Returns the warning that says how long a switch interrupts the sites. */
+/** Returns the warning that says how long a switch interrupts the sites. The seconds are rounded from docs/benchmarks.md. */
 export function interruptionOf({ turnsOn }: Switch, hasDns: boolean, retrySeconds = RETRY_SECONDS): string {
   const duration = hasDns
     ? `for about ${turnsOn ? 10 : 30} s. Their address changes, so visitors whose DNS cache has the old one are cut off for up to ${TTL_SECONDS / 60} minutes more`

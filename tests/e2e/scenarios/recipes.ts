@@ -101,7 +101,7 @@ export async function secondRepository({ world, reader, site, swarm }: Tutorial)
   });
   assert.match(await swarm("releases"), /^blog +1 \(live\)/m);
 
-  await reader.paste("pulumi destroy --remove && cd -");
+  await reader.paste(`pulumi destroy --cwd ${blog}/deploy --remove`);
   assert.doesNotMatch(await swarm("status"), /blog_site/);
 }
 
