@@ -14,6 +14,7 @@ import { inGate, type Scenario } from "../scenario";
 import { addToCompose, REPOSITORY, type Tutorial, withTutorial } from "../tutorial";
 import {
   databasePassword,
+  existingDump,
   hasBooks,
   largerDroplet,
   leavingColleague,
@@ -21,6 +22,7 @@ import {
   newLaptop,
   redirectWww,
   refusesOldKey,
+  secondRepository,
   staging,
 } from "./recipes";
 
@@ -40,9 +42,12 @@ const STEPS: readonly Step[] = [
   ({ reader, url }) => reader.follow("docs/alerts.md", undefined, [[VALUE, url]]),
   serviceAndJob,
   ...["production", "commands", "configure", "networking", "backups"].map(page => follow(page)),
+  follow("recipes", "A slow site"),
+  existingDump,
   redirectWww,
   databasePassword,
   moveState,
+  secondRepository,
   newLaptop,
   largerDroplet,
   follow("recipes", "More nodes"),
