@@ -232,7 +232,7 @@ async function access(world: World, ann: Checkout, bob: Checkout): Promise<void>
       assert.match(await ann.run(`! digitalocean-swarm ${command}`), /digitalocean-swarm access allow/);
 
     const [, diagnostics = ""] = (await ann.run("pulumi preview")).split("Diagnostics:");
-    assert.equal(diagnostics.match(/did not respond within 3 s.*access allow/g)?.length, 1);
+    assert.equal(diagnostics.match(/could not ask the manager.*access allow/g)?.length, 1);
     assert.match(diagnostics, /lacks the live commit .*released by Bob/);
 
     await ann.run(`digitalocean-swarm access allow ${ADDRESSES.ann}; digitalocean-swarm logs web`);
