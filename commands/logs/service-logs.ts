@@ -13,12 +13,14 @@ import { type Entry, Printer, readEntries } from "./entries";
 /** sshd allows ten sessions for each login. */
 const AT_A_TIME = 6;
 /** Docker waits without limit for a node that has stopped responding. */
-const SILENT_SECONDS = 30;
+const SILENT_SECONDS = 15;
 /** The first entry may take this many times longer, because a busy node searches its whole logs for `--since`. */
 const FIRST_ENTRY_FACTOR = 4;
 const SLOW_MS = 10_000;
 /** How many lines a task may write between both requests. Without a limit, Docker would read its whole log again. */
 const OVERLAP = "--tail=100000";
+const STALLED =
+  "warning: the log may be incomplete, because Docker has not finished it. Ask for fewer lines, or check with `digitalocean-swarm status` whether a node is down\n";
 const LOGS = ["docker", "service", "logs", "--timestamps"];
 
 /** The options of `docker service logs`. */
@@ -68,27 +70,56 @@ export class ServiceLogs {
   }
 
   private async readBacklog(id: string): Promise<number> {
+    const code = await this.request(id, [], entry => {
+      this.keep(id, entry);
+      return true;
+    });
+    if (code !== undefined) return code;
+
+    // Docker may stall in a long log: https://github.com/moby/moby/issues/38640. A request that follows gets the rest.
+    const began = 1000 * Number(this.began.get(id));
+    const known = new Map(this.newest);
+    await this.request(id, ["--follow"], entry => {
+      const isOld = Date.parse(entry.time) <= began;
+      if (isOld && isAfter(known, entry)) this.keep(id, entry);
+      return isOld;
+    });
+    this.messages.push({
+      time: "",
+      task: "",
+      stream: "stderr",
+      text: addStackFlag(STALLED, announcedStack()),
+    });
+    return EXIT_PROBLEM;
+  }
+
+  /**
+   * @param take - Returns whether an entry belongs to the backlog.
+   * @returns the exit status, or nothing if no such entry has come for too long.
+   */
+  private async request(
+    id: string,
+    more: readonly string[],
+    take: (entry: Entry) => boolean,
+  ): Promise<number | undefined> {
     const { tail, since } = this.options;
-    const flags = [`--tail=${tail}`, ...(since === undefined ? [] : [`--since=${since}`])];
+    const flags = [`--tail=${tail}`, ...(since === undefined ? [] : [`--since=${since}`]), ...more];
     const child = this.start(["sh", "-c", 'date +%s.%N; exec "$@"', "sh", ...LOGS, ...flags, id]);
 
-    let seconds = FIRST_ENTRY_FACTOR * this.silentSeconds;
+    const silence = new Error("silence");
+    const giveUpIn = (seconds: number) =>
+      setTimeout(() => child.stdout.destroy(silence), 1000 * seconds).unref();
     let timer: NodeJS.Timeout | undefined;
-    const silence = new Error(
-      `warning: the log may be incomplete, because Docker has sent nothing for too long. Try a smaller --tail. \`digitalocean-swarm status\` shows whether a node is down\n`,
-    );
     try {
       return await consume(child, entries => {
-        for (const entry of entries) this.keep(id, entry);
-        if (entries.some(({ time }) => time)) seconds = this.silentSeconds;
+        timer ??= giveUpIn(FIRST_ENTRY_FACTOR * this.silentSeconds);
+        if (!entries.filter(take).some(({ time }) => time)) return;
         clearTimeout(timer);
-        timer = setTimeout(() => child.stdout.destroy(silence), seconds * 1000).unref();
+        timer = giveUpIn(this.silentSeconds);
       });
     } catch (error) {
       if (error !== silence) throw error;
-      const text = addStackFlag(silence.message, announcedStack());
-      this.messages.push({ time: "", task: "", stream: "stderr", text });
-      return EXIT_PROBLEM;
+      return undefined;
     } finally {
       clearTimeout(timer);
     }
@@ -107,7 +138,7 @@ export class ServiceLogs {
     // `docker service logs` accepts only one service.
     const pairs = [...this.began].map(([id, time]) => `--since=${time} ${id}`);
     const each = `echo ${pairs.join(" ")} | xargs -n 2 -P 0 "$@" || exit 1`;
-    const isNew = (entry: Entry) => !entry.time || entry.time > (this.newest.get(sourceOf(entry)) ?? "");
+    const isNew = (entry: Entry) => !entry.time || isAfter(this.newest, entry);
     return consume(this.start(["sh", "-c", each, "sh", ...LOGS, OVERLAP, "--follow"]), entries =>
       printer.print(entries.filter(isNew)),
     );
@@ -115,6 +146,8 @@ export class ServiceLogs {
 }
 
 const sourceOf = ({ stream, task }: Entry): string => stream + task;
+const isAfter = (newest: ReadonlyMap<string, string>, entry: Entry): boolean =>
+  entry.time > (newest.get(sourceOf(entry)) ?? "");
 
 /** Passes on the entries that a program prints, and returns its exit status. */
 async function consume(

@@ -12,6 +12,8 @@ import { markdownTable, median, spread } from "./table";
 
 const UP = "pulumi up --yes";
 const OUTPUTS = "pulumi stack output --json --show-secrets >/dev/null";
+/** With this variable, Node.js parses all certificates at its start. Only `status` needs the lab's authority. */
+const NO_LAB_CA = "env -u NODE_EXTRA_CA_CERTS";
 const IN_WEB = "docker exec $(docker ps --quiet --latest --filter name=shop_web --filter status=running)";
 
 interface Case {
@@ -76,13 +78,13 @@ async function commandCases(example: Example): Promise<Case[]> {
     {
       title: "`logs`",
       rounds: 7,
-      command: "digitalocean-swarm logs db",
+      command: `${NO_LAB_CA} digitalocean-swarm logs db`,
       baseline: `${OUTPUTS} && ${ssh("docker service logs --tail 100 shop_db")}`,
     },
     {
       title: "`exec`",
       rounds: 7,
-      command: "digitalocean-swarm exec web true",
+      command: `${NO_LAB_CA} digitalocean-swarm exec web true`,
       baseline: `${OUTPUTS} && ${ssh(`${IN_WEB} true`)}`,
     },
     {

@@ -70,9 +70,14 @@ test("Docker's error follows the lines that it has sent", async () => {
   expect(result).toMatchObject({ code: 1, both: `${prefix("a")}1\nincomplete\n` });
 });
 
-test("a log that hangs is given up", async () => {
-  const { code, stderr } = await logs({ web: "exec sleep 600" }, {}, 0.1);
-  expect([code, stderr]).toEqual([1, expect.stringContaining("may be incomplete")]);
+test("the rest of a log that stalls is requested again, and it is then followed", async () => {
+  const web = `case $* in
+    *--since*) ${out(line(2, "a"), line(3, "a"))} ;;
+    *--follow*) ${out(line(1, "a"), line(2, "a"))} ;;
+    *) ${out(line(1, "a"))}; exec sleep 600 ;;
+  esac`;
+  const { texts, both } = await logs({ web }, { follow: true }, 3);
+  expect([texts, both]).toEqual(["1 2 3", expect.stringMatching(/2\nwarning: the log may be incomplete/)]);
 });
 
 test("any bytes survive, wherever the network splits them", async () => {

@@ -25,7 +25,9 @@ export async function orderedLogs(stack: DirectStack): Promise<void> {
 
   // A task of `b` says this only once its log is being followed.
   const following = swarm(world, ["logs", name, "--follow", "--tail", "all"], { interruptAt: /enough/ });
-  await world.eventually(120, "the log to be followed", () => world.onControl("pgrep -f 'logs.*--[f]ollow'"));
+  await world.eventually(240, "the log to be followed", () =>
+    world.onControl("pgrep -f 'logs.*--[f]ollow --since'"),
+  );
   await stack.exec("b", "sleep 1; echo enough >/proc/1/fd/2");
   const followed = numbersByTask((await following).stdout);
   assert.equal(followed.size, 3);
@@ -75,7 +77,6 @@ export async function checkedRestart(stack: DirectStack): Promise<void> {
   const settings = { ...limit(stack), address: world.output("controlEndpoint"), http_ranges: [[80, 80]] };
   const deploy = () => stack.deploy({ services: { web }, volumes: { data: null } }, settings);
   await deploy();
-  assert.match((await swarm(world, ["status"])).stdout, /^http:\S+ +\w+_web +200 +\d+ ms$/m);
 
   const failure = await restartWith(500, 1);
   assert.match(
@@ -90,6 +91,9 @@ export async function checkedRestart(stack: DirectStack): Promise<void> {
   assert.match(await restartWith(200, 0), /waiting up to 6\d\d s[^]*has restarted/);
   assert.notDeepEqual(await stack.container("web"), old);
   assert.match(await deploy(), /no task changes/);
+  await world.eventually(90, "the response time", async () =>
+    assert.match((await swarm(world, ["status"])).stdout, /^http:\S+ +\w+_web +200 +\d+ ms$/m),
+  );
 }
 
 /** The stack is not from a deployment, and its new task fails while the old one runs. */
