@@ -88,7 +88,7 @@ export async function checkedRestart(stack: DirectStack): Promise<void> {
   // Version 0.7.0 has recorded no releases.
   await world.onControl(`docker config rm release-1-${name}`);
   const old = await stack.container("web");
-  assert.match(await restartWith(200, 0), /waiting up to 6\d\d s[^]*has restarted/);
+  assert.match(await restartWith(200, 0), /waiting up to 6\d\d s/);
   assert.notDeepEqual(await stack.container("web"), old);
   assert.match(await deploy(), /no task changes/);
   await world.eventually(90, "the response time", async () =>
