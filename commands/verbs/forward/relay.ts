@@ -43,7 +43,10 @@ export class Relay {
 
   /** Copies data in both directions until the connection ends. @throws CommandFailed if it breaks at the far end. */
   public async serve(client: Socket): Promise<void> {
-    if (client.destroyed) return this.close();
+    if (client.destroyed) {
+      this.close();
+      return;
+    }
     client.once("error", () => this.close());
     client.pipe(this.child.stdin);
     this.child.stdout.pipe(client);

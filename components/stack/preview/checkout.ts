@@ -1,6 +1,6 @@
 /** Compares the checkout with the commit that is live. */
-import { git, type Origin } from "../../common/git";
 import { printable } from "../../common/advice";
+import { git, type Origin } from "../../common/git";
 import type { LiveRelease } from "./live";
 
 /** Only warns, because a rebase or a squash merge also drops a commit. */
