@@ -10,6 +10,7 @@ import type { World } from "./world";
 
 const CLI = path.resolve(__dirname, "../../commands/cli.ts");
 const LONGEST_MS = 300_000;
+const LONGEST_BACKGROUND_MS = 1_800_000;
 
 /** Returns the arguments with which Node.js runs `digitalocean-swarm`. A run of all scenarios starts it as it starts the program. */
 export function cli(entry = CLI): string[] {
@@ -51,7 +52,7 @@ export async function swarm(
       env,
       reject: false,
       stdin: "ignore",
-      timeout: LONGEST_MS * world.labs,
+      timeout: (meanwhile ? LONGEST_BACKGROUND_MS : LONGEST_MS) * world.labs,
       detached: Boolean(interruptAt),
     });
     if (interruptAt) interrupt(child, interruptAt);

@@ -57,6 +57,15 @@ test.each([
   expect(world.get("shop-stack-deploy").inputs.stdin).toContain(`"hidden":${hidden}`);
 });
 
+test.each([true, false])("the demo's stack causes no warning (preview: %s)", async isPreview => {
+  const hello = await helloStack();
+  const world = await startRecording({ preview: isPreview });
+  new SwarmStack("hello", { cluster, ...hello });
+  await quiet();
+  expect(world.get("hello-stack-deploy").inputs.stdin).toContain('"healthcheck"');
+  expect(world.warnings).toEqual([]);
+});
+
 test("the messages of the demo's stack show the name of its image", async () => {
   const stacks = { hello: await helloStack() };
   const world = await startRecording();
