@@ -29,7 +29,7 @@ export async function previewRelease(
 
   const history = await context.history;
   const [live, after, sources, isKept] = await Promise.all([
-    liveRelease(name, history.login),
+    liveRelease(name, history.login, known(pulumi.all([attempt, context.connection]))),
     known(snapshot),
     known(plan.sources),
     isUnchanged(context, attempt),
@@ -66,8 +66,9 @@ async function isUnchanged(context: StackContext, attempt: pulumi.Output<string>
 }
 
 function headingOf(hasFailed: boolean, rollback?: LiveRelease): string {
-  if (rollback) return `compared with release ${String(rollback.deployed)}, this release`;
-  return hasFailed ? "the last release failed. Compared with what ran before, this release" : "this release";
+  const baseline = rollback ? `release ${String(rollback.deployed)}` : "what ran before";
+  if (hasFailed) return `the last release failed. Compared with ${baseline}, this release`;
+  return rollback ? `compared with ${baseline}, this release` : "this release";
 }
 
 function rollbackHolds(stack: string, { restores = 0, deployed = 0 }: LiveRelease): string {
