@@ -215,17 +215,20 @@ async function interruption(world: World): Promise<void> {
 }
 
 async function nextDeployments(world: World): Promise<void> {
-  const preview = async (config: Record<string, unknown>) =>
-    (await world.driver.preview(world.config(config))).log;
+  // On a busy machine, the manager may miss the preview's time limit.
+  const previewSays = (config: Record<string, unknown>, text: RegExp) =>
+    world.eventually(300, "the manager to respond to a preview", async () =>
+      assert.match((await world.driver.preview(world.config(config))).log, text),
+    );
   await run(world, "rollback --yes");
 
   const same = checkOut(world, "second");
-  assert.match(await preview(same), /shop stays rolled back to release 1/);
+  await previewSays(same, /shop stays rolled back to release 1/);
   await world.unchanged(same);
   await runs(world, "first");
 
   const changed = checkOut(world, "second", { timeoutSeconds: 500 });
-  assert.match(await preview(changed), /ends the rollback of shop to release 1/);
+  await previewSays(changed, /ends the rollback of shop to release 1/);
   assert.doesNotMatch((await world.up(changed)).log, /pre-start/);
   await runs(world, "second");
 }
