@@ -214,7 +214,8 @@ async function namesStaging({ reader, swarm }: Tutorial): Promise<void> {
   ]);
   assert.match(question, /Continue in the Pulumi stack staging\?/);
 
-  const breakPage = `docker exec {} sed -i "1a echo Status: 500 Error" cgi-bin/index.cgi`;
+  // The health check must keep passing, or the swarm replaces the containers.
+  const breakPage = `docker exec {} sh -c "sed -i s/shop.example/staging.example/ cgi-bin/index.cgi; touch /broken"`;
   await swarm(`ssh --stack staging manager-0 'docker ps -q -f name=shop_web | xargs -I {} ${breakPage}'`);
   assert.match(
     await swarm("status --stack staging", 1),
