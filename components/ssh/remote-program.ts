@@ -56,6 +56,9 @@ export class RemoteProgram {
     this.child.stdin.on("error", () => undefined);
     this.lines = createInterface({ input: this.child.stdout })[Symbol.asyncIterator]();
 
+    // The keys are not needed after the login, and a killed process could not remove them.
+    this.child.stdout.once("data", () => rmSync(this.dir, { recursive: true, force: true }));
+
     let stderr = "";
     this.child.stderr.on("data", (chunk: Buffer) => (stderr = (stderr + chunk.toString()).slice(-2000)));
     this.exit = new Promise(resolve => {
@@ -79,8 +82,7 @@ export class RemoteProgram {
       timer = setTimeout(() => setImmediate(giveUp), seconds * 1000);
     });
     const line = await Promise.race([this.nextLine(), timeout]).finally(() => clearTimeout(timer));
-    // The keys are not needed after the login, and a killed process could not remove them.
-    rmSync(this.dir, { recursive: true, force: true });
+
     return JSON.parse(line) as Response;
   }
 

@@ -2,7 +2,7 @@
 import { isHostName } from "../../../components/network/ingress";
 import { quoted } from "../../../components/stack/compose/load/env-lines";
 import { isOptional } from "../../../components/stack/compose/load/variables";
-import { assign, newSetting, type Value } from "./draft/assign";
+import { assign, newSetting, openedCopies, type Value } from "./draft/assign";
 import type { Draft } from "./draft/draft";
 import { type Change, type Finding, namesOf } from "./draft/finding";
 import { allSettingsOf, servicesOf, type Setting, settingsOf } from "./draft/settings";
@@ -13,6 +13,9 @@ import { type Password, replacementOf, weakPasswords } from "./review/passwords"
 import { announce } from "./review/review";
 import { randomSecret } from "./review/secrets";
 import { isDataStore } from "./site/fronts";
+
+const QUOTE_IN_FILE =
+  "libraries disagree on a quote in an env file. Write this value into your own file instead";
 
 /** Pulumi masks an encrypted value wherever it occurs in a message, so what is plainly no secret stays plain. */
 function isSecret(name: string, value: string, { application, view }: Draft): boolean {
@@ -54,6 +57,8 @@ export async function askVariables(questions: Questions, draft: Draft): Promise<
     isSecret: !isOptional(name),
     byDefault: isRandom ? "random" : otherDefault,
     parse(typed) {
+      if (typed.includes("'") && openedCopies(draft).some(file => draft.envFiles.includes(file)))
+        refuse(QUOTE_IN_FILE);
       if (typed === "empty") return mayBeEmpty ? "" : refuse(`${name} must not be empty`);
       return typed === "random" ? randomFor(name) : typed;
     },
@@ -181,8 +186,7 @@ function typedValue(typedName: string, typed: string, draft: Draft): Finding {
     refuse("a build argument cannot be secret. Leave it, and pass the value with `build.secrets`");
 
   const edit = assign(settings, { value, isSecret: !isInBuild && isSecret(name, value, draft) }, draft);
-  if (value.includes("'") && edit.changes.some(({ kind }) => kind === "edit-line"))
-    refuse("libraries disagree on a quote in an env file. Write this value into your own file instead");
+  if (value.includes("'") && edit.changes.some(({ kind }) => kind === "edit-line")) refuse(QUOTE_IN_FILE);
   return {
     where: namesOf(servicesOf(settings)),
     what: `${name} differs in production`,

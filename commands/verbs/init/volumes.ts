@@ -57,7 +57,8 @@ export async function askVolumes(questions: Questions, start: Draft): Promise<Dr
     byDefault: [...new Set([...proposed, ...databases])].join(", ") || "none",
     parse(typed) {
       const wanted = isNone(typed) ? [] : itemsOf(typed).flatMap(item => foldersAt(item, folders));
-      return wanted.map(data => volumeAt(data, draft)).reduce(apply, draft);
+      const keys = volumeKeys(wanted, draft);
+      return wanted.map(data => volumeAt(data, keys.get(data.folder) ?? "", draft)).reduce(apply, draft);
     },
   });
   return announce(draft, changed);
@@ -114,10 +115,17 @@ async function askRemaining(
 }
 
 /** Services that had the same local folder share its volume. */
-function volumeAt({ service, folder, target }: CodeFolder, draft: Draft): Finding {
-  let source = keyOf(path.relative(draft.folder, folder));
-  while (source in draft.view.compose.file.volumes) source += "-files";
+function volumeKeys(wanted: readonly CodeFolder[], draft: Draft): Map<string, string> {
+  const keys = new Map<string, string>();
+  for (const folder of new Set(wanted.map(data => data.folder))) {
+    let key = keyOf(path.relative(draft.folder, folder));
+    while (key in draft.view.compose.file.volumes || [...keys.values()].includes(key)) key += "-files";
+    keys.set(folder, key);
+  }
+  return keys;
+}
 
+function volumeAt({ service, folder, target }: CodeFolder, source: string, draft: Draft): Finding {
   const todo = [`Mount the volume ${draft.application.name}_${source} at ${target}`];
   const changes: Change[] = [
     { kind: "add-mount", keys: service.keys, mount: { type: "volume", source, target } },

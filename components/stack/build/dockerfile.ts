@@ -218,12 +218,18 @@ function copyFromContext(stage: Stage, words: readonly string[], context: string
 
 function copyFromStage(stage: Stage, words: readonly string[], other: Stage): void {
   const destination = path.resolve(stage.workdir, words.at(-1) ?? "");
-  stage.runs = [...new Set([...stage.runs, ...other.runs])];
-  stage.inputs = [...new Set([...stage.inputs, ...other.inputs, ...other.copies])];
+  stage.runs = distinct([...stage.runs, ...other.runs]);
+  stage.inputs = distinct([...stage.inputs, ...other.inputs, ...other.copies]);
   for (const source of words.slice(0, -1).map(word => path.resolve("/", word)))
     for (const { from, to } of [...other.copies])
       if (isInside(to, source))
         stage.copies.push({ from, to: path.join(destination, path.relative(source, to)) });
       else if (isInside(source, to))
         stage.copies.push({ from: path.join(from, path.relative(to, source)), to: destination });
+  stage.copies = distinct(stage.copies);
 }
+
+/** Without this, each stage that copies from its own parent would double the lists. */
+const distinct = <T>(items: readonly T[]): T[] => [
+  ...new Map(items.map(item => [JSON.stringify(item), item])).values(),
+];

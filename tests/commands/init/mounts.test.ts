@@ -152,3 +152,8 @@ describe("after `init`", () => {
     expect(printed).toContain("Production does not see later edits");
   });
 });
+
+test("two folders with one name get a volume each", async () => {
+  await interview({ "compose.yaml": built("volumes: [.:/app]") }, {}, { volumes: "/app/data,/data" });
+  expect(printed).toMatch(/shop_data at \/app\/data[^]*shop_data-files at \/data/);
+});

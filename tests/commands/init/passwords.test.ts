@@ -109,3 +109,12 @@ test("a URL that the user names is not replaced by the bare password", async () 
   );
   expect(containers.web?.environment).toEqual({ DATABASE_URL: "postgres://db/shop" });
 });
+
+test("a password stays if a backup tool has it under an unknown name", async () => {
+  const db = "db: { image: postgres, environment: [POSTGRES_PASSWORD=hunter2] },";
+  const backup = "dump: { image: postgres-backup, depends_on: [db], environment: [PASSWORD=hunter2] },";
+  const { containers } = await interview({
+    "compose.yaml": built("environment: [DB_PASSWORD=hunter2]", db + backup),
+  });
+  expect(containers.db?.environment.POSTGRES_PASSWORD).toBe("hunter2");
+});

@@ -124,7 +124,9 @@ export const hasSameLayout = ({ service, folder }: CodeFolder): boolean =>
 /** Returns `SERVICE:FOLDER` for a SQLite database outside the code that has no volume. */
 export function databaseFolderOf({ service, target }: CodeFolder, draft: Draft): string | undefined {
   const folder = path.dirname(sqliteOf(service, draft)?.file ?? "/");
-  const isApart = !isInside(folder, target) && !isInside(target, folder) && /^[\w/.-]+$/.test(folder);
+  const code = [target, codeFolderOf(service)?.target ?? target];
+  const isApart =
+    code.every(root => !isInside(folder, root) && !isInside(root, folder)) && /^[\w/.-]+$/.test(folder);
   return isApart && !isKept(folder, service) ? `${service.name}:${folder}` : undefined;
 }
 

@@ -119,7 +119,18 @@ function reachesClients(server: Setting, uses: readonly Setting[], draft: Draft)
   const others = draft.view.services.filter(
     service => !isDataStore(service) && !PROXY.test(service.software),
   );
-  return others.some(isInformed) && others.filter(connects).every(isInformed);
+  // A proxy or a backup tool need not log in, but it does if it has the password under any name.
+  const hasValue = ({ name, environment }: ServiceView) =>
+    name !== server.service.name &&
+    Object.entries(environment).some(
+      ([key, value]) => value && value === server.value && /pass|ps?w/i.test(key),
+    );
+  const clients = draft.view.services.filter(
+    service =>
+      connects(service) &&
+      (others.includes(service) || (hasValue(service) && !servicesOf(uses).includes(service))),
+  );
+  return others.some(isInformed) && clients.every(isInformed);
 }
 
 /** Generates a password, and passes it to all its uses from one variable. */

@@ -65,7 +65,7 @@ def may_be_database(spec: ServiceSpec, service: ServiceRecord) -> bool:
     if spec.defines_job or not has_lasting_files(spec.body):
         return False
     # A role is derived from the data on a node, and says nothing about other volumes.
-    if not spec.data and not (spec.takes_requests or service.needs):
+    if not spec.data and not spec.is_routed:
         return True
     return Role[service.role].may_be_database(service.is_built)
 
