@@ -46,7 +46,9 @@ def add_stack_flag(message: str) -> str:
     if not STACK_FOR_ADVICE:
         return message
     return "\n".join(
-        line if line.lstrip().startswith("| ") else re.sub(COMMAND, rf"\g<0> --stack {STACK_FOR_ADVICE}", line)
+        line
+        if line.lstrip().startswith("| ")
+        else re.sub(COMMAND, rf"\g<0> --stack {STACK_FOR_ADVICE}", line)
         for line in message.split("\n")
     )
 
