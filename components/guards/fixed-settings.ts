@@ -2,8 +2,7 @@
 import type { Findings } from "../account/findings";
 import { type Fault, raise, UserError } from "../common/errors";
 import { known } from "../common/run";
-import { clusterNamesIn } from "../last-state/cluster";
-import { lastState } from "../last-state/read";
+import { lastClusterNames } from "../last-state/last-cluster";
 import type { RunningSettings } from "../last-state/settings";
 import type { Wanted } from "./wanted";
 
@@ -13,7 +12,7 @@ const TAKE_BACK = "`digitalocean-swarm take-back`";
 
 /** @throws UserError if the stack's configuration renames the cluster, which would delete the cluster and its data. */
 export async function refuseOtherName(name: string): Promise<void> {
-  const names = clusterNamesIn(await lastState());
+  const names = await lastClusterNames();
   if (names[0] !== undefined && !names.includes(name))
     raise("Stack configuration", [
       {

@@ -8,8 +8,7 @@ import { Account } from "../account/account";
 import { checkSameName } from "../account/checks";
 import { Findings } from "../account/findings";
 import { log } from "../common/log";
-import { clusterIn } from "../last-state/cluster";
-import { lastState } from "../last-state/read";
+import { lastCluster } from "../last-state/last-cluster";
 import { lastSwarm } from "../last-state/swarm";
 import type { MissingVolume } from "../nodes/missing-volumes";
 import { missingVolumes, warnOfDroplets } from "./console-changes";
@@ -41,7 +40,7 @@ export async function runPreflightChecks(
 ): Promise<PreflightResult> {
   const account = new Account(opts);
   const [last, swarm, droplets] = await Promise.all([
-    lastState().then(state => clusterIn(state, name)),
+    lastCluster(name),
     lastSwarm(name),
     account.droplets(),
     refuseNewerState(),

@@ -157,3 +157,8 @@ function mountRecords(state: LastState): Map<string, MountRecord> {
       ),
   );
 }
+
+/** Returns the logins with which the stacks were deployed. */
+export async function lastLogins(): Promise<LastLogin[]> {
+  return stacksIn(await lastState()).flatMap(({ login }) => login ?? []);
+}

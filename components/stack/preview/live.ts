@@ -3,8 +3,7 @@ import { ALLOW_ACCESS, printable } from "../../common/advice";
 import type { Origin } from "../../common/git";
 import { log } from "../../common/log";
 import { deferred, hasEngine, oncePerRun } from "../../common/run";
-import { stacksIn } from "../../last-state/commands";
-import { lastState } from "../../last-state/read";
+import { lastLogins } from "../../last-state/stacks";
 import { type Login, NO_CONNECTION, RemoteError, RemoteProgram } from "../../ssh/remote-program";
 
 const SECONDS = 3;
@@ -43,7 +42,7 @@ const keyOf = ({ host, port = 22, proxy }: Login): string => `${host} ${port} ${
 
 /** Each manager is asked once, and all at the same time, so that the waits do not add up. */
 const queries = oncePerRun(async () => {
-  const logins = stacksIn(await lastState()).flatMap(({ login }) => login ?? []);
+  const logins = await lastLogins();
   const managers = new Map(logins.map(login => [keyOf(login), login]));
   return new Map([...managers].map(([key, login]) => [key, releasesOn(login)]));
 });
