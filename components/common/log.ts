@@ -17,7 +17,7 @@ export function stackForAdvice(): string | undefined {
   const folder = path.resolve(pulumi.runtime.getRootDirectory());
   if (!hasOtherStacks(pulumi.getStack(), folder)) return undefined;
 
-  const organization = pulumi.getOrganization();
+  const organization = organizationName();
   return organization === NO_ORGANIZATION ? pulumi.getStack() : `${organization}/${pulumi.getStack()}`;
 }
 
@@ -25,3 +25,12 @@ export const log: Pick<typeof pulumi.log, "info" | "warn"> = {
   info: (message, ...rest) => pulumi.log.info(addStackFlag(message, stackForAdvice()), ...rest),
   warn: (message, ...rest) => pulumi.log.warn(addStackFlag(message, stackForAdvice()), ...rest),
 };
+
+function organizationName(): string {
+  try {
+    return pulumi.getOrganization();
+  } catch {
+    // The SDK throws if the engine has named none.
+    return NO_ORGANIZATION;
+  }
+}

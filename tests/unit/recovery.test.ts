@@ -60,7 +60,15 @@ test.each([
   ["an older state", { deployedFor: [fileWith({ a: null }, "a:/a")] }, ["shop_a"]],
   ["an older state with a masked path", { deployedFor: [fileWith({}, "/[secret]:/a")] }, ALL],
 ])("the earlier mounts of %s", (_, history: object, earlier: string[]) => {
-  const known = { isKnown: true, isNew: false, removed: [], attempt: 1, folders: [], ...history };
+  const known = {
+    isKnown: true,
+    isNew: false,
+    hasSucceeded: false,
+    removed: [],
+    attempt: 1,
+    folders: [],
+    ...history,
+  };
   expect(mountsOf("shop", FILE, known)).toEqual({
     earlier_mounts: earlier,
     new_mounts: ALL.filter(name => !earlier.includes(name)),
