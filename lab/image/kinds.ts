@@ -35,7 +35,7 @@ const KINDS: Readonly<Record<string, Kind>> = {
     name: "trixie-newest",
     release: "trixie",
     engine: "newest",
-    acceptsOwnEngine: false,
+    acceptsOwnEngine: true,
   },
 };
 

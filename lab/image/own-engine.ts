@@ -1,5 +1,6 @@
 /**
- * Supports `SWARM_LAB_ENGINE=DIRECTORY`, which replaces the Docker engine that is preinstalled in the default droplet image.
+ * Supports `SWARM_LAB_ENGINE=DIRECTORY`, which replaces the Docker engine that is preinstalled in the default droplet image,
+ * and the newest one in the package repository.
  */
 import { access, constants } from "node:fs/promises";
 import * as path from "node:path";

@@ -7,6 +7,7 @@
 # Environment:
 #   LAB_MIRROR      Debian mirror to use; empty means mmdebstrap's default
 #   LAB_APT_OPTIONS apt options, one per line (the host's proxy settings)
+#   LAB_ENGINE_DIR  directory with binaries that replace those of the newest engine; may be empty
 set -eu
 
 output=$1
@@ -37,6 +38,11 @@ for from in bookworm trixie forky; do
   echo "I: fetching the engine of $from..." >&2
   extract "$from" "$work/$from"
 done
+if [ -n "${LAB_ENGINE_DIR:-}" ]; then
+  # The dynamic loader is found through these links, which only an installed system has.
+  for link in lib lib64; do [ -e "$work/forky/$link" ] || ln -s "usr/$link" "$work/forky/$link"; done
+  "$here/../image/own-engine.sh" "$work/forky" "$LAB_ENGINE_DIR"
+fi
 for from in bookworm trixie forky; do
   for to in bookworm trixie; do
     echo "I: packing the engine of $from for $to..." >&2

@@ -102,6 +102,9 @@ for program in containerd containerd-shim-runc-v2 ctr runc; do install_program c
 mkdir -p "$work/containerd.io/etc/containerd"
 echo 'disabled_plugins = ["cri"]' >"$work/containerd.io/etc/containerd/config.toml"
 units containerd.io containerd.service
+# Only a custom engine has these: see own-engine.sh.
+drop_ins=$from/etc/systemd/system/containerd.service.d
+[ ! -d "$drop_ins" ] || cp -R "$drop_ins" "$work/containerd.io/usr/lib/systemd/system/"
 pack containerd.io "$containerd$suffix" <<'CONTROL'
 Provides: containerd, runc
 Conflicts: containerd, runc

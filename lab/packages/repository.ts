@@ -11,6 +11,7 @@ import { labHome } from "../engine/paths";
 import { ensurePrerequisites, NEEDS, type Report, searchPath } from "../engine/prerequisites";
 import { runBuild } from "../image/build";
 import { hostMirror, hostProxyOptions } from "../image/mirror";
+import { ownEngine } from "../image/own-engine";
 import { recipeHash } from "../image/recipe";
 
 const BUILD_MS = 15 * 60_000;
@@ -19,9 +20,12 @@ const PROBE_MS = 30_000;
 /** The directory that holds the built package repositories, one for each version of the build scripts. */
 export const repositoriesDirectory = (): string => path.join(labHome(), "_packages");
 
-/** Returns the repository's directory for the current build scripts. The repository may not have been built yet. */
+/** Returns the repository's directory for the current build scripts and custom engine. It may not have been built yet. */
 export async function repositoryDirectory(): Promise<string> {
-  return path.join(repositoriesDirectory(), await recipeHash(__dirname));
+  const own = await ownEngine();
+  // A custom engine is installed by one of the image's scripts.
+  const suffix = own ? `-${own.hash}-${await recipeHash(path.join(__dirname, "..", "image"))}` : "";
+  return path.join(repositoriesDirectory(), (await recipeHash(__dirname)) + suffix);
 }
 
 /** Returns whether the repository is built. Its directory gets its final name only when it is complete. */
@@ -72,7 +76,11 @@ async function build(report: Report): Promise<string> {
     await runBuild({
       command: [path.join(__dirname, "build.sh"), partial],
       timeoutMs: BUILD_MS,
-      environment: { LAB_MIRROR: (await hostMirror()) ?? "", LAB_APT_OPTIONS: await hostProxyOptions() },
+      environment: {
+        LAB_MIRROR: (await hostMirror()) ?? "",
+        LAB_APT_OPTIONS: await hostProxyOptions(),
+        LAB_ENGINE_DIR: (await ownEngine())?.directory ?? "",
+      },
       what: "the package repository",
       report,
     });

@@ -8,6 +8,7 @@ import { ask, limitDroplets } from "./account-api";
 import { labAuthority, pageOf, provideProxy, PROXY, type Site } from "./https";
 import { awaitingOnStock, provide } from "./images/images";
 import { Outside } from "./outside";
+import { versions } from "./prepared-droplet";
 import { blockOf, Reader } from "./reader";
 import type { Storage } from "./storage";
 import type { Answers } from "./terminal";
@@ -94,6 +95,9 @@ export async function withFirstExample(
         assert.ok(printed.endsWith(`exit ${status}`), printed);
         return printed;
       };
+      const { newest } = await versions(world);
+      const engine = await swarm("ssh manager-0 dockerd --version");
+      assert.ok(engine.includes(newest), `the droplet has installed ${engine}, not ${newest}`);
       await act({ world, reader, outside, site, swarm, compose: textOf("compose.yaml") });
     };
     await Reader.begin(world, follow, { ...env, NODE_EXTRA_CA_CERTS });

@@ -90,11 +90,8 @@ async function previewsAndGuards(world: World): Promise<void> {
 }
 
 async function updatesNodeByNode(world: World): Promise<void> {
-  // The engine of SWARM_LAB_ENGINE can be newer than the lab's packages, which leaves only the reboot.
-  const running = (await members(world)).map(({ version }) => version.replace(/[^\d.].*/, ""));
-  const [newest = ""] = [(await versions(world)).newest, ...running].sort((a, b) =>
-    b.localeCompare(a, "en", { numeric: true }),
-  );
+  // With SWARM_LAB_ENGINE, the nodes already have this version, which leaves only the reboot.
+  const { newest } = await versions(world);
   // A reboot empties /run.
   for (const node of world.nodes) await must(world, node, "touch /run/since-boot /run/reboot-required");
   const drained = new Set<string>();
