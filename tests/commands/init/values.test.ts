@@ -87,6 +87,18 @@ describe("env files", () => {
     expect([web?.environment, web?.files]).toEqual([{}, { "/app/.env": text }]);
   });
 
+  test("files whose paths differ only in punctuation reach their own services", async () => {
+    const { containers } = await interview({
+      "compose.yaml": built("", "queue: { build: app-api },").replace("build: .", "build: app/api"),
+      "app/api/Dockerfile": APP.Dockerfile,
+      "app/api/.env": "ROLE=web\n",
+      "app-api/Dockerfile": APP.Dockerfile,
+      "app-api/.env": "ROLE=queue\n",
+    });
+    expect(containers.web?.files).toEqual({ "/app/.env": "ROLE=web\n" });
+    expect(containers.queue?.files).toEqual({ "/app/.env": "ROLE=queue\n" });
+  });
+
   const LAYERED = { ".env": "PAYMENTS=sandbox\n", ".env.production": "PAYMENTS=live\n" };
   const MOUNT = "volumes: [./.env.production:/app/.env.production:ro]";
 

@@ -33,8 +33,9 @@ const item = (keys: Keys, value: unknown): Entry => ({ keys, yaml: literal(inlin
 /** Returns the file's contents, or `undefined` if nothing is changed. @param folder - That of the first compose file. */
 export function overrideText(findings: readonly Finding[], folder: string): string | undefined {
   const entries: Entry[] = [];
+  const secretOf = secretNamer(folder);
   for (const finding of findings)
-    for (const entry of (finding.changes ?? []).flatMap(change => entriesOf(change, folder))) {
+    for (const entry of (finding.changes ?? []).flatMap(change => entriesOf(change, secretOf))) {
       const { keys, yaml } = entry.cancels ?? {};
       const added = entries.findIndex(other => other.yaml === yaml && other.keys.join() === keys?.join());
       if (added >= 0) entries.splice(added, 1);
@@ -44,7 +45,23 @@ export function overrideText(findings: readonly Finding[], folder: string): stri
   return entries.length > 0 ? [HEADER, ...linesOf(entries), ""].join("\n") : undefined;
 }
 
-function entriesOf(change: Change, folder: string): Entry[] {
+/** Returns the name of the secret that mounts a file, and the file's relative path. */
+type SecretOf = (file: string) => { source: string; file: string };
+
+/** Paths such as `a/.env` and `a-env` have the same key, so the later one gets a number. */
+function secretNamer(folder: string): SecretOf {
+  const files = new Map<string, string>();
+  return absolute => {
+    const file = path.relative(folder, absolute);
+    const key = `stored-${keyOf(file.replaceAll("../", "parent/"))}`;
+    let source = key;
+    for (let number = 2; (files.get(source) ?? file) !== file; number++) source = `${key}-${number}`;
+    files.set(source, file);
+    return { source, file };
+  };
+}
+
+function entriesOf(change: Change, secretOf: SecretOf): Entry[] {
   switch (change.kind) {
     case "set":
       return [{ keys: change.keys, yaml: inline(change.value) }];
@@ -57,16 +74,15 @@ function entriesOf(change: Change, folder: string): Entry[] {
     case "add-route":
       return [item([...change.keys, "x-ports"], `${change.url}:${change.target}/https`)];
     case "remove-mount": {
-      const [cancels] = entriesOf({ ...change, kind: "add-mount" }, folder);
+      const [cancels] = entriesOf({ ...change, kind: "add-mount" }, secretOf);
       return [{ ...item([...change.keys, "x-remove", "volumes"], mountText(change.mount)), cancels }];
     }
     case "remove-port": {
-      const [cancels] = entriesOf({ ...change, kind: "add-port" }, folder);
+      const [cancels] = entriesOf({ ...change, kind: "add-port" }, secretOf);
       return [{ ...item([...change.keys, "x-remove", "ports"], portText(change.port)), cancels }];
     }
     case "mount-file": {
-      const file = path.relative(folder, change.file);
-      const source = `stored-${keyOf(file.replaceAll("../", "parent/"))}`;
+      const { source, file } = secretOf(change.file);
       return [
         item([...change.keys, "secrets"], { source, target: change.target }),
         { keys: ["secrets", source, "file"], yaml: literal(inline(file)) },
