@@ -5,6 +5,7 @@
 import { hasErrorMarker } from "../../../../components/stack/compose/error-markers";
 import { linesIn, replaceLines } from "../../../../components/stack/compose/load/env-lines";
 import type { Mount } from "../../../../components/stack/compose/translate/folder-kinds";
+import { deployedName } from "../../../../components/stack/compose/translate/service-names";
 import { own } from "../../../../components/stack/compose/tree";
 import { exactTextOf, shown, textOf } from "../local-files";
 import { refuse } from "../questions";
@@ -12,7 +13,7 @@ import type { Draft } from "./draft";
 import { openedFilesOf } from "./env-files";
 import { type Change, type Finding, mountText, type NewValue, type Port, portText } from "./finding";
 import { allSettingsOf, argumentLabel, labelOf } from "./settings";
-import { serviceName, type ServiceView } from "./view";
+import type { ServiceView } from "./view";
 
 /** What a service gets. */
 interface Effective {
@@ -122,11 +123,11 @@ function predict(change: Change, services: Map<string, Effective>): void {
       if (text) files.set(change.file, replaceLines(text, replace));
     }
 
-  const [section = "", name, key, inner] = "keys" in change ? change.keys : [];
-  const service = ["services", "jobs"].includes(section) && services.get(serviceName(name));
+  const [section = "", name = "", key, inner] = "keys" in change ? change.keys : [];
+  const service = ["services", "jobs"].includes(section) && services.get(deployedName(name));
   if (!service) return;
 
-  if (change.kind === "remove" && !key) services.delete(serviceName(name));
+  if (change.kind === "remove" && !key) services.delete(deployedName(name));
   if (key === "build" && inner !== "args") service.isRebuilt = true;
   predictItems(change, service.items);
 }

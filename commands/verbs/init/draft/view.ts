@@ -11,6 +11,7 @@ import {
 import { uninterpolated } from "../../../../components/stack/compose/load/uninterpolated";
 import type { Service } from "../../../../components/stack/compose/table";
 import type { Build } from "../../../../components/stack/compose/translate/builds";
+import { deployedName } from "../../../../components/stack/compose/translate/service-names";
 import { buildFor } from "../../../../components/stack/compose/translate/source-mounts";
 import { type Tree, treeOf } from "../../../../components/stack/compose/tree";
 import { refuse } from "../questions";
@@ -37,16 +38,13 @@ export interface View extends Merged {
   readonly services: readonly ServiceView[];
 }
 
-/** Returns a service's name on the swarm, which allows no dots. */
-export const serviceName = (key = ""): string => key.replaceAll(".", "-");
-
 export function readView(sources: Sources): View {
   const { compose, merged } = inspectCompose(sources);
   if (!merged) return refuse(`${sources.files[0]}: ${compose.faults[0]?.reason}`);
   const templates = uninterpolated(sources);
 
   const services = Object.entries(merged.file.services ?? {}).map(([name, declared]): ServiceView => {
-    const key = Object.keys(merged.written).find(written => serviceName(written) === name) ?? name;
+    const key = Object.keys(merged.written).find(written => deployedName(written) === name) ?? name;
     const section = merged.jobs.includes(key) ? "jobs" : "services";
     const build = buildFor(name, merged.file, compose.builds);
     const stage = build && imageOf(build);
