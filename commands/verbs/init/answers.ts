@@ -17,7 +17,7 @@ import { printWarnings, type Review, review } from "./review/review";
 import { doubtfulValues } from "./review/values";
 import { addressesInCode, unknownAddress } from "./site/addresses";
 import { askSite, checkSiteFlags, type Site } from "./site/site";
-import { askValues } from "./values";
+import { askValues } from "./values/settings";
 
 const DEFAULT_CLUSTER = "swarm";
 
@@ -87,11 +87,13 @@ async function reviewValues(questions: Questions, site: Site, earlier: readonly 
   const isUnconfigured = site.draft.application.newFile !== undefined;
   const asks = questions.mayChange && (found.length + earlier.length > 0 || hasSample || isUnconfigured);
   const draft = asks ? await askValues(questions, site.draft) : site.draft;
+  const later = draft === site.draft ? found : find(draft);
+  if (earlier.length === 0) return { draft, open: later };
 
   // A value that was set meanwhile may have ended an earlier warning.
   const remaining = [...review(draft, () => false).open, ...unkeptData(draft)].map(titleOf);
   const open = earlier.filter(finding => remaining.includes(titleOf(finding)));
-  return { draft, open: [...open, ...(draft === site.draft ? found : find(draft))] };
+  return { draft, open: [...open, ...later] };
 }
 
 /** Two clusters with one name look like one whose state was lost. */
@@ -102,6 +104,7 @@ async function nameCluster(api: Api, project: string, stack: string): Promise<st
   const words = `${project.slice(0, 15)} ${stack.slice(0, 8)}`.toLowerCase().match(/[a-z\d]+/g) ?? [];
   const name = words.join("-");
   say(`The account already has a cluster named "${DEFAULT_CLUSTER}", so the new one is named "${name}".`);
+  say(`If that is this project's own cluster, stop here, and see "The state is lost" in docs/recovery.md.`);
   return name;
 }
 

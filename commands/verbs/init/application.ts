@@ -18,7 +18,8 @@ import { type Questions, refuse, say, warn } from "./questions";
 import { askStages } from "./review/builds";
 import { unkeptData } from "./review/data";
 import { askChanges, printWarnings, type Review } from "./review/review";
-import { askPasswords, askVariables } from "./values";
+import { askPasswords } from "./values/passwords";
+import { askVariables } from "./values/variables";
 import { askVolumes } from "./volumes";
 
 export async function askApplication(questions: Questions): Promise<Review> {

@@ -17,7 +17,7 @@ import {
 import { codeWith, shown } from "../local-files";
 import { isNone, itemsOf, type Questions, refuse, say } from "../questions";
 import { announce } from "../review/review";
-import { settingsNamed } from "../values";
+import { settingsNamed } from "../values/settings";
 import { frontsOf, isDataStore } from "./fronts";
 import { hostOf, type Route } from "./routes";
 

@@ -1,0 +1,77 @@
+/** Lets the user give production its own value of any variable. */
+import { isOptional } from "../../../../components/stack/compose/load/variables";
+import { assign, newSetting } from "../draft/assign";
+import type { Draft } from "../draft/draft";
+import { type Finding, namesOf } from "../draft/finding";
+import { servicesOf, type Setting, settingsOf } from "../draft/settings";
+import { apply } from "../draft/verify";
+import { PROXY } from "../guesses";
+import { isNone, itemsOf, type Questions, refuse, say } from "../questions";
+import { announce } from "../review/review";
+import { isDataStore } from "../site/fronts";
+import { isSecret, mayBePublic, QUOTE_IN_FILE, randomFor } from "./secrecy";
+
+export async function askValues(questions: Questions, start: Draft): Promise<Draft> {
+  const names = await questions.ask({
+    text: "Variables to set for production now, as NAME or SERVICE:NAME (Enter for none)",
+    byDefault: "",
+    parse: typed =>
+      (isNone(typed) ? [] : itemsOf(typed)).filter(name => settingsNamed(name, start).length > 0),
+  });
+  if (names.length > 0)
+    say("Type each value, or the word random for a random key. Enter leaves it as it is.");
+
+  let draft = start;
+  for (const name of names) {
+    const before = draft;
+    const changed = await questions.ask({
+      text: `Production's value of ${name}`,
+      isSecret: !isOptional(name),
+      byDefault: "",
+      parse: typed => (typed ? apply(before, typedValue(name, typed, before)) : before),
+    });
+    draft = announce(before, changed);
+  }
+  return draft;
+}
+
+function typedValue(typedName: string, typed: string, draft: Draft): Finding {
+  const settings = settingsNamed(typedName, draft);
+  const [{ name }] = settings;
+  const value = typed === "random" ? randomFor(name) : typed;
+  const isInBuild = settings.some(({ place }) => place === "argument");
+  if (isInBuild && !mayBePublic(name))
+    refuse("a build argument cannot be secret. Leave it, and pass the value with `build.secrets`");
+
+  const edit = assign(settings, { value, isSecret: !isInBuild && isSecret(name, value, draft) }, draft);
+  if (value.includes("'") && edit.changes.some(({ kind }) => kind === "edit-line")) refuse(QUOTE_IN_FILE);
+  return {
+    where: namesOf(servicesOf(settings)),
+    what: `${name} differs in production`,
+    todo: `Set ${name}`,
+    ...edit,
+  };
+}
+
+/**
+ * Returns the settings that an answer names. A new name goes to each service that runs the application.
+ * @param typed - `[SERVICE:]NAME`
+ */
+export function settingsNamed(typed: string, draft: Draft): [Setting, ...Setting[]] {
+  const [, service, name] = /^(?:([\w-]+):)?([a-z_][\w.]*)$/i.exec(typed) ?? [];
+  if (!name || /^y(es)?$/i.test(name))
+    refuse("write only the names of variables, each as NAME or SERVICE:NAME");
+
+  const { services } = draft.view;
+  const existing = settingsOf(draft).filter(
+    setting => setting.name === name && (!service || setting.service.name === service),
+  );
+  const applications = services.filter(other => !isDataStore(other) && !PROXY.test(other.software));
+  const configured = applications.filter(({ build, declared }) => build ?? declared.env_file);
+  const likely = configured.length > 0 ? configured : applications;
+  const receivers = service ? services.filter(other => other.name === service) : likely;
+
+  const [first, ...others] =
+    existing.length > 0 ? existing : receivers.map(receiver => newSetting(receiver, name));
+  return first ? [first, ...others] : refuse(`write SERVICE:${name}. The services are ${namesOf(services)}`);
+}

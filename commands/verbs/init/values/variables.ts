@@ -1,0 +1,65 @@
+/** Asks for the variables that the compose files need, and that have no value. */
+import { quoted } from "../../../../components/stack/compose/load/env-lines";
+import { isOptional } from "../../../../components/stack/compose/load/variables";
+import { openedCopies, type Value } from "../draft/assign";
+import type { Draft } from "../draft/draft";
+import { type Change, namesOf } from "../draft/finding";
+import { allSettingsOf, servicesOf } from "../draft/settings";
+import { OWN_SECRET, SIGNING_KEY } from "../guesses";
+import { type Questions, refuse, say } from "../questions";
+import { isDataStore } from "../site/fronts";
+import { isSecret, mayBePublic, QUOTE_IN_FILE, randomFor } from "./secrecy";
+
+export async function askVariables(questions: Questions, draft: Draft): Promise<Draft> {
+  const [name] = draft.view.compose.faults.flatMap(({ variable }) => variable ?? []);
+  if (!name || !questions.isInteractive) return draft;
+
+  const emptied = withVariable(name, { value: "", isSecret: false }, draft);
+  const mayBeEmpty = emptied.view.compose.faults.every(({ variable }) => variable && variable !== name);
+  const uses = allSettingsOf(emptied).filter(({ references }) => references.includes(name));
+  // If only the database gets a password, its clients have theirs from elsewhere.
+  const isForClients = uses.some(({ service }) => !isDataStore(service));
+  const isBetween =
+    isForClients &&
+    draft.view.services.some(
+      service =>
+        isDataStore(service) &&
+        (servicesOf(uses).some(user => user.name === service.name) ||
+          String(service.templates.command).includes(name)),
+    );
+  if (OWN_SECRET.test(name) && !isBetween && uses.length > 0)
+    say(`Only ${namesOf(servicesOf(uses))} gets ${name}. It must equal what the other side uses.`);
+
+  const isRandom = SIGNING_KEY.test(name) || (OWN_SECRET.test(name) && isBetween);
+  const otherDefault = mayBeEmpty && isOptional(name) ? "empty" : undefined;
+  const value = await questions.ask({
+    text: `Production's value of ${name} (or the word random${mayBeEmpty ? " or empty" : ""})`,
+    isSecret: !isOptional(name),
+    byDefault: isRandom ? "random" : otherDefault,
+    parse(typed) {
+      if (typed.includes("'") && openedCopies(draft).some(file => draft.envFiles.includes(file)))
+        refuse(QUOTE_IN_FILE);
+      if (typed === "empty") return mayBeEmpty ? "" : refuse(`${name} must not be empty`);
+      return typed === "random" ? randomFor(name) : typed;
+    },
+  });
+
+  const isInBuild = uses.some(({ place }) => place === "argument") && mayBePublic(name);
+  return askVariables(
+    questions,
+    withVariable(name, { value, isSecret: !isInBuild && isSecret(name, value, draft) }, draft),
+  );
+}
+
+/** A user would add the line to the copy of the sample, from where it also reaches the services with that `env_file`. */
+function withVariable(name: string, value: Value, draft: Draft): Draft {
+  const samples = [...draft.original().storedFiles].filter(([file]) => draft.envFiles.includes(file));
+  const written = value.value.includes("'") ? "" : quoted(value.value);
+  const lines = samples.map(([file, text]): Change => ({
+    kind: "store-file",
+    file,
+    text: `${text.trimEnd()}\n${name}=${written}\n`,
+  }));
+  const changes: Change[] = [{ kind: "variable", name, ...value }, ...lines];
+  return draft.with({ where: name, what: "has no value", todo: "Set it", isInput: true, changes });
+}
