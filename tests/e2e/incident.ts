@@ -12,7 +12,10 @@ const COUNTER = "i=0; while :; do i=$((i+1)); echo $i; echo $i >&2; sleep 0.05; 
 export async function orderedLogs(stack: DirectStack): Promise<void> {
   const { world, name } = stack;
   await stack.deploy({
-    services: { a: shell(COUNTER, onNode("manager-0")), b: shell(COUNTER, onNode("worker-0")) },
+    services: {
+      a: shell(COUNTER, onNode("manager-0")),
+      b: shell(COUNTER, onNode("worker-0", { mode: "global" })),
+    },
   });
   await run(world, `restart ${name}_a`);
 
