@@ -9,7 +9,7 @@ export async function recipeHash(...directories: readonly string[]): Promise<str
   for (const directory of directories) {
     const entries = await readdir(directory, { recursive: true, withFileTypes: true });
     const files = entries
-      .filter(entry => entry.isFile() && !entry.name.endsWith(".ts"))
+      .filter(entry => !entry.isDirectory() && !entry.name.endsWith(".ts"))
       .map(entry => path.join(entry.parentPath, entry.name))
       .sort();
     for (const file of files) {

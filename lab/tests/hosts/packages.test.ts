@@ -1,4 +1,4 @@
-import { chmodSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { chmodSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import * as path from "node:path";
@@ -90,6 +90,13 @@ describe("a custom engine", () => {
     expect(await hash(one)).not.toBe(await hash(other));
     writeFileSync(path.join(same, "docker-proxy"), "more");
     expect(await hash(one)).not.toBe(await hash(same));
+  });
+
+  test("has the hash of the programs that its links lead to", async () => {
+    const [real, linked] = [engine("a"), engine("a")];
+    rmSync(path.join(linked, "dockerd"));
+    symlinkSync(path.join(real, "dockerd"), path.join(linked, "dockerd"));
+    expect(await recipeHash(linked)).toBe(await recipeHash(real));
   });
 
   test("names the program that is missing or not executable", async () => {
