@@ -143,6 +143,8 @@ async function upgrade(tutorial: Tutorial, version: string): Promise<void> {
     (JSON.parse(await reader.run("digitalocean-swarm volumes backups --json")) as BackupList).backups
       .map(({ time }) => time)
       .sort();
+  const outputs = async () =>
+    Object.keys(JSON.parse(await reader.run("pulumi stack output --json")) as object);
   // Version 0.6.0 does not retry such a write.
   if (version === "0.6.0") storage.limitsWrites = false;
   await reader.follow("docs/first-site.md", "Look around");
@@ -154,7 +156,7 @@ async function upgrade(tutorial: Tutorial, version: string): Promise<void> {
     "pulumi config set --path volumeBackups.schedule '*:0/2' && pulumi up && digitalocean-swarm volumes backup",
   );
   assert.equal(await reader.run("digitalocean-swarm --version"), version);
-  const [before, [oldBackup]] = [await containers(), await backups()];
+  const [before, [oldBackup], oldOutputs] = [await containers(), await backups(), await outputs()];
 
   const [install = ""] = blockOf("README.md", "digitalocean-swarm init").split("\n");
   await reader.paste(install.replace("SOURCE", (await pack(world.dir)).file));
@@ -162,7 +164,11 @@ async function upgrade(tutorial: Tutorial, version: string): Promise<void> {
   const upgraded = Date.now();
   assert.equal(await reader.run("digitalocean-swarm --version"), MANIFEST.version);
   assert.equal(await reader.run("pulumi stack output stateFormat"), String(STATE_FORMAT));
-  assert.match(await reader.run("pulumi stack output dockerHost"), /^ssh:/);
+  const newOutputs = await outputs();
+  assert.deepEqual(
+    oldOutputs.filter(name => !newOutputs.includes(name)),
+    [],
+  );
   await world.eventually(240, "two heartbeats", () => {
     assert.ok(pings.filter(({ time }) => time > upgraded).length >= 2);
     return Promise.resolve();
