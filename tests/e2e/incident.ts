@@ -44,10 +44,27 @@ export async function orderedLogs(stack: DirectStack): Promise<void> {
   await world.onControl(`docker service rm ${name}_a ${name}_b`);
 }
 
+/** The log is too long to be sorted in memory. */
+export async function longLog(stack: DirectStack): Promise<void> {
+  const { world, name } = stack;
+  const count = 100_000;
+  await stack.deploy({ services: { a: shell(`seq ${count}; ${FOREVER}`, onNode("worker-0")) } });
+  await world.eventually(240, "the log's last line", async () =>
+    assert.ok((await run(world, `logs ${name} --tail 1`)).includes(`| ${count}`)),
+  );
+
+  const { stdout, stderr } = await swarm(world, ["logs", name, "--tail", "all"]);
+  const [numbers = []] = numbersByTask(stdout).values();
+  assert.equal(numbers.length, count, stderr);
+  assert.ok(numbers.every((number, i) => number === i + 1));
+}
+
 function numbersByTask(log: string): Map<string, number[]> {
   const numbers = new Map<string, number[]>();
-  for (const [, task = "", number] of log.matchAll(/(\S+) +\| (\d+)$/gm))
-    numbers.set(task, [...(numbers.get(task) ?? []), Number(number)]);
+  for (const [, task = "", number] of log.matchAll(/(\S+) +\| (\d+)$/gm)) {
+    if (!numbers.has(task)) numbers.set(task, []);
+    numbers.get(task)?.push(Number(number));
+  }
   return numbers;
 }
 

@@ -4,7 +4,7 @@ import * as assert from "node:assert/strict";
 import { sleeper } from "../app-stack";
 import { command } from "../data";
 import { DirectStack, onThreeNodes, sideBySide } from "../direct-stack";
-import { cancelledRestart, checkedRestart, orderedLogs, usageByService } from "../incident";
+import { cancelledRestart, checkedRestart, longLog, orderedLogs, usageByService } from "../incident";
 import type { Scenario } from "../scenario";
 import { mounting, onNode } from "../workloads";
 
@@ -126,6 +126,7 @@ export const LIKE_COMPOSE: readonly Scenario[] = [
     world =>
       sideBySide(world, {
         ordered: orderedLogs,
+        long: longLog,
         usage: usageByService,
         checked: checkedRestart,
         cancelled: cancelledRestart,
