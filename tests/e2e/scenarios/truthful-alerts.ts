@@ -242,7 +242,10 @@ async function withDomain(receiver: Receiver, url: string, outside: Outside): Pr
   await receiver.alerts(/new.\S+ has no certificate/, () => authority("unpause").then(works));
 
   // fallocate takes the free blocks without writing them, and head takes any that are left.
-  await stack.execInAll("web", "fallocate -l 5000000000 /log; head -c 5000000000 /dev/zero >>/log; sync");
+  await stack.execInAll(
+    "web",
+    "fallocate -l 5000000000 /log; head -c 5000000000 /dev/zero >>/log; sync /log",
+  );
   await reboot();
   for (const problem of [/One thing is wrong:\s+the disk .* so Docker cannot run/, /% full\./]) {
     let printed = "";
@@ -270,11 +273,18 @@ async function giveDockerADisk(world: World): Promise<string> {
   const device = "/dev/disk/by-id/scsi-0DO_Volume_docker";
   await world.eventually(60, "the disk", () => world.onControl(`mkfs.ext4 -q -m 0 ${device}`));
   const mount = `findmnt --source ${device} || mount ${device} /var/lib/docker`;
-  await world.onControl(`set -e; systemctl stop ${UNIT}.timer docker.socket docker
+  // With a custom engine, containerd's directory is bound from Docker's, so the disk must be mounted before that.
+  await world.onControl(`set -e; systemctl stop ${UNIT}.timer docker.socket docker containerd
+    ! mountpoint -q /var/lib/containerd || umount /var/lib/containerd
     mount ${device} /mnt; rm -f /var/lib/docker/*-reserve; cp --archive /var/lib/docker/. /mnt; umount /mnt
-    mkdir -p /etc/systemd/system/docker.service.d
-    printf '[Service]\\nExecStartPre=sh -c "%s"\\n' '${mount}' >/etc/systemd/system/docker.service.d/disk.conf
-    systemctl daemon-reload; systemctl start docker`);
+    mkdir -p /etc/systemd/system/containerd.service.d
+    printf '[Service]\\nExecStartPre=sh -c "%s"\\n' '${mount}' >/etc/systemd/system/containerd.service.d/disk.conf
+    systemctl daemon-reload; systemctl start containerd docker`);
+  const size = await world.onControl("docker run --rm lab/workload:1 df -Pk / | awk 'END { print $2 }'");
+  assert.ok(
+    Number(size) <= 4 * 2 ** 20,
+    `containers write to a disk of ${size} KiB, not to the block volume`,
+  );
   await world.eventually(120, "the proxy", () => command(world, "status"));
   await world.onControl(`systemctl start ${UNIT}.timer`);
   return volume.id;
