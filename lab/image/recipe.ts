@@ -1,5 +1,6 @@
 /** Computes a short hash of a build's input files, which is used as the build's cache key. */
 import { createHash } from "node:crypto";
+import { statSync } from "node:fs";
 import { readdir, readFile } from "node:fs/promises";
 import * as path from "node:path";
 
@@ -9,8 +10,8 @@ export async function recipeHash(...directories: readonly string[]): Promise<str
   for (const directory of directories) {
     const entries = await readdir(directory, { recursive: true, withFileTypes: true });
     const files = entries
-      .filter(entry => !entry.isDirectory() && !entry.name.endsWith(".ts"))
       .map(entry => path.join(entry.parentPath, entry.name))
+      .filter(file => !file.endsWith(".ts") && statSync(file, { throwIfNoEntry: false })?.isFile())
       .sort();
     for (const file of files) {
       const content = await readFile(file);

@@ -96,6 +96,7 @@ describe("a custom engine", () => {
     const [real, linked] = [engine("a"), engine("a")];
     rmSync(path.join(linked, "dockerd"));
     symlinkSync(path.join(real, "dockerd"), path.join(linked, "dockerd"));
+    symlinkSync("missing", path.join(linked, "dangling"));
     expect(await recipeHash(linked)).toBe(await recipeHash(real));
   });
 

@@ -282,7 +282,7 @@ async function giveDockerADisk(world: World): Promise<string> {
     systemctl daemon-reload; systemctl start containerd docker`);
   const size = await world.onControl("docker run --rm lab/workload:1 df -Pk / | awk 'END { print $2 }'");
   assert.ok(
-    Number(size) <= 4 * 2 ** 20,
+    Number(size) > 0 && Number(size) <= 4 * 2 ** 20,
     `containers write to a disk of ${size} KiB, not to the block volume`,
   );
   await world.eventually(120, "the proxy", () => command(world, "status"));
