@@ -5,11 +5,11 @@ import * as path from "node:path";
 import { stringify } from "yaml";
 
 import { isFile } from "../../../components/stack/compose/load/files";
-import { keyOf } from "../../../components/stack/compose/translate/folder-kinds";
 import { hasCode } from "../../../components/stack/compose/translate/folders";
 import type { ComposeFiles } from "./draft/draft";
 import { literal } from "./draft/override";
 import { readView, type ServiceView } from "./draft/view";
+import { volumeKeys } from "./draft/volume-keys";
 import { pathsIn } from "./local-files";
 import { type Questions, refuse, say, warn } from "./questions";
 import { imagePorts, isDataStore, isTool } from "./site/fronts";
@@ -89,11 +89,12 @@ async function composeText(questions: Questions, build: Build): Promise<string> 
       /^[1-9]\d*$/.test(typed) && Number(typed) <= 65_535 ? typed : refuse("write a port such as 8000"),
   });
 
-  const folders = service?.stage?.volumes ?? [];
+  const folders = (service?.stage?.volumes ?? []).map(folder => path.posix.resolve("/", folder));
+  const keys = [...volumeKeys(folders)];
   const web = { build, ports: [`${port}:${port}`] };
   const withVolumes = {
-    services: { web: { ...web, volumes: folders.map(folder => `${keyOf(folder)}:${literal(folder)}`) } },
-    volumes: Object.fromEntries(folders.map(folder => [keyOf(folder), {}])),
+    services: { web: { ...web, volumes: keys.map(([folder, key]) => `${key}:${literal(folder)}`) } },
+    volumes: Object.fromEntries(keys.map(([, key]) => [key, {}])),
   };
   return stringify(folders.length > 0 ? withVolumes : { services: { web } }, { version: "1.1" });
 }

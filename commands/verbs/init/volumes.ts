@@ -2,16 +2,13 @@
 import * as path from "node:path";
 
 import { isFile } from "../../../components/stack/compose/load/files";
-import {
-  DATABASE_FILE,
-  isNamedLikeData,
-  keyOf,
-} from "../../../components/stack/compose/translate/folder-kinds";
+import { DATABASE_FILE, isNamedLikeData } from "../../../components/stack/compose/translate/folder-kinds";
 import { hasCode, isInside } from "../../../components/stack/compose/translate/folders";
 import { sourceMountsOf } from "../../../components/stack/compose/translate/source-mounts";
 import type { Draft } from "./draft/draft";
 import { type Change, type Finding, namesOf } from "./draft/finding";
 import { apply } from "./draft/verify";
+import { volumeKeys } from "./draft/volume-keys";
 import { DATA_FOLDER } from "./guesses";
 import { pathsIn, shown } from "./local-files";
 import { isNone, itemsOf, type Questions, refuse, say, warn } from "./questions";
@@ -57,8 +54,7 @@ export async function askVolumes(questions: Questions, start: Draft): Promise<Dr
     byDefault: [...new Set([...proposed, ...databases])].join(", ") || "none",
     parse(typed) {
       const wanted = isNone(typed) ? [] : itemsOf(typed).flatMap(item => foldersAt(item, folders));
-      const keys = volumeKeys(wanted, draft);
-      return wanted.map(data => volumeAt(data, keys.get(data.folder) ?? "", draft)).reduce(apply, draft);
+      return withVolumes(wanted, draft);
     },
   });
   return announce(draft, changed);
@@ -115,14 +111,10 @@ async function askRemaining(
 }
 
 /** Services that had the same local folder share its volume. */
-function volumeKeys(wanted: readonly CodeFolder[], draft: Draft): Map<string, string> {
-  const keys = new Map<string, string>();
-  for (const folder of new Set(wanted.map(data => data.folder))) {
-    let key = keyOf(path.relative(draft.folder, folder));
-    while (key in draft.view.compose.file.volumes || [...keys.values()].includes(key)) key += "-files";
-    keys.set(folder, key);
-  }
-  return keys;
+function withVolumes(wanted: readonly CodeFolder[], draft: Draft): Draft {
+  const pathOf = ({ folder }: CodeFolder) => path.relative(draft.folder, folder);
+  const keys = volumeKeys(wanted.map(pathOf), Object.keys(draft.view.compose.file.volumes));
+  return wanted.map(data => volumeAt(data, keys.get(pathOf(data)) ?? "", draft)).reduce(apply, draft);
 }
 
 function volumeAt({ service, folder, target }: CodeFolder, source: string, draft: Draft): Finding {

@@ -192,6 +192,8 @@ describe("a Dockerfile that no compose file builds", () => {
     ["ENV PORT=4000", { "Which folders": ["uploads"] }, {}, ["uploads:/app/uploads"]],
     ["EXPOSE 3000 4000", { "The port": ["", "http", "4000"] }, {}, []],
     ['EXPOSE 4000\nVOLUME ["/data"]', {}, { yes: true, applyChanges: true }, ["data:/data"]],
+    ["EXPOSE 4000\nVOLUME /data /.data", {}, {}, ["data-files:/.data", "data:/data"]],
+    ["EXPOSE 4000\nVOLUME /data\nVOLUME /data/", {}, {}, ["data:/data"]],
   ])("with %j, %j and %j gets one", async (lines, typed, flags, mounts) => {
     const { used, containers } = await interview({ Dockerfile: `${APP.Dockerfile}\n${lines}` }, typed, flags);
     expect([used, containers.web?.mounts]).toEqual([["compose.yaml"], mounts]);
