@@ -14,10 +14,11 @@ import { pathsIn } from "./local-files";
 import { type Questions, refuse, say, warn } from "./questions";
 import { imagePorts, isDataStore, isTool } from "./site/fronts";
 
-const servicesIn = (files: readonly string[]): readonly ServiceView[] =>
+const viewOf = (files: readonly string[]) =>
   files.length > 0
-    ? readView({ name: "app", files, variables: {}, profiles: ["*"], builds: true }).services
-    : [];
+    ? readView({ name: "app", files, variables: {}, profiles: ["*"], builds: true })
+    : undefined;
+const servicesIn = (files: readonly string[]): readonly ServiceView[] => viewOf(files)?.services ?? [];
 
 type Build = string | { context: string; dockerfile: string };
 
@@ -72,12 +73,18 @@ export async function offerComposeFile(
   if (existsSync(name))
     refuse(`${name} already exists. Add a service with \`build: .\` to it, and name it with --compose`);
 
-  const newFile = { name, text: await composeText(questions, build) };
+  const others = isAdded ? main : [];
+  const takenVolumes = Object.keys(viewOf(others)?.compose.file.volumes ?? {});
+  const newFile = { name, text: await composeText(questions, build, takenVolumes) };
   say(`\n# ${name}\n${newFile.text}`);
-  return { files: [...(isAdded ? main : []), name], newFile };
+  return { files: [...others, name], newFile };
 }
 
-async function composeText(questions: Questions, build: Build): Promise<string> {
+async function composeText(
+  questions: Questions,
+  build: Build,
+  takenVolumes: readonly string[],
+): Promise<string> {
   const service = serviceOf(build);
   const [exposed, other] = service ? imagePorts(service) : [];
   const port = await questions.ask({
@@ -90,11 +97,11 @@ async function composeText(questions: Questions, build: Build): Promise<string> 
   });
 
   const folders = (service?.stage?.volumes ?? []).map(folder => path.posix.resolve("/", folder));
-  const keys = [...volumeKeys(folders)];
+  const mounts = [...volumeKeys(folders, takenVolumes)];
   const web = { build, ports: [`${port}:${port}`] };
   const withVolumes = {
-    services: { web: { ...web, volumes: keys.map(([folder, key]) => `${key}:${literal(folder)}`) } },
-    volumes: Object.fromEntries(keys.map(([, key]) => [key, {}])),
+    services: { web: { ...web, volumes: mounts.map(([folder, key]) => `${key}:${literal(folder)}`) } },
+    volumes: Object.fromEntries(mounts.map(([, key]) => [key, {}])),
   };
   return stringify(folders.length > 0 ? withVolumes : { services: { web } }, { version: "1.1" });
 }

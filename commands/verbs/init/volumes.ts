@@ -54,7 +54,7 @@ export async function askVolumes(questions: Questions, start: Draft): Promise<Dr
     byDefault: [...new Set([...proposed, ...databases])].join(", ") || "none",
     parse(typed) {
       const wanted = isNone(typed) ? [] : itemsOf(typed).flatMap(item => foldersAt(item, folders));
-      return withVolumes(wanted, draft);
+      return addVolumes(wanted, draft);
     },
   });
   return announce(draft, changed);
@@ -111,7 +111,7 @@ async function askRemaining(
 }
 
 /** Services that had the same local folder share its volume. */
-function withVolumes(wanted: readonly CodeFolder[], draft: Draft): Draft {
+function addVolumes(wanted: readonly CodeFolder[], draft: Draft): Draft {
   const pathOf = ({ folder }: CodeFolder) => path.relative(draft.folder, folder);
   const keys = volumeKeys(wanted.map(pathOf), Object.keys(draft.view.compose.file.volumes));
   return wanted.map(data => volumeAt(data, keys.get(pathOf(data)) ?? "", draft)).reduce(apply, draft);

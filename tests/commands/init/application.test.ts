@@ -210,6 +210,20 @@ describe("a Dockerfile that no compose file builds", () => {
     ]);
   });
 
+  test.each([
+    ["data", "volumes: { data: }"],
+    ["./data", ""],
+  ])("does not get a data store's %s for its VOLUME", async (source, volumes) => {
+    const { containers } = await interview({
+      Dockerfile: `${APP.Dockerfile}\nEXPOSE 4000\nVOLUME /data`,
+      "compose.yaml": `services: { cache: { image: redis, volumes: ["${source}:/data"] } }\n${volumes}`,
+    });
+    expect([containers.web?.mounts, containers.cache?.mounts]).toEqual([
+      ["data-files:/data"],
+      ["data:/data"],
+    ]);
+  });
+
   test.each<[Typed, Partial<Flags>]>([
     [{ "No compose file": ["no"] }, {}],
     [{}, { yes: true }],

@@ -2,10 +2,10 @@
 import { keyOf } from "../../../../components/stack/compose/translate/folder-kinds";
 
 /**
- * Returns a different key for each folder, also for `data` and `.data`.
+ * Returns a different key for each folder. If two would have the same, as `data` and `.data` do, the later one gets `-files`.
  * @param taken - The keys of the volumes that the compose files already have.
  */
-export function volumeKeys(folders: readonly string[], taken: readonly string[] = []): Map<string, string> {
+export function volumeKeys(folders: readonly string[], taken: readonly string[]): Map<string, string> {
   const keys = new Map<string, string>();
   for (const folder of new Set(folders)) {
     let key = keyOf(folder);
