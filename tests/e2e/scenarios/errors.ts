@@ -17,8 +17,8 @@ import { inProject } from "../with-stacks";
 import type { World } from "../world";
 
 const ROOT = path.resolve(__dirname, "../../..");
-/** Unlike the elapsed time, the CPU time hardly depends on what else the machine does. */
-const MOST_CPU_SECONDS = 30;
+/** How many times the CPU time of its valid preview a program may take to report a mistake. */
+const MOST_CPU_RATIO = 2;
 /** Until Pulumi has cached the schema, it runs two copies of the plugin for a YAML program. Each takes about 500 MB. */
 const MOST_MEGABYTES = 1500;
 /** The time limit for a run that waits without using the CPU, on a machine with one lab. */
@@ -167,15 +167,46 @@ async function programsIn(folder: string, env: Readonly<Record<string, string>>)
 class Trials {
   public readonly problems: string[] = [];
   private readonly runs: Measured[] = [];
+  private readonly validCpuSeconds = new Map<Program, number>();
 
   public constructor(
     private readonly world: World,
     private readonly env: Readonly<Record<string, string>>,
   ) {}
 
-  public async run({ name, dir, asking }: Program, mistake: Mistake, command: string): Promise<void> {
+  public async previewValid(program: Program): Promise<void> {
+    const run = await this.measure(program, VALID, "preview");
+    assert.equal(run.exitCode, 0, run.log);
+    this.validCpuSeconds.set(program, run.cpuSeconds);
+    say(`       ${program.name}, a valid preview: ${figures([run])}`);
+  }
+
+  public async run(program: Program, mistake: Mistake, command: string): Promise<void> {
+    const { world } = this;
+    const mostCpuSeconds = MOST_CPU_RATIO * (this.validCpuSeconds.get(program) ?? 0);
+    const run = await this.measure(program, { ...VALID, ...mistake.edit }, command);
+    this.runs.push(run);
+    const title = `${program.name}, ${world.askedFor ? "running" : "new"}, ${command}, ${mistake.source}`;
+    world.report(`${title}: ${figures([run])}\n${run.log}`);
+    // The table of resources has the first line of an error, too.
+    const diagnostics = run.log.slice(run.log.indexOf("\nDiagnostics:") + 1);
+    const times = diagnostics.split(mistake.message).length - 1;
+    const problems = [
+      !run.exitCode && `exits with ${run.exitCode}`,
+      times !== 1 && `prints its message ${times} times`,
+      /^\s+at .*:\d+/m.test(diagnostics) && "prints a stack trace",
+      (run.cpuSeconds > mostCpuSeconds || run.megabytes > MOST_MEGABYTES) && `takes ${figures([run])}`,
+    ].filter(Boolean);
+    if (problems.length > 0) this.problems.push(`${title}: ${problems.join(", ")}\n${diagnostics}`);
+  }
+
+  public get summary(): string {
+    return `${this.runs.length} runs, at most ${figures(this.runs)}`;
+  }
+
+  private async measure({ dir, asking }: Program, wanted: Wanted, command: string): Promise<Measured> {
     const { world, env } = this;
-    const { files, config } = asking({ ...VALID, ...mistake.edit });
+    const { files, config } = asking(wanted);
     const provider = {
       "digitalocean:apiEndpoint": world.lab.endpoint,
       "digitalocean:token": world.lab.token,
@@ -187,30 +218,12 @@ class Trials {
     };
     for (const [file, text] of Object.entries({ ...files, "Pulumi.lab.yaml": stringify(settings) }))
       await writeFile(path.join(dir, file), text);
-    const run = await measured(
+    return measured(
       `pulumi ${command} --stack lab --color never --non-interactive`.split(" "),
       // The runner of the scenarios makes Go collect less often than it does for users.
       { cwd: dir, env: { ...env, GOGC: "100" } },
       { seconds: HANG_SECONDS * world.labs, megabytes: MOST_MEGABYTES },
     );
-    this.runs.push(run);
-    const title = `${name}, ${world.askedFor ? "running" : "new"}, ${command}, ${mistake.source}`;
-    world.report(`${title}: ${figures([run])}\n${run.log}`);
-    // The table of resources has the first line of an error, too.
-    const diagnostics = run.log.slice(run.log.indexOf("\nDiagnostics:") + 1);
-    const times = diagnostics.split(mistake.message).length - 1;
-    const problems = [
-      !run.exitCode && `exits with ${run.exitCode}`,
-      times !== 1 && `prints its message ${times} times`,
-      /^\s+at .*:\d+/m.test(diagnostics) && "prints a stack trace",
-      (run.cpuSeconds > MOST_CPU_SECONDS * world.labs || run.megabytes > MOST_MEGABYTES) &&
-        `takes ${figures([run])}`,
-    ].filter(Boolean);
-    if (problems.length > 0) this.problems.push(`${title}: ${problems.join(", ")}\n${diagnostics}`);
-  }
-
-  public get summary(): string {
-    return `${this.runs.length} runs, at most ${figures(this.runs)}`;
   }
 }
 
@@ -221,6 +234,8 @@ function figures(runs: readonly Measured[]): string {
 
 async function tryAll(world: World, driver: CliDriver, programs: readonly Program[]): Promise<void> {
   const trials = new Trials(world, driver.place.env);
+  for (const program of programs) await trials.previewValid(program);
+
   // Every program meets every mistake. Half of the programs meet a mistake before the cluster exists, and the others afterwards.
   const pairs = programs.flatMap((program, i) =>
     MISTAKES.map((mistake, j) => ({ program, mistake, isEarly: !mistake.needsCluster && (i + j) % 2 === 0 })),
