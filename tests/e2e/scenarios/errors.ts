@@ -17,7 +17,7 @@ import { inProject } from "../with-stacks";
 import type { World } from "../world";
 
 const ROOT = path.resolve(__dirname, "../../..");
-/** How many times the CPU time of its valid preview a program may take to report a mistake. */
+/** A failing run may use this multiple of the CPU time that a valid preview of the same program takes. */
 const MOST_CPU_RATIO = 2;
 /** Until Pulumi has cached the schema, it runs two copies of the plugin for a YAML program. Each takes about 500 MB. */
 const MOST_MEGABYTES = 1500;
@@ -176,7 +176,7 @@ class Trials {
 
   public async previewValid(program: Program): Promise<void> {
     const run = await this.measure(program, VALID, "preview");
-    assert.equal(run.exitCode, 0, run.log);
+    assert.equal(run.exitCode, 0, `${figures([run])}\n${run.log}`);
     this.validCpuSeconds.set(program, run.cpuSeconds);
     say(`       ${program.name}, a valid preview: ${figures([run])}`);
   }
@@ -195,7 +195,8 @@ class Trials {
       !run.exitCode && `exits with ${run.exitCode}`,
       times !== 1 && `prints its message ${times} times`,
       /^\s+at .*:\d+/m.test(diagnostics) && "prints a stack trace",
-      (run.cpuSeconds > mostCpuSeconds || run.megabytes > MOST_MEGABYTES) && `takes ${figures([run])}`,
+      (run.cpuSeconds > mostCpuSeconds || run.megabytes > MOST_MEGABYTES) &&
+        `takes ${figures([run])}, but the limits are ${mostCpuSeconds.toFixed(1)} s of CPU time and ${MOST_MEGABYTES} MB`,
     ].filter(Boolean);
     if (problems.length > 0) this.problems.push(`${title}: ${problems.join(", ")}\n${diagnostics}`);
   }
