@@ -20,6 +20,12 @@ const viewOf = (files: readonly string[]) =>
     : undefined;
 const servicesIn = (files: readonly string[]): readonly ServiceView[] => viewOf(files)?.services ?? [];
 
+/** The key of an uploaded folder is taken too, because a volume with that key would replace its files. */
+function takenVolumesIn(files: readonly string[]): string[] {
+  const compose = viewOf(files)?.compose;
+  return compose ? [...Object.keys(compose.file.volumes), ...compose.uploaded.map(({ key }) => key)] : [];
+}
+
 type Build = string | { context: string; dockerfile: string };
 
 const serviceOf = (build: Build): ServiceView | undefined =>
@@ -74,8 +80,7 @@ export async function offerComposeFile(
     refuse(`${name} already exists. Add a service with \`build: .\` to it, and name it with --compose`);
 
   const others = isAdded ? main : [];
-  const takenVolumes = Object.keys(viewOf(others)?.compose.file.volumes ?? {});
-  const newFile = { name, text: await composeText(questions, build, takenVolumes) };
+  const newFile = { name, text: await composeText(questions, build, takenVolumesIn(others)) };
   say(`\n# ${name}\n${newFile.text}`);
   return { files: [...others, name], newFile };
 }

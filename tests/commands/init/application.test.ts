@@ -224,6 +224,15 @@ describe("a Dockerfile that no compose file builds", () => {
     ]);
   });
 
+  test("does not name its VOLUME like an uploaded folder, which that volume would replace", async () => {
+    const { containers } = await interview({
+      Dockerfile: `${APP.Dockerfile}\nEXPOSE 4000\nVOLUME /config`,
+      "compose.yaml": 'services: { cache: { image: redis, volumes: ["./config:/etc/redis"] } }',
+      "config/redis.conf": "maxmemory 1gb",
+    });
+    expect(containers.web?.mounts).toEqual(["config-files:/config"]);
+  });
+
   test.each<[Typed, Partial<Flags>]>([
     [{ "No compose file": ["no"] }, {}],
     [{}, { yes: true }],

@@ -2,7 +2,7 @@
 import { keyOf } from "../../../../components/stack/compose/translate/folder-kinds";
 
 /**
- * Returns a different key for each folder. If two would have the same, as `data` and `.data` do, the later one gets `-files`.
+ * Returns a different key for each folder, even for `data` and `.data`. A key that is in use gets the suffix `-files`.
  * @param taken - The keys of the volumes that the compose files already have.
  */
 export function volumeKeys(folders: readonly string[], taken: readonly string[]): Map<string, string> {
