@@ -19,6 +19,8 @@ import { Skipped } from "../scenario";
 import type { OutputNode, World } from "../world";
 
 const BUILD_MS = 10 * 60_000;
+/** The mesh scenarios may run in an emulated machine, where loading an image can take over ten minutes. */
+const LOAD_MS = 30 * 60_000;
 
 /** The parts of an image. */
 interface Recipe {
@@ -161,7 +163,7 @@ async function load(world: World, hostname: string, archive: string): Promise<vo
     "timeout 10 sh -c 'until [ -S /run/docker.sock ]; do sleep 0.5; done' && docker load --quiet";
   await execa("docker", [...args, "sh", "-c", script], {
     input: createReadStream(archive),
-    timeout: BUILD_MS,
+    timeout: LOAD_MS,
   });
 }
 
