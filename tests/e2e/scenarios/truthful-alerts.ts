@@ -241,10 +241,11 @@ async function withDomain(receiver: Receiver, url: string, outside: Outside): Pr
   await stack.deploy(site({ ...slow, "x-ports": [`new.${DOMAIN}:80`] }));
   await receiver.alerts(/new.\S+ has no certificate/, () => authority("unpause").then(works));
 
-  // fallocate takes the free blocks without writing them, and head takes any that are left.
+  // fallocate takes the free blocks without writing them, and dd takes any that are left.
+  // Unlike BusyBox's head, dd stops at the first write error.
   await stack.execInAll(
     "web",
-    "fallocate -l 5000000000 /log; head -c 5000000000 /dev/zero >>/log; sync /log",
+    "fallocate -l 5000000000 /log; dd if=/dev/zero bs=4k count=1000000 >>/log; sync /log",
   );
   await reboot();
   for (const problem of [/One thing is wrong:\s+the disk .* so Docker cannot run/, /% full\./]) {
