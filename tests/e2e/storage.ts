@@ -118,16 +118,19 @@ export class Storage {
 
   /** Creates a further bucket, without faults and object lock. Returns its endpoint. */
   public async addBucket(name: string): Promise<string> {
-    await mkdir(path.join(this.directory, "data", name));
-    // rclone caches the list of buckets until it gets this signal.
-    this.rclone?.kill("SIGHUP");
+    await this.whileStopped(() => mkdir(path.join(this.directory, "data", name)));
     return `http://${this.host}:${RCLONE_PORT}`;
   }
 
   /** Deletes an object or a folder. @param name - Relative to the prefix, so `..` is the bucket. */
   public async delete(name: string): Promise<void> {
+    await this.whileStopped(() => rm(this.file(name), { recursive: true }));
+  }
+
+  /** Changes the storage's files. A running rclone would miss the change, because it caches listings for five minutes. */
+  private async whileStopped(change: () => Promise<unknown>): Promise<void> {
     await this.stop();
-    await rm(this.file(name), { recursive: true });
+    await change();
     await this.start();
   }
 
