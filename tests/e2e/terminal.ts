@@ -38,11 +38,12 @@ export class Terminal {
     this.failed = path.join(dir, "failed");
     const settings = path.join(dir, "bashrc");
     // `-E`: a command in `$(...)` may fail while the one around it goes on.
+    // The trap misses a failure before `&&`, so the prompt also checks the last exit status.
     writeFileSync(
       settings,
       `set -E -o pipefail
 trap 'echo "$BASH_COMMAND" >>"${this.failed}"' ERR
-PROMPT_COMMAND='((++PROMPTS))'
+PROMPT_COMMAND='(($? == 0)) || echo "(the last command)" >>"${this.failed}"; ((++PROMPTS))'
 PS1='[prompt $PROMPTS] '
 stty cols 120 rows 50
 `,
@@ -64,7 +65,7 @@ stty cols 120 rows 50
   /**
    * Pastes commands, and waits until all of them have ended. Returns what the terminal has shown since.
    * @param answers - The replies to their prompts.
-   * @throws If one of them fails, or they do not end within `timeoutMs`.
+   * @throws If one of them fails, or they do not end within `timeoutMs`. A failure before `&&` counts only in the last command.
    */
   public async paste(commands: string, answers: Answers, timeoutMs: number): Promise<string> {
     await this.prompt([], timeoutMs);
