@@ -15,6 +15,10 @@ const CAPABILITIES = {
   history: ["the released commits, which a shallow clone lacks", () => RELEASED.every(hasReleased)],
   ssh: ["OpenSSH's client", succeeds("ssh -V")],
   openssl: ["the openssl command, with `req -addext`", succeeds("openssl req -help 2>&1 | grep -q addext")],
+  terminal: [
+    "`script` and bash 5.1 or newer",
+    succeeds("script --version && bash -c '((BASH_VERSINFO * 10 + BASH_VERSINFO[1] >= 51))'"),
+  ],
   sed: ["GNU sed", succeeds("sed --version")],
   firewall: [
     "the right to use nft and iptables in a network namespace",

@@ -26,26 +26,36 @@ const CURSOR = ["\u001b[6n", "\u001b[1;1R"] as const;
 /** The shell prints this when it has taken the commands. All later output is theirs. */
 const TAKEN = "\u001b[?2004l";
 
+const CONDITION = /\|\||(^|[\s;(])(if|while|until|!)\s/;
+
 /** A terminal with a shell, into which somebody pastes commands. */
 export class Terminal {
   private screen = "";
   private prompts = 1;
   /** The file that lists the commands that failed. */
   private readonly failed: string;
+  /** The file that lists all non-zero exit statuses, also those of conditions. */
+  private readonly nonZero: string;
   private readonly shell: ChildProcess;
 
   public constructor({ cwd, env, dir, wrap, report }: TerminalOptions) {
     this.failed = path.join(dir, "failed");
+    this.nonZero = path.join(dir, "non-zero");
     const settings = path.join(dir, "bashrc");
     // `-E`: a command in `$(...)` may fail while the one around it goes on.
-    // The trap misses a failure before `&&`, so the prompt also checks the last exit status.
+    // The ERR trap misses a failure before `&&`. So the exit status is also checked after each line (PS0 and the prompt),
+    // and before each command (DEBUG).
+    // A later terminal with the same `dir` goes on with this one's variables and folder.
     writeFileSync(
       settings,
-      `set -E -o pipefail
+      `[ ! -e "${dir}/session" ] || . "${dir}/session"
+set -E -T -o pipefail
 trap 'echo "$BASH_COMMAND" >>"${this.failed}"' ERR
-PROMPT_COMMAND='(($? == 0)) || echo "(the last command)" >>"${this.failed}"; ((++PROMPTS))'
+PROMPT_COMMAND='(($? == 0)) || echo "(the last command)" >>"${this.failed}"; { export -p; printf "cd %q" "$PWD"; } >"${dir}/session"; ((++PROMPTS))'
+PS0='$( (($? == 0)) || echo "(a line of the block)" >>"${this.failed}")'
 PS1='[prompt $PROMPTS] '
 stty cols 120 rows 50
+trap '(($? == 0)) || echo "(the command before $BASH_COMMAND)" >>"${this.nonZero}"' DEBUG
 `,
     );
     const bash = `bash --noprofile --rcfile '${settings}' -i`;
@@ -65,18 +75,27 @@ stty cols 120 rows 50
   /**
    * Pastes commands, and waits until all of them have ended. Returns what the terminal has shown since.
    * @param answers - The replies to their prompts.
-   * @throws If one of them fails, or they do not end within `timeoutMs`. A failure before `&&` counts only in the last command.
+   * @throws If one of them fails, or they do not end within `timeoutMs`.
    */
   public async paste(commands: string, answers: Answers, timeoutMs: number): Promise<string> {
     await this.prompt([], timeoutMs);
-    rmSync(this.failed, { force: true });
+    for (const file of [this.failed, this.nonZero]) rmSync(file, { force: true });
+    const screen = await this.enter(commands, answers, timeoutMs);
+
+    const file = [this.failed, ...(CONDITION.test(commands) ? [] : [this.nonZero])].find(existsSync);
+    if (!file) return screen;
+    const error = new Error(`failed: ${readFileSync(file, "utf8").trim()}\n${screen}`);
+    // The next block must not find this one's exit status.
+    await this.enter("true", [], timeoutMs);
+    throw error;
+  }
+
+  private async enter(commands: string, answers: Answers, timeoutMs: number): Promise<string> {
     this.prompts++;
     this.screen = "";
     // This is a bracketed paste: the shell reads all of it before it runs the first line.
     this.write(`\u001b[200~${commands.trimEnd()}\u001b[201~\r`);
     await this.prompt(answers, timeoutMs);
-    if (existsSync(this.failed))
-      throw new Error(`failed: ${readFileSync(this.failed, "utf8").trim()}\n${this.screen}`);
     return this.screen;
   }
 

@@ -3,6 +3,7 @@ import { tmpdir } from "node:os";
 import * as path from "node:path";
 
 import { Terminal } from "../e2e/terminal";
+import { needing } from "../needs";
 
 describe("the terminal in which scenarios follow the manual", () => {
   let dir: string;
@@ -19,11 +20,17 @@ describe("the terminal in which scenarios follow the manual", () => {
     rmSync(dir, { recursive: true });
   });
 
-  test.each(["cat missing\ntrue", "echo $(cat missing)", "cat missing &&\n  true"])(
-    "fails with the error of %j, and then takes further commands",
-    async commands => {
-      await expect(paste(commands)).rejects.toThrow("No such file");
-      await expect(paste("false || echo $((6 * 7))")).resolves.toContain("42");
-    },
-  );
+  needing("terminal").each([
+    "cat missing && true\ntrue",
+    "cat missing && true; true",
+    "(cat missing && true; true)",
+    "for name in missing /dev/null; do cat $name && true; done",
+    "cat missing && true\nfalse || true",
+    "cat missing\ntrue",
+    "echo $(cat missing)",
+    "cat missing &&\n  true",
+  ])("fails with the error of %j, and then takes further commands", async commands => {
+    await expect(paste(commands)).rejects.toThrow("No such file");
+    await expect(paste("false || echo $((6 * 7))")).resolves.toContain("42");
+  });
 });
