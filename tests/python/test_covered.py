@@ -1,10 +1,12 @@
 """A new volume gets the files that it would cover, or the deployment is refused."""
 
 from dataclasses import replace
+from unittest.mock import Mock
 
 import pytest
 from cluster import Cluster, request, said, service
 
+from deploy import deployment
 from deploy.plan.owners import new_owners
 from model.covered import Content, Covered
 from model.labels import IMPORTED_LABEL
@@ -29,6 +31,17 @@ def test_the_volume_is_created_beside_the_container():
     plan = plan_with_files({"web": service("notes")})
     assert [(copy.service, copy.path) for copy in plan.copies] == [("shop_web", "/mnt/notes")]
     assert [node.id for node in plan.locations["shop_notes"]] == ["n2"]
+
+
+def test_a_deployment_makes_the_planned_copy(monkeypatch):
+    for name in ("new_owners", "set_owners", "require_same_containers", "copy_into_volumes"):
+        monkeypatch.setattr(deployment, name, Mock())
+    plan = plan_with_files({"web": service("notes")})
+    running = Mock(plan=plan, fallback={})
+
+    deployment.Deployment.prepare_volumes(running)
+    spec = plan.services["shop_web"].spec
+    deployment.copy_into_volumes.assert_called_once_with(running.client, spec, plan.copies)
 
 
 @pytest.mark.parametrize(

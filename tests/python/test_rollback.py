@@ -3,10 +3,12 @@
 import base64
 import json
 from dataclasses import asdict, replace
+from unittest.mock import Mock
 
 import pytest
 from cluster import Cluster, actions, request, service
 
+from cli import rollback as command
 from client import releases, state
 from deploy.apply.report import quoted
 from deploy.console import Console
@@ -241,3 +243,17 @@ def test_a_global_database_stays(built):
 def test_a_migration_of_a_failed_release_is_named():
     rollback = released(web(1), web(2)).roll_back(failed_one_offs=frozenset({"shop_migrate"}))
     assert rollback.stays == ["the effects of shop_migrate, which a failed release may have run"]
+
+
+@pytest.mark.parametrize(("answer", "images"), [("go", ["app:1"]), ("", [])])
+def test_the_command_deploys_the_old_version_only_after_a_yes(monkeypatch, answer, images):
+    shop = released(web(1), web(2))
+    swarm = replace(shop.swarm, external_contents={"configs": {}})
+    stack = Mock(swarm=swarm, facts=Facts(), history=shop.history, deploy=Mock(return_value=True))
+    monkeypatch.setattr(command, "inspect_stack", lambda _: stack)
+    monkeypatch.setattr(command, "check_images", lambda *_: ({}, []))
+    monkeypatch.setattr(command, "read_line", lambda: answer)
+
+    command.ask_and_run("shop", "me", None)
+    plans = [call.args[1] for call in stack.deploy.call_args_list]
+    assert [plan.services["shop_web"].spec.template.image for plan in plans] == images

@@ -13,6 +13,7 @@ import pytest
 from alerts.problems import advance, alerted, failing_urls
 from checks import urls
 from checks.proxy import Proxy
+from deploy.inspect.urls import Url, failures
 from model.ports import PortRoute
 from model.spec import ServiceSpec
 from model.swarm import Swarm
@@ -60,3 +61,9 @@ def test_a_day_of_random_failures_does_not_flap(share, changes):
         heard.append(bool(alerted(problems)))
     assert sum(before != after for before, after in zip(heard, heard[1:])) == changes
     assert heard[5] == bool(changes)
+
+
+@pytest.mark.parametrize(("status", "fails"), [(0, True), (200, False), (499, False), (500, True)])
+def test_a_release_counts_a_server_error_and_silence_as_failures(status, fails):
+    url = Url("https://shop", Route("shop", "web", ()), "shop", lambda: status)
+    assert failures([url]) == ({url: status} if fails else {})
