@@ -32,6 +32,8 @@ export interface CommandOptions {
   readonly outputs?: Readonly<Record<string, unknown>>;
   readonly env?: Readonly<Record<string, string>>;
   readonly cwd?: string;
+  /** The command's source file in another version of the package. */
+  readonly entry?: string;
   /** Presses Ctrl-C when the command has printed this on stderr. */
   readonly interruptAt?: RegExp;
   /** Gets the first line on stdout. The command is interrupted when this has finished. */
@@ -42,12 +44,12 @@ export interface CommandOptions {
 export async function swarm(
   world: World,
   args: readonly string[],
-  { outputs = {}, env = {}, cwd = path.dirname(CLI), interruptAt, meanwhile }: CommandOptions = {},
+  { outputs = {}, env = {}, cwd = path.dirname(CLI), entry, interruptAt, meanwhile }: CommandOptions = {},
 ): Promise<CommandResult> {
   const file = path.join(world.dir, `outputs-${randomUUID()}.json`);
   writeFileSync(file, JSON.stringify({ ...world.outputs, ...outputs }), { mode: 0o600 });
   try {
-    const child = execa(process.execPath, [...cli(), "--outputs", file, ...args], {
+    const child = execa(process.execPath, [...cli(entry), "--outputs", file, ...args], {
       cwd,
       env,
       reject: false,

@@ -79,48 +79,55 @@ const SHOP = {
 };
 
 /** With an ingress behind a load balancer, and a stack that is built. */
-const withIngress: Cluster = async (world, use) => {
-  await provideProxy(world);
-  await Outside.with(world, async outside => {
-    await ask(world, "POST", "domains", { name: DOMAIN });
-    const shop = {
-      compose: JSON.stringify(SHOP),
-      build: { repository: outside.repository },
-      dockerConfig: outside.dockerConfig(),
-    };
-    const config = (more: object = {}) => ({
-      managers: managers(1),
-      workers: workers(2),
-      cloudInit: awaiting(...PROXY) + outside.trust,
-      ingress: { domain: DOMAIN },
-      stacks: { shop: { ...shop, ...more } },
-    });
-    await use({
-      configs: [config()],
-      env: outside.env,
-      redeploy: { config: config(OTHER_TIMEOUT), replace: ["ingress-stack-deploy"] },
-      async check() {
-        const builds = (await outside.calls()).filter(call => call === "buildx build");
-        assert.equal(builds.length, 1, "only the released program builds the image");
-        const address = world.output("ingressAddress");
-        const site = { name: `shop.${DOMAIN}`, address, ca: await labAuthority(world) };
-        await world.eventually(60, "the shop's page", async () => assert.match(await pageOf(site), /built/));
+const withIngress =
+  (hasRecords: boolean): Cluster =>
+  async (world, use) => {
+    await provideProxy(world);
+    await Outside.with(world, async outside => {
+      await ask(world, "POST", "domains", { name: DOMAIN });
+      const shop = {
+        compose: JSON.stringify(SHOP),
+        build: { repository: outside.repository },
+        dockerConfig: outside.dockerConfig(),
+      };
+      const config = (more: object = {}) => ({
+        managers: managers(1),
+        workers: workers(2),
+        cloudInit: awaiting(...PROXY) + outside.trust,
+        ingress: { domain: DOMAIN },
+        stacks: { shop: { ...shop, ...more } },
+      });
+      await use({
+        configs: [config()],
+        env: outside.env,
+        redeploy: { config: config(OTHER_TIMEOUT), replace: ["ingress-stack-deploy"] },
+        async check() {
+          const builds = (await outside.calls()).filter(call => call === "buildx build");
+          assert.equal(builds.length, 1, "only the released program builds the image");
+          const address = world.output("ingressAddress");
+          const site = { name: `shop.${DOMAIN}`, address, ca: await labAuthority(world) };
+          await world.eventually(60, "the shop's page", async () =>
+            assert.match(await pageOf(site), /built/),
+          );
 
-        const web = {
-          ...SHOP.services.web,
-          environment: { NEW: "1" },
-          healthcheck: { test: "true", interval: "2s" },
-        };
-        const compose = JSON.stringify({ ...SHOP, services: { ...SHOP.services, web } });
-        await world.up(config({ compose }), { env: outside.env });
-        assert.match(await command(world, "releases"), /^shop +1 .*what ran before/m);
-        assert.match(await command(world, "rollback --to 1 --yes"), /shop_web: \$NEW, healthcheck\n/);
-        assert.equal(await inContainer(world, "shop_web", "echo ${NEW-unset}"), "unset");
-      },
+          const web = {
+            ...SHOP.services.web,
+            environment: { NEW: "1" },
+            healthcheck: { test: "true", interval: "2s" },
+          };
+          const compose = JSON.stringify({ ...SHOP, services: { ...SHOP.services, web } });
+          await world.up(config({ compose }), { env: outside.env });
+          assert.match(
+            await command(world, "releases"),
+            hasRecords ? /^shop +3 \(live\)/m : /^shop +1 .*what ran before/m,
+          );
+          assert.match(await command(world, "rollback --to 1 --yes"), /shop_web: \$NEW, healthcheck\n/);
+          assert.equal(await inContainer(world, "shop_web", "echo ${NEW-unset}"), "unset");
+        },
+      });
+      await ask(world, "DELETE", `domains/${DOMAIN}`);
     });
-    await ask(world, "DELETE", `domains/${DOMAIN}`);
-  });
-};
+  };
 
 /** The job is due only on 29 February, so that no run looks like a restart. */
 const JOBS = {
@@ -196,6 +203,8 @@ export function clustersOf(commit: string): Readonly<Record<string, Cluster>> {
     // 05cfbd2 had no such key.
     ...(commit === "05cfbd2" ? {} : { "first manager's": plain({ configs: [small] }) }),
     ...(["6a7ebbe", "05cfbd2"].includes(commit) ? {} : { data }),
-    ...(["6a7ebbe", "05cfbd2", "730d06d"].includes(commit) ? {} : { ingress: withIngress }),
+    ...(["6a7ebbe", "05cfbd2", "730d06d"].includes(commit)
+      ? {}
+      : { ingress: withIngress(commit === "3fa4e2bd") }),
   };
 }

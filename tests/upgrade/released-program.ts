@@ -16,6 +16,7 @@ export const RELEASED = [
   "d403bee4",
   "c2302c0a",
   "b64a5605",
+  "3fa4e2bd",
 ] as const;
 
 /** The folder that a stack is built from, relative to the program's folder. */

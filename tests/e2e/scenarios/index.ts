@@ -79,6 +79,7 @@ import { TEAM } from "./team";
 import { TRUTHFUL_ALERTS } from "./truthful-alerts";
 import { UNATTENDED } from "./unattended";
 import { UPGRADE } from "./upgrade";
+import { UPGRADE_RELEASES } from "./upgrade-releases";
 import { VOLUME_BACKUPS } from "./volume-backups";
 import { VOLUME_COMMANDS } from "./volume-commands";
 import { VOLUME_DOUBTS } from "./volume-doubts";
@@ -139,7 +140,7 @@ export const GROUPS: readonly (readonly Scenario[])[] = [
   WRITTEN_FILES,
   LIKE_COMPOSE,
   SITE,
-  ...inParts(UPGRADE, 1),
+  ...inParts([...UPGRADE, UPGRADE_RELEASES], 1),
   ...inParts(DATA, 1),
   ...inParts(BLOCK_DATA, 1),
   ...inParts(VOLUME_COMMANDS, 1),
