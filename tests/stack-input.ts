@@ -23,6 +23,7 @@ export function stackInput(name: string, file: object | string, more: object = {
     prune: true,
     rollback: true,
     seconds: 300,
+    shown: [readCompose({ name, files, variables: {}, profiles: [], hides: true }).file],
   };
   return JSON.stringify({ ...values, compose, contents, release, ...foldersForManager(name, read), ...more });
 }

@@ -11,6 +11,7 @@ import { containerOf, containersOf, inContainer } from "./data";
 import { say } from "./make-world";
 import type { Scenario } from "./scenario";
 import { managers, workers } from "./scenarios/configs";
+import { SelectionPassed } from "./selection";
 import type { World } from "./world";
 
 /** Enough for a deployment and its rollback. */
@@ -142,22 +143,30 @@ export function onThreeNodes(name: string, run: Scenario["run"]): Scenario {
   };
 }
 
-/** Runs independent cases, each on a stack that is named by its key, and reports all that fail. */
+/**
+ * Runs independent cases, each on a stack that is named by its key, and reports all that fail.
+ * @param continues - Whether a later call has the second halves of these cases.
+ */
 export async function sideBySide(
   world: World,
   cases: Readonly<Record<string, (stack: DirectStack) => Promise<void>>>,
+  { continues = false } = {},
 ): Promise<void> {
-  const failures = await eachOf(Object.entries(cases), AT_A_TIME, async ([name, run]) => {
+  const { selection } = world;
+  const selected = selection.cases(cases);
+  const failures = await eachOf(selected, AT_A_TIME, async ([name, run]) => {
     try {
       await run(new DirectStack(world, name));
       say(`     ${name}: ok`);
       return [];
     } catch (error) {
       say(`     ${name}: FAILS\n${error instanceof Error ? error.stack : String(error)}`);
+      selection.failed.push(`--case ${name}`);
       return [name];
     }
   });
   assert.deepEqual(failures.flat(), [], `these cases fail: ${failures.flat().join(", ")}`);
+  if (selection.options.case && selected.length > 0 && !continues) throw new SelectionPassed();
 }
 
 /** Returns the first group of a pattern in a log: the part of some advice that a user copies. */

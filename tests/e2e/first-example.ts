@@ -69,10 +69,10 @@ export async function withFirstExample(
   await world.destroy();
   await provideProxy(world, /manager/);
   await provide(world, "postgres", "17", /manager/);
-  await ask(world, "POST", "domains", { name: "example.org" });
+  await world.selection.once("domain", () => ask(world, "POST", "domains", { name: "example.org" }));
   await Outside.with(world, async outside => {
-    await limitDroplets(world, 3);
-    if (!choices.registry) await removeRegistry(outside);
+    await world.selection.once("limit", () => limitDroplets(world, 3));
+    if (!choices.registry) await world.selection.once("no registry", () => removeRegistry(outside));
     const env = await outside.visitorEnvironment();
     const ca = choices.hasBalancer ? await labAuthority(world) : await outside.root();
     // Node.js also has to trust the lab's registry, and whatever npm needs on this machine.
@@ -83,21 +83,23 @@ export async function withFirstExample(
       [ca, ...(await Promise.all(others.map(file => readFile(file, "utf8"))))].join("\n"),
     );
     const follow = async (reader: Reader) => {
-      await followReadme(world, reader, outside, choices);
+      await world.selection.once("README", () => followReadme(world, reader, outside, choices));
       const site = {
         name: "shop.example.org",
         address: await reader.run("pulumi stack output ingressAddress"),
         ca,
       };
-      await world.eventually(120, "the site's certificate", () => pageOf(site));
       const swarm = async (line: string, status = 0) => {
         const printed = await reader.run(`set +e; digitalocean-swarm ${line} 2>&1; echo "exit $?"`);
         assert.ok(printed.endsWith(`exit ${status}`), printed);
         return printed;
       };
-      const { newest } = await versions(world);
-      const engine = await swarm("ssh manager-0 dockerd --version");
-      assert.ok(engine.includes(newest), `the droplet has installed ${engine}, not ${newest}`);
+      await world.selection.once("first checks", async () => {
+        await world.eventually(120, "the site's certificate", () => pageOf(site));
+        const { newest } = await versions(world);
+        const engine = await swarm("ssh manager-0 dockerd --version");
+        assert.ok(engine.includes(newest), `the droplet has installed ${engine}, not ${newest}`);
+      });
       await act({ world, reader, outside, site, swarm, compose: textOf("compose.yaml") });
     };
     await Reader.begin(world, follow, { ...env, NODE_EXTRA_CA_CERTS });

@@ -1,11 +1,12 @@
 /** A receiver of alerts, which droplets reach at the lab's gateway. */
 import { once } from "node:events";
 import { createServer } from "node:http";
-import type { AddressInfo } from "node:net";
 import { text } from "node:stream/consumers";
 
 import type { World } from "./world";
 
+/** It is fixed, so that a kept cluster reaches the receiver of the next run. Each lab has its own gateway. */
+const PORT = 9445;
 export const CHECK = "/ping/5f1e8c2a-secret-of-the-check";
 
 export interface Ping {
@@ -28,8 +29,6 @@ export async function withHeartbeat(
     });
   });
   const host = new URL(world.lab.dockerMirror).hostname;
-  await once(server.listen(0, host), "listening");
-  await act(`http://${host}:${(server.address() as AddressInfo).port}${CHECK}`, pings).finally(() =>
-    server.close(),
-  );
+  await once(server.listen(PORT, host), "listening");
+  await act(`http://${host}:${PORT}${CHECK}`, pings).finally(() => server.close());
 }

@@ -5,8 +5,10 @@ import * as path from "node:path";
 import { interruptible } from "../../commands/common/process";
 import { chooseDriver, type Driver, labConfig } from "../../lab/drivers";
 import { killOwnChildren } from "../../lab/drivers/processes";
-import { type Lab, labDown, labUp } from "../../lab/lab";
+import { type Lab, labDown, labStatus, labUp } from "../../lab/lab";
 import { withCleanup } from "../../lab/with-lab";
+import { keptSetup, removeCase, uploadScripts } from "./kept-cluster";
+import { Selection, type SelectionOptions, type Setup } from "./selection";
 import { World } from "./world";
 
 const ROOT = path.resolve(__dirname, "..", "..");
@@ -24,7 +26,7 @@ export const say = (line: string) => (isInterrupted ? undefined : print(line));
 export const unlessInterrupted = (): Promise<void> =>
   new Promise(resolve => (isInterrupted ? undefined : resolve()));
 
-export interface WorldChoices {
+export interface WorldChoices extends SelectionOptions {
   readonly driver?: Driver["kind"];
   /** Whether the account starts empty. Otherwise it has resources of other users. */
   readonly emptyAccount?: boolean;
@@ -52,8 +54,23 @@ export async function renewWorld(old: World, labs: number, choices: WorldChoices
   return worldOn(old.lab, labs, choices);
 }
 
-async function worldOn(lab: Lab, labs: number, choices: WorldChoices): Promise<World> {
-  if (!choices.emptyAccount) await lab.seed();
+/** Returns the world that a scenario has left with `--keep`, without the remains of the selected case. */
+export async function keptWorld(name: string, scenario: string, choices: WorldChoices): Promise<World> {
+  const lab = await labStatus(name);
+  const setup = keptSetup(stateOf(name), scenario);
+  if (!lab || !setup)
+    throw new Error(`the lab "${name}" has no kept cluster of this scenario: use --keep instead of --reuse`);
+
+  const world = await worldOn(lab, 1, choices, setup);
+  if (choices.case !== undefined) {
+    await uploadScripts(world);
+    await removeCase(world, choices.case);
+  }
+  return world;
+}
+
+async function worldOn(lab: Lab, labs: number, choices: WorldChoices, kept?: Setup): Promise<World> {
+  if (!choices.emptyAccount && !kept) await lab.seed();
   const state = stateOf(lab.name);
   const driver = await chooseDriver(state, "lab", choices.driver);
   return new World(
@@ -63,6 +80,7 @@ async function worldOn(lab: Lab, labs: number, choices: WorldChoices): Promise<W
     choices.verbose ? say : () => undefined,
     state,
     labs,
+    new Selection(choices, kept),
   );
 }
 
@@ -75,7 +93,7 @@ async function worldOn(lab: Lab, labs: number, choices: WorldChoices): Promise<W
 export async function withWorlds<Result>(
   name: string,
   count: number,
-  choices: WorldChoices & { readonly keep?: boolean },
+  choices: WorldChoices,
   act: (worlds: readonly World[]) => Promise<Result>,
 ): Promise<Result> {
   const names = Array.from({ length: count }, (_, i) => (i === 0 ? name : `${name}-${i + 1}`));

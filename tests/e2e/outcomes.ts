@@ -60,9 +60,9 @@ export class Run {
     return this.outcomes.filter(outcome => outcome.result === result).length;
   }
 
-  /** Returns whether the outcome of this name was kept before the run was interrupted. */
+  /** Returns whether this name has an outcome, also from before an interruption. */
   public has(name: string): boolean {
-    return this.before.outcomes.some(outcome => outcome.name === name);
+    return this.outcomes.some(outcome => outcome.name === name);
   }
 
   /** Adds an outcome. It is final: a resumed run does not try a failure again. */

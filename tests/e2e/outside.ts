@@ -29,6 +29,14 @@ export class Outside {
 
   /** Calls `act` while the droplet is there. */
   public static async with(world: World, act: (outside: Outside) => Promise<void>): Promise<void> {
+    const { address, certificate, env } = await world.selection.once("outside", () => Outside.create(world));
+    await act(new Outside(world, address, certificate, env));
+    await removeDroplets(world, [NAME]);
+  }
+
+  private static async create(
+    world: World,
+  ): Promise<{ address: string; certificate: string; env: Outside["env"] }> {
     const [docker, buildx = ""] = needs("docker", "docker-buildx");
     const only = new RegExp(`^${NAME}$`);
     for (const [image, tag] of [
@@ -79,8 +87,7 @@ export class Outside {
     });
     await outside.logIn("lab");
     await outside.start(both);
-    await act(outside);
-    await removeDroplets(world, [NAME]);
+    return { address, certificate, env: outside.env };
   }
 
   private async start(keyAndCertificate: string): Promise<void> {

@@ -25,6 +25,12 @@ export const VALUE = /(?<!\[K\s*)value: /;
 /** The time limit for one block of commands, in ms. */
 const LONGEST = 20 * 60_000;
 
+/** Where a reader on a kept cluster goes on. */
+interface Place {
+  readonly cwd: string;
+  readonly substitutes: readonly [string, string][];
+}
+
 /** Returns the first block of a page that has this text. */
 export function blockOf(page: string, text: string): string {
   const block = fencesOf(readFileSync(path.join(ROOT, page), "utf8")).find(fence =>
@@ -59,7 +65,9 @@ export class Reader {
     private readonly dir: string,
     private readonly more: Readonly<Record<string, string>>,
   ) {
-    this.cwd = this.clone;
+    const kept = world.selection.skipsSetup ? (world.selection.setup.place as Place) : undefined;
+    for (const [printed, own] of kept?.substitutes ?? []) this.substitutes.set(printed, own);
+    this.cwd = kept?.cwd ?? this.clone;
     const { cwd, environment: env, atHome: wrap } = this;
     this.terminal = new Terminal({ cwd, env, dir, wrap, report: world.report });
   }
@@ -73,18 +81,21 @@ export class Reader {
     // This package adds a user. Installed later, it would replace /etc/passwd, and so undo the terminal's mount of that file.
     await installApprox(say);
     // Inside the repository, Node.js would find the repository's packages.
-    const dir = await mkdtemp(path.join(tmpdir(), "reader-"));
-    await settle(dir, await ownAddress(world));
+    const dir = await world.selection.once("reader", () => mkdtemp(path.join(tmpdir(), "reader-")));
+    await world.selection.once("home", async () => settle(dir, await ownAddress(world)));
     const reader = new Reader(world, dir, env);
     // The nodes have no engine, and the lab has Docker's repository at another address.
-    await reader.configure({ dockerMirror: world.lab.dockerMirror });
+    await world.selection.once("mirror", () => reader.configure({ dockerMirror: world.lab.dockerMirror }));
+    let isKept = world.selection.options.keep;
     const cleanUp = async () => {
       reader.terminal.close();
+      world.selection.setup.place = { cwd: reader.cwd, substitutes: [...reader.substitutes] } satisfies Place;
+      if (isKept) return;
       for (const stack of ["dev", "staging", "prod"])
         await reader.run(`! pulumi stack select ${stack} || pulumi destroy --yes --refresh --skip-preview`);
       await rm(dir, { recursive: true });
     };
-    await withCleanup(() => act(reader), cleanUp, say);
+    await withCleanup(() => act(reader).then(() => (isKept = false)), cleanUp, say);
   }
 
   /** Pastes the commands of each `console run` of a page into the terminal, or only those below one heading. */

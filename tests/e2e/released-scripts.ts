@@ -7,10 +7,10 @@ import execa from "execa";
 import { deployDirectly } from "./direct-stack";
 import type { World } from "./world";
 
-/** The last released commit. It deploys with `docker stack deploy`, and pins neither readers nor services with several replicas. */
+/** This released commit deploys with `docker stack deploy`, and pins neither readers nor services with several replicas. */
 export const LAST_RELEASE = "fc6bd78";
 /** The keys of today's input that its script does not accept. */
-const WITHOUT_NEWER_KEYS = { folders: undefined, nested: undefined, uploaded: undefined };
+const WITHOUT_NEWER_KEYS = { folders: undefined, nested: undefined, uploaded: undefined, shown: undefined };
 
 /** Copies the scripts of a commit to the control endpoint, and returns their folder there. */
 export async function uploadScriptsOf(world: World, commit: string): Promise<string> {

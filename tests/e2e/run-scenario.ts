@@ -3,14 +3,16 @@ import * as assert from "node:assert/strict";
 
 import { asAsked } from "./asked";
 import { withCpuTime } from "./cpu-time";
+import { keepCluster } from "./kept-cluster";
 import { say, unlessInterrupted } from "./make-world";
 import type { Outcome } from "./outcomes";
 import { type Scenario, Skipped } from "./scenario";
+import { SelectionPassed } from "./selection";
 import type { World } from "./world";
 
 const SHOWN = { passed: "ok  ", failed: "FAIL", skipped: "skip" };
 
-/** Prints the outcome and returns it. After a failure it removes the cluster, so that the next scenario does not fail too. */
+/** Prints the outcome and returns it. After a failure it removes the cluster, so that the next scenario does not fail too, or keeps it. */
 export async function runScenario(scenario: Scenario, world: World): Promise<Outcome> {
   const { name } = scenario;
   const started = Date.now();
@@ -27,7 +29,10 @@ export async function runScenario(scenario: Scenario, world: World): Promise<Out
   if (ended.detail) say(`     ${ended.detail}`);
 
   const report = (what: string) => (error: unknown) => say(`     ${what}\n${world.explain(error)}`);
-  if (ended.result === "failed") await world.clear().catch(report("its cluster could not be removed"));
+  const { options } = world.selection;
+  if (options.keep && (ended.result === "failed" || (options.case ?? options.from)))
+    say(keepCluster(world, name));
+  else if (ended.result === "failed") await world.clear().catch(report("its cluster could not be removed"));
   await world.tidy();
   if (wasShared) await world.lab.seed().catch(report("the resources of others could not be restored"));
   return { name, seconds, cpuSeconds: programs + droplets, ...ended };
@@ -40,6 +45,7 @@ async function attempt(scenario: Scenario, world: World): Promise<Pick<Outcome, 
     await inItsAccount(scenario, world);
     return { result: "passed" };
   } catch (error) {
+    if (error instanceof SelectionPassed) return { result: "passed" };
     if (error instanceof Skipped) return { result: "skipped", detail: error.message };
     return { result: "failed", detail: world.explain(error) };
   }
@@ -47,12 +53,14 @@ async function attempt(scenario: Scenario, world: World): Promise<Pick<Outcome, 
 
 /** Runs a scenario in the kind of account that it asks for. In a shared account, other users' resources must stay untouched. */
 async function inItsAccount({ account, run }: Scenario, world: World): Promise<void> {
-  if (account === "new") {
+  const { selection } = world;
+  if (account === "new" && !selection.skipsSetup) {
     // An earlier scenario of its group may have left a cluster there.
     if (world.hasRun) await world.destroy();
     await world.lab.emptyAccount();
   }
   await run(world);
+  if (selection.options.case ?? selection.options.from) throw selection.notFound();
   // After every scenario, the swarm must be what the last successful `up` asked for.
   await asAsked(world);
   if (account === "new") await world.lab.emptyAccount();

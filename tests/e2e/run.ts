@@ -7,17 +7,18 @@ import { Command, Option } from "commander";
 
 import { chooseKind, type Driver } from "../../lab/drivers";
 import { type Choice, choose, type Group, parseShard } from "./choose";
-import { renewWorld, say, speedUpPulumi, withWorlds } from "./make-world";
+import { keptWorld, renewWorld, say, speedUpPulumi, withWorlds } from "./make-world";
 import { Run } from "./outcomes";
 import { runScenario } from "./run-scenario";
 import { GROUPS } from "./scenarios";
+import type { SelectionOptions } from "./selection";
 import type { World } from "./world";
 
-interface Options extends Choice {
+interface Options extends Choice, SelectionOptions {
   readonly results?: string;
   readonly driver?: Driver["kind"];
   readonly emptyAccount?: boolean;
-  readonly keep?: boolean;
+  readonly reuse?: boolean;
   readonly lab: string;
   readonly labs?: number;
   readonly skips: boolean;
@@ -55,7 +56,16 @@ async function main(): Promise<void> {
       ).preset(".e2e/results.json"),
     )
     .option("--empty-account", "begin in an account that has nothing, in place of one that others use, too")
-    .option("--keep", "leave the labs as they are at the end, to look at")
+    .addOption(new Option("--case <name>", "only this case of one scenario").conflicts(["from", "results"]))
+    .addOption(
+      new Option("--from <step>", "only the steps of the guides from this one on").conflicts("results"),
+    )
+    .option("--keep", "keep the labs at the end, and the cluster of a failed scenario")
+    .addOption(
+      new Option("--reuse", "run --case or --from on the cluster that --keep has left").implies({
+        keep: true,
+      }),
+    )
     .option("--verbose", "show what the driver prints")
     .parse()
     .opts<Options>();
@@ -64,10 +74,16 @@ async function main(): Promise<void> {
   const run = await Run.begin(driver, options.results);
   const groups = runnable(options, driver).filter(group => !group.every(({ name }) => run.has(name)));
   const labs = options.labs ?? (options.core || options.gate ? 3 : 1);
-  await withWorlds(options.lab, Math.min(labs, groups.length), { ...options, driver }, worlds =>
-    runAll(groups, worlds, run, { ...options, driver }),
-  );
+  const [first] = groups.flat();
+  if (options.reuse && first)
+    run.add(await runScenario(first, await keptWorld(options.lab, first.name, { ...options, driver })));
+  else
+    await withWorlds(options.lab, Math.min(labs, groups.length), { ...options, driver }, worlds =>
+      runAll(groups, worlds, run, { ...options, driver }),
+    );
   say(`\n${run.table(GROUPS.flat().map(({ name }) => name))}`);
+  const left = groups.flat().filter(({ name }) => !run.has(name)).length;
+  if (left > 0) say(`${left} scenarios did not run, because their labs keep the clusters of failures.`);
   // In CI, the only expected skips are those for a missing Pulumi CLI.
   const expected = /\bpulumi\b/.test(process.env.EXPECTED_SKIPS ?? "")
     ? groups.flat().filter(({ skip }) => skip?.[driver]).length
@@ -84,6 +100,12 @@ function runnable(options: Options, driver: Driver["kind"]): Group[] {
     throw new Error(
       `no scenario is chosen: the names are in tests/e2e/scenarios, and --grep takes plain text`,
     );
+  const part = options.case ?? options.from;
+  if (options.reuse && !part) throw new Error("--reuse needs --case or --from");
+  if (part !== undefined && !/^[\w-]+$/.test(part))
+    throw new Error(`"${part}" is not the name of a case or step`);
+  if (part && asked.length > 1)
+    throw new Error(`--case and --from need one scenario, but --grep matches ${asked.length}`);
   const groups = choose(GROUPS, { ...options, core: options.core ?? driver === "rehearsal" });
   const left = asked.length - groups.flat().length;
   const others = `${left} scenarios need the Pulumi CLI, and are left out`;
@@ -103,14 +125,21 @@ async function runAll(
   const alone = groups.filter(([first]) => first?.alone);
   const shared = groups.filter(group => !alone.includes(group));
   const postponed: (() => Promise<void>)[] = [];
+  /** The labs that keep the cluster of a failure, and run nothing else. */
+  const kept = new Set<string>();
   const runOn = async (world: World, scenarios: Group) => {
-    for (const scenario of scenarios.filter(({ name }) => !run.has(name)))
-      run.add(await runScenario(scenario, world));
+    for (const scenario of scenarios.filter(({ name }) => !run.has(name))) {
+      if (kept.has(world.lab.name)) return;
+      const outcome = await runScenario(scenario, world);
+      run.add(outcome);
+      if (options.keep && outcome.result === "failed") kept.add(world.lab.name);
+    }
     if (options.topology && world.picture) await writeFile(options.topology, `${world.picture}\n`);
   };
   const work = async (first: World, queue: Group[], labs: number): Promise<void> => {
     let world = first;
-    for (let group = queue.shift(); group; group = queue.shift()) {
+    const next = () => (kept.has(world.lab.name) ? undefined : queue.shift());
+    for (let group = next(); group; group = next()) {
       world = await renewWorld(world, labs, options);
       const split = labs > 1 ? group.findIndex(scenario => scenario.alone) : -1;
       await runOn(world, split < 0 ? group : group.slice(0, split));
@@ -128,7 +157,7 @@ async function runAll(
   };
   await Promise.all(worlds.map(world => work(world, shared, worlds.length)));
   for (const resume of postponed) await resume();
-  if (worlds[0] && alone.length > 0) await work(worlds[0], alone, 1);
+  for (const world of worlds) if (alone.length > 0) await work(world, alone, 1);
 }
 
 main().catch((error: unknown) => {

@@ -75,7 +75,9 @@ export class Storage {
    */
   public static async ready(world: World): Promise<Storage> {
     const directory = path.join(world.dir, "storage");
-    await rm(path.join(directory, "data"), { recursive: true, force: true });
+    await world.selection.once("storage", () =>
+      rm(path.join(directory, "data"), { recursive: true, force: true }),
+    );
     await mkdir(path.join(directory, "data", BUCKET), { recursive: true });
     const host = new URL(world.lab.dockerMirror).hostname;
     const run = (...[file, ...args]: [string, ...string[]]) =>
@@ -98,7 +100,7 @@ export class Storage {
         ...["-keyout", "key.pem", "-out", "cert.pem"],
       );
     const certificate = await readFile(path.join(directory, "cert.pem"), "utf8");
-    return new Storage(directory, host, certificate, await ageKey());
+    return new Storage(directory, host, certificate, await world.selection.once("age key", ageKey));
   }
 
   /** Calls `act` while an empty storage runs. */

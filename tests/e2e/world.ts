@@ -17,6 +17,7 @@ import type { Lab } from "../../lab/lab";
 import { ssh, type SshResult, type SshTarget } from "../../lab/ssh";
 import type { Poller } from "./poller";
 import { unlessOvertaken } from "./refused";
+import { Selection } from "./selection";
 import { inProject } from "./with-stacks";
 
 /** The time limit of a command on a node, on a machine with one lab. */
@@ -35,7 +36,6 @@ export interface OutputNode {
 
 /** One stack on one lab, for a scenario to act on, with access to its nodes. */
 export class World {
-  private last?: Pick<UpResult, "outputs">;
   /** The configuration of the last `up` that succeeded; nothing if there is no cluster. */
   public askedFor?: StackConfig;
   /** Whether Pulumi has run for this stack. Otherwise there is no cluster. */
@@ -62,6 +62,7 @@ export class World {
     public readonly dir: string,
     /** How many labs share this machine. Time limits are multiplied by it. */
     public readonly labs: number,
+    public readonly selection = new Selection(),
   ) {}
 
   public get driver(): Driver {
@@ -93,7 +94,7 @@ export class World {
     const config = this.config(changes);
     const result = await this.keepLog(driver.up(config, { onOutput: this.report, ...options }));
     this.askedFor = config;
-    this.last = result;
+    this.selection.setup.outputs = result.outputs;
     return result;
   }
 
@@ -108,10 +109,12 @@ export class World {
     options: UpOptions = {},
   ): Promise<UpResult> {
     const config = this.config(changes);
-    const result = await this.keepLog(this.driver.up(config, { onOutput: this.report, ...options }));
+    const result = await this.selection.once("up", () =>
+      this.keepLog(this.driver.up(config, { onOutput: this.report, ...options })),
+    );
     this.upToDateWith = this.driver;
     this.askedFor = config;
-    this.last = result;
+    this.selection.setup.outputs = result.outputs;
     return result;
   }
 
@@ -128,7 +131,9 @@ export class World {
   }
 
   public async destroy(options: { readonly refresh?: boolean } = {}): Promise<RunResult> {
-    const result = await this.keepLog(this.driver.destroy({ onOutput: this.report, ...options }));
+    const result = await this.selection.once("destroy", () =>
+      this.keepLog(this.driver.destroy({ onOutput: this.report, ...options })),
+    );
     this.askedFor = undefined;
     return result;
   }
@@ -169,7 +174,7 @@ export class World {
 
   /** Gives access to the nodes of a cluster that another Pulumi project has created. */
   public adopt(outputsJson: string): void {
-    this.last = { outputs: JSON.parse(outputsJson) as UpResult["outputs"] };
+    this.selection.setup.outputs = JSON.parse(outputsJson);
   }
 
   /** Returns a stack output that is a string. */
@@ -179,8 +184,9 @@ export class World {
 
   /** All stack outputs, secret ones in clear text. */
   public get outputs(): Readonly<Record<string, unknown>> {
-    assert.ok(this.last, "no up has succeeded yet");
-    return this.last.outputs;
+    const { outputs } = this.selection.setup;
+    assert.ok(outputs, "no up has succeeded yet");
+    return outputs as UpResult["outputs"];
   }
 
   public get nodes(): readonly OutputNode[] {

@@ -15,7 +15,7 @@ import { runBuild } from "../../../lab/image/build";
 import { hostMirror, hostProxyOptions } from "../../../lab/image/mirror";
 import { recipeHash } from "../../../lab/image/recipe";
 import { poll } from "../poller";
-import { Skipped } from "../scenario";
+import { needs } from "../scenario";
 import type { OutputNode, World } from "../world";
 
 const BUILD_MS = 10 * 60_000;
@@ -84,12 +84,15 @@ export type ImageName = keyof typeof IMAGES;
  * Loads an image into each droplet's engine as soon as that runs, until the scenario ends.
  * @param tag - The version that the example asks for.
  * @param only - The hostnames of the droplets that get it. @default all
- * @throws Skipped if the image cannot be built, because this machine reaches no Debian mirror, say.
+ * @throws Skipped if this machine lacks one of its programs. A build that fails or times out fails the scenario.
  */
 export async function provide(world: World, name: ImageName, tag: string, only = /^/): Promise<void> {
   const archive = await archiveOf(world, name, tag);
+  const isKept = world.selection.skipsSetup;
   onEachDroplet(world, async hostname => {
-    if (only.test(hostname)) await load(world, hostname, archive);
+    if (!only.test(hostname)) return;
+    if (isKept) await loadImage(world, name, tag, [{ hostname }]);
+    else await load(world, hostname, archive);
   });
 }
 
@@ -110,9 +113,7 @@ export async function loadImage(
 function archiveOf(world: World, name: ImageName, tag: string): Promise<string> {
   const building = builds.get(`${name}:${tag}`) ?? build(world, name, tag);
   builds.set(`${name}:${tag}`, building);
-  return building.catch((error: unknown) => {
-    throw new Skipped(`the image ${name} could not be built here: ${String(error)}`);
-  });
+  return building;
 }
 
 /** Returns a `cloudInit` with which a node joins only when it has these images, however long loading them takes. */
@@ -178,6 +179,7 @@ async function build(world: World, name: ImageName, tag: string): Promise<string
     () => false,
   );
   if (there) return archive;
+  needs(...programs);
   const engine = await findEngine();
   if (engine === undefined) throw new Error("no container engine answers");
   await ensurePrerequisites(NEEDS.image, world.report);

@@ -4,12 +4,11 @@ import { access } from "node:fs/promises";
 import { setTimeout as sleep } from "node:timers/promises";
 
 import { quote } from "../../../components/common/quote";
-import { BYTES } from "../../../components/swarm/commands/script-archive";
-import { PLACE } from "../../../components/swarm/commands/script-copy";
 import { ask } from "../account-api";
 import { containersOf } from "../data";
 import { type Example, FIRST_PASSWORD, withFirstExample } from "../first-example";
 import { failuresDuring, pageOf } from "../https";
+import { uploadScripts } from "../kept-cluster";
 import { Ledger } from "../ledger";
 import { say } from "../make-world";
 import { PASSPHRASE } from "../reader";
@@ -46,7 +45,13 @@ export const FIRST_EXAMPLE: readonly Scenario[] = [
   {
     name: "docs: the tutorial works, from a Git URL to a site with backups and alerts",
     gate: true,
-    run: world => withTutorial(world, { source: REPOSITORY, registry: "available" }, tutorial),
+    run: world =>
+      withTutorial(world, { source: REPOSITORY, registry: "available" }, async project => {
+        await world.selection.once("tutorial", () => tutorial(project));
+        // The package from Git lacks changes that are not committed.
+        await uploadScripts(world);
+        await ordinaryReleases(world, project.outside);
+      }),
   },
   {
     name: "one droplet: its replacement loses no request, and status reports what is wrong and nothing else",
@@ -60,16 +65,7 @@ export const FIRST_EXAMPLE: readonly Scenario[] = [
   },
 ];
 
-async function tutorial({
-  world,
-  reader,
-  outside,
-  site,
-  swarm,
-  storage,
-  url,
-  pings,
-}: Tutorial): Promise<void> {
+async function tutorial({ world, reader, site, swarm, storage, url, pings }: Tutorial): Promise<void> {
   await reader.follow("docs/first-site.md");
   assert.match(await pageOf(site), /^VERSION$/m);
   await world.eventually(120, "the restored table", () =>
@@ -82,12 +78,6 @@ async function tutorial({
 
   world.adopt(await reader.run("pulumi stack output --json --show-secrets"));
   await ask(world, "POST", "domains/example.org/records", { type: "A", name: "*", data: site.address });
-  // The package from Git lacks changes that are not committed.
-  await world.onControl(
-    `mkdir -p ${PLACE} && base64 -d | tar -xmC ${PLACE}`,
-    Buffer.from(BYTES).toString("base64"),
-  );
-  await ordinaryReleases(world, outside);
 }
 
 /** Follows docs/backups.md, while a client writes rows. */

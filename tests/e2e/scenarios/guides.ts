@@ -35,14 +35,18 @@ const follow =
   ({ reader }) =>
     reader.follow(`docs/${page}.md`, heading);
 
-const STEPS: readonly Step[] = [
-  prepareForWorkers,
-  follow("first-site"),
-  follow("https"),
-  ({ reader, url }) => reader.follow("docs/alerts.md", undefined, [[VALUE, url]]),
+/** `--from` takes these names. */
+const STEPS: Readonly<Record<string, Step>> = {
+  firstSite: follow("first-site"),
+  https: follow("https"),
+  alerts: ({ reader, url }) => reader.follow("docs/alerts.md", undefined, [[VALUE, url]]),
   serviceAndJob,
-  ...["production", "commands", "configure", "networking", "backups"].map(page => follow(page)),
-  follow("recipes", "A slow site"),
+  production: follow("production"),
+  commands: follow("commands"),
+  configure: follow("configure"),
+  networking: follow("networking"),
+  backups: follow("backups"),
+  slowSite: follow("recipes", "A slow site"),
   existingDump,
   redirectWww,
   databasePassword,
@@ -50,18 +54,18 @@ const STEPS: readonly Step[] = [
   secondRepository,
   newLaptop,
   largerDroplet,
-  follow("recipes", "More nodes"),
-  follow("data"),
+  moreNodes: follow("recipes", "More nodes"),
+  data: follow("data"),
   staging,
   leavingColleague,
-  follow("operate"),
+  operate: follow("operate"),
   refusesOldKey,
-  follow("recovery"),
-  follow("security"),
-  follow("projects", "Run `pulumi up` from CI"),
+  recovery: follow("recovery"),
+  security: follow("security"),
+  ci: follow("projects", "Run `pulumi up` from CI"),
   ownProgram,
-  nothingIsLeft,
-];
+  stillWorks,
+};
 
 export const GUIDES: readonly Scenario[] = [
   {
@@ -69,11 +73,15 @@ export const GUIDES: readonly Scenario[] = [
     alone: true,
     run: world =>
       withTutorial(world, { registry: "available" }, async tutorial => {
-        for (const step of STEPS) await step(tutorial);
+        await prepareForWorkers(tutorial);
+        if (world.selection.skipsSetup) await installEditedPackage(tutorial);
+        await world.selection.runSteps(STEPS, step => step(tutorial));
+        nothingIsLeft(tutorial);
       }),
   },
   upgradeOf("0.6.0", "c2302c0a"),
-  inGate(upgradeOf("0.7.0", "b64a5605")),
+  upgradeOf("0.7.0", "b64a5605"),
+  inGate(upgradeOf("0.8.0", "3fa4e2bd")),
 ];
 
 function upgradeOf(version: string, commit: string): Scenario {
@@ -91,6 +99,12 @@ async function prepareForWorkers({ world }: Tutorial): Promise<void> {
   await world.lab.behaveAsUsual();
   await provideProxy(world, /worker/);
   await provide(world, "postgres", "17", /worker/);
+}
+
+/** Replaces the command and the project's package. The next `pulumi up` brings their scripts to the managers. */
+async function installEditedPackage({ world, reader }: Tutorial): Promise<void> {
+  const { file } = await pack(world.dir);
+  await reader.run(`npm install --global ${file} && cp ${file} . && npm install ./${path.basename(file)}`);
 }
 
 async function serviceAndJob({ reader, outside, swarm }: Tutorial): Promise<void> {
@@ -119,11 +133,14 @@ async function ownProgram({ reader }: Tutorial): Promise<void> {
   );
 }
 
-async function nothingIsLeft(tutorial: Tutorial): Promise<void> {
-  const { world, reader, site, swarm } = tutorial;
+async function stillWorks(tutorial: Tutorial): Promise<void> {
+  const { world, site, swarm } = tutorial;
   await hasBooks(tutorial);
   await pageOf(site);
   await world.eventually(120, "a healthy cluster", () => swarm("status"));
+}
+
+function nothingIsLeft({ reader }: Tutorial): void {
   const pages = readdirSync(path.join(__dirname, "../../../docs")).filter(name => name.endsWith(".md"));
   const left = pages
     .map(name => `docs/${name}`)

@@ -35,7 +35,8 @@ function withDomains(name: string, run: Scenario["run"]): Scenario {
     account: "new",
     async run(world) {
       await provideProxy(world);
-      for (const domain of [DOMAIN, OTHER]) await ask(world, "POST", "domains", { name: domain });
+      for (const domain of [DOMAIN, OTHER])
+        await world.selection.once(domain, () => ask(world, "POST", "domains", { name: domain }));
       await run(world);
       await world.destroy();
       for (const domain of [DOMAIN, OTHER]) await ask(world, "DELETE", `domains/${domain}`);
@@ -70,15 +71,17 @@ async function behindBalancer(world: World): Promise<void> {
     ingress: INGRESS,
   };
   const preview = (more: Config) => world.driver.preview(world.config({ ...config, ...more }), { env });
-  await world.lab.behave({ undelegated: [OTHER] });
-  assert.match((await preview({})).log, /example.net has the name servers ns1.registrar.example/);
-  await world.lab.behave({ undelegated: [], certificatesFail: true });
-  assert.match(
-    await failing("preview", preview({ stacks: { shop: stackOf({ web: server([`a.b.${DOMAIN}`]) }) } })),
-    /but not a.b.example.org; add b.example.org to the `domains`/,
-  );
-  assert.match(await world.upFails(config, { env }), /unexpected state 'error'/);
-  await world.lab.behaveAsUsual();
+  await world.selection.once("refusals", async () => {
+    await world.lab.behave({ undelegated: [OTHER] });
+    assert.match((await preview({})).log, /example.net has the name servers ns1.registrar.example/);
+    await world.lab.behave({ undelegated: [], certificatesFail: true });
+    assert.match(
+      await failing("preview", preview({ stacks: { shop: stackOf({ web: server([`a.b.${DOMAIN}`]) }) } })),
+      /but not a.b.example.org; add b.example.org to the `domains`/,
+    );
+    assert.match(await world.upFails(config, { env }), /unexpected state 'error'/);
+    await world.lab.behaveAsUsual();
+  });
   const { log } = await world.up({ ...config, stacks: { shop } }, { env });
   assert.match(log, /shop_any serves https:\/\/\*.example.org/);
   const site = { name: "", address: world.output("ingressAddress"), ca: await labAuthority(world) };
@@ -217,6 +220,14 @@ async function serves(world: World, config: Config, env: Env, site: Site, log: s
 }
 
 async function upgraded(world: World): Promise<void> {
+  const site = await world.selection.once("upgrade", () => upgradeAndChange(world));
+  await sideBySide(
+    world,
+    casesWithTraffic(host => ({ ...site, name: `${host}.${DOMAIN}` })),
+  );
+}
+
+async function upgradeAndChange(world: World): Promise<Site> {
   needsCommit("fc6bd78");
   const env = await world.lab.visitorEnvironment();
   const fileFor = (host: string) => ({
@@ -292,9 +303,6 @@ async function upgraded(world: World): Promise<void> {
     ...(await failuresDuring(site, "another name for a stack", () => world.up(renamed, { env }))),
   );
   assert.match(await visit(site), /^200 store_web/);
-  await sideBySide(
-    world,
-    casesWithTraffic(host => ({ ...site, name: `${host}.${DOMAIN}` })),
-  );
   assert.deepEqual(failures, []);
+  return site;
 }

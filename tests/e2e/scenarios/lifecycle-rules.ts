@@ -48,16 +48,20 @@ export const LIFECYCLE_RULES: readonly Scenario[] = [
         withData({ db: postgres("postgres:17", NODE, { volumes: POSTGRES_DATA, ...more }) });
       const usual = file({ restart: "on-failure" });
       const explicit = file(onNode(NODE, { restart_policy: { condition: "on-failure" } }));
-      await sideBySide(world, {
-        "on-failure": async stack => {
-          await stack.deploy(usual);
-          await addOrder(stack);
+      await sideBySide(
+        world,
+        {
+          "on-failure": async stack => {
+            await stack.deploy(usual);
+            await addOrder(stack);
+          },
+          "explicit-policy": async stack => {
+            await stack.deploy(explicit);
+            await addOrder(stack);
+          },
         },
-        "explicit-policy": async stack => {
-          await stack.deploy(explicit);
-          await addOrder(stack);
-        },
-      });
+        { continues: true },
+      );
       await must(world, node, "systemctl restart docker");
       await sideBySide(world, {
         "on-failure": stack =>

@@ -3,11 +3,12 @@ import * as assert from "node:assert/strict";
 
 import { ask } from "../account-api";
 import { sleeper } from "../app-stack";
-import { limit } from "../compared/app";
+import { run } from "../commands";
+import { assertStatus, limit, routed, serving } from "../compared/app";
 import * as images from "../compared/images";
 import * as tasks from "../compared/tasks";
 import * as urls from "../compared/urls";
-import { deployDirectly, DirectStack, sideBySide } from "../direct-stack";
+import { deployDirectly, type DirectStack, sideBySide } from "../direct-stack";
 import { provideProxy, PROXY } from "../https";
 import { awaiting } from "../images/images";
 import { DOMAIN, upload } from "../ingress/app";
@@ -15,7 +16,9 @@ import { buildGallery, Gallery } from "../ordinary/gallery";
 import { Outside } from "../outside";
 import { ofItsOwnCluster } from "../scenario";
 import { provideVirtualIps } from "../virtual-ips";
+import { shell } from "../workloads";
 import type { World } from "../world";
+import { lateVolume } from "../written/copies";
 import { managers } from "./configs";
 
 /** The gate runs the cases of `ordinaryReleases` on the tutorial's cluster. */
@@ -23,7 +26,7 @@ export const ORDINARY_RELEASES = ofItsOwnCluster(
   "release: ordinary applications release safely",
   async world => {
     await provideProxy(world, /manager/);
-    await ask(world, "POST", "domains", { name: DOMAIN });
+    await world.selection.once("domain", () => ask(world, "POST", "domains", { name: DOMAIN }));
     await Outside.with(world, async outside => {
       await world.up({
         managers: managers(1),
@@ -43,7 +46,7 @@ export const ORDINARY_RELEASES = ofItsOwnCluster(
 /** Runs the cases on a cluster of one droplet, which uses the registry and the authority of `outside`. */
 export async function ordinaryReleases(world: World, outside: Outside): Promise<void> {
   await provideVirtualIps(world);
-  await buildGallery(world, outside);
+  await world.selection.once("gallery", () => buildGallery(world, outside));
   const ingress = { address: world.output("ingressAddress"), ca: await outside.root() };
   const withGallery = (run: (gallery: Gallery) => Promise<void>) => (stack: DirectStack) =>
     run(new Gallery(stack, outside, { ...ingress, name: `${stack.name}.${DOMAIN}` }));
@@ -57,6 +60,8 @@ export async function ordinaryReleases(world: World, outside: Outside): Promise<
     signals: ignoredSignal,
     error: urls.serverError,
     silent: tasks.silentBackend,
+    undone: commandRollsBack,
+    "new-volume": lateVolume,
   };
   await runAndRemove(world, cases);
 }
@@ -79,14 +84,15 @@ export async function comparedReleases(world: World, outside: Outside): Promise<
     foreign: stack => images.foreignProgram(stack, outside),
     "long-init": images.longInit,
   });
-  await tasks.laterFailures(new DirectStack(world, "later"), await outside.visitorEnvironment());
+  await sideBySide(world, {
+    later: async stack => tasks.laterFailures(stack, await outside.visitorEnvironment()),
+  });
 }
 
 async function runAndRemove(world: World, cases: Parameters<typeof sideBySide>[1]): Promise<void> {
-  await sideBySide(world, cases).finally(() =>
-    world.onControl(
-      `docker service ls --format '{{.Name}}' | grep -E '^(${Object.keys(cases).join("|")})_' | xargs -r docker service rm`,
-    ),
+  await sideBySide(world, cases);
+  await world.onControl(
+    `docker service ls --format '{{.Name}}' | grep -E '^(${Object.keys(cases).join("|")})_' | xargs -r docker service rm`,
   );
 }
 
@@ -133,6 +139,16 @@ async function builtDatabase(gallery: Gallery): Promise<void> {
   assert.match(log, /direct_db keeps its new version/);
   assert.equal(await stack.exec("db", "echo $VERSION"), "2");
   await gallery.serves("1");
+}
+
+async function commandRollsBack(stack: DirectStack): Promise<void> {
+  for (const status of [200, 202])
+    await stack.deploy({ services: { web: shell(serving(status), routed(stack)) } });
+  assert.match(await run(stack.world, `rollback ${stack.name}`, 2), /add `--yes`/);
+  await assertStatus(stack, "web", 202);
+
+  assert.match(await run(stack.world, `rollback ${stack.name} --yes`), /is rolled back to release 1/);
+  await assertStatus(stack, "web", 200);
 }
 
 /** As process 1, `sleep` ignores SIGTERM. */

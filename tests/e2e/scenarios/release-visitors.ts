@@ -45,8 +45,8 @@ export const RELEASE_VISITORS: Scenario = ofItsOwnCluster(
   "release: one-offs are awaited, rollbacks are prompt, and visitors get no 404",
   async world => {
     await provideProxy(world, /manager/);
-    await ask(world, "POST", "domains", { name: DOMAIN });
-    const server = await privateRegistry(world);
+    await world.selection.once("domain", () => ask(world, "POST", "domains", { name: DOMAIN }));
+    const server = await world.selection.once("registry", () => privateRegistry(world));
     const images = new Images(world, server);
     for (const build of [1, 2, 3]) await images.push(build);
     await world.up({
