@@ -1,5 +1,6 @@
-/** The releases that the swarm has recorded: see components/scripts/model/releases.py. */
+/** The releases that the swarm has recorded: see components/scripts/release/record.py. */
 import { printable } from "../../components/common/advice";
+import { describeHold, holds, ROLE_LABEL, type Rollback } from "../../components/common/rollback";
 import { table } from "../common/table";
 
 export interface Summary {
@@ -14,13 +15,10 @@ export interface Summary {
   readonly who: string;
 }
 
-export interface Release extends Summary {
+export interface Release extends Summary, Rollback {
   readonly stack: string;
   readonly live: boolean;
   readonly images: readonly string[];
-  /** For a rollback: the release that it has restored, and the last one that `pulumi up` had made. */
-  readonly restores?: number;
-  readonly deployed?: number;
 }
 
 const timeOf = ({ time }: Summary): string => `${time.slice(0, 16).replace("T", " ")} UTC`;
@@ -40,7 +38,7 @@ export function releaseLines(releases: readonly Release[] = []): string[] {
   const rows = releases.map(release =>
     [
       release.stack,
-      `${release.number}${release.live ? " (live)" : ""}`,
+      `${release.number}${release.live ? (release.partial?.length ? " (live, partial)" : " (live)") : ""}`,
       String(release.restores ?? ""),
       timeOf(release),
       release.who,
@@ -51,12 +49,26 @@ export function releaseLines(releases: readonly Release[] = []): string[] {
   return [
     table(["STACK", "RELEASE", "RESTORES", "TIME", "BY", "COMMIT", "SUBJECT"], rows),
     "",
-    ...releases.flatMap(({ stack, live, restores, deployed }) =>
-      live && restores && deployed && restores !== deployed ? [holding(stack, restores, deployed), ""] : [],
+    ...releases.flatMap(release =>
+      release.live && holds(release) ? [holding(release.stack, release), ""] : [],
     ),
   ];
 }
 
-export function holding(stack: string, restores: number, deployed: number): string {
-  return `${stack} is rolled back to release ${restores}, until \`pulumi up\` deploys a change of it. \`digitalocean-swarm rollback ${stack} --to ${deployed}\` undoes that.`;
+export const holding = (stack: string, rollback: Rollback): string =>
+  `${stack} is ${describeHold(stack, rollback)}.`;
+
+/** Returns the problem of a partial rollback, and its fix. */
+export function ofPartial(
+  stack: string,
+  { restores = 0, partial = [] }: Rollback,
+): { what: string; todo: string }[] {
+  if (partial.length === 0) return [];
+  const flags = partial.map(name => `--include ${name}`).join(" ");
+  return [
+    {
+      what: `the rollback of ${stack} to release ${restores} is partial: a later version still runs in ${partial.join(", ")}`,
+      todo: `If the old version can read the present data, run \`digitalocean-swarm rollback ${stack} ${flags}\`. To decide that for good, release the label \`${ROLE_LABEL}\` with \`application\` or \`database\``,
+    },
+  ];
 }

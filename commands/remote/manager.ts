@@ -73,7 +73,7 @@ export class Manager {
    * Sends `word`, if given, and returns the script's next response.
    * @throws CommandFailed with the script's error, if the script exits without responding.
    */
-  public async answer<Answer>(word?: "go" | "done"): Promise<Answer> {
+  public async answer<Answer>(word?: "go" | "done" | "yes" | "no"): Promise<Answer> {
     if (word) this.say(word);
     const { value } = await this.bounded(this.lines.next());
     if (value !== undefined) {

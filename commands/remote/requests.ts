@@ -31,14 +31,21 @@ export type Request =
   | { readonly action: "check-restore"; readonly names: readonly string[]; readonly places: Places }
   | { readonly action: "stop-for-swap"; readonly places: Places }
   | { readonly action: "swap"; readonly swaps: readonly object[] }
-  | { readonly action: "run"; readonly name: string }
+  | { readonly action: "run"; readonly name: string; readonly force?: boolean }
   | {
       readonly action: "restart";
       readonly name: string;
       readonly address: string;
       readonly http_ranges: readonly (readonly number[])[];
     }
-  | { readonly action: "rollback"; readonly stack: string; readonly who: string; readonly to?: number }
+  | {
+      readonly action: "rollback";
+      readonly stack: string;
+      readonly who: string;
+      readonly to?: number;
+      readonly include?: readonly string[];
+      readonly asks?: boolean;
+    }
   | { readonly action: "remove"; readonly name: string; readonly source: string }
   | { readonly action: "move"; readonly name: string; readonly to: string; readonly source: string }
   | { readonly action: "export"; readonly name: string; readonly source: string; readonly stop: boolean }

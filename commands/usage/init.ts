@@ -1,13 +1,12 @@
 import type { Command } from "@commander-js/extra-typings";
 
 import { verb } from "./action";
+import { collect } from "./options";
 
 const SECRETS = `
 Secrets come from a prompt, or from these environment variables:
   DIGITALOCEAN_TOKEN, REGISTRY_PASSWORD, PULUMI_CONFIG_PASSPHRASE,
   BACKUP_SECRET_ACCESS_KEY, BACKUP_PASSWORD, ALERTS_URL`;
-
-const collect = (value: string, earlier: readonly string[] = []): string[] => [...earlier, value];
 
 /** Adds the command `init`, which has a flag for each answer that it needs. */
 export function addInit(program: Command): void {

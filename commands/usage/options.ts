@@ -54,3 +54,6 @@ export function refuseTrailingStack(verb: "exec" | "ssh", command: readonly stri
       );
   }
 }
+
+/** Reads a flag that can be repeated. */
+export const collect = (value: string, earlier: readonly string[] = []): string[] => [...earlier, value];

@@ -9,6 +9,7 @@ import { MANIFEST, PACKAGE_ROOT } from "../common/package";
 import { verb } from "./action";
 import { addInit } from "./init";
 import {
+  collect,
   CONFIG_FLAG,
   count,
   JSON_FLAG,
@@ -103,7 +104,12 @@ program
     "returns a stack's applications to an earlier release, without a build; databases, volumes and secrets stay as they are",
   )
   .argument("[stack]", "a stack such as shop; needed only if there are several")
-  .option("--to <number>", "a number from `releases`; by default the release before the live one", count)
+  .option("--to <number>", "a number from `releases`; by default the previous version", count)
+  .option(
+    "--include <service>",
+    "also takes back this service, although it may be a database; can be repeated",
+    collect,
+  )
   .option(...YES_FLAG)
   .action(verb("rollback"));
 program
@@ -112,6 +118,7 @@ program
   .description("runs a job or a one-off now, prints its output, and exits with its status")
   .argument("<job>", "a job or a one-off of a compose file, such as dump or shop_migrate")
   .option("--dismiss", "runs nothing, and ends the alert for the job's last failed run")
+  .option("--force", "runs a one-off although its release failed or was rolled back")
   .action(verb("run"));
 addVolumes(program);
 program

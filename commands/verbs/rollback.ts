@@ -1,9 +1,10 @@
 /** `rollback`: returns a stack to an earlier release. See components/scripts/cli/rollback.py. */
 import { currentUser } from "../../components/common/git";
+import { holds, ROLE_LABEL, type Rollback } from "../../components/common/rollback";
 import { EXIT_PROBLEM, print, report } from "../common/print";
 import { CommandFailed } from "../common/process";
-import { confirm } from "../common/prompt";
-import { describeRelease, holding, type Release, type Summary } from "../inspect/releases";
+import { confirm, prompt } from "../common/prompt";
+import { describeRelease, holding, ofPartial, type Release, type Summary } from "../inspect/releases";
 import { withView } from "../inspect/swarm";
 import type { Source } from "../pulumi/cli";
 import { clusterToChange } from "../pulumi/current-cluster";
@@ -11,17 +12,29 @@ import { Manager } from "../remote/manager";
 
 interface Options {
   readonly to?: number;
+  readonly include?: readonly string[];
   readonly yes?: boolean;
 }
 
 interface Plan {
   readonly live: Summary;
   readonly target: Summary;
-  readonly restores: number;
-  readonly deployed: number;
+  readonly takesOver: boolean;
   readonly changes: readonly string[];
   readonly stays: readonly string[];
   readonly warnings: readonly string[];
+}
+
+/** A service that stays, unless the user says that it is no database. */
+interface Question {
+  readonly service: string;
+  readonly change: string;
+}
+
+interface Outcome {
+  readonly hasPassed: boolean;
+  readonly isLive: boolean;
+  readonly release: Rollback;
 }
 
 export async function main(source: Source, named: string | undefined, options: Options): Promise<void> {
@@ -30,7 +43,14 @@ export async function main(source: Source, named: string | undefined, options: O
     const stack = stackIn(releases, named);
     return Manager.with(
       session,
-      { action: "rollback", stack, to: options.to, who: currentUser() },
+      {
+        action: "rollback",
+        stack,
+        to: options.to,
+        include: options.include,
+        asks: !options.yes && process.stdin.isTTY,
+        who: currentUser(),
+      },
       manager => askAndRun(manager, stack, options),
       // Only this manager has the locks of deployments.
       control,
@@ -51,15 +71,32 @@ export function stackIn(releases: readonly Release[], named?: string): string {
 }
 
 async function askAndRun(manager: Manager, stack: string, { yes }: Options): Promise<number> {
-  const plan = await manager.answer<Plan>();
+  let plan = await manager.answer<Plan | Question>();
+  while ("service" in plan) plan = await manager.answer<Plan | Question>(await answerTo(plan));
   print(textOf(stack, plan));
   if (!yes && !(await confirm())) throw new CommandFailed("nothing was changed");
 
   report(
     "The manager continues if this command is interrupted. `digitalocean-swarm releases` then shows the result.",
   );
-  const { restores, deployed } = plan;
-  const { hasPassed, isLive } = await manager.answer<{ hasPassed: boolean; isLive: boolean }>("go");
+  return reportOutcome(stack, await manager.answer<Outcome>("go"));
+}
+
+async function answerTo({ service, change }: Question): Promise<"yes" | "no"> {
+  print(
+    `${service} has data and may be a database, which an older version can damage. The label \`${ROLE_LABEL}\` answers this in advance.\n`,
+  );
+  const answer = await prompt(`Take ${service} back too, ${change}? (yes/no) [no] `);
+  return /^y(es)?$/i.test(answer.trim()) ? "yes" : "no";
+}
+
+function reportOutcome(stack: string, { hasPassed, isLive, release }: Outcome): number {
+  const { restores = 0 } = release;
+  const [partial] = isLive ? ofPartial(stack, release) : [];
+  if (partial) {
+    report(`error: ${partial.what}. ${partial.todo}`);
+    return EXIT_PROBLEM;
+  }
   if (!hasPassed && isLive) {
     report(
       `error: ${stack} now runs release ${restores}, but a URL still fails. \`digitalocean-swarm logs ${stack}\` may show why. Another \`rollback\` would go further back`,
@@ -73,21 +110,26 @@ async function askAndRun(manager: Manager, stack: string, { yes }: Options): Pro
     return EXIT_PROBLEM;
   }
 
-  print(
-    restores === deployed
-      ? `${stack} runs release ${restores} again.\n`
-      : `${holding(stack, restores, deployed)}\n`,
-  );
+  print(holds(release) ? `${holding(stack, release)}\n` : `${stack} runs release ${restores} again.\n`);
   return 0;
 }
 
-function textOf(stack: string, { live, target, changes, stays, warnings }: Plan): string {
+function textOf(stack: string, { live, target, takesOver, changes, stays, warnings }: Plan): string {
   const section = (title: string, lines: readonly string[]) =>
     lines.length > 0 ? [title, ...lines.map(line => `  ${line}`)] : [];
   return [
-    ...section(`Rolls ${stack} back`, [`from ${describeRelease(live)}`, `to   ${describeRelease(target)}`]),
-    ...section("Goes back:", changes),
-    ...section("Stays:", [...stays, "all volumes, secrets, replicas, resources and other settings"]),
+    ...section(`Rolls ${stack} back`, [
+      `from ${takesOver ? "a running deployment, whose `pulumi up` will fail" : describeRelease(live)}`,
+      `to   ${describeRelease(target)}`,
+    ]),
+    ...section(
+      "Goes back:",
+      takesOver ? [...changes, "all other settings that the deployment has changed"] : changes,
+    ),
+    ...section("Stays:", [
+      ...stays,
+      takesOver ? "all volumes" : "all volumes, secrets, replicas, resources and other settings",
+    ]),
     ...section("Warning:", warnings),
     "",
   ].join("\n");

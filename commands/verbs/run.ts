@@ -16,7 +16,7 @@ interface Message {
 export async function main(
   source: Source,
   job: string,
-  options: { readonly dismiss?: boolean },
+  options: { readonly dismiss?: boolean; readonly force?: boolean },
 ): Promise<void> {
   await withServices(await clusterToChange(source), (session, swarm) => {
     const name = serviceIn(swarm, job).Spec.Name;
@@ -27,7 +27,12 @@ export async function main(
         manager => reportDismissal(manager, name),
         swarm.from,
       );
-    return Manager.with(session, { action: "run", name }, manager => follow(manager, name), swarm.from);
+    return Manager.with(
+      session,
+      { action: "run", name, force: options.force },
+      manager => follow(manager, name),
+      swarm.from,
+    );
   });
 }
 

@@ -1,4 +1,5 @@
 /** Describes droplets that are deleted or powered off, in the same words for `pulumi up`, `status` and `doctor`. */
+import { REVERT_FIRST } from "../common/rollback";
 import type { AccountDroplet } from "./checks";
 
 /** A node, with its droplet unless that was deleted. */
@@ -34,5 +35,5 @@ function afterDeletion(managers: readonly NodeInAccount[]): string {
   const recover = "raise swarm.generation by one, and run `pulumi up --refresh`";
   return left > 0
     ? `Too few managers are left for a quorum. To recover, ${recover}; see docs/recovery.md`
-    : `No manager is left, unless the API token belongs to another account. To form a new swarm, ${recover}. Services wait until you have imported their data; see docs/recovery.md`;
+    : `No manager is left, unless the API token belongs to another account. To form a new swarm, ${recover}. ${REVERT_FIRST}. Services wait until you have imported their data; see docs/recovery.md`;
 }

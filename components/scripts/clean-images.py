@@ -11,9 +11,9 @@ import re
 import time
 
 from images import PREFIX
+from release.index import protected_images
 from shared.engine import EngineError, Json, ask
 from shared.progress import run_step, say
-from shared.releases import protected_images
 from shared.reserve import keep_reserve
 
 # Has an empty file for each unused image. Its time is when the image was first seen unused.

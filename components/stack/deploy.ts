@@ -65,7 +65,7 @@ export function deploy(context: StackContext, plan: Plan, removal: pulumi.Resour
   // `release`, `plain`, `built`, the mounts and the local folders are sent on stdin but left out of the triggers, because they only
   // affect how a change is applied. For example, editing only `depends_on` does not redeploy the stack. Neither does
   // editing the files in a local folder whose bind mount was replaced by a volume.
-  const { release, plain, built, origin } = real;
+  const { release, plain, imageSources, origin } = real;
   const mounts = real.apply(async ({ file }) => mountsOf(name, file, await context.history));
   const stdin = pulumi
     .all([asked, real.apply(compose => foldersForManager(name, compose)), mounts])
@@ -76,7 +76,8 @@ export function deploy(context: StackContext, plan: Plan, removal: pulumi.Resour
         ...knownMounts,
         release,
         plain,
-        built,
+        built: imageSources.apply(Object.keys),
+        sources: imageSources,
         // Not a trigger either: a commit that changes no input deploys nothing.
         origin,
         // Without an ingress, these are the stack's URLs.

@@ -20,8 +20,10 @@ import { secretNames, unusedVariables, variablesAsText } from "./variables";
 
 /** The desired state of a stack, as read from its compose files. */
 export interface Plan {
-  /** The stack with all its values, and the names of the images that are built for it. Secret. */
-  readonly real: pulumi.Output<Compose & { readonly built: string[]; readonly origin: Origin }>;
+  /** The stack with all its values, and the sources' hashes of the images that are built for it. Secret. */
+  readonly real: pulumi.Output<
+    Compose & { readonly imageSources: Record<string, string>; readonly origin: Origin }
+  >;
   /** The stack with each secret value replaced by `HIDDEN`, for display in a preview. */
   readonly shown: pulumi.Output<Compose>;
   /** What the stack was read from. Secret. */
@@ -82,14 +84,15 @@ export function planOf(context: StackContext): Plan {
       stack: name,
       cluster,
       redeploy,
+      commit: origin.commit,
       secrets: [...secrets, ...passwords],
       masked: masked.builds,
       deployed,
       parent,
     };
-    const { built, upload } =
+    const { sources: imageSources, upload } =
       repository === undefined
-        ? { built: [] }
+        ? { sources: {} }
         : await provideImages(real, shown, { ...building, repository });
     if (last.isNew) upload?.startBuilds();
     setUpload(upload);
@@ -107,7 +110,7 @@ export function planOf(context: StackContext): Plan {
       value => volumeNames.some(volume => volume.includes(value)) && !passwords.includes(value),
     );
     const plain = [...real.plain, ...inNames, ...inVolumes].filter(value => !secrets.includes(value));
-    return { real: { ...real, hidden, plain, built, origin }, shown, masked };
+    return { real: { ...real, hidden, plain, imageSources, origin }, shown, masked };
   });
   pulumi.all([both.masked, openPorts]).apply(([compose, open]) => {
     for (const warning of open ? closedPorts(compose, open) : []) void log.warn(warning, parent);

@@ -4,8 +4,8 @@ import type { Command } from "@commander-js/extra-typings";
 import { verb } from "../../commands/usage/action";
 
 declare const command: Command;
-const withJob = command.argument("<job>");
-const withFlag = command.option("--dismiss");
+const withJob = command.argument("<job>").option("--force");
+const withFlag = command.option("--dismiss").option("--force");
 
 withJob.option("--dismiss").action(verb("run"));
 // @ts-expect-error The handler reads an option that is not declared.

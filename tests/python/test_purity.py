@@ -20,6 +20,9 @@ IO = (
     "data.",
     "drain.",
     "files.",
+    "release.attempt",
+    "release.history",
+    "release.index",
     "shared.engine",
     "shared.progress",
 )

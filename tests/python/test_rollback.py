@@ -9,15 +9,17 @@ import pytest
 from cluster import Cluster, actions, request, service
 
 from cli import rollback as command
-from client import releases, state
+from client import state
 from deploy.apply.report import quoted
 from deploy.console import Console
 from deploy.model.facts import Facts
+from deploy.plan.describe import describe_release
 from deploy.plan.operations import Action
-from deploy.plan.releases import describe_release
-from deploy.plan.rollback import NoRollbackError, plan_rollback
-from model.releases import Summary
-from shared import releases as listing
+from deploy.plan.rollback import Choices, plan_rollback, require_effect
+from deploy.plan.targets import NoRollbackError
+from release import history as releases
+from release import index as listing
+from release.record import Summary
 from shared.service_labels import JOB_LABEL
 
 MIGRATION = {"migrate": {"lifecycle": "one-off"}}
@@ -45,7 +47,8 @@ class Shop(Cluster):
 
     def roll_back(self, to=None, **facts):
         swarm = replace(self.swarm, external_contents={"configs": self.configs})
-        rollback = plan_rollback("shop", swarm, Facts(**facts), self.history, to)
+        rollback = plan_rollback("shop", swarm, Facts(**facts), self.history, Choices(to))
+        require_effect(rollback, self.history[-1])
         for planned in rollback.plan.services.values():
             if not planned.is_skipped:
                 self.run(planned.spec)
@@ -134,8 +137,9 @@ def test_an_application_with_data_goes_back_only_if_it_is_built():
     assert (
         "/mnt/code, including any code" in released(*versions, built=["app:1", "app:2"]).roll_back().stays[0]
     )
-    with pytest.raises(NoRollbackError, match="may be a database"):
-        released(*versions, built=["app:2"]).roll_back()
+    rollback = released(*versions, built=["app:2"]).roll_back()
+    assert (rollback.changes, rollback.record.summary.partial) == ([], ["shop_web"])
+    assert rollback.undecided == {"shop_web": "from app:2 to app:1"}
 
 
 def test_migrations_are_named_and_run_neither_now_nor_in_the_next_deployment():
@@ -184,15 +188,16 @@ def test_the_old_version_must_listen_if_it_did(listened):
     ("versions", "reason"),
     [
         ([web(1)], "no earlier release"),
-        ([web(1), web(1, replicas=2)], "nothing that can go back"),
-        ([web(1), web(2, "/etc/app:ro")], "other mounts"),
+        ([web(1), web(1, replicas=2)], "no earlier release with another version"),
+        ([web(1, "rows"), web(2, "rows")], "nothing that can go back"),
+        ([web(1, "/etc/app:ro"), web(2)], "other mounts"),
         ([web(1), web(2, ports=[{"target": 80, "published": 80}])], "other ports"),
         (
             [web(1), web(2, deploy={"labels": {"traefik.http.services.a.loadbalancer.server.port": "1"}})],
             "other routes",
         ),
         ([{**web(1), "queue": service()}, web(2)], "shop_queue, which has been removed"),
-        ([web(1, environment={"KEY": "s3cret"}), web(2)], "KEY, which is gone"),
+        ([web(1, command="s3cret"), web(2)], "command, which is gone"),
         ([web(1, secrets=[{"source": "file"}]), web(2)], "secret file, which is gone"),
         ([web(1, configs=[{"source": "file"}]), web(2)], "config shop_file.*gone"),
     ],
@@ -249,11 +254,31 @@ def test_a_migration_of_a_failed_release_is_named():
 def test_the_command_deploys_the_old_version_only_after_a_yes(monkeypatch, answer, images):
     shop = released(web(1), web(2))
     swarm = replace(shop.swarm, external_contents={"configs": {}})
-    stack = Mock(swarm=swarm, facts=Facts(), history=shop.history, deploy=Mock(return_value=True))
+    stack = Mock(swarm=swarm, facts=Facts(), history=shop.history, request=request({}))
+    stack.lock().inherited = None
+    monkeypatch.setattr(command, "reply", Mock())
+    monkeypatch.setattr(command, "read_releases", lambda *_: shop.history)
     monkeypatch.setattr(command, "inspect_stack", lambda _: stack)
     monkeypatch.setattr(command, "check_images", lambda *_: ({}, []))
     monkeypatch.setattr(command, "read_line", lambda: answer)
 
-    command.ask_and_run("shop", "me", None)
-    plans = [call.args[1] for call in stack.deploy.call_args_list]
+    command.ask_and_run("shop", "me", Choices(), asks=False)
+    plans = [call.args[1] for call in stack.run.call_args_list]
     assert [plan.services["shop_web"].spec.template.image for plan in plans] == images
+
+
+@pytest.mark.parametrize("is_label_removed", [False, True])
+def test_it_never_goes_back_across_moved_files(is_label_removed):
+    labels = {"digitalocean-swarm.role": "application"}
+    moved = web(2, "rows", labels={**labels, "digitalocean-swarm.move-files": "/db:/mnt/rows"})
+    shop = released(web(1), moved, *[web(3, "rows", labels=labels)] * is_label_removed)
+    with pytest.raises(NoRollbackError, match="move-files"):
+        shop.roll_back(1)
+    assert released(web(1), web(2, "rows", labels=labels)).roll_back().changes == ["shop_web: image"]
+
+
+@pytest.mark.parametrize(("old", "warns"), [({}, True), ({"healthcheck": {"test": "true"}}, False)])
+def test_an_old_version_without_a_health_check_is_an_interruption(old, warns):
+    ports = [{"target": 80, "published": 80}]
+    shop = released(web(1, ports=ports, **old), web(2, ports=ports, healthcheck={"test": "true"}))
+    assert any("interrupts" in warning.text for warning in shop.roll_back().plan.warnings) is warns

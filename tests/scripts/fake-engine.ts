@@ -49,7 +49,10 @@ export class FakeEngine {
   /** The IDs of the task containers on this host. */
   public containers: string[] = [];
   public readonly specs = new FakeServices(this.nodes, what => this.changed(what));
-  public readonly objects = new FakeObjects(what => this.changed(what));
+  public readonly objects = new FakeObjects(
+    what => this.changed(what),
+    () => JSON.stringify([...this.specs.all.values()]),
+  );
   /** The local volumes, each as a line of `docker volume inspect` in disk.sh. */
   public volumes: string[] = [];
   /** All requests: `GET /swarm`, `docker info --format ...`. */

@@ -22,7 +22,10 @@ export class FakeObjects {
   /** Returns the PID of a container on this host. By default, those of tasks are on other nodes. */
   public pidOf: (container: string) => number | undefined = () => undefined;
 
-  public constructor(private readonly changed: (what: string) => void) {}
+  public constructor(
+    private readonly changed: (what: string) => void,
+    private readonly specsAsText: () => string,
+  ) {}
 
   /** Returns whether a path is about these objects. */
   public has(path: string): boolean {
@@ -38,6 +41,8 @@ export class FakeObjects {
     if (kind === "images" && name.endsWith("/json")) return this.inspectImage(name.replace(/[:@/].*/, ""));
     if (method === "GET") return kind === "images" ? this.images : this.list(kind as Kind, query);
     if (method === "DELETE") {
+      if (["Config", "Secret"].some(word => this.specsAsText().includes(`"${word}Name":"${name}"`)))
+        throw refuse(`${name} is in use`, 400);
       this.changed(`remove ${kind} ${name}`);
       if (kind !== "images") Reflect.deleteProperty(this[kind as Kind], name);
       return undefined;

@@ -168,12 +168,12 @@ test("a checkout that lacks the live commit is warned, and one that cannot tell 
   expect(originIn(await up())).toMatchObject({ commit: "", subject: "", dirty: false });
 });
 
-test("the preview says that a rollback holds, or is about to end", async () => {
+test("the preview says that a rollback holds, and what ends it", async () => {
   const first = await up();
   recorded({ number: 10, restores: 8, deployed: 9 }, { number: 9 });
   expect((await preview(first)).warnings.join()).toMatch(/^shop stays rolled back to release 8.* --to 9/);
   expect((await preview(first, { redeploy: "1" })).warnings.join()).toMatch(
-    /ends the rollback .* same image as in release 9/,
+    /^shop is rolled back to release 8, until a release changes what was rolled back/,
   );
 
   recorded({ number: 10, restores: 8, deployed: 9 }, { number: 11, restores: 9, deployed: 9 });

@@ -115,6 +115,7 @@ const NO_TRIGGERS = [
   "release",
   "plain",
   "built",
+  "sources",
   "filled",
   "nested",
   "uploaded",

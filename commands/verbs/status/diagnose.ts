@@ -1,4 +1,5 @@
 /** Finds a cluster's problems by comparing the stack's outputs with the inspected swarm and hosts. */
+import { ofPartial } from "../../inspect/releases";
 import { ALLOW_ACCESS } from "../../../components/common/advice";
 import type { NodeOutput } from "../../../components/nodes/node";
 import { hostnameOf, isShort, percentUsed } from "../../inspect/facts";
@@ -60,6 +61,9 @@ export function diagnose(
           ...ofKilledProcesses(swarm, inspection),
           ...ofAnonymous(cluster, inspection),
           ...ofMissingStacks(cluster, swarm),
+          ...(swarm.releases ?? []).flatMap(release =>
+            ofPartial(release.stack, release).map(problem => ({ about: release.stack, ...problem })),
+          ),
         ]
       : []),
   ];

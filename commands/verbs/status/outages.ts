@@ -1,4 +1,5 @@
 /** Explains why a cluster does not respond although its droplets exist: SSH is blocked, a disk is full, or the swarm's state is damaged. */
+import { REVERT_FIRST } from "../../../components/common/rollback";
 import { ALLOW_ACCESS } from "../../../components/common/advice";
 import type { Finding } from "../../inspect/finding";
 import type { ClusterView } from "../../inspect/inspect";
@@ -47,7 +48,7 @@ export function ofDamagedState({ swarm, hosts }: ClusterView): Finding[] {
       todo:
         "view" in swarm
           ? "Set `swarm.reconcile` to another value and run `pulumi up`, which makes the node rejoin with its volumes"
-          : "Raise `swarm.generation` by one, and run `pulumi up`. That keeps the volumes and the damaged files. Unless another manager is intact, it forms a new swarm without what you deployed by hand; see docs/recovery.md",
+          : `Raise \`swarm.generation\` by one, and run \`pulumi up\`. That keeps the volumes and the damaged files. Unless another manager is intact, it forms a new swarm without what you deployed by hand. ${REVERT_FIRST}; see docs/recovery.md`,
     };
   });
 }

@@ -2,7 +2,7 @@
 
 from cli.dialog import COMMAND, reply
 from cli.services import on_a_manager
-from shared.releases import list_releases
+from release.index import list_releases
 
 
 def releases() -> None:

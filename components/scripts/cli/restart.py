@@ -4,21 +4,21 @@ A restart changes only the spec's ForceUpdate counter, which deployments keep an
 """
 
 from collections.abc import Iterator, Sequence
-from dataclasses import asdict, replace
+from dataclasses import asdict
 
 from cli.dialog import COMMAND, Refusal, read_line, reply
-from cli.stack import LiveStack, in_folder_of, inspect_stack, relaying_progress
+from cli.stack import LiveStack, being_changed, in_folder_of, inspect_stack, is_locked, relaying_progress
 from client.inspect import inspect_swarm
 from client.update import restore_service
-from deploy.apply.journal import UNPROVEN
 from deploy.apply.locks import DeploymentLock
 from deploy.apply.monitor import Monitor
-from deploy.plan.partial import plan_partial
-from deploy.plan.releases import is_one_off
+from deploy.plan.describe import is_one_off
+from deploy.plan.partial import plan_restart
 from files.subjects import subjects_of
-from model.releases import Settings
 from model.service import Service
 from model.swarm import Swarm
+from release.attempt import is_rejected
+from release.record import Settings
 from shared.progress import wait_until
 
 # The default of `timeoutSeconds`.
@@ -30,6 +30,8 @@ def restart(name: str, address: str, http_ranges: Sequence[Sequence[int]]) -> No
     defaults = Settings(COMMAND, DEFAULT_SECONDS, address, http_ranges, setting_prefix="")
     stack_name = restartable(inspect_swarm(COMMAND), name).spec.stack
     with in_folder_of(stack_name), relaying_progress():
+        if is_locked():
+            raise being_changed(stack_name)
         lock = inspect_stack(stack_name, defaults).lock()
         # A deployment may have ended before the lock was taken.
         stack = inspect_stack(stack_name, defaults)
@@ -45,6 +47,10 @@ def restart(name: str, address: str, http_ranges: Sequence[Sequence[int]]) -> No
 def restartable(swarm: Swarm, name: str) -> Service:
     if name not in swarm.services:
         raise Refusal(f"{name} has just been removed")
+    if is_one_off(swarm.services[name]) and is_rejected(COMMAND, swarm.services[name].spec):
+        raise Refusal(
+            f"{name} was not restarted: it is a one-off of a release that failed or was rolled back"
+        )
     if obstacle := next(obstacles(swarm, swarm.services[name]), ""):
         raise Refusal(f"{name} was not restarted: {obstacle}")
     return swarm.services[name]
@@ -53,25 +59,15 @@ def restartable(swarm: Swarm, name: str) -> Service:
 def replace_tasks(stack: LiveStack, lock: DeploymentLock, service: Service) -> str:
     """Returns an error unless the new tasks pass the checks of a release."""
     name, spec = service.name, service.spec
-    records = stack.history[-1].services if stack.history else {}
-    plan = plan_partial(spec.stack, stack.swarm, stack.facts, records, {name: spec.forced()})
-    plan = replace(plan, is_restart=True)
+    plan = plan_restart(stack.swarm, stack.facts, spec)
     seconds = stack.request.seconds + int(plan.extra_seconds)
     order = "start-first" if spec.starts_first else "stop-first"
     reply({"progress": f"restarting {name} ({order}), and waiting up to {seconds} s until it is healthy"})
 
-    is_live = False
-
-    def on_live(*_: object) -> None:
-        nonlocal is_live
-        is_live = True
-
-    # There is no other version to roll back to, and none that the next deployment would have to prove.
-    if replace(stack, request=replace(stack.request, rollback=False)).deploy(lock, plan, {}, on_live):
+    outcome = stack.run(lock, plan, {})
+    if not outcome.error:
         return ""
-    UNPROVEN.replace(UNPROVEN.read() & stack.facts.unproven)
-
-    if is_live:
+    if outcome.is_live:
         logs = f"`digitalocean-swarm logs {spec.stack}` may show why"
         return f"{name} has restarted, but a URL of its stack still fails. {logs}"
     return f"the restart of {name} has failed. {keep_old_tasks(service)}"

@@ -15,6 +15,7 @@ from client.update import update_service
 from jobs.runs import NO_STATUS, finish_runs, inspect_jobs, job_of, outcome_of, settled, start
 from model.service import Lifecycle, Service, State, Task
 from model.spec import Restart, Scale, ServiceSpec
+from release.attempt import is_rejected
 from shared.service_labels import LIFECYCLE_LABEL, SCALE_LABEL
 
 POLL_SECONDS = 1
@@ -46,7 +47,7 @@ class Output:
                     reply({stream: line})
 
 
-def run(name: str) -> None:
+def run(name: str, force: bool = False) -> None:
     services = parse_services(list_objects(COMMAND, "services"), list_objects(COMMAND, "tasks"))
     runnable = [own.name for own in services.values() if own.spec.defines_job or own.is_one_off_of_a_file]
     if name not in runnable:
@@ -55,6 +56,12 @@ def run(name: str) -> None:
         )
     if services[name].spec.defines_job:
         run_job(name)
+    elif not force and is_rejected(COMMAND, services[name].spec):
+        raise Refusal(
+            f"{name} was not run, because it belongs to a release that failed or was rolled back, and would"
+            " repeat what that release did to your data. Release a fixed version, or run the live version's"
+            " command with `digitalocean-swarm exec`. `--force` runs it anyway"
+        )
     else:
         run_one_off(services[name])
 

@@ -13,25 +13,28 @@ from typing import Optional
 from cli.dialog import COMMAND, Refusal, keep_waiting, reply
 from client.inspect import inspect_networks, inspect_swarm, list_objects
 from client.listening import record_listening
-from client.releases import read_releases
 from deploy.apply.client import StackClient
-from deploy.apply.journal import BEGUN_STEPS, FAILED_ONE_OFFS, UNFINISHED, UNPROVEN
-from deploy.apply.locks import DeploymentLock, SwarmLock
-from deploy.apply.releases import read_logins
+from deploy.apply.covered import COPY_SECONDS
+from deploy.apply.locks import DeploymentLock, SwarmLock, return_to_user
+from deploy.apply.logins import read_logins
 from deploy.console import Console
-from deploy.deployment import Deployment, OnLive
+from deploy.deployment import Deployment, Outcome
 from deploy.model.compose import File
 from deploy.model.facts import Facts, ImageConfig
 from deploy.model.request import Request
+from deploy.plan.describe import VARIABLE, values_of
 from deploy.plan.operations import Plan
-from deploy.plan.releases import VARIABLE, values_of
 from images import store
-from model.releases import ReleaseRecord, Settings
 from model.swarm import Swarm
+from release.attempt import AttemptStore
+from release.history import read_releases
+from release.record import ReleaseRecord, Settings
 from shared.locks import try_lock
 from shared.service_labels import ROUTES_LABEL
 
 HEARTBEAT_SECONDS = 60
+# A command locks this file too, so that `rollback` can tell it from a deployment.
+COMMAND_LOCK = "command"
 NO_FILE: File = {"services": {}, "networks": {}, "volumes": {}, "configs": {}, "secrets": {}}
 
 
@@ -46,30 +49,25 @@ class LiveStack:
     def console(self) -> Console:
         return Console(self.request, knows_secrets=False)
 
-    def lock(self) -> DeploymentLock:
-        """Makes deployments wait until this script exits. They do not take over, as the owner differs."""
-        lock = DeploymentLock(self.console, COMMAND, seconds=0)
+    def lock(self, takeover_reason: str = "") -> DeploymentLock:
+        """Makes deployments wait until this script exits. With a reason, it stops a running one first."""
+        if not try_lock(os.open(COMMAND_LOCK, os.O_RDONLY | os.O_CREAT, 0o600)):
+            raise being_changed(self.request.name)
+        # A deployment first finishes the copy of a volume.
+        seconds = self.request.seconds + COPY_SECONDS if takeover_reason else 0
+        lock = DeploymentLock(self.console, self.request.owner, seconds, takeover_reason)
         SwarmLock(self.console, self.request.seconds)
         return_to_user(Path("../.deploying"))
         if store.is_installed():
             store.keep_files(COMMAND)
         return lock
 
-    def deploy(
-        self, lock: DeploymentLock, plan: Plan, images: Mapping[str, ImageConfig], on_live: OnLive
-    ) -> bool:
-        """Returns whether the plan has passed its checks, and all URLs work. Otherwise it has said why."""
+    def run(self, lock: DeploymentLock, plan: Plan, images: Mapping[str, ImageConfig]) -> Outcome:
         client = StackClient(self.request, self.console)
-        deployment = Deployment(client, lock, self.swarm, self.facts, plan, images)
-        try:
-            deployment.run(on_live)
-        except SystemExit:
-            return False
-
-        failing = deployment.status_check.still_failing(deployment.monitor)
-        for line in failing:
-            self.console.warn(line)
-        return not failing
+        outcome = Deployment(client, lock, self.swarm, self.facts, plan, images).run()
+        if outcome.error:
+            self.console.say(f"error: {outcome.error}")
+        return outcome
 
 
 def inspect_stack(stack: str, defaults: Optional[Settings] = None) -> LiveStack:
@@ -87,10 +85,8 @@ def inspect_stack(stack: str, defaults: Optional[Settings] = None) -> LiveStack:
         external_contents={"configs": configs, "secrets": {}},
     )
     facts = Facts(
-        unproven=UNPROVEN.read(),
-        unfinished=UNFINISHED.read(),
-        failed_one_offs=FAILED_ONE_OFFS.read(),
-        begun_steps=BEGUN_STEPS.read(),
+        **vars(AttemptStore(COMMAND, stack).read()),
+        live=live,
         listening=record_listening(COMMAND, swarm.services_of(stack).values()),
     )
     request = Request(
@@ -113,24 +109,21 @@ def secret_variables(stack: str, swarm: Swarm, live: Optional[ReleaseRecord]) ->
     for spec in specs:
         record = live.services.get(spec.name) if live else None
         for key, value in values_of(spec.template).items():
-            is_secret = key in record.version.hidden if record else key.startswith(VARIABLE)
+            is_secret = key not in record.version.public if record else key.startswith(VARIABLE)
             if is_secret and isinstance(value, str) and value not in names:
                 yield value
 
 
 @contextmanager
 def in_folder_of(stack: str) -> Iterator[None]:
-    """Enters the folder of the stack's locks and journals, which a new manager lacks."""
+    """Enters the folder of the stack's locks, which a new manager lacks."""
     folder = Path("swarm-stacks", stack).absolute()
     folder.mkdir(parents=True, exist_ok=True)
     return_to_user(folder.parent, folder)
     os.chdir(folder)
 
-    descriptor = os.open(".", os.O_RDONLY)
-    is_free = try_lock(descriptor)
-    os.close(descriptor)
-    if not is_free:
-        raise Refusal(f"the stack {stack} is being changed. Try again when that has finished")
+    if is_locked(COMMAND_LOCK):
+        raise being_changed(stack)
 
     try:
         yield
@@ -144,10 +137,18 @@ def in_folder_of(stack: str) -> Iterator[None]:
         return_to_user(*folder.glob("*"))
 
 
-def return_to_user(*paths: Path) -> None:
-    """A command runs as root, but the next deployment as the SSH user."""
-    for path in paths if "SUDO_UID" in os.environ else ():
-        os.chown(path, int(os.environ["SUDO_UID"]), int(os.environ["SUDO_GID"]), follow_symlinks=False)
+def is_locked(path: str = ".") -> bool:
+    """By default, returns whether the stack is being changed."""
+    if not os.path.exists(path):
+        return False
+    descriptor = os.open(path, os.O_RDONLY)
+    is_free = try_lock(descriptor)
+    os.close(descriptor)
+    return not is_free
+
+
+def being_changed(stack: str) -> Refusal:
+    return Refusal(f"the stack {stack} is being changed. Try again when that has finished")
 
 
 class Progress(io.StringIO):

@@ -18,8 +18,8 @@ from client.parse import parse_swarm
 from client.state import State, find_config
 from data.inventory import Inventory
 from files.subjects import subjects_of
+from release.index import list_releases
 from shared.progress import retry
-from shared.releases import list_releases
 from shared.swarm import look_at_swarm
 from shared.timers import has_volume_backups, timer_of
 from volumes.look import describe_data

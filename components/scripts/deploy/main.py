@@ -21,12 +21,10 @@ from deploy.apply.aliases import remove_aliases
 from deploy.apply.client import StackClient
 from deploy.apply.covered import resume_copies
 from deploy.apply.jobs import job_refusals, with_logins
-from deploy.apply.journal import BEGUN_STEPS, FAILED_ONE_OFFS, UNFINISHED, UNPROVEN
 from deploy.apply.locks import DeploymentLock, SwarmLock, claim, claims_of_others, placement_lock
 from deploy.apply.records import pin_running_services, save_records
 from deploy.apply.recovery import find_templated, track_mounts
-from deploy.apply.releases import Recorder
-from deploy.apply.report import routes_output
+from deploy.apply.report import output_of, routes_output
 from deploy.console import Console
 from deploy.deployment import Deployment
 from deploy.inspect.backups import with_bucket_facts
@@ -52,6 +50,7 @@ from model.labels import MEMORY
 from model.mounts import DISPOSABLE_LABEL
 from model.ports import port_routes
 from model.swarm import Swarm
+from release.history import read_releases
 from shared.engine import EngineError, look_at_engine
 from shared.swarm import HERE, refuse_damaged
 from shared.timers import has_volume_backups, timer_of
@@ -77,13 +76,14 @@ def main() -> None:
         plan = with_health_checks(plan, swarm, images)
         show(console, swarm, facts, plan, images)
         plan = with_logins(client, plan, swarm.created_at)
-        recorder = Recorder(console, request, swarm, plan)
-        recorder.record_earlier(facts)
         # The services may take that long, and then their URLs.
         seconds = 2 * request.seconds + plan.extra_seconds
         with deploying(console.who, swarm, request.name, plan.services, seconds):
             deployment = Deployment(client, lock, swarm, facts, plan, images)
-            services = deployment.run(recorder.record)
+            outcome = deployment.run()
+            if outcome.error:
+                console.fail(outcome.error if outcome.is_live else f"the deployment failed.\n{outcome.error}")
+        services = output_of(console, deployment.monitor.services)
         record_deployment(console.who, request.name)
         stored = images_in(service.spec.template.image for service in deployment.monitor.services.values())
         if warning := await_second_copy(console.who, stored):
@@ -140,16 +140,16 @@ class Preparation:
         find_templated(inventory, self.before_recovery)
         swarm = inspect_for_plan(who, inventory.swarm, request)
         searches = search_volumes(who, request, swarm, volumes_to_search(request, swarm))
+        claims, claimed_names = claims_of_others()
         facts = Facts(
-            self.lookups,
-            searches,
-            UNPROVEN.read(),
-            UNFINISHED.read(),
-            *claims_of_others(),
+            **vars(self.client.attempt.read()),
+            live=next(reversed(read_releases(who, request.name)), None),
+            lookups=self.lookups,
+            searches=searches,
+            claims=claims,
+            claimed_names=claimed_names,
             before_recovery=self.before_recovery,
-            failed_one_offs=FAILED_ONE_OFFS.read(),
             listening=self.listening,
-            begun_steps=BEGUN_STEPS.read(),
         )
         fallback = list((self.lock.inherited or {}).values())
         plan = plan_deployment(request, swarm, facts, fallback)

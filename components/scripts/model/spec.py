@@ -24,6 +24,7 @@ from shared.service_labels import (
     IMAGE_CHECK_LABEL,
     JOB_LABEL,
     LISTENS_LABEL,
+    ROLE_LABEL,
     ROUTES_LABEL,
     RUN_LABEL,
     SCALE_LABEL,
@@ -226,6 +227,11 @@ class ServiceSpec:
         values = (self.label(key), (self.template.container.get("Labels") or {}).get(key, ""))
         entries = (entry.strip() for value in values for entry in value.split(","))
         return [posixpath.normpath(entry) for entry in entries if entry]
+
+    @property
+    def declared_role(self) -> str:
+        """`application`, `database`, or empty."""
+        return next(iter(self.listed(ROLE_LABEL)), "").lower()
 
     @property
     def ignored_paths(self) -> list[str]:

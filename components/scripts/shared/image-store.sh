@@ -17,6 +17,7 @@ install_store() {
   require_package nft "keeps containers from the image store" nftables
   id "$STORE" &>/dev/null || useradd --system --user-group --no-create-home --shell /usr/sbin/nologin "$STORE"
   install -D --mode 644 --target-directory "$STORE_SCRIPTS/images" images/*.py
+  install -D --mode 644 --target-directory "$STORE_SCRIPTS/release" release/index.py
   install -D --mode 644 --target-directory "$STORE_SCRIPTS/shared" shared/*.py
   write_store_guard "$3"
 

@@ -28,7 +28,7 @@ EXPLICIT_RESTART_LABEL = "digitalocean-swarm.explicit-restart-policy"
 # Present if the service has `pre_start` steps.
 PRE_START_LABEL = "digitalocean-swarm.pre-start"
 # Present while the service's `pre_start` steps have not run for its current version, because the service has
-# no replicas.
+# no replicas, or a rollback holds.
 PRE_START_PENDING_LABEL = "digitalocean-swarm.pre-start-pending"
 # On the temporary service that runs a `pre_start` step: the compose name of the service that the step belongs
 # to.
@@ -41,6 +41,8 @@ IGNORE_FILES_LABEL = "digitalocean-swarm.ignore-files"
 MOVE_FILES_LABEL = "digitalocean-swarm.move-files"
 # While the service waits for copies of its files: their sources as JSON. See deploy/apply/covered.py.
 COPYING_LABEL = "digitalocean-swarm.copying"
+# Set by users to `application` or `database`: whether a rollback gives the service its old image.
+ROLE_LABEL = "digitalocean-swarm.role"
 # Set by users to `false`: the service need not listen on a port, although it has done so.
 LISTENS_LABEL = "digitalocean-swarm.listens"
 

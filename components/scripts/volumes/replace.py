@@ -14,6 +14,9 @@ from model.service import Lifecycle, Service
 from model.spec import ServiceSpec
 from model.swarm import Node, Swarm
 from model.volume_templates import template_of
+from release.attempt import is_rejected
+from release.history import read_releases
+from release.record import pre_start_of
 from shared.service_labels import PRE_START_LABEL
 from shared.swarm import membership_lock
 from volumes import obstacles
@@ -86,6 +89,8 @@ def check(names: Sequence[str], places: Places) -> None:
     writers = {service.name: service for name in names for service in swarm.writers(name)}.values()
     stacks = {service.spec.stack for service in writers if not service.spec.defines_job} - {""}
     services = [service for _, service in sorted(swarm.services.items()) if service.spec.stack in stacks]
+    live = (record for stack in stacks for record in read_releases(COMMAND, stack)[-1:])
+    held = {step for record in live for step in record.hold.steps}
     staying = {
         other
         for service in writers
@@ -96,8 +101,16 @@ def check(names: Sequence[str], places: Places) -> None:
     reply(
         {
             "staying": sorted(staying - set(names)),
-            "oneOffs": [service.name for service in services if service.is_one_off_of_a_file],
-            "withPreStart": [service.name for service in services if service.spec.label(PRE_START_LABEL)],
+            "oneOffs": [
+                service.name
+                for service in services
+                if service.is_one_off_of_a_file and not is_rejected(COMMAND, service.spec)
+            ],
+            "withPreStart": [
+                service.name
+                for service in services
+                if service.spec.label(PRE_START_LABEL) and pre_start_of(service.name) not in held
+            ],
         }
     )
 

@@ -1,13 +1,23 @@
 /** Computes a hash of all inputs of an image build. The hash is the same on every machine and in every checkout. */
-import { createHash, type Hash } from "node:crypto";
+import { createHash } from "node:crypto";
 import { closeSync, fstatSync, lstatSync, openSync, readFileSync, readlinkSync, readSync } from "node:fs";
 import * as path from "node:path";
 
 import type { Build } from "../compose/translate/builds";
+import { mapValues } from "../compose/tree";
 import { entriesOf, type Entry, ignoreFileOf } from "./context";
 
 /** Ignores the group write bit, because it depends on the umask of the checkout. */
 const permissionsOf = (mode: number): number => mode & 0o7757;
+
+interface Context {
+  readonly entries: readonly Entry[];
+  readonly hash: string;
+  /** The hash without the stack's own settings, and without Git's files. */
+  readonly sourceHash: string;
+}
+
+type Update = (data: string | Buffer) => void;
 
 /**
  * Computes the content hashes of image builds. Files are read only once for builds that share a context and a
@@ -15,59 +25,83 @@ const permissionsOf = (mode: number): number => mode & 0o7757;
  * would get new tags, which would rerun their database migrations.
  */
 export class Hasher {
-  private readonly contexts = new Map<string, { entries: readonly Entry[]; hash: string }>();
+  private readonly contexts = new Map<string, Context>();
   private readonly buffer = Buffer.allocUnsafe(1 << 20);
 
   /**
    * @param redeploy - The stack's `redeploy` argument. It is part of the hash, so changing it rebuilds with fresh base
    * images.
+   * @param settingFiles - The absolute paths of the files that configure the stack.
    */
-  public constructor(private readonly redeploy: string) {}
+  public constructor(
+    private readonly redeploy: string,
+    private readonly settingFiles: readonly string[] = [],
+  ) {}
 
   /** Returns the hash of a build. @throws InvalidPattern, or a file system error if a file cannot be read. */
   public of(build: Build): string {
+    return this.withFiles(build, this.contextOf(build).hash);
+  }
+
+  /** Returns a hash that stays the same if only the stack's settings or the commit's hash change. Such an image ends no rollback. */
+  public sourceOf(build: Build, commit: string): string {
+    const withoutCommit = (value: string) =>
+      value.replace(/\b[\da-f]{7,}\b/g, word => (commit.startsWith(word) ? "" : word));
+    const args = mapValues(build.args, withoutCommit);
+    const labels = mapValues(build.labels, withoutCommit);
+    return this.withFiles({ ...build, args, labels }, this.contextOf(build).sourceHash);
+  }
+
+  private withFiles(build: Build, files: string): string {
     const { context, dockerfile, args, labels, target, platforms } = build;
     const text =
       "text" in dockerfile ? dockerfile.text : readFileSync(path.resolve(context, dockerfile.path), "utf8");
     const sorted = (values: object) => Object.entries(values).sort(([a], [b]) => (a < b ? -1 : 1));
-    const files = this.contextOf(build).hash;
     const all = [files, text, sorted(args), sorted(labels), target, platforms, this.redeploy];
     return createHash("sha256").update(JSON.stringify(all)).digest("hex").slice(0, 16);
   }
 
   /** Returns the entries of a build's context, and their hash. */
-  public contextOf(build: Build): { entries: readonly Entry[]; hash: string } {
+  public contextOf(build: Build): Context {
     const key = `${build.context} ${ignoreFileOf(build)}`;
     const known = this.contexts.get(key);
     if (known) return known;
-    const [entries, hash] = [entriesOf(build), createHash("sha256")];
-    for (const entry of entries) this.add(hash, entry, `${build.context}/${entry.name}`);
-    const context = { entries, hash: hash.digest("hex") };
+
+    const entries = entriesOf(build);
+    const all = createHash("sha256");
+    const sources = createHash("sha256");
+    for (const entry of entries) {
+      const file = path.resolve(build.context, entry.name);
+      const isSource = !this.settingFiles.includes(file) && !/^\.git(\/|$)/.test(entry.name);
+      const hashes = isSource ? [all, sources] : [all];
+      this.add(data => hashes.forEach(hash => hash.update(data)), entry, file);
+    }
+    const context = { entries, hash: all.digest("hex"), sourceHash: sources.digest("hex") };
     this.contexts.set(key, context);
     return context;
   }
 
-  private add(hash: Hash, { name, type, isEmptyFolder }: Entry, file: string): void {
-    if (type.isFile()) this.addFile(hash.update(name), file);
-    else if (type.isSymbolicLink()) hash.update(`${name}\0link\0${readlinkSync(file)}\0`);
+  private add(update: Update, { name, type, isEmptyFolder }: Entry, file: string): void {
+    if (type.isFile()) this.addFile(update, name, file);
+    else if (type.isSymbolicLink()) update(`${name}\0link\0${readlinkSync(file)}\0`);
     else {
       const permissions = permissionsOf(lstatSync(file).mode);
       // A non-empty folder with mode 755 adds nothing to the hash, because the paths of its entries already imply it.
       if (isEmptyFolder || !type.isDirectory() || permissions !== 0o755)
-        hash.update(`${name}\0${type.isDirectory() ? "folder" : "special"}\0${permissions}\0`);
+        update(`${name}\0${type.isDirectory() ? "folder" : "special"}\0${permissions}\0`);
     }
   }
 
-  private addFile(hash: Hash, file: string): void {
+  private addFile(update: Update, name: string, file: string): void {
     const handle = openSync(file, "r");
     try {
       const { mode, size } = fstatSync(handle);
       const permissions = permissionsOf(mode);
       // Treat every mode as normal on Windows, which has no file modes: Node.js reports 666 for files there.
       const isUsual = permissions === 0o644 || permissions === 0o755 || process.platform === "win32";
-      hash.update(`\0${isUsual ? mode & 0o100 : `mode ${permissions}`}\0${size}\0`);
+      update(`${name}\0${isUsual ? mode & 0o100 : `mode ${permissions}`}\0${size}\0`);
       for (let left = size, read = 1; left > 0 && read > 0; left -= read)
-        hash.update(this.buffer.subarray(0, (read = readSync(handle, this.buffer))));
+        update(this.buffer.subarray(0, (read = readSync(handle, this.buffer))));
     } finally {
       closeSync(handle);
     }

@@ -2,6 +2,8 @@
  * Provides images for services that have a `build`. A preview only computes the image tags, and an update also builds the
  * missing images.
  */
+import * as path from "node:path";
+
 import * as pulumi from "@pulumi/pulumi";
 
 import { type Fault, raise } from "../../common/errors";
@@ -32,6 +34,7 @@ export interface BuildSettings {
   readonly cluster?: OwnCluster;
   readonly repository: string;
   readonly redeploy: string;
+  readonly commit: string;
   /** Values that must be masked in the build output. */
   readonly secrets: readonly string[];
   /** A copy of the build settings in which each secret variable is replaced by the placeholder `HIDDEN`. */
@@ -42,7 +45,8 @@ export interface BuildSettings {
 }
 
 export interface ProvidedImages {
-  readonly built: string[];
+  /** The hash of each built image's sources, by its name. */
+  readonly sources: Record<string, string>;
   /** Set if the images go to the cluster's store, which can happen only once the cluster runs. */
   readonly upload?: Upload;
 }
@@ -61,7 +65,9 @@ export async function provideImages(
   const { images, hasher } = nameImages(real, building);
   for (const compose of [real, shown]) setImages(compose, images);
   const runs = runsOf(real, images, building);
-  const built = runs.map(({ image }) => image);
+  const sources = Object.fromEntries(
+    runs.map(({ image, build }) => [image, hasher.sourceOf(build, building.commit)]),
+  );
 
   const changed = runs.filter(({ image }) => !deployed.includes(`"${image}"`));
   const problem = changed.length > 0 && (await whyNoBuildx());
@@ -77,12 +83,12 @@ export async function provideImages(
       for (const warning of uncommittedFilesIn(service, build, hasher.contextOf(build).entries))
         void log.warn(warning, parent);
     }
-    return { built };
+    return { sources };
   }
   // Unlike a registry, the store can lose a deployed image: with its only droplet.
-  if (usesStore && runs.length > 0) return { built, upload: new Upload(runs, subject, parent) };
+  if (usesStore && runs.length > 0) return { sources, upload: new Upload(runs, subject, parent) };
   await allBuilt(subject, changed, run => push(run, parent));
-  return { built };
+  return { sources };
 }
 
 /** Returns the image name, tagged with its content hash, for each service that has a `build`. */
@@ -114,7 +120,10 @@ export function checkBuilds(
   warn: (text: string) => void,
 ): { tags: Map<string, string>; faults: Fault[]; hasher: Hasher } {
   const faults: Fault[] = [];
-  const hasher = new Hasher(redeploy);
+  const hasher = new Hasher(redeploy, [
+    ...real.composeFiles,
+    path.resolve(`Pulumi.${pulumi.getStack()}.yaml`),
+  ]);
   const tags = new Map<string, string>();
   for (const [name, build] of Object.entries(real.builds)) {
     faults.push(...secretsIn(name, build, masked[name], real));

@@ -49,6 +49,7 @@ export interface Compose {
   readonly passwords: (readonly [name: string, value: string])[];
   /** The absolute paths of the local files that contain secrets. */
   readonly secretFiles: string[];
+  readonly composeFiles: string[];
   readonly release: Record<string, Release>;
   readonly builds: Record<string, Build>;
   /** The local folders that become volumes, indexed by volume key. */
@@ -86,6 +87,7 @@ const NOTHING: Omit<Compose, "faults"> = {
   plain: [],
   passwords: [],
   secretFiles: [],
+  composeFiles: [],
   release: {},
   builds: {},
   folders: {},
@@ -223,6 +225,7 @@ function read(sources: Sources, errors: ErrorCollector): Omit<Compose, "faults">
       ...Object.values(file.secrets ?? {}).flatMap(secret => secret.file ?? []),
       ...uploads.secretFiles,
     ].map(secretFile => path.resolve(secretFile)),
+    composeFiles: files.composeFiles,
     release: releaseOf(file, awaited),
     builds,
     folders,

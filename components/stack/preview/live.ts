@@ -2,6 +2,7 @@
 import { ALLOW_ACCESS, printable } from "../../common/advice";
 import type { Origin } from "../../common/git";
 import { log } from "../../common/log";
+import type { Rollback } from "../../common/rollback";
 import { deferred, hasEngine, oncePerRun } from "../../common/run";
 import { lastLogins } from "../../last-state/stacks";
 import { type Login, NO_CONNECTION, RemoteError, RemoteProgram } from "../../ssh/remote-program";
@@ -12,12 +13,9 @@ const FORMAT = `[{{json (.Label "com.docker.stack.namespace")}},{{json (.Label "
 const LIST = `all=$(timeout 30 docker config ls --filter label=${LABEL} --format '${FORMAT}') && printf '{"records":[%s]}\\n' "$(printf %s "$all" | paste -sd, -)"`;
 
 /** The label of a release's record. */
-export interface LiveRelease extends Origin {
+export interface LiveRelease extends Origin, Rollback {
   readonly number: number;
   readonly time: string;
-  /** For a rollback: the release that it restored, and the last one that `pulumi up` made. */
-  readonly restores?: number;
-  readonly deployed?: number;
 }
 
 /** The time limit starts when the first stack has nothing else to wait for. Until then, the login delays nothing. */

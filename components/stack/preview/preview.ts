@@ -2,10 +2,10 @@
 import * as pulumi from "@pulumi/pulumi";
 
 import { log } from "../../common/log";
+import { describeHold, holds } from "../../common/rollback";
 import { known } from "../../common/run";
 import type { Snapshot } from "../../last-state/stacks";
 import { folderOf } from "../compose/load/files";
-import { own } from "../compose/tree";
 import type { StackContext } from "../context";
 import { proxyStacks } from "../own-ingress";
 import type { Plan } from "../plan";
@@ -34,11 +34,10 @@ export async function previewRelease(
     known(plan.sources),
     isUnchanged(context, attempt),
   ]);
-  const rollback = live?.restores === live?.deployed ? undefined : live;
-  if (isKept) {
-    if (rollback) warn(rollbackHolds(name, rollback));
-    return;
-  }
+  const rollback = live && holds(live) ? live : undefined;
+  // The manager decides whether a release ends it.
+  if (rollback) warn(`${name} ${isKept ? "stays" : "is"} ${describeHold(name, rollback)}`);
+  if (isKept) return;
 
   const baseline = baselineOf(history);
   if (!after || !sources) say("cannot tell what this release changes, because an input is not known yet");
@@ -51,7 +50,6 @@ export async function previewRelease(
     changes.warnings(settingPrefix).forEach(warn);
   }
 
-  if (rollback) warn(rollbackEnds(name, rollback, baseline?.before, after));
   // A rollback leaves parts of the last deployed commit live, such as its databases.
   const origins = [live, live && !rollback ? undefined : baseline?.before.origin];
   const [stale] = sources ? origins.flatMap(origin => checkoutWarnings(folderOf(sources.files), origin)) : [];
@@ -66,25 +64,7 @@ async function isUnchanged(context: StackContext, attempt: pulumi.Output<string>
 }
 
 function headingOf(hasFailed: boolean, rollback?: LiveRelease): string {
-  const baseline = rollback ? `release ${String(rollback.deployed)}` : "what ran before";
+  const baseline = rollback ? "the last `pulumi up` that succeeded" : "what ran before";
   if (hasFailed) return `the last release failed. Compared with ${baseline}, this release`;
   return rollback ? `compared with ${baseline}, this release` : "this release";
-}
-
-function rollbackHolds(stack: string, { restores = 0, deployed = 0 }: LiveRelease): string {
-  return `${stack} stays rolled back to release ${restores}, until one of its inputs changes. \`digitalocean-swarm rollback ${stack} --to ${deployed}\` undoes that`;
-}
-
-function rollbackEnds(
-  stack: string,
-  { restores = 0, deployed = 0 }: LiveRelease,
-  before?: Snapshot,
-  after?: Snapshot,
-): string {
-  const sameImage = Object.entries(after?.services ?? {})
-    .filter(([name, { settings }]) => own(before?.services, name)?.settings.image === settings.image)
-    .map(([name]) => name);
-  const images =
-    sameImage.length > 0 ? `. ${sameImage.join(", ")} will run the same image as in release ${deployed}` : "";
-  return `this release ends the rollback of ${stack} to release ${restores}${images}`;
 }

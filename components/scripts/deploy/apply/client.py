@@ -5,7 +5,6 @@ from functools import partial
 from typing import Optional
 
 from client.inspect import list_of_stack
-from client.releases import protected_configs
 from client.unavailable import before_route_change
 from client.update import restore_service, update_service
 from deploy.console import Console
@@ -14,6 +13,8 @@ from deploy.model.request import CONTENT_KINDS, Request
 from deploy.plan.operations import Action, Content, ServicePlan
 from model.spec import ServiceSpec
 from model.swarm import ContentKind, Network
+from release.attempt import AttemptStore
+from release.history import protected_configs
 from shared.engine import EngineError, Json, ask
 from shared.progress import retry, wait_until
 from shared.service_labels import CONTENT_KEY_LABEL
@@ -29,6 +30,7 @@ class StackClient:
         self.request = request
         self.console = console
         self.who = console.who
+        self.attempt = AttemptStore(console.who, request.name)
         self.content_ids: dict[ContentKind, dict[str, str]] = {kind: {} for kind in CONTENT_KINDS}
 
     def call(

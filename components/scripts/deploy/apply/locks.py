@@ -2,7 +2,7 @@
 one stack at a time chooses nodes and network aliases.
 
 A deployment runs in the folder `swarm-stacks/STACK`. If its `pulumi up` is interrupted, the deployment keeps
-running on the manager until it finishes or the next deployment takes over.
+running on the manager until it finishes or the next deployment or `rollback` takes over.
 """
 
 import fcntl
@@ -24,15 +24,28 @@ from shared.progress import wait_until
 # The file in which a deployment lists the volumes, network aliases and Traefik names that it has reserved.
 # The list is valid only while the stack's deployment holds a lock on the file.
 CLAIMS = "claims"
+# The file in which a deployment finds why it is asked to hand over.
+REASON = Path("takeover-reason")
+TAKEN_OVER = "a later deployment of this stack has taken over"
 
 Specs = Mapping[str, ServiceSpec]
 
 
-class DeploymentLock:
-    """Locks the stack's folder until the script exits. With 0 `seconds`, it never takes over."""
+def return_to_user(*paths: Path) -> None:
+    """A command runs as root, but a deployment as the SSH user."""
+    for path in paths if "SUDO_UID" in os.environ else ():
+        # A running deployment may remove its files.
+        with suppress(FileNotFoundError):
+            os.chown(path, int(os.environ["SUDO_UID"]), int(os.environ["SUDO_GID"]), follow_symlinks=False)
 
-    def __init__(self, console: Console, owner: str, seconds: int) -> None:
+
+class DeploymentLock:
+    """Locks the stack's folder until the script exits. With 0 `seconds`, it never takes over. reason: the
+    error with which a running deployment of `owner` then fails."""
+
+    def __init__(self, console: Console, owner: str, seconds: int, reason: str = TAKEN_OVER) -> None:
         self.console = console
+        self.reason = reason
         # Through this named pipe, a deployment that is still running hands its rollback specs to a new one.
         # The pipe's name is derived from the Pulumi stack, so that only a deployment of the same Pulumi stack
         # can take over. That is safe: Pulumi runs one `up` per stack at a time, so the earlier `up` must have
@@ -49,7 +62,9 @@ class DeploymentLock:
             self.console.fail("the stack is being changed. Try again when that has finished")
         self.console.say("takes over from an earlier deployment")
         self.pipe.unlink(missing_ok=True)
+        REASON.write_text(self.reason, encoding="utf-8")
         os.mkfifo(self.pipe, 0o600)
+        return_to_user(self.pipe, REASON)
         reader = os.open(self.pipe, os.O_RDONLY | os.O_NONBLOCK)
         received = bytearray()
 
@@ -62,6 +77,7 @@ class DeploymentLock:
 
         is_locked = wait_until(self.console.who, seconds, "the earlier deployment to hand over", is_free)
         self.pipe.unlink(missing_ok=True)
+        REASON.unlink(missing_ok=True)
         os.close(reader)
         if not is_locked:
             self.console.fail("another deployment of this stack has not ended; try again later")
@@ -81,7 +97,7 @@ class DeploymentLock:
         os.set_blocking(writer, True)
         with open(writer, "w", encoding="utf-8") as pipe:
             print(json.dumps({name: {"Spec": spec.body} for name, spec in fallback.items()}), file=pipe)
-        self.console.fail("a later deployment of this stack has taken over")
+        self.console.fail(REASON.read_text(encoding="utf-8") if REASON.exists() else TAKEN_OVER)
 
 
 @contextmanager

@@ -3,7 +3,7 @@
 - A one-off is never run again. If it has failed it is removed, so that the swarm does not retry it.
 - A one-off that is still running is left alone, and so are the services that it depends on.
 - A database, or any pulled image with data, is not downgraded once its new image has started, unless it has
-  failed itself or serves a failing URL.
+  failed itself or serves a failing URL. The label for its role outranks both guesses.
 - A new database is not stopped unless it has exited, because it may be initializing its volume.
 - A service with data gets its new version back if the old one no longer starts.
 """
@@ -18,7 +18,7 @@ from deploy.apply.failures import Failure, FailureDetector
 from deploy.apply.handover import release_for
 from deploy.apply.monitor import Health, Monitor
 from deploy.apply.report import explain
-from deploy.plan.operations import Action, Plan, Role, ServicePlan, with_dependencies
+from deploy.plan.operations import Action, Kind, Plan, Role, ServicePlan, with_dependencies
 from model.service import Lifecycle, Service, State
 from model.spec import ServiceSpec
 from shared.engine import EngineError
@@ -26,7 +26,7 @@ from shared.service_labels import STEP_LABEL
 
 
 @dataclass(frozen=True)
-class Outcome:
+class RolledBack:
     is_healthy: bool
     lines: Sequence[str]
     # The services that are not rolled back, and so keep the spec from the failed deployment.
@@ -49,7 +49,7 @@ def running_one_offs(client: StackClient, monitor: Monitor, plan: Plan) -> Mappi
 
 
 def may_be_database(service: ServicePlan) -> bool:
-    return service.role.may_be_database(service.is_built)
+    return service.role.may_be_database(service.spec, service.is_built)
 
 
 @dataclass
@@ -73,7 +73,7 @@ class Rollback:
     kept: set[str] = field(default_factory=set)
     lines: list[str] = field(default_factory=list)
 
-    def run(self) -> Outcome:
+    def run(self) -> RolledBack:
         services = {name: own for name, own in self.failed.services.items() if not own.spec.is_helper}
         one_offs = {name for name in services if self.is_one_off(name)} - self.protected
         stopped = {name for name in one_offs if self.has_failed(name)}
@@ -103,13 +103,13 @@ class Rollback:
             errors = self.restore(restored, stopped, removed, sound)
         except EngineError as error:
             errors = [str(error)]
-        outcome = "runs as before this command" if self.plan.is_partial else "was rolled back"
+        outcome = "was rolled back" if self.plan.kind is Kind.UP else "runs as before this command"
         end = (
             ["The rollback failed, too.", *errors]
             if errors
             else [f"The {'rest of the ' if self.kept else ''}stack {outcome}."]
         )
-        return Outcome(not errors, [*self.lines, *end], frozenset(self.kept))
+        return RolledBack(not errors, [*self.lines, *end], frozenset(self.kept))
 
     def restore(
         self, restored: Mapping[str, ServiceSpec], stopped: set[str], removed: set[str], sound: set[str]
@@ -244,7 +244,8 @@ class Rollback:
         earlier = (
             self.fallback[own] for own in names if own in self.fallback and own in self.failed.services
         )
-        writers = (old for old in earlier if old.data & service.spec.data)
+        is_declared = name in self.fallback and service.spec.declared_role == "database"
+        writers = (old for old in earlier if is_declared or old.data & service.spec.data)
         return next((old for old in writers if old.template.image != service.spec.template.image), None)
 
     def is_new_database(self, name: str) -> bool:

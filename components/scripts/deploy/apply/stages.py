@@ -7,7 +7,6 @@ from client.update import update_service
 from deploy.apply.client import StackClient
 from deploy.apply.failures import Failure, FailureDetector, Reason
 from deploy.apply.handover import release_for
-from deploy.apply.journal import BEGUN_STEPS, UNPROVEN
 from deploy.apply.monitor import Health, Monitor
 from deploy.apply.report import remark_if_slow
 from deploy.plan.operations import Action, Condition, Plan, Role, ServicePlan
@@ -140,8 +139,10 @@ class Stages:
 
     def deploy(self, stage: Sequence[ServicePlan]) -> None:
         changing = [service for service in stage if service.action.changes_tasks]
-        UNPROVEN.add(service.name for service in changing)
-        BEGUN_STEPS.add(step_record(service.spec) for service in changing if service.spec.is_step)
+        self.client.attempt.add(
+            unproven=(service.name for service in changing),
+            begun_steps=(step_record(service.spec) for service in changing if service.spec.is_step),
+        )
         self.monitor.observe_signal_handlers(service.name for service in changing)
         final = {**self.plan.unpruned, **{name: service.spec for name, service in self.plan.services.items()}}
         release_for(self.client, self.monitor, [service.spec for service in changing], final, self.seconds)
@@ -219,7 +220,7 @@ class Stages:
         wait_until(self.client.who, self.seconds, f"the swarm to stop {name}", has_stopped)
 
     def steps_that_may_have_run(self) -> set[str]:
-        """Returns the entries of BEGUN_STEPS for the steps that a node has accepted."""
+        """Returns the entries of `Attempt.begun_steps` for the steps that a node has accepted."""
         records = set()
         for name, watched in self.monitor.watched.items():
             service = self.monitor.services.get(name)

@@ -2,9 +2,11 @@
 
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
+from typing import Optional
 
 from model.covered import Covered
 from model.exposure import Exposure
+from release.record import Attempt, ReleaseRecord
 
 
 @dataclass(frozen=True)
@@ -42,14 +44,10 @@ class VolumeSearch:
 
 
 @dataclass(frozen=True)
-class Facts:
+class Facts(Attempt):
+    live: Optional[ReleaseRecord] = None
     lookups: Mapping[str, Lookup] = field(default_factory=dict)
     searches: Mapping[str, VolumeSearch] = field(default_factory=dict)
-    # The services that an earlier deployment has changed, but that were never confirmed as healthy.
-    unproven: frozenset[str] = frozenset()
-    # The one-offs that an earlier deployment has left running, and whose result no deployment has checked
-    # yet.
-    unfinished: frozenset[str] = frozenset()
     # For each volume that a concurrent deployment will write to: the name of that deployment's stack.
     claims: Mapping[str, str] = field(default_factory=dict)
     # The network aliases and Traefik names that concurrent deployments of other stacks have reserved.
@@ -63,11 +61,7 @@ class Facts:
     in_bucket: frozenset[str] = frozenset()
     # Why the bucket could not be asked about new data.
     bucket_error: str = ""
-    # The one-offs of failed deployments. A rollback may have removed them, and with them their label.
-    failed_one_offs: frozenset[str] = frozenset()
     # By name: whether a service listens on a port or has done so. Absent if that is unknown.
     listening: Mapping[str, bool] = field(default_factory=dict)
-    # `SERVICE:VERSION` for the `pre_start` steps that have begun since the last successful deployment.
-    begun_steps: frozenset[str] = frozenset()
     # The files that new volumes would cover. Like `paths`, they are read after the first plan.
     covered: Sequence[Covered] = ()

@@ -99,6 +99,8 @@ class Request:
     uploaded: Sequence[UploadedMount] = ()
     # The images that were built for this stack, and are in their registry.
     built: Sequence[str] = ()
+    # The `Version.source` of each.
+    sources: Mapping[str, str] = field(default_factory=dict)
     # The secret values to mask in messages. A value that is also in `plain` is not masked.
     hidden: Sequence[str] = ()
     plain: Sequence[str] = ()

@@ -11,6 +11,17 @@ from model.service import Lifecycle
 from model.spec import ServiceSpec
 from model.swarm import ContentKind, Network, Node
 from model.traefik import Route
+from release.record import ReleaseRecord, Version
+
+
+class Kind(Enum):
+    """The planner that has made a plan. Only the first runs one-offs and changes networks."""
+
+    UP = auto()
+    ROLLBACK = auto()
+    # A rollback that has stopped a running deployment. The site may be down, so it does nothing first.
+    TAKEOVER = auto()
+    RESTART = auto()
 
 
 class Action(Enum):
@@ -47,8 +58,10 @@ class Role(Enum):
     APPLICATION = auto()
     OTHER = auto()
 
-    def may_be_database(self, is_built: bool) -> bool:
+    def may_be_database(self, spec: ServiceSpec, is_built: bool) -> bool:
         """Even an application upgrades its files, and nothing shows what a pulled image does with them."""
+        if spec.declared_role:
+            return spec.declared_role != "application"
         return self is Role.DATABASE or not is_built
 
 
@@ -158,21 +171,39 @@ class Notice:
 
 
 @dataclass(frozen=True)
+class Held:
+    """Two versions of a service, and the parts that it keeps of the first."""
+
+    restored: Version
+    rejected: Version
+    parts: frozenset[str]
+
+
+@dataclass(frozen=True)
+class KeptHold:
+    """What a deployment keeps of a rollback. It is empty if there is none, or if the deployment ends it."""
+
+    services: Mapping[str, Held] = field(default_factory=dict)
+    # The one-offs and `pre_start` steps that must not run.
+    steps: frozenset[str] = frozenset()
+
+
+@dataclass(frozen=True)
 class Plan:
     """Everything that a deployment will do. If `refusals` is not empty, no part of the plan may be
     applied."""
 
     refusals: Sequence[str] = ()
     warnings: Sequence[Notice] = ()
-    # Whether the plan was made without a compose file. It leaves one-offs and networks to `pulumi up`.
-    is_partial: bool = False
-    # Whether it is that of the command `restart`.
-    is_restart: bool = False
+    kind: Kind = Kind.UP
+    # For a rollback: the record to write once it is live.
+    record: Optional[ReleaseRecord] = None
+    hold: KeptHold = field(default_factory=KeptHold)
     # The plan for each service by name, including the temporary services that run `pre_start` steps.
     services: Mapping[str, ServicePlan] = field(default_factory=dict)
     # The services to remove once all others are healthy.
     removals: Sequence[str] = ()
-    # The services that are kept without a plan, because `prune` is false or the plan is partial.
+    # The services that are kept without a plan, because `prune` is false or they must not run.
     unpruned: Mapping[str, ServiceSpec] = field(default_factory=dict)
     # The one-offs that are still running, each with the services that must not change until it exits.
     running_one_offs: Mapping[str, frozenset[str]] = field(default_factory=dict)

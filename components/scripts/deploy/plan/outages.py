@@ -43,7 +43,8 @@ def exclusive_resources(spec: ServiceSpec) -> Iterator[tuple[str, str]]:
         yield "it has `max_replicas_per_node`", "That needs a node that is below this limit"
 
 
-def outage_warnings(plan: Plan, swarm: Swarm) -> Iterator[Notice]:
+def servers_with_clients(plan: Plan) -> Iterator[tuple[ServicePlan, ServiceSpec]]:
+    """Yields each with the service at which its clients arrive."""
     fronts = [
         service
         for service in plan.services.values()
@@ -54,10 +55,32 @@ def outage_warnings(plan: Plan, swarm: Swarm) -> Iterator[Notice]:
         sites = [front.spec for front in fronts if front is service or service.name in front.behind]
         # Its clients may name it in their images, which are not searched.
         has_clients = service.has_listened and not service.spec.label(INGRESS_LABEL)
-        if (sites or has_clients) and (
-            text := outage_of(service, sites[0] if sites else service.spec, swarm)
-        ):
+        if sites or has_clients:
+            yield service, sites[0] if sites else service.spec
+
+
+def outage_warnings(plan: Plan, swarm: Swarm) -> Iterator[Notice]:
+    for service, front in servers_with_clients(plan):
+        if text := outage_of(service, front, swarm):
             yield Notice(text)
+
+
+def rollback_outages(plan: Plan, swarm: Swarm) -> Iterator[Notice]:
+    """The update order was chosen for the newer version, and nobody can edit the old one now."""
+    for service, front in servers_with_clients(plan):
+        spec = service.spec
+        is_safe = spec.has_health_check and (spec.starts_first or has_rolling_update(spec, swarm))
+        if service.action is Action.RESTART and swarm.services[spec.name].is_running and not is_safe:
+            yield Notice(f"this interrupts {site_of(front)} until the old version of {spec.name} has started")
+
+
+def has_rolling_update(spec: ServiceSpec, swarm: Swarm) -> bool:
+    tasks = len(swarm.fitting(spec.template.constraints)) if spec.mode.is_global else spec.replicas
+    return bool(0 < spec.update_config.get("Parallelism", 1) < tasks)
+
+
+def site_of(front: ServiceSpec) -> str:
+    return next((f"https://{url}" for url in urls_of(front)), f"the requests to {front.name}")
 
 
 def outage_of(service: ServicePlan, front: ServiceSpec, swarm: Swarm) -> str:
@@ -67,14 +90,12 @@ def outage_of(service: ServicePlan, front: ServiceSpec, swarm: Swarm) -> str:
     # A new application is warned of its later releases.
     is_new = service.action is Action.CREATE and (spec is front or service.role is Role.APPLICATION)
     is_stopped = service.action is Action.RESTART and swarm.services[spec.name].is_running
-    tasks = len(swarm.fitting(spec.template.constraints)) if spec.mode.is_global else spec.replicas
-    is_rolling = 0 < spec.update_config.get("Parallelism", 1) < tasks
+    is_rolling = has_rolling_update(spec, swarm)
     if not (is_new or is_stopped) or (is_rolling and spec.has_health_check):
         return ""
 
     at = f"services.{spec.name.removeprefix(f'{spec.stack}_')}"
-    site = next((f"https://{url}" for url in urls_of(front)), f"the requests to {front.name}")
-    what = f"{'each' if is_new else 'this'} release of {at} interrupts {site}"
+    what = f"{'each' if is_new else 'this'} release of {at} interrupts {site_of(front)}"
     accept = "To accept the interruption, set `deploy.update_config.order: stop-first`"
     if service.role is Role.DATABASE:
         why = "it may be a database, whose old task must stop first"

@@ -1,36 +1,44 @@
 """Plans new tasks for some services of a running stack, from its live release instead of a compose file."""
 
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from dataclasses import replace
 
 from deploy.model.facts import Facts
 from deploy.model.logins import registry_of
 from deploy.plan.actions import with_changing_dependencies
-from deploy.plan.operations import Action, Condition, Plan, Role, ServicePlan
+from deploy.plan.describe import is_one_off
+from deploy.plan.operations import Action, Condition, Kind, Plan, Role, ServicePlan
 from deploy.plan.order import extra_seconds
-from deploy.plan.releases import is_one_off
 from model.health import is_failing
-from model.releases import ServiceRecord
 from model.service import Service
 from model.spec import ServiceSpec
 from model.swarm import Swarm
 from model.traefik import routes_of, token_in
 
 
+def plan_restart(swarm: Swarm, facts: Facts, spec: ServiceSpec) -> Plan:
+    return plan_partial(Kind.RESTART, spec.stack, swarm, facts, {spec.name: spec.forced()})
+
+
 def plan_partial(
+    kind: Kind,
     stack: str,
     swarm: Swarm,
     facts: Facts,
-    records: Mapping[str, ServiceRecord],
     specs: Mapping[str, ServiceSpec],
+    removals: Sequence[str] = (),
 ) -> Plan:
     """specs: those of the services that change. The other servers are watched, and one-offs are left out."""
     running = swarm.services_of(stack)
+    records = facts.live.services if facts.live else {}
     services = {}
     for name, service in running.items():
-        if is_one_off(service):
+        if is_one_off(service) or name in removals:
             continue
-        planned = changed(service, specs[name]) if name in specs else kept(swarm, service)
+        planned = changed(swarm, service, specs[name]) if name in specs else kept(swarm, service)
+        if name not in specs and name in facts.unproven:
+            # A deployment has left it as it is, and it may never become healthy.
+            planned = replace(planned, was_failing=True)
         if record := records.get(name):
             planned = replace(
                 planned,
@@ -45,17 +53,27 @@ def plan_partial(
 
     serving = (service.spec for service in services.values() if service.is_expected_to_serve)
     return Plan(
-        is_partial=True,
+        kind=kind,
+        removals=removals,
         services=with_changing_dependencies(stack, services),
-        unpruned={name: service.spec for name, service in running.items() if name not in services},
+        unpruned={
+            name: service.spec for name, service in running.items() if name not in {*services, *removals}
+        },
         routes=[route for spec in serving for route in routes_of(spec, token_in(spec))],
-        extra_seconds=extra_seconds(swarm, services, []),
+        extra_seconds=extra_seconds(swarm, services, removals),
     )
 
 
-def changed(service: Service, spec: ServiceSpec) -> ServicePlan:
+def changed(swarm: Swarm, service: Service, spec: ServiceSpec) -> ServicePlan:
     if spec == service.spec.forced():
         return ServicePlan(spec, Action.RESTART, service.lifecycle, is_forced=True, gets_login=False)
+
+    if spec.template == service.spec.template and spec.ports == service.spec.ports:
+        if spec.replicas != service.spec.replicas:
+            return ServicePlan(spec, Action.SCALE, service.lifecycle, gets_login=False)
+        return replace(
+            kept(swarm, service), spec=spec, is_skipped=service.has_unscheduled_task, gets_login=False
+        )
 
     has_moved = registry_of(spec.template.image) != registry_of(service.spec.template.image)
     return ServicePlan(spec, Action.RESTART, service.lifecycle, is_new_version=True, gets_login=has_moved)

@@ -14,8 +14,9 @@ from deploy.plan.continuity import continuity_refusals, continuity_warnings
 from deploy.plan.covered import label_refusals, plan_copies, sources_to_read
 from deploy.plan.drafts import Draft, draft_services, settings_warnings, written_specs
 from deploy.plan.folders import folder_refusals, keep_volumes
+from deploy.plan.hold import hold_warnings, keep_hold, without_one_offs
 from deploy.plan.networks import plan_networks
-from deploy.plan.operations import Action, Condition, Needs, Plan, ServicePlan, with_dependencies
+from deploy.plan.operations import Action, Condition, KeptHold, Needs, Plan, ServicePlan, with_dependencies
 from deploy.plan.order import extra_seconds, order_of
 from deploy.plan.ownership import ownership_refusals, shared_with_other_stacks
 from deploy.plan.placement import Placement, place
@@ -30,6 +31,7 @@ from model.service import Lifecycle
 from model.spec import ServiceSpec
 from model.swarm import Swarm
 from model.traefik import routes_of
+from release.record import pre_start_of
 from shared.service_labels import PRE_START_LABEL, PRE_START_PENDING_LABEL, STEP_LABEL
 
 
@@ -53,13 +55,16 @@ def plan_deployment(
     others = [found for found in existing if found.stack not in (request.name, *request.removed_stacks)]
     isolated = isolate(request, swarm, written, others)
     published = publish(swarm, isolated, existing) if swarm.ingress else isolated
+    hold = KeptHold()
+    if facts.live and facts.live.hold.versions:
+        hold, published = keep_hold(request, swarm, facts.live, published)
     drafts = draft_services(request, swarm, published, facts)
     exposures = [exposure_of(swarm, draft.spec, draft.answers) for draft in drafts]
     running = [found for found in existing if found.stack == request.name]
     isolation = plan_isolation(request, swarm, exposures, running, others)
     placement = place(request, swarm, drafts, facts)
     needs, cycles = order_of(request)
-    services = plan_services(request, swarm, facts, resolved.file, drafts, placement, needs)
+    services = plan_services(request, swarm, facts, resolved.file, drafts, placement, needs, hold)
     specs = [*fallback, *(service.spec for service in swarm.services.values())]
     networks = plan_networks(
         request, swarm, frozenset(id_ for spec in specs for id_ in spec.template.networks)
@@ -70,8 +75,12 @@ def plan_deployment(
         if draft.key in placement.nodes
     ]
     left = [service.spec for name, service in swarm.services_of(request.name).items() if name not in services]
-    removals = sorted(spec.name for spec in left if request.prune or spec.is_step)
-    serving = [draft for draft in drafts if services[draft.name].is_expected_to_serve]
+    removals = sorted(
+        spec.name for spec in left if (request.prune or spec.is_step) and spec.name not in hold.steps
+    )
+    serving = [
+        draft for draft in drafts if draft.name in services and services[draft.name].is_expected_to_serve
+    ]
     lost, new = lost_data(swarm, drafts, facts), new_data(swarm, drafts, facts)
     copies, uncopied = plan_copies(swarm, facts.covered, placement)
     refusals = [
@@ -93,6 +102,7 @@ def plan_deployment(
         *blocked_one_offs(request, swarm, services, placement),
     ]
     warnings = [
+        *(hold_warnings(request, facts.live, hold) if facts.live else ()),
         *recovery_warnings(swarm, lost),
         *resolved.warnings,
         *cycles,
@@ -103,6 +113,7 @@ def plan_deployment(
         *(
             warning
             for draft in drafts
+            if draft.name in services
             for warning in (*settings_warnings(draft, services[draft.name].role), *continuity_warnings(draft))
         ),
         *(warning for _, warnings in shared for warning in warnings),
@@ -111,9 +122,10 @@ def plan_deployment(
     return Plan(
         refusals=list(dict.fromkeys(refusals)),
         warnings=warnings,
+        hold=hold,
         services=services,
         removals=removals,
-        unpruned={spec.name: spec for spec in left if not request.prune and not spec.is_step},
+        unpruned={spec.name: spec for spec in left if spec.name not in removals},
         running_one_offs=running_one_offs(request, swarm, services),
         contents=resolved.contents,
         networks_to_remove=networks.to_remove,
@@ -121,7 +133,7 @@ def plan_deployment(
         records=placement.records,
         locations=dict(placement.locations),
         paths_to_search=frozenset(placement.paths_to_search),
-        sources_to_read=list(sources_to_read(swarm, drafts)),
+        sources_to_read=[source for source in sources_to_read(swarm, drafts) if source.service in services],
         copies=copies,
         new_data=new,
         waits_for_data=bool(lost.keys() - swarm.may_be_deleted),
@@ -142,6 +154,7 @@ def plan_services(
     drafts: Sequence[Draft],
     placement: Placement,
     needs: Mapping[str, Needs],
+    hold: KeptHold,
 ) -> Mapping[str, ServicePlan]:
     """Returns the plan of each service, preceded by the plans of its `pre_start` steps."""
     sites = Sites(request, drafts, needs)
@@ -152,7 +165,8 @@ def plan_services(
             service = replace(service, spec=service.spec.with_labels({PRE_START_LABEL: "true"}))
         # Steps that only have to run again wait until the node with the service's data is back.
         begun = frozenset() if draft.key in placement.blocked else facts.begun_steps
-        if has_pending_steps(file, begun, draft) and service.spec.replicas == 0:
+        must_wait = service.spec.replicas == 0 or bool({draft.name, pre_start_of(draft.name)} & hold.steps)
+        if has_pending_steps(file, begun, draft) and must_wait:
             service = replace(service, spec=service.spec.with_labels({PRE_START_PENDING_LABEL: "true"}))
         elif has_pending_steps(file, begun, draft):
             has_other_files = has_run_other_steps(begun, draft.spec) and service.spec.mounted
@@ -163,7 +177,7 @@ def plan_services(
             services.update({step.name: step for step in steps})
             service = replace(service, needs={steps[-1].name: Condition.COMPLETED})
         services[service.name] = service
-    return with_changing_dependencies(request.name, services)
+    return with_changing_dependencies(request.name, without_one_offs(services, hold))
 
 
 def running_one_offs(

@@ -1,138 +1,332 @@
-"""Plans the command `rollback`, which changes what runs in a stack's containers, and never the stack's shape.
-apply/rollback.py undoes a failed deployment instead."""
+"""Plans the command `rollback`. It changes what runs in a stack's containers, and the stack's shape only to
+undo a deployment that it has stopped. apply/rollback.py undoes a failed deployment instead."""
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from typing import Optional
 
 from deploy.model.facts import Facts
-from deploy.plan.operations import Notice, Plan
-from deploy.plan.outages import outage_warnings
+from deploy.plan.describe import is_one_off, running_version, steps_of
+from deploy.plan.hold import with_hold
+from deploy.plan.operations import Kind, Notice, Plan
+from deploy.plan.outages import rollback_outages
 from deploy.plan.partial import plan_partial
-from deploy.plan.releases import is_one_off, pre_start_of, steps_of
-from deploy.plan.restore import Restored, restore
-from model.mounts import has_lasting_files
-from model.releases import ReleaseRecord, Summary
+from deploy.plan.restore import Restored, may_be_application, may_be_database, restore
+from deploy.plan.targets import (
+    CHOOSE,
+    REVERT,
+    History,
+    NoRollbackError,
+    crosses_move,
+    find_release,
+    previous_version,
+    steps_since,
+)
+from model.labels import INCOMING
+from model.service import Service
+from model.spec import ServiceSpec
 from model.swarm import Swarm
+from release.parts import IMAGE, changed_parts, differing, without_tag
+from release.record import Hold, ReleaseRecord, Summary, Version
+from shared.service_labels import MOVE_FILES_LABEL, ROLE_LABEL
 
-REVERT = "Use `git revert` and `pulumi up` instead"
-CHOOSE = "`digitalocean-swarm releases` lists the releases for `--to`"
 
-
-class NoRollbackError(Exception):
-    """The message says why, and what to do."""
+@dataclass(frozen=True)
+class Choices:
+    to: Optional[int] = None
+    # The services that go back although they may be databases.
+    included: Collection[str] = ()
+    # Whether a deployment is running, or has just been stopped.
+    takes_over: bool = False
+    # Once it has stopped: the specs from before it.
+    fallback: Optional[Mapping[str, ServiceSpec]] = None
 
 
 @dataclass(frozen=True)
 class RollbackPlan:
+    # The release as `--to` names it.
+    number: int
     target: Summary
     plan: Plan
     # The record to write afterwards, except for its time and person.
     record: ReleaseRecord
     changes: Sequence[str]
     stays: Sequence[str]
+    # What would go back in each service that stays only because it may be a database.
+    undecided: Mapping[str, str]
 
 
-def plan_rollback(
-    stack: str, swarm: Swarm, facts: Facts, history: Sequence[ReleaseRecord], to: Optional[int]
-) -> RollbackPlan:
-    for name, service in sorted(swarm.services_of(stack).items()):
-        if is_one_off(service) and swarm.active_tasks(service):
-            raise NoRollbackError(f"{name} is still running. Try again when it has finished")
+def plan_rollback(stack: str, swarm: Swarm, facts: Facts, history: History, choices: Choices) -> RollbackPlan:
+    def return_to(number: int) -> Return:
+        return Return(stack, swarm, facts, history, choices, number)
 
-    live = history[-1].summary
-    if to is None:
-        # A failed deployment or a manual update may have left a version that has no record.
-        has_drifted = bool(plan_return(stack, swarm, facts, history, history[-1]).changes)
-        to = live.number if has_drifted else live.original - 1
-    rollback = plan_return(stack, swarm, facts, history, find_release(history, to))
+    live = return_to(history[-1].summary.number)
+    if obstacle := next(live.obstacles(), ""):
+        raise NoRollbackError(obstacle)
 
-    number = rollback.target.original
+    if choices.to is not None:
+        rollback = return_to(choices.to).plan()
+    elif live.is_due():
+        rollback = live.plan()
+    else:
+        rollback = return_to(previous_version(history, live.databases)).plan()
+
     if rollback.plan.refusals:
-        raise NoRollbackError(f"in release {number},{as_list(rollback.plan.refusals)}\n{REVERT}")
-    ends_rollback = number == live.deployed != live.restores
-    if not (rollback.changes or ends_rollback):
-        stays = f" What stays:{as_list(rollback.stays)}" if rollback.stays else ""
-        raise NoRollbackError(f"nothing that can go back differs from release {number}.{stays}\n{CHOOSE}")
+        raise NoRollbackError(
+            f"in release {rollback.target.original},{as_list(rollback.plan.refusals)}\n{REVERT}"
+        )
     return rollback
+
+
+def require_effect(rollback: RollbackPlan, live: ReleaseRecord) -> None:
+    summary = rollback.record.summary
+    ends_hold = summary.restores == live.summary.deployed and (
+        live.hold.versions or summary.restores != live.summary.restores
+    )
+    if not (rollback.changes or summary.partial or ends_hold or rollback.plan.kind is Kind.TAKEOVER):
+        stays = f" What stays:{as_list(rollback.stays)}" if rollback.stays else ""
+        raise NoRollbackError(
+            f"nothing that can go back differs from release {summary.restores}.{stays}\n{CHOOSE}"
+        )
 
 
 def as_list(lines: Sequence[str]) -> str:
     return "".join(f"\n  - {line}" for line in lines)
 
 
-def find_release(history: Sequence[ReleaseRecord], number: int) -> ReleaseRecord:
-    records = {record.summary.number: record for record in history}
-    if number < 1:
-        raise NoRollbackError(f"it has no earlier release. {REVERT}")
-    if number not in records:
-        raise NoRollbackError(f"it has no release {number}. {CHOOSE}")
-    return records.get(records[number].summary.original, records[number])
+class Return:
+    """The return of a stack to one release."""
 
+    def __init__(
+        self, stack: str, swarm: Swarm, facts: Facts, history: History, choices: Choices, number: int
+    ) -> None:
+        self.stack = stack
+        self.swarm = swarm
+        self.facts = facts
+        self.history = history
+        self.choices = choices
+        self.number = number
+        self.live = history[-1]
+        self.target = find_release(history, number)
+        self.is_last_deployed = self.target.summary.original == self.live.summary.last_deployed
+        self.running = swarm.services_of(stack)
+        self.migrations = sorted(
+            name
+            for name, service in self.running.items()
+            if is_one_off(service) and not service.spec.is_helper and swarm.active_tasks(service)
+        )
 
-def plan_return(
-    stack: str, swarm: Swarm, facts: Facts, history: Sequence[ReleaseRecord], target: ReleaseRecord
-) -> RollbackPlan:
-    live = history[-1]
-    running = swarm.services_of(stack)
-    configs = swarm.external_contents["configs"]
-    services = {
-        name: restore(running[name].spec, record, target.services.get(name), configs, swarm.created_at)
-        for name, record in sorted(live.services.items())
-        if name in running and not is_one_off(running[name])
-    }
-    specs = {name: service.spec for name, service in services.items() if service.changes}
+        names = sorted(
+            name for name in self.live.services if name in self.running and not is_one_off(self.running[name])
+        )
+        self.databases = frozenset(filter(self.is_database, names))
+        self.undecided: dict[str, str] = {}
+        self.left_new: set[str] = set()
+        self.services = {name: self.decide(self.running[name].spec) for name in names}
+        self.partial = sorted(
+            name for name in self.left_new if may_be_application(self.running[name].spec, self.live)
+        )
 
-    # The old version need not listen on a port if only a later one has done so.
-    silent = {name: False for name in specs if target.services[name].has_listened is False}
-    plan = plan_partial(
-        stack, swarm, replace(facts, listening={**facts.listening, **silent}), live.services, specs
-    )
-    removed = sorted(target.services.keys() - running.keys())
-    refusals = [f"there was {name}, which has been removed or renamed" for name in removed]
-    refusals += [refusal for service in services.values() for refusal in service.refusals]
+    def obstacles(self) -> Iterator[str]:
+        for name in self.choices.included:
+            if name not in self.services:
+                yield f"`--include` takes one of {', '.join(self.services)}, not {name}"
+            elif self.running[name].spec.declared_role == "database":
+                yield f"{name} has the label `{ROLE_LABEL}: database`, so leave out its `--include`"
+        if self.choices.takes_over:
+            return
+        for name in self.migrations:
+            yield f"{name} is still running. Try again when it has finished"
+        for volume in sorted({volume for service in self.running.values() for volume in service.spec.pins}):
+            if {node.records.get(volume) for node in self.swarm.nodes} - {None} == {INCOMING}:
+                yield f"the copy of files into {volume} is unfinished. `pulumi up` finishes it"
 
-    summary = replace(
-        target.summary,
-        number=live.summary.number + 1,
-        restores=target.summary.original,
-        deployed=live.summary.deployed or live.summary.number,
-    )
-    records = {name: service.record for name, service in services.items()}
-    record = ReleaseRecord(summary, live.settings, records, steps_of(running))
+    def is_due(self) -> bool:
+        """For the live release: returns whether a deployment or a manual update has left another version."""
+        is_open = self.choices.takes_over and (
+            self.facts.unproven or self.facts.attempted or self.facts.attempted_steps
+        )
+        return bool(is_open or self.partial or any(service.changes for service in self.services.values()))
 
-    stays = [line for service in services.values() for line in service.stays]
-    stays += [f"{name}, which is not in the live release" for name in sorted(plan.services.keys() - services)]
-    stays += [
-        f"the effects of {step}, which has run since. It is neither undone nor run again"
-        for step in sorted(set(steps_since(target, [*history, record], facts)))
-    ]
-    stays += [
-        f"the effects of {name}, which a failed release may have run"
-        for name in sorted(facts.failed_one_offs)
-    ]
-    return RollbackPlan(
-        target.summary,
-        replace(plan, refusals=refusals, warnings=[*outage_warnings(plan, swarm), *risks_of(services)]),
-        record,
-        changes=[f"{name}: {', '.join(services[name].changes)}" for name in specs],
-        stays=stays,
-    )
+    def is_database(self, name: str) -> bool:
+        if name in self.choices.included or (self.is_last_deployed and name in self.live.hold.rejected):
+            return False
+        records = (record.services[name] for record in (self.live, self.target) if name in record.services)
+        return any(may_be_database(self.running[name].spec, record) for record in records)
 
+    def describe(self, spec: ServiceSpec) -> Version:
+        known = (
+            versions[spec.name]
+            for versions in (self.live.versions, self.facts.attempted)
+            if spec.name in versions
+        )
+        return running_version(spec, list(known), self.swarm.created_at)
 
-def risks_of(services: Mapping[str, Restored]) -> Iterator[Notice]:
-    for name, service in services.items():
-        if "image" in service.changes and has_lasting_files(service.spec.body):
-            yield Notice(
-                f"the old image of {name} will run on its present files. Do not continue if the new one has"
-                " upgraded a database there"
+    def decide(self, spec: ServiceSpec) -> Restored:
+        name = spec.name
+        now = self.describe(spec)
+        unchanged = Restored(spec, replace(self.live.services[name], version=now))
+        base = (self.choices.fallback or {}).get(name, spec)
+        # A running migration may need its database, and an old image may not read what a new one has written.
+        may_undo = name not in self.databases or not (self.migrations or self.has_other_image(base))
+        if may_undo:
+            unchanged = Restored(base, replace(unchanged.record, version=self.describe(base)))
+        if name not in self.target.services:
+            return replace(unchanged, stays=[f"{name}, which was added later"])
+
+        restored = self.restore(base, now)
+        if name not in self.databases:
+            return restored
+
+        # Before the question, the deployment's own changes still look like differences.
+        is_undone = may_undo and self.choices.takes_over and not self.has_other_image(restored.spec)
+        parts = changed_parts(self.live.versions[name] if is_undone else now, self.target.versions[name])
+        if not parts:
+            return unchanged
+        self.left_new.add(name)
+        if spec.declared_role:
+            return replace(unchanged, stays=[f"{name}, which is declared a database"])
+        if IMAGE in parts or may_be_application(spec, self.live):
+            images = (version.image.partition("@")[0] for version in (now, self.target.versions[name]))
+            self.undecided[name] = (
+                "from {} to {}".format(*images) if IMAGE in parts else "to its old settings"
             )
-        if "configs" in service.changes:
-            yield Notice(f"the old configs of {name} return with any password that is written in them")
+        why = f"{name}, which has data and may be a database. `--include {name}` takes it back too"
+        return replace(unchanged, stays=[why])
 
+    def has_other_image(self, spec: ServiceSpec) -> bool:
+        """Returns whether another image runs on a service's data, also under a new name."""
+        successors = (
+            other
+            for name, other in self.running.items()
+            if name not in self.live.services and other.spec.data & spec.data and not is_one_off(other)
+        )
+        images = {without_tag(other.spec.template.image) for other in (self.running[spec.name], *successors)}
+        return images != {without_tag(spec.template.image)}
 
-def steps_since(target: ReleaseRecord, history: Sequence[ReleaseRecord], facts: Facts) -> Iterator[str]:
-    for record in history:
-        if record.summary.number > target.summary.number:
-            yield from (step for step, version in record.steps.items() if target.steps.get(step) != version)
-    yield from (pre_start_of(entry.partition(":")[0]) for entry in facts.begun_steps)
+    def restore(self, base: ServiceSpec, now: Version) -> Restored:
+        name = base.name
+        live = self.live.services[name]
+        version = self.describe(base)
+        if self.choices.takes_over and self.choices.fallback is None:
+            # The deployment will hand over the live release's shape and secrets.
+            version = replace(version, shape=live.version.shape, secrets=live.version.secrets)
+
+        configs = self.swarm.external_contents["configs"]
+        restored = restore(base, live, version, self.target.services[name], configs, self.swarm.created_at)
+        # While its files are copied, a service has the new mount, but not yet the label.
+        moved = [*(now.moved or ()), *(self.facts.attempted.get(name, now).moved or ())]
+        if crosses_move(self.history, self.target, name, replace(now, moved=moved)):
+            refusal = (
+                f"{name} had other mounts, and would not find the files that `{MOVE_FILES_LABEL}` has moved"
+                " since. In a revert, keep the new mount and path"
+            )
+            return replace(restored, refusals=[refusal] if restored.spec != self.running[name].spec else [])
+        return restored
+
+    def is_removed(self, service: Service) -> bool:
+        """Returns whether the stopped deployment has left a service that is of no use without it."""
+        spec = service.spec
+        if self.choices.fallback is None or service.name not in self.facts.unproven:
+            return False
+        if is_one_off(service):
+            # The swarm would go on retrying it.
+            return not service.has_completed and any(
+                task.has_failed and service.is_current(task) for task in service.tasks
+            )
+        if service.name in self.choices.fallback:
+            return False
+
+        changed = (
+            other.spec for name, other in self.services.items() if other.spec != self.running[name].spec
+        )
+        is_in_the_way = any(old.data & spec.data or set(old.ports) & set(spec.ports) for old in changed)
+        # A new database may be initializing its volume, and a migration may need any new service.
+        return is_in_the_way or not (spec.data or self.migrations)
+
+    def plan(self) -> RollbackPlan:
+        specs = {
+            name: service.spec
+            for name, service in self.services.items()
+            if service.spec != self.running[name].spec
+        }
+        # The old version need not listen on a port if only a later one has done so.
+        silent = {name: False for name in specs if self.services[name].record.has_listened is False}
+        facts = replace(self.facts, live=self.live, listening={**self.facts.listening, **silent})
+        kind = Kind.TAKEOVER if self.choices.takes_over else Kind.ROLLBACK
+        removals = sorted(name for name, service in self.running.items() if self.is_removed(service))
+        plan = plan_partial(kind, self.stack, self.swarm, facts, specs, removals)
+
+        removed = sorted(self.target.services.keys() - self.running.keys())
+        refusals = [f"there was {name}, which has been removed or renamed" for name in removed]
+        refusals += [refusal for service in self.services.values() for refusal in service.refusals]
+        warnings = [Notice(text) for service in self.services.values() for text in service.warnings]
+        return RollbackPlan(
+            self.number,
+            self.target.summary,
+            replace(plan, refusals=refusals, warnings=[*rollback_outages(plan, self.swarm), *warnings]),
+            self.record(specs),
+            changes=[
+                f"{name}: {', '.join(service.changes)}"
+                for name, service in self.services.items()
+                if service.changes
+            ],
+            stays=list(self.stays(plan)),
+            undecided=self.undecided,
+        )
+
+    def later_steps(self) -> set[str]:
+        return {
+            step for step, version in steps_of(self.running).items() if self.target.steps.get(step) != version
+        }
+
+    def stays(self, plan: Plan) -> Iterator[str]:
+        for service in self.services.values():
+            yield from service.stays
+        for name in sorted(plan.services.keys() - self.services):
+            if not self.choices.takes_over or self.running[name].spec.data:
+                yield f"{name}, which is not in the live release"
+        for name in self.migrations:
+            yield f"{name}, which is running, and is not stopped"
+
+        steps = {*self.later_steps(), *steps_since(self.target, self.history, self.facts)}
+        for step in sorted(steps.difference(self.migrations)):
+            yield f"the effects of {step}, which has run since. It is neither undone nor run again"
+        for name in sorted(self.facts.failed_one_offs - steps):
+            yield f"the effects of {name}, which a failed release may have run"
+
+    def record(self, changed: Collection[str]) -> ReleaseRecord:
+        live = self.live
+        summary = replace(
+            self.target.summary,
+            number=live.summary.number + 1,
+            restores=self.target.summary.original,
+            deployed=live.summary.last_deployed,
+            partial=self.partial,
+        )
+        services = {name: service.record for name, service in self.services.items()}
+        record = ReleaseRecord(summary, live.settings, services, self.target.steps)
+
+        # `--to` with the last deployed release ends the hold.
+        is_undone = self.is_last_deployed and self.number != live.summary.number
+        earlier = Hold() if is_undone else live.hold
+        rejected = (
+            {}
+            if self.is_last_deployed
+            else {**{name: live.versions[name] for name in changed}, **earlier.rejected}
+        )
+        steps = {
+            *earlier.steps,
+            *self.later_steps(),
+            *(
+                step
+                for step, version in live.steps.items()
+                if self.target.steps.get(step) != version and not is_undone
+            ),
+        }
+
+        interrupted = earlier.interrupted
+        if self.choices.takes_over or self.facts.unproven.intersection(changed):
+            interrupted = {**interrupted, **differing(self.facts.attempted, record.versions)}
+            steps |= self.facts.attempted_steps
+        return with_hold(record, Hold(rejected, interrupted, sorted(steps)))

@@ -1,7 +1,7 @@
 """Decides which services stand behind a site, and which of them may be databases.
 
 The names of services and images decide nothing. A service with data counts as a database, unless the compose
-file shows that it is an application.
+file declares or shows that it is an application.
 """
 
 import base64
@@ -58,6 +58,8 @@ class Sites:
     def role_of(self, draft: Draft) -> Role:
         if draft.lifecycle is Lifecycle.ONE_OFF:
             return Role.OTHER
+        if draft.spec.declared_role:
+            return Role.APPLICATION if draft.spec.declared_role == "application" else Role.DATABASE
         if not draft.spec.data:
             return Role.APPLICATION if draft.spec.is_routed or self.is_built(draft) else Role.OTHER
 

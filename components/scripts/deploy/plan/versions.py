@@ -21,6 +21,7 @@ from images import PREFIX
 from model.hashing import HASH_LENGTH, hash_of
 from model.service import Service
 from model.swarm import ContentKind, Swarm
+from release.parts import without_tag
 from shared.service_labels import (
     CONTENT_KEY_LABEL,
     DOCKER_IMAGE_LABEL,
@@ -105,10 +106,6 @@ def with_running_image(
     kept["image"] = running.spec.label(DOCKER_IMAGE_LABEL)
     is_same_image = "@" in kept["image"] and without_tag(kept["image"]) == without_tag(service["image"])
     return kept if is_same_image and version_of(file, kept) == running.spec.label(VERSION_LABEL) else service
-
-
-def without_tag(image: str) -> str:
-    return re.sub(r":[\w.-]+@", "@", image)
 
 
 def is_from_registry_of(tag: str, service: Service) -> bool:

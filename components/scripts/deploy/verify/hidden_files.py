@@ -11,7 +11,6 @@ from typing import Optional
 from urllib.parse import quote, unquote
 
 from client.containers import container_of
-from deploy.apply.journal import HIDDEN_FILES
 from deploy.apply.monitor import Monitor
 from deploy.console import Console
 from deploy.model.facts import ImageConfig
@@ -19,6 +18,7 @@ from deploy.plan.operations import Role, ServicePlan
 from model.exposure import key_of
 from model.mounts import covers
 from model.spec import Mount, ServiceSpec
+from release.attempt import AttemptStore
 from shared.engine import EngineError, ask
 from shared.service_labels import PRE_START_LABEL
 
@@ -50,11 +50,12 @@ class HiddenFiles:
     ) -> None:
         self.console = console
         self.monitor = monitor
+        self.attempt = AttemptStore(console.who, console.stack)
         self.before = before
         self.images = images
         # The files that earlier deployments have found hidden stay so, although they do not change again.
         self.earlier: dict[str, dict[str, str]] = {}
-        for name, digest, path in (entry.split(":") for entry in HIDDEN_FILES.read()):
+        for name, digest, path in (entry.split(":") for entry in self.attempt.read().hidden_files):
             self.earlier.setdefault(name, {})[unquote(path)] = digest
 
     def report(self) -> None:
@@ -63,8 +64,12 @@ class HiddenFiles:
         ]
         with ThreadPoolExecutor() as pool:
             found = list(zip(plans, pool.map(self.check, plans)))
-        HIDDEN_FILES.replace(
-            f"{plan.name}:{digest}:{quote(path)}" for plan, files in found for path, digest in files.items()
+        self.attempt.replace(
+            hidden_files=(
+                f"{plan.name}:{digest}:{quote(path)}"
+                for plan, files in found
+                for path, digest in files.items()
+            )
         )
 
     def check(self, plan: ServicePlan) -> Files:

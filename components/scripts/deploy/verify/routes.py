@@ -195,7 +195,7 @@ class RouteCheck:
         now = poll_stack(self.console.who, before.stack)[0].services.get(route.service)
         return now is not None and now.spec == before and any(task.is_running for task in now.tasks)
 
-    def await_certificates(self) -> None:
+    def await_certificates(self, before_poll: Callable[[], None]) -> None:
         """Waits until Traefik has certificates for the host names whose DNS records point to this host."""
         proxy = self.proxy
         if proxy is None:
@@ -203,12 +203,12 @@ class RouteCheck:
         hosts = sorted({route.host for route in self.routes}) if proxy.is_direct else []
         lacking = [host for host in hosts if not proxy.certificate(host)]
         coming = [host for host in lacking if proxy.address in addresses_of(host)]
-        wait_until(
-            self.console.who,
-            CERTIFICATE_SECONDS,
-            "the certificates",
-            lambda: all(map(proxy.certificate, coming)),
-        )
+
+        def have_certificates() -> bool:
+            before_poll()
+            return all(map(proxy.certificate, coming))
+
+        wait_until(self.console.who, CERTIFICATE_SECONDS, "the certificates", have_certificates)
         for host in (host for host in coming if not proxy.certificate(host)):
             self.console.warn(
                 f"{host} has no certificate yet; 'docker service logs {proxy.spec.name}' says why"

@@ -5,13 +5,13 @@ from collections.abc import Callable, Collection, Mapping, Sequence
 
 from checks.urls import task_status
 from client.containers import gateway_addresses, ports_of
-from deploy.apply.journal import WORKING_URLS
 from deploy.apply.monitor import Monitor
 from deploy.console import Console
 from deploy.inspect.urls import NO_RESPONSE, Url, Urls, failures, first_failures
-from deploy.plan.operations import Plan, Role, ServicePlan
+from deploy.plan.operations import Kind, Plan, Role, ServicePlan
 from deploy.verify.suspects import changed_servers, logs_of, may_be_behind, may_be_starting
 from model.traefik import objects_of
+from release.attempt import AttemptStore
 from shared.progress import WAIT_SECONDS
 from shared.service_labels import ALLOW_5XX_LABEL
 
@@ -35,14 +35,16 @@ class StatusCheck:
         self.failed: Mapping[Url, int] = {}
         self.responding: Sequence[Url] = []
 
-        earlier, self.old = WORKING_URLS.read(), urls.before()
-        failing = {url.text for url in first_failures(self.old)}
+        self.attempt = AttemptStore(console.who, console.stack)
+        self.old = urls.before()
+        earlier = self.attempt.read().working_urls
+        failing = {url.text for url in (self.old if plan.kind is Kind.TAKEOVER else first_failures(self.old))}
         # The deployment is rolled back if one of these URLs fails.
         self.working = ({url.text for url in self.old} - failing) | (earlier if is_takeover else set())
         self.already_failing = failing - self.working
         # These have failed since an earlier deployment. They fail this one too, but undo none of its repairs.
         self.unrepaired = earlier - self.working
-        WORKING_URLS.add(self.working - earlier)
+        self.attempt.add(working_urls=self.working - earlier)
 
     def changes_behind(self, front: str) -> list[ServicePlan]:
         def has_changed(service: ServicePlan) -> bool:
@@ -89,21 +91,21 @@ class StatusCheck:
             f"after the removal of {', '.join(removed)}" if removed else "as it has since an earlier release"
         )
         errors = self.check(monitor, urls, before_poll, why)
-        WORKING_URLS.replace(url.text for url in self.failed)
+        self.attempt.replace(working_urls={url.text for url in self.failed})
         return errors
 
     def after_rollback(self, before_poll: Callable[[], None]) -> list[str]:
         """Returns a line for each URL that worked before the deployment, and fails after its rollback."""
         urls = [url for url in self.old if url.text in self.working]
         failed = self.await_statuses(urls, lambda *_: min(self.seconds, WAIT_SECONDS), before_poll)
-        WORKING_URLS.replace({*self.unrepaired, *(url.text for url in failed)})
+        self.attempt.replace(working_urls={*self.unrepaired, *(url.text for url in failed)})
         return [f"After the rollback, {url.text} still {symptom(status)}." for url, status in failed.items()]
 
     def still_failing(self, monitor: Monitor) -> list[str]:
         """Returns a line for each URL that failed before, and that this change has not repaired."""
         urls = self.planned(monitor, self.already_failing)
         found = failures(
-            [url for url in urls if not self.plan.is_restart or self.changes_behind(url.service)]
+            [url for url in urls if self.plan.kind is not Kind.RESTART or self.changes_behind(url.service)]
         )
         # An open port that has never responded may not be for HTTP.
         urls = [
@@ -174,7 +176,7 @@ class StatusCheck:
                 is_only_cause = service.is_built and len(changed) == 1
                 if has_its_files or is_only_cause or self.repeats_error(monitor, service.name, front.name):
                     found.add(service.name)
-        return found
+        return {name for name in found if self.plan.services[name].spec.declared_role != "database"}
 
     def repeats_error(self, monitor: Monitor, name: str, front: str) -> bool:
         """Returns whether a service gives the error of a URL of `front` when it is requested directly."""

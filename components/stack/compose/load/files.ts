@@ -64,6 +64,8 @@ export class Files {
   public readonly removals: Removals;
   /** The paths of the env files that variables are read from. */
   public readonly variableFiles: string[] = [];
+  /** The absolute paths of the compose files, also of included and extended ones. */
+  public readonly composeFiles: string[] = [];
 
   /** @param project - The folder of the stack's first compose file. */
   public constructor(
@@ -122,6 +124,7 @@ export class Files {
   private layers(source: string, { folder, lookUp }: Scope, report: Report): Layer[] {
     const { errors, disk, project, keepsReferences } = this;
     const file = isText(source) ? "compose" : source;
+    if (!isText(source)) this.composeFiles.push(path.resolve(source));
     const documents = parseYaml(isText(source) ? source : disk.text(source, report), (line, reason) =>
       errors.add(file, line, reason),
     );

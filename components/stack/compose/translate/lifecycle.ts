@@ -2,6 +2,7 @@
  * Decides from the compose file whether a service is a long-running server or a one-off that exits.
  * scripts/deploy/plan/lifecycle.py decides the remaining cases during deployment.
  */
+import { ROLE_LABEL } from "../../../common/rollback";
 import type { ComposeFile, Service } from "../table";
 import type { TranslationContext } from "./context";
 
@@ -51,7 +52,7 @@ export function hasRestartPolicy({ deploy }: Service): boolean {
   return (deploy?.restart_policy?.condition ?? deploy?.restart_policy?.max_attempts) !== undefined;
 }
 
-/** Reports an invalid lifecycle label, and tells the user if the service's `restart` setting will be ignored. */
+/** Reports an invalid lifecycle or role label, and tells the user if the service's `restart` setting will be ignored. */
 export function checkLifecycle(
   name: string,
   service: Service,
@@ -63,6 +64,11 @@ export function checkLifecycle(
     translation.complain(
       `services.${name}.deploy.labels.${LIFECYCLE_LABEL}`,
       "must be `server` or `one-off`",
+    );
+  if (![undefined, "application", "database"].includes(labelOf(service, ROLE_LABEL)))
+    translation.complain(
+      `services.${name}.${service.deploy?.labels?.[ROLE_LABEL] === undefined ? "" : "deploy."}labels.${ROLE_LABEL}`,
+      "must be `application` or `database`",
     );
   const { restart = "always", healthcheck } = service;
   if (["always", "unless-stopped"].includes(restart) || hasRestartPolicy(service)) return;
@@ -77,5 +83,5 @@ export function checkLifecycle(
     );
 }
 
-const labelOf = ({ deploy, labels }: Service): string | undefined =>
-  (deploy?.labels?.[LIFECYCLE_LABEL] ?? labels?.[LIFECYCLE_LABEL])?.trim().toLowerCase();
+const labelOf = ({ deploy, labels }: Service, key = LIFECYCLE_LABEL): string | undefined =>
+  (deploy?.labels?.[key] ?? labels?.[key])?.trim().toLowerCase();

@@ -4,22 +4,31 @@ A value is stored only if Pulumi's preview shows it too. Searching for known sec
 ones, and those of earlier deployments.
 """
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterator, Mapping, Sequence
+from dataclasses import replace
 from typing import cast
 
 from deploy.model.request import Request
 from deploy.plan.compare import normal
+from deploy.plan.covered import moves_of
 from deploy.plan.operations import Action, Plan, Role, ServicePlan, with_dependencies
 from deploy.plan.templates import escape_values
 from deploy.plan.translate import health_check, words
 from model.exposure import key_of
 from model.hashing import hash_of
-from model.releases import ReleaseRecord, ServiceRecord, Settings, Summary, Version
 from model.service import Lifecycle, Service
 from model.spec import ServiceSpec, TaskTemplate
 from model.swarm import Swarm
 from model.traefik import urls_of
-from shared.service_labels import IMAGE_CHECK_LABEL, PRE_START_LABEL, PRE_START_PENDING_LABEL, VERSION_LABEL
+from release.parts import with_parts
+from release.record import ReleaseRecord, ServiceRecord, Settings, Summary, Version, pre_start_of
+from shared.service_labels import (
+    IMAGE_CHECK_LABEL,
+    IMAGE_LABEL,
+    PRE_START_LABEL,
+    PRE_START_PENDING_LABEL,
+    VERSION_LABEL,
+)
 
 # The fields of a container spec that go back unless they have a secret, with their names in a compose file.
 FIELDS = {
@@ -46,9 +55,8 @@ def describe_release(
         planned = plan.services.get(
             name, ServicePlan(service.spec, Action.KEEP, service.lifecycle, role=role)
         )
-        shown = list(shown_values(request, key_of(name, request.name)))
         services[name] = ServiceRecord(
-            describe_version(service.spec, shown, swarm.created_at),
+            deployed_version(request, plan, service.spec, swarm.created_at),
             role=planned.role.name,
             # Before a stack's first record, another image runs than the planned one.
             is_built=planned.is_built and repository_of(service.spec) == repository_of(planned.spec),
@@ -61,6 +69,25 @@ def describe_release(
         request.owner, request.seconds, request.address, request.http_ranges, request.setting_prefix
     )
     return ReleaseRecord(summary, settings, services, steps_of(swarm.services_of(request.name)))
+
+
+def deployed_version(request: Request, plan: Plan, spec: ServiceSpec, salt: str) -> Version:
+    version = describe_version(spec, list(shown_values(request, key_of(spec.name, request.name))), salt)
+    version = replace(version, source=request.sources.get(spec.label(IMAGE_LABEL), ""))
+    held = plan.hold.services.get(spec.name)
+    return with_parts(version, held.restored, held.parts) if held else version
+
+
+def running_version(spec: ServiceSpec, known: Sequence[Version], salt: str) -> Version:
+    """Describes a spec without a compose file. What none of the known versions shows counts as a secret."""
+    source = next((version.source for version in known if version.image == spec.template.image), "")
+    return replace(describe_version(spec, [version.public for version in known], salt), source=source)
+
+
+def as_text(name: str, parts: Collection[str]) -> str:
+    """Names parts of a service's version as a compose file does, with the image first."""
+    names = {"configs" if part.startswith("config ") else FIELDS.get(part, part) for part in parts}
+    return f"{name}: {', '.join(sorted(names, key=lambda part: (part != 'image', part != 'configs', part)))}"
 
 
 def repository_of(spec: ServiceSpec) -> str:
@@ -82,10 +109,6 @@ def steps_of(services: Mapping[str, Service]) -> Mapping[str, str]:
         if spec.label(PRE_START_LABEL) and not spec.label(PRE_START_PENDING_LABEL):
             steps[pre_start_of(name)] = spec.label(VERSION_LABEL)
     return steps
-
-
-def pre_start_of(name: str) -> str:
-    return f"the `pre_start` of {name}"
 
 
 def shown_values(request: Request, key: str) -> Iterator[Values]:
@@ -134,6 +157,7 @@ def describe_version(spec: ServiceSpec, shown: Sequence[Values], salt: str) -> V
         ],
         secrets={secret["File"]["Name"]: secret["SecretName"] for secret in container.get("Secrets") or []},
         shape={part: fingerprint(salt, value) for part, value in shape_of(spec).items()},
+        moved=[target for _, target in moves_of(spec)],
     )
 
 
@@ -146,10 +170,14 @@ def fingerprint(salt: str, value: object) -> str:
     return hash_of([salt, value])
 
 
+def mounts_of(spec: ServiceSpec) -> list[tuple[str, str, str]]:
+    return sorted((mount.path, mount.source, mount.subpath) for mount in spec.template.mounts)
+
+
 def shape_of(spec: ServiceSpec) -> Mapping[str, object]:
     routed_ports = {port for key, port in spec.labels.items() if key.lower().endswith(".server.port")}
     return {
-        "mounts": sorted((mount.path, mount.source, mount.subpath) for mount in spec.template.mounts),
+        "mounts": mounts_of(spec),
         "ports": normal({"Ports": (spec.body.get("EndpointSpec") or {}).get("Ports")}),
         "networks": sorted(spec.template.networks),
         "routes": [sorted(urls_of(spec)), sorted(routed_ports)],

@@ -2,13 +2,14 @@
 image store needs it too."""
 
 import json
+from collections.abc import Sequence
 
 from shared.engine import Json, ask
 from shared.progress import retry
 from shared.service_labels import RELEASE_LABEL, STACK_LABEL
 
-# How many of a stack's newest records keep their images and configs from being deleted.
-PROTECTED_RECORDS = 5
+# How many of a stack's latest distinct versions keep their images and configs from being deleted.
+PROTECTED_VERSIONS = 5
 
 
 def label_of(config: Json) -> Json:
@@ -33,6 +34,20 @@ def list_releases(who: str) -> list[Json]:
     ]
 
 
+def of_last_versions(configs: Sequence[Json], key: str) -> list[Json]:
+    """Returns a stack's last records, and the newest record of each of its last versions. key: the field of
+    the label that tells versions apart. The records of version 0.8.0 have only their images."""
+    newest: dict[str, Json] = {}
+    for config in reversed(configs):
+        label = label_of(config)
+        newest.setdefault(str(label.get(key, label["images"])), config)
+    return [*configs[-PROTECTED_VERSIONS:], *list(newest.values())[:PROTECTED_VERSIONS]]
+
+
+def protected_records(configs: Sequence[Json]) -> list[Json]:
+    return [*of_last_versions(configs, "imagesHash"), *of_last_versions(configs, "versionHash")]
+
+
 def protected_images(who: str) -> set[str]:
-    configs = (config for configs in record_configs(who).values() for config in configs[-PROTECTED_RECORDS:])
+    configs = (config for configs in record_configs(who).values() for config in protected_records(configs))
     return {image for config in configs for image in label_of(config)["images"]}

@@ -1,0 +1,29 @@
+/** Describes a rollback, for the preview and the commands. See scripts/release/record.py. */
+
+/** What a record says about a rollback. */
+export interface Rollback {
+  /** For a rollback: the release that it has restored, and the last one that `pulumi up` had made. */
+  readonly restores?: number;
+  readonly deployed?: number;
+  /** What deployments keep rolled back, as in `shop_web: image`. Version 0.8.0 did not record that. */
+  readonly held?: readonly string[];
+  /** The services that may be applications, and still run a later version. */
+  readonly partial?: readonly string[];
+}
+
+export const ROLE_LABEL = "digitalocean-swarm.role";
+export const REVERT_FIRST =
+  "A new swarm knows of no `rollback`, so first revert a commit that you have rolled back, or its migration runs again";
+
+export const holds = ({ restores, deployed, held }: Rollback): boolean =>
+  held ? held.length > 0 : restores !== deployed;
+
+/** Returns the rest of a sentence that begins with "shop is" or "shop stays". */
+export function describeHold(stack: string, { restores = 0, deployed = 0, held, partial }: Rollback): string {
+  const parts = held ? ` (${held.join("; ")})` : "";
+  const undo =
+    restores === deployed
+      ? "To try the interrupted release again, change the stack's `redeploy`"
+      : `\`digitalocean-swarm rollback ${stack} --to ${deployed}\` undoes that`;
+  return `${partial?.length ? "partly " : ""}rolled back to release ${restores}, until a release changes what was rolled back${parts}. ${undo}`;
+}

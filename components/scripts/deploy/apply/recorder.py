@@ -1,0 +1,178 @@
+"""Records in the swarm that a plan begins, and what is live after it."""
+
+from collections.abc import Collection, Iterator, Mapping
+from contextlib import contextmanager
+from dataclasses import replace
+
+from deploy.apply.client import StackClient
+from deploy.apply.logins import store_logins
+from deploy.model.facts import Facts
+from deploy.plan.describe import deployed_version, describe_release, is_one_off
+from deploy.plan.hold import with_hold, with_kept_hold
+from deploy.plan.operations import Kind, Plan
+from deploy.plan.pre_start import postponed_steps
+from deploy.plan.restore import may_be_application
+from model.service import Lifecycle, Service
+from model.swarm import Swarm
+from release.history import timestamp, write_release
+from release.parts import differing
+from release.record import ReleaseRecord, Summary, pre_start_of
+from shared.engine import EngineError
+from shared.service_labels import INGRESS_LABEL, ROLE_LABEL, STEP_LABEL
+
+EARLIER_SUBJECT = "(what ran before releases were recorded)"
+
+
+class Recorder:
+    """`swarm` and `facts` are the inputs from which the plan was made."""
+
+    def __init__(self, client: StackClient, swarm: Swarm, facts: Facts, plan: Plan) -> None:
+        self.console = client.console
+        self.attempt = client.attempt
+        self.swarm = swarm
+        self.facts = facts
+        self.plan = plan
+        self.live = facts.live
+        self.with_earlier_file = client.request
+        # What the last deployment has shown may have become a secret.
+        self.request = replace(client.request, shown=client.request.shown[:1])
+
+    def begin(self) -> None:
+        if self.plan.kind is Kind.TAKEOVER:
+            services = self.swarm.services_of(self.request.name).values()
+            one_offs = [
+                service for service in services if is_one_off(service) and service.name in self.facts.unproven
+            ]
+            self.attempt.add(
+                unfinished=(service.name for service in one_offs if service.live_tasks),
+                failed_one_offs=(service.name for service in one_offs if not service.spec.is_step),
+            )
+        if self.plan.kind is not Kind.UP:
+            return
+
+        self.record_earlier()
+        versions = {}
+        steps = []
+        for name, service in self.plan.services.items():
+            spec = service.spec
+            if service.lifecycle is not Lifecycle.ONE_OFF or spec.defines_job:
+                versions[name] = deployed_version(self.request, self.plan, spec, self.swarm.created_at)
+            elif service.action.changes_tasks:
+                steps.append(
+                    pre_start_of(self.request.scoped(spec.label(STEP_LABEL))) if spec.is_step else name
+                )
+        self.attempt.set_attempted(differing(versions, self.live.versions if self.live else {}), steps)
+
+    def record_earlier(self) -> None:
+        """Records what a stack without records runs, unless a failed deployment has left it."""
+        running = self.swarm.services_of(self.request.name)
+        servers = {name for name, service in running.items() if not is_one_off(service)}
+        if not self.live and servers - self.facts.unproven - self.plan.unpruned.keys():
+            summary = Summary(1, timestamp(), subject=EARLIER_SUBJECT)
+            with self.warning_on_failure():
+                self.write(
+                    describe_release(
+                        summary, self.with_earlier_file, self.swarm, self.plan, self.facts.listening
+                    )
+                )
+
+    def close_attempt(self) -> None:
+        """Call this once the plan has passed its checks."""
+        if self.plan.kind is Kind.UP:
+            self.attempt.replace(
+                unproven=[],
+                unfinished=self.facts.unfinished & self.plan.hold.steps,
+                failed_one_offs=self.facts.failed_one_offs & self.plan.hold.steps,
+                begun_steps=postponed_steps(self.facts.begun_steps, self.plan),
+            )
+            self.attempt.set_attempted({}, [])
+        else:
+            proven = {name for name, service in self.plan.services.items() if service.has_changed}
+            self.attempt.replace(unproven=self.facts.unproven.difference(proven, self.plan.removals))
+
+    def record_live(self, services: Mapping[str, Service], listening: Mapping[str, bool]) -> None:
+        with self.warning_on_failure():
+            if self.plan.record:
+                self.write(self.plan.record)
+            elif self.plan.kind is Kind.UP:
+                self.record_deployment(replace(self.swarm, services=services), listening)
+
+    def record_deployment(self, swarm: Swarm, listening: Mapping[str, bool]) -> None:
+        before = self.live
+        origin = self.request.origin
+        summary = Summary(
+            before.summary.number + 1 if before else 1,
+            timestamp(),
+            commit=origin["commit"],
+            subject=self.console.mask(origin["subject"]),
+            dirty=origin["dirty"],
+            who=origin["who"],
+        )
+        record = describe_release(summary, self.request, swarm, self.plan, listening)
+        if before and self.plan.hold.services:
+            self.write(with_kept_hold(record, before, self.plan.hold, swarm))
+            return
+
+        self.write(record)
+        if before and before.hold.versions:
+            number = before.summary.original
+            self.console.say(
+                f"note: this release ends the rollback of {self.request.name} to release {number}"
+            )
+
+    def record_kept(self, services: Mapping[str, Service], kept: Collection[str]) -> Iterator[str]:
+        """Records the services that have kept their new versions after a failure. Yields what to do."""
+        live = self.live
+        if not live or self.plan.kind is not Kind.UP:
+            return
+        specs = (services[name].spec for name in kept if name in services and name in live.services)
+        versions = {
+            spec.name: deployed_version(self.request, self.plan, spec, self.swarm.created_at)
+            for spec in specs
+        }
+        changed = {
+            name: replace(live.services[name], version=version)
+            for name, version in differing(versions, live.versions).items()
+        }
+        if not changed:
+            return
+
+        partial = sorted(name for name in changed if may_be_application(services[name].spec, live))
+        summary = replace(
+            live.summary,
+            number=live.summary.number + 1,
+            time=timestamp(),
+            who=self.request.origin["who"],
+            restores=live.summary.original,
+            deployed=live.summary.last_deployed,
+            partial=sorted({*live.summary.partial, *partial}),
+        )
+        with self.warning_on_failure():
+            self.write(
+                with_hold(replace(live, summary=summary, services={**live.services, **changed}), live.hold)
+            )
+        if undeclared := [name for name in partial if not services[name].spec.declared_role]:
+            yield (
+                f"The rollback is partial. `digitalocean-swarm rollback {self.request.name}` asks whether"
+                f" {', '.join(undeclared)} should go back too. The label `{ROLE_LABEL}`, set to `application`"
+                " or `database`, decides that in advance."
+            )
+
+    def write(self, record: ReleaseRecord) -> None:
+        # The ingress is a part of the cluster, and has no releases.
+        if any(service.spec.label(INGRESS_LABEL) for service in self.plan.services.values()):
+            return
+        write_release(self.console.who, self.request.name, record)
+        self.live = record
+        if self.plan.kind is Kind.UP:
+            store_logins(self.console.who, self.request, self.swarm.created_at)
+
+    @contextmanager
+    def warning_on_failure(self) -> Iterator[None]:
+        """A release that works does not fail for the lack of its record."""
+        try:
+            yield
+        except (EngineError, ValueError) as error:
+            self.console.warn(
+                f"a release could not be recorded, so `status` and `rollback` may not know it: {error}"
+            )

@@ -1,0 +1,88 @@
+"""Finds the release that `rollback` returns to in a stack's history."""
+
+from collections.abc import Iterator, Sequence
+from dataclasses import replace
+
+from deploy.model.facts import Facts
+from release.parts import IMAGE, changed_parts, differing
+from release.record import ReleaseRecord, Version, pre_start_of
+
+REVERT = "Use `git revert` and `pulumi up` instead"
+CHOOSE = "`digitalocean-swarm releases` lists the releases for `--to`"
+
+# Oldest first. The last one is live.
+History = Sequence[ReleaseRecord]
+
+
+class NoRollbackError(Exception):
+    """The message says why, and what to do."""
+
+
+def previous_version(history: History, databases: frozenset[str]) -> int:
+    """Returns the number of the last release that differs from the live one by more than its replicas, its
+    secrets, or the settings of these databases. Releases that were rolled back are left out."""
+    live = history[-1]
+    records = {record.summary.number: record for record in history}
+    number = live.summary.original - 1
+    while record := records.get(number):
+        if record.services.keys() - live.services.keys() or any(
+            name not in databases or IMAGE in changed_parts(version, live.versions[name])
+            for name, version in differing(record.versions, live.versions).items()
+        ):
+            return number
+        number = record.summary.original - 1
+    raise NoRollbackError(f"it has no earlier release with another version. {REVERT}")
+
+
+def find_release(history: History, number: int) -> ReleaseRecord:
+    """Returns the versions of a release, under the summary of the one that has first deployed them."""
+    live = history[-1]
+    records = {record.summary.number: record for record in history}
+    if number not in records:
+        raise NoRollbackError(f"it has no release {number}. {CHOOSE}")
+
+    record = records[number]
+    original = records.get(record.summary.original, record)
+    if number == live.summary.deployed and live.hold.rejected:
+        # What deployments have changed during the hold stays.
+        services = {
+            name: replace(
+                original.services.get(name, service), version=live.hold.rejected.get(name, service.version)
+            )
+            for name, service in live.services.items()
+        }
+        steps = {step: version for step, version in live.steps.items() if step not in live.hold.steps}
+        return replace(original, services=services, steps={**original.steps, **steps})
+
+    missed = {name: service for name, service in original.services.items() if name in record.summary.partial}
+    return replace(record, summary=original.summary, services={**record.services, **missed})
+
+
+def crosses_move(history: History, target: ReleaseRecord, name: str, now: Version) -> bool:
+    """Returns whether `move-files` may have moved a service's files since a release."""
+    before = target.versions[name]
+    if before.shape["mounts"] == now.shape["mounts"]:
+        return False
+
+    # The running service still has the labels of the last deployment.
+    deployed = history[-1].summary.last_deployed
+    later = (record for record in history if record.summary.number > target.summary.number)
+    versions = [
+        version
+        for record in later
+        if (version := record.versions.get(name))
+        and (version.moved is not None or record.summary.number < deployed)
+    ]
+    for version in (*versions, now):
+        is_moved = version.moved is None or set(version.moved) - set(before.moved or ())
+        if is_moved and version.shape["mounts"] != before.shape["mounts"]:
+            return True
+        before = version
+    return False
+
+
+def steps_since(target: ReleaseRecord, history: History, facts: Facts) -> Iterator[str]:
+    for record in history:
+        if record.summary.number > target.summary.number and not record.summary.restores:
+            yield from (step for step, version in record.steps.items() if target.steps.get(step) != version)
+    yield from (pre_start_of(entry.partition(":")[0]) for entry in facts.begun_steps)

@@ -1,0 +1,82 @@
+"""Reads and writes a stack's open attempt, in a config that exists only while there is one."""
+
+from collections.abc import Callable, Iterable
+from dataclasses import asdict, dataclass, fields
+from pathlib import Path
+
+from client.state import State, create_or_update, find_config, remove
+from model.spec import ServiceSpec
+from release.history import config_name, parse_versions, read_releases
+from release.record import Attempt, Versions
+from shared.engine import Json
+from shared.progress import retry
+from shared.service_labels import STACK_LABEL, VERSION_LABEL
+
+# Up to version 0.8.0, each set of names was a file in the stack's folder. The next write imports them.
+FILES = {
+    field.name: Path(field.name.replace("_", "-")) for field in fields(Attempt) if field.name != "attempted"
+}
+
+
+@dataclass(frozen=True)
+class AttemptStore:
+    """Write only in the stack's folder, and with its lock. Keyword arguments are fields of `Attempt`."""
+
+    who: str
+    stack: str
+
+    def read(self) -> Attempt:
+        value = with_files(retry(self.who, self.state).value)
+        return Attempt(
+            parse_versions(value.get("attempted", {})), **{key: frozenset(value[key]) for key in FILES}
+        )
+
+    def add(self, **names: Iterable[str]) -> None:
+        added = {key: list(entries) for key, entries in names.items()}
+        self.update(lambda value: {key: sorted({*value[key], *entries}) for key, entries in added.items()})
+
+    def replace(self, **names: Iterable[str]) -> None:
+        lists = {key: sorted(entries) for key, entries in names.items()}
+        self.update(lambda _: lists)
+
+    def set_attempted(self, versions: Versions, steps: Iterable[str]) -> None:
+        attempted = {name: asdict(version) for name, version in versions.items()}
+        changes = {"attempted": attempted, "attempted_steps": sorted(steps)}
+        self.update(lambda _: changes)
+
+    def state(self) -> State:
+        name = config_name("attempt", self.stack)
+        return State(name, find_config(name), {STACK_LABEL: self.stack})
+
+    def update(self, changes_of: Callable[[Json], Json]) -> None:
+        def write() -> None:
+            state = self.state()
+            before = with_files(state.value)
+            if after := {
+                key: entries for key, entries in {**before, **changes_of(before)}.items() if entries
+            }:
+                state.write(after)
+            elif state.config:
+                remove("configs", state.config["ID"])
+
+        create_or_update(self.who, write)
+        for file in FILES.values():
+            file.unlink(missing_ok=True)
+
+
+def with_files(value: Json) -> Json:
+    stored = {key: file.read_text().split() if file.is_file() else [] for key, file in FILES.items()}
+    return {**value, **{key: sorted({*value.get(key, []), *names}) for key, names in stored.items()}}
+
+
+def is_rejected(who: str, one_off: ServiceSpec) -> bool:
+    """Returns whether a one-off has the version of a release that failed or was rolled back."""
+    history = read_releases(who, one_off.stack)
+    if not history or one_off.defines_job:
+        return False
+
+    live = history[-1]
+    if one_off.name in live.steps:
+        return live.steps[one_off.name] != one_off.label(VERSION_LABEL)
+    attempt = AttemptStore(who, one_off.stack).read()
+    return one_off.name in {*live.hold.steps, *attempt.failed_one_offs, *attempt.unproven}

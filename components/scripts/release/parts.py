@@ -1,0 +1,75 @@
+"""Compares and combines versions by the parts that a rollback changes: the image, each config, and each
+value that is no secret."""
+
+import re
+from collections.abc import Collection, Mapping
+from dataclasses import replace
+from typing import cast
+
+from release.record import Version, Versions
+
+IMAGE = "image"
+
+
+def without_tag(image: str) -> str:
+    return re.sub(r":[\w.-]+@", "@", image)
+
+
+def is_same_image(first: Version, second: Version) -> bool:
+    """Two builds of the same sources count as one image. The tag of a built image is a hash of them."""
+    if first.source and second.source and first.source == second.source:
+        return True
+    if (first.source or second.source) and first.image.partition("@")[0] == second.image.partition("@")[0]:
+        return True
+    return without_tag(first.image) == without_tag(second.image)
+
+
+def configs_of(version: Version) -> Mapping[str, Mapping[str, object]]:
+    return {f"config {cast(Mapping[str, str], config['File'])['Name']}": config for config in version.configs}
+
+
+def comparable(version: Version) -> Mapping[str, object]:
+    check = cast(Mapping[str, object], version.public.get("Healthcheck") or {})
+    return {
+        **version.public,
+        # A deployment adapts the start period and the start interval.
+        "Healthcheck": {key: value for key, value in check.items() if not key.startswith("Start")},
+        **{part: config["ConfigName"] for part, config in configs_of(version).items()},
+    }
+
+
+def changed_parts(first: Version, second: Version) -> frozenset[str]:
+    before = comparable(first)
+    after = comparable(second)
+    public = {*before, *after} - {*first.hidden, *second.hidden}
+    changed = frozenset(part for part in public if before.get(part) != after.get(part))
+    return changed if is_same_image(first, second) else changed | {IMAGE}
+
+
+def differing(versions: Versions, others: Versions) -> Versions:
+    """Returns the versions of the services for which `others` has a different one."""
+    return {
+        name: version
+        for name, version in versions.items()
+        if changed_parts(version, others.get(name, version))
+    }
+
+
+def with_parts(version: Version, other: Version, parts: Collection[str]) -> Version:
+    """Returns a version with some parts of another."""
+    if IMAGE in parts:
+        version = replace(
+            version, image=other.image, source=other.source, has_image_check=other.has_image_check
+        )
+    return replace(
+        version,
+        public={
+            **{part: value for part, value in version.public.items() if part not in parts},
+            **{part: value for part, value in other.public.items() if part in parts},
+        },
+        hidden={part: value for part, value in version.hidden.items() if part not in parts},
+        configs=[
+            *(config for part, config in configs_of(version).items() if part not in parts),
+            *(config for part, config in configs_of(other).items() if part in parts),
+        ],
+    )
