@@ -61,7 +61,12 @@ function service(namespace: Namespace, workload: Workload): object {
     ],
     ports: port && [{ target: 80, published: namespace.port(stack, key, port), mode: port }],
     restart: workload.restart,
-    healthcheck: workload.healthcheck ? HEALTHCHECK : undefined,
+    healthcheck:
+      fault === "hang"
+        ? { ...HEALTHCHECK, test: ["CMD", "false"] }
+        : workload.healthcheck
+          ? HEALTHCHECK
+          : undefined,
     pre_start: workload.preStart ? [{ command: command("step") }] : undefined,
     deploy: deploy(namespace, workload),
   };

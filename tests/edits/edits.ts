@@ -18,6 +18,8 @@ import {
   withService,
 } from "./model";
 
+type Incident = "restart" | "rollback" | "takeover";
+
 export interface Edit {
   /** Unique among the edits that are possible at one time. */
   readonly text: string;
@@ -26,6 +28,8 @@ export interface Edit {
   readonly file: StackFile;
   /** The file to deploy if the edit fails. @default the one before the edit */
   readonly afterFailure?: StackFile;
+  /** What the user does to a service: instead of the deployment, after it, or during it. */
+  readonly incident?: { readonly kind: Incident; readonly key: ServiceKey };
 }
 
 export interface Situation {
@@ -250,6 +254,19 @@ function failingUpgrades(situation: Situation): Edit[] {
     }));
 }
 
+function incidents(kind: Incident, text: string, changes: (service: Service) => Partial<Service>): Kind {
+  const edits = ({ files }: Situation) =>
+    filesOf(files).flatMap(([stack, file]) =>
+      SERVERS.filter(key => file.services[key].enabled && file.services[key].replicas > 0).map(key => ({
+        text: `${stack}.${key}: ${text}`,
+        stack,
+        file: withService(file, key, changes(file.services[key])),
+        incident: { kind, key },
+      })),
+    );
+  return { name: text, weight: 7, edits };
+}
+
 export const KINDS: readonly Kind[] = [
   { name: "replicas", weight: 8, edits: ofServices(SERVERS, replicas) },
   { name: "scale up", weight: 4, edits: ofServices(SERVERS, scaleUp) },
@@ -282,6 +299,9 @@ export const KINDS: readonly Kind[] = [
   { name: "slow one-off", weight: 6, edits: ofServices([ONE_OFF], slowRuns, true) },
   { name: "upgrade in a broken release", weight: 5, edits: failingUpgrades },
   { name: "second stack", weight: 2, edits: secondStack },
+  incidents("restart", "restart by the command", () => ({})),
+  incidents("rollback", "release, and roll back", service => ({ release: service.release + 1 })),
+  incidents("takeover", "hang, and roll back", () => ({ fault: "hang" })),
 ];
 
 /** Returns the edit with this text, if it is possible. */

@@ -29,8 +29,8 @@ export interface Mount {
   readonly readOnly: boolean;
 }
 
-/** How a release is broken: no node has its image, its command exits with 1 or with 0, its `pre_start` step fails, or a slow one-off does. */
-export type Fault = "image" | "crash" | "exit" | "step" | "late";
+/** How a release is broken: no node has its image, its command exits with 1 or with 0, it never becomes healthy, its `pre_start` step fails, or a slow one-off does. */
+export type Fault = "image" | "crash" | "exit" | "step" | "late" | "hang";
 
 export const NEWEST_FORMAT = 4;
 

@@ -2,7 +2,7 @@
 import type { SshResult } from "../../lab/ssh";
 
 const REFUSED = "the swarm cannot run this stack, and nothing was changed:";
-const FAILED = "the deployment failed.";
+const FAILED = /the deployment failed\.|has stopped this deployment/;
 
 /** A line of a refusal, by the advice that it gives. */
 export type Reason = { readonly line: string } & (
@@ -27,7 +27,7 @@ export function readOutcome({ code, stderr }: SshResult): Outcome {
   );
   if (code === 0) return { status: "green", warnings, reasons };
   if (code === 1 && reasons.length > 0) return { status: "refused", warnings, reasons };
-  return { status: code === 1 && stderr.includes(FAILED) ? "failed" : "crashed", warnings, reasons };
+  return { status: code === 1 && FAILED.test(stderr) ? "failed" : "crashed", warnings, reasons };
 }
 
 function readReason(line: string): Reason {

@@ -5,10 +5,11 @@ import { poll } from "../e2e/poller";
 import { remedyFor } from "./advice";
 import { composeFile } from "./compose";
 import type { Edit, Situation } from "./edits";
-import { SERVICES, type StackFile, type StackKey, STACKS, START } from "./model";
+import { type Files, SERVICES, type StackFile, type StackKey, STACKS, START } from "./model";
 import type { Namespace } from "./namespace";
 import type { Observation, Report } from "./observation";
 import { Oracle } from "./oracle/oracle";
+import { checkRecord } from "./oracle/record";
 import { Violation } from "./oracle/violation";
 import { type Outcome, readOutcome, type Reason } from "./outcome";
 import { HAND_MARKER, type Swarm, TIMEOUT_SECONDS } from "./swarm";
@@ -55,9 +56,67 @@ export class Sequence {
     await this.apply({ text: "start", stack: "a", file: START });
   }
 
-  /** Deploys an edit until it is green or taken back. Returns what happened, such as `refused, mark uploads external, green`. */
-  public async apply({ stack, file: edited, afterFailure }: Edit): Promise<string> {
+  /** Returns what happened, such as `refused, mark uploads external, green`. */
+  public async apply(edit: Edit): Promise<string> {
     this.transcript = "";
+    const { stack, file, incident } = edit;
+    if (!incident) return this.deployEdit(edit);
+
+    const name = this.namespace.stack(stack);
+    const service = `${name}_${incident.key}`;
+    const before = this.oracle.deployed;
+    if (this.oracle.mayBePending(service, await this.observe())) return "left out during the drain";
+    if (incident.kind === "restart") {
+      await this.command("restart", service);
+      await this.checkCommand(stack, before);
+      return "restarted";
+    }
+    if (incident.kind === "takeover") return this.deployEdit(edit);
+
+    const events = await this.deployEdit(edit);
+    if (events !== "green") return events;
+    const after = this.oracle.deployed;
+    const rejected = await this.swarm.liveRecord(name);
+    await this.command(
+      "rollback",
+      name,
+      "--yes",
+      "--include",
+      service,
+      "--to",
+      String(Number(rejected?.number) - 1),
+    );
+    await this.checkCommand(stack, before);
+
+    const { code, stderr } = await this.swarm.deploy(name, composeFile(this.namespace, stack, file));
+    if (code !== 0 || !stderr.includes("keeps the rollback"))
+      throw new Violation("rollback does not hold", stderr);
+    await this.checkCommand(stack, before);
+
+    await this.command("rollback", name, "--yes", "--to", String(rejected?.number));
+    await this.checkCommand(stack, after);
+    return "green, rolled back, held, undone";
+  }
+
+  private async command(...args: string[]): Promise<void> {
+    const { failed, all = "" } = await this.swarm.command(...args);
+    this.transcript += `$ digitalocean-swarm ${args.join(" ")}\n${all}\n`;
+    if (failed) throw new Violation("command fails", args.join(" "));
+  }
+
+  private async checkCommand(stack: StackKey, files: Files): Promise<void> {
+    const observation = await this.observeReported();
+    this.oracle.checkCommand(files, observation, this.unchecked.splice(0));
+    await this.checkRecord(stack, observation);
+  }
+
+  private async checkRecord(stack: StackKey, observation: Observation): Promise<void> {
+    const record = await this.swarm.liveRecord(this.namespace.stack(stack));
+    if (record) checkRecord(stack, record, observation);
+  }
+
+  /** Deploys an edit until it is green or taken back. */
+  private async deployEdit({ stack, file: edited, afterFailure }: Edit): Promise<string> {
     const events: string[] = [];
     const followed = new Set<string>();
     let file: StackFile | undefined = edited;
@@ -130,11 +189,24 @@ export class Sequence {
   private async deploy(stack: StackKey, file: StackFile): Promise<Outcome> {
     const before = await this.observe();
     const visits: Observation[] = [];
-    const visitor = poll(VISIT_MS, async () => void visits.push(await this.observe()));
+    const hanging = SERVICES.find(key => file.services[key].fault === "hang");
+    let takeover: Promise<unknown> | undefined;
+    const visitor = poll(VISIT_MS, async () => {
+      visits.push(await this.observe());
+      if (
+        hanging &&
+        this.unchecked.some(({ service, role }) => service === `${stack}.${hanging}` && role === "server")
+      )
+        takeover ??= this.command("rollback", this.namespace.stack(stack), "--yes").catch(
+          (error: unknown) => error,
+        );
+    });
     const result = await this.swarm
       .deploy(this.namespace.stack(stack), composeFile(this.namespace, stack, file))
       .finally(() => visitor.stop());
     this.transcript += `$ deploy-stack.py ${this.namespace.stack(stack)}\n${result.stderr}exit status ${result.code}\n`;
+    const error = await takeover;
+    if (error instanceof Error) throw error;
     const outcome = readOutcome(result);
     // A green deployment has promised that its servers run already.
     const after = outcome.status === "failed" ? await this.settle() : await this.observeReported();
@@ -148,6 +220,7 @@ export class Sequence {
       after,
       reports: this.unchecked.splice(0),
     });
+    await this.checkRecord(stack, after);
     return outcome;
   }
 

@@ -1,5 +1,6 @@
 /** The standing swarm: deploys stacks on it as a `SwarmStack` does, inspects it, and drains and restarts its nodes. */
 import * as assert from "node:assert/strict";
+import { inflateSync } from "node:zlib";
 
 import execa from "execa";
 
@@ -11,6 +12,7 @@ import type { OutputNode, World } from "../e2e/world";
 import { FULL_NODE, NEWEST_FORMAT, SERVICES, STACKS } from "./model";
 import { Namespace, PATHS, PREFIX } from "./namespace";
 import { hex, type Observation, type Report, type View } from "./observation";
+import type { LiveRecord } from "./oracle/record";
 import type { NodeStep } from "./plan";
 import { Probe } from "./probe";
 import type { Program } from "./program";
@@ -127,23 +129,29 @@ export class Swarm {
 
   /** Runs `digitalocean-swarm volumes move`. The seeds take turns, because a move waits only a limited time for another one. */
   public async move(name: string, hostname: string): Promise<{ failed: boolean; output: string }> {
-    const move = this.lastMove.then(() => this.startMove(name, hostname));
+    const move = this.lastMove.then(() => this.command("volumes", "move", name, hostname));
     this.lastMove = move;
     const { failed, all = "" } = await move;
     return { failed, output: all };
   }
 
-  private startMove(name: string, hostname: string): execa.ExecaChildProcess {
-    return execa(
-      process.execPath,
-      [...cli().slice(0, -1), this.program.cli, "--outputs", "-", "volumes", "move", name, hostname],
-      {
-        input: JSON.stringify(this.world.outputs),
-        all: true,
-        reject: false,
-        timeout: 3 * TIMEOUT_SECONDS * 1000,
-      },
+  public async liveRecord(stack: string): Promise<LiveRecord | undefined> {
+    const name = await this.control.must(
+      `docker config ls --format '{{.Name}}' --filter name=release- --filter label=com.docker.stack.namespace=${stack} | sort -V | tail -1`,
     );
+    if (!name) return undefined;
+    const data = await this.control.must(`docker config inspect --format '{{json .Spec.Data}}' ${name}`);
+    const body = JSON.parse(inflateSync(Buffer.from(data, "base64")).toString()) as LiveRecord;
+    return { ...body, number: Number(name.split("-")[1]) };
+  }
+
+  public command(...args: string[]): execa.ExecaChildProcess {
+    return execa(process.execPath, [...cli().slice(0, -1), this.program.cli, "--outputs", "-", ...args], {
+      input: JSON.stringify(this.world.outputs),
+      all: true,
+      reject: false,
+      timeout: 3 * TIMEOUT_SECONDS * 1000,
+    });
   }
 
   /** Returns the state of a namespace, and the reports that its tasks have made since the last call. */

@@ -6,6 +6,7 @@ import { sleeper } from "../app-stack";
 import { run } from "../commands";
 import { assertStatus, limit, routed, serving } from "../compared/app";
 import * as images from "../compared/images";
+import { hangingReleases, layouts, pushLayoutImages } from "../compared/rollbacks";
 import * as tasks from "../compared/tasks";
 import * as urls from "../compared/urls";
 import { deployDirectly, type DirectStack, sideBySide } from "../direct-stack";
@@ -36,6 +37,8 @@ export const ORDINARY_RELEASES = ofItsOwnCluster(
         ingress: { domain: DOMAIN, loadBalancer: false, letsEncrypt: outside.letsEncrypt },
       });
       await ordinaryReleases(world, outside);
+      await pushLayoutImages(outside);
+      await runAndRemove(world, layouts(outside));
       await comparedReleases(world, outside);
     });
     await world.destroy();
@@ -60,6 +63,7 @@ export async function ordinaryReleases(world: World, outside: Outside): Promise<
     signals: ignoredSignal,
     error: urls.serverError,
     silent: tasks.silentBackend,
+    hanging: withGallery(({ stack, site }) => hangingReleases(stack, site)),
     undone: commandRollsBack,
     "new-volume": lateVolume,
   };

@@ -6,11 +6,13 @@ import type { Release } from "../../../commands/inspect/releases";
 import { save } from "../../compose/folder";
 import { run, swarm as runCommand } from "../commands";
 import { inContainer } from "../data";
-import { type Example, withFirstExample } from "../first-example";
+import type { Example } from "../first-example";
 import { failuresDuring, pageOf } from "../https";
 import { say } from "../make-world";
 import { ofItsOwnCluster, type Scenario } from "../scenario";
 import { pageAt } from "../traffic";
+import { withTutorial } from "../tutorial";
+import { provideVirtualIps } from "../virtual-ips";
 import type { World } from "../world";
 import { managers } from "./configs";
 
@@ -20,25 +22,24 @@ for config in json.load(sys.stdin): print(config["Spec"]["Labels"], zlib.decompr
 
 export const ROLLBACK: readonly Scenario[] = [
   {
-    name: "rollback: the README's example goes back without a failed request, also after a migration and on a new manager",
+    name: "rollback: the README's example goes back without a failed request, and stays there through routine work, a restore and a new manager",
     alone: true,
     run: world =>
-      withFirstExample(world, { registry: "available" }, async example => {
-        await example.reader.run(`cd .. && git init --quiet && echo db.env >>.gitignore
-          git config user.name Ada && git config user.email ada@example.org`);
-        const failures: string[] = [];
-        for (const check of [underLoad, afterMigration, afterReplacement, fromRegistry]) {
+      withTutorial(world, { registry: "available" }, async example => {
+        await provideVirtualIps(world);
+        await world.selection.once("git", () =>
+          example.reader.run(`cd .. && git init --quiet && echo db.env >>.gitignore
+          git config user.name Ada && git config user.email ada@example.org`),
+        );
+        const steps = { underLoad, afterMigration, routineWork, restore, afterReplacement, fromRegistry };
+        await world.selection.runSteps(steps, async step => {
           world.adopt(await example.reader.run("pulumi stack output --json --show-secrets"));
-          await check(example).catch((error: unknown) => {
-            failures.push(check.name);
-            say(`     ${check.name}: ${world.explain(error)}`);
-          });
-        }
-        assert.deepEqual(failures, []);
+          await step(example);
+        });
       }),
   },
   ofItsOwnCluster(
-    "rollback: without an ingress or root, it is undone if a URL fails, outlasts Ctrl-C, and holds until the next change",
+    "rollback: without an ingress or root, it is undone if a URL fails, outlasts Ctrl-C, takes over, and holds until a fix",
     withoutIngress,
   ),
 ];
@@ -82,39 +83,86 @@ async function underLoad(example: Example): Promise<void> {
   say(await swarm("releases"));
 }
 
-/** Adds a migration, a `pre_start` step, a secret, a secret variable, a plain one, and a service that stops first. */
-async function extend({ reader, compose }: Example, version: string): Promise<void> {
+const MIGRATIONS = {
+  old: "CREATE TABLE IF NOT EXISTS orders AS SELECT generate_series(1, 100) AS id",
+  new: "DELETE FROM orders WHERE id > 10",
+};
+
+/** Adds a migration, a job, a `pre_start` step, a secret, a secret variable, a plain one, and a service that stops first. */
+async function extend({ reader, compose }: Example, version: keyof typeof MIGRATIONS): Promise<void> {
   const added = `replicas: 2 }
     environment: { PLAIN: ${version}, KEY: "\${KEY}" }
     secrets: [key]
     pre_start: [{ command: "true" }]
     depends_on: { migrate: { condition: service_completed_successfully } }
-  migrate: { build: ., command: "true" }
+  migrate:
+    image: postgres:17
+    env_file: db.env
+    environment: { KEY: "\${KEY}" }
+    command: [sh, -c, 'PGPASSWORD=$$POSTGRES_PASSWORD psql -h db -U postgres -c "${MIGRATIONS[version]}"']
   queue: { build: ., restart: always }`;
   await reader.save(
     "../compose.yaml",
-    `${compose.replace("replicas: 2 }", added)}\nsecrets: { key: { environment: KEY } }\n`,
+    `${compose.replace("replicas: 2 }", () => added)}\njobs: { files: { build: ., command: ls, triggers: { manual: true } } }\nsecrets: { key: { environment: KEY } }\n`,
   );
   await reader.run(`pulumi config set --secret --path stacks.shop.variables.KEY payment-${version}`);
 }
 
 async function afterMigration(example: Example): Promise<void> {
-  for (const version of ["old", "new"]) {
+  for (const version of ["old", "new"] as const) {
+    if (version === "new") await example.swarm("volumes backup");
     await extend(example, version);
     await release(example, version);
   }
 
   const printed = await rollBack(example, "a rollback after a migration");
-  assert.match(
-    printed,
-    /shop_db, which[^]*current \$KEY, secret \S*key[^]*of shop_migrate[^]*`pre_start` of shop_web/,
-  );
+  assert.match(printed, /current \$KEY, secret \S*key[^]*of shop_migrate[^]*`pre_start` of shop_web/);
+}
+
+/** Runs commands, and then a deployment that must keep the rollback. */
+async function keepsHold(example: Example, commands: string): Promise<void> {
+  const log = await example.reader.run(`${commands}\npulumi up --yes --skip-preview 2>&1`);
+  assert.match(log, /keeps the rollback of shop to release 4/);
+  assert.doesNotMatch(log, /plan: run /);
+  await serves(example, "old");
+}
+
+async function routineWork(example: Example): Promise<void> {
+  const { reader, swarm } = example;
+  await keepsHold(example, "pulumi config set --secret --path stacks.shop.variables.KEY payment-rotated");
+  assert.match(await swarm("exec web printenv KEY"), /payment-rotated/);
+
+  // The compose file is in the image.
+  await keepsHold(example, "sed -i 's/replicas: 2/replicas: 3/' ../compose.yaml");
+  assert.match(await swarm("status"), /shop_web .*3\/3/);
+
+  await reader.follow("docs/recipes.md", "A colleague leaves");
+  await serves(example, "old");
+
+  await reader.run(`echo 'CMD ["false"]' >>../Dockerfile; ! pulumi up --yes --skip-preview`);
+  await keepsHold(example, "git checkout ../Dockerfile");
+  assert.match(await swarm("run files"), /version-old/);
+}
+
+async function restore(example: Example): Promise<void> {
+  const { world, swarm } = example;
+  const hasRows = (count: number) =>
+    world.eventually(60, `${count} rows`, async () =>
+      assert.ok((await swarm("exec db psql -U postgres -c 'TABLE orders'")).includes(`(${count} rows)`)),
+    );
+  await hasRows(10);
+  assert.doesNotMatch(await swarm("volumes restore shop_data --yes"), /run shop_migrate|pre_start/);
+  assert.match(await swarm("run migrate", 2), /was rolled back/);
+  await keepsHold(example, "pulumi config set --secret --path stacks.shop.variables.KEY payment-again");
+  await hasRows(100);
+  assert.match(await swarm("run migrate --force"), /DELETE 90/);
 }
 
 async function afterReplacement(example: Example): Promise<void> {
   const { world, swarm, site } = example;
   await swarm("replace manager-0 --yes");
   await world.eventually(120, "the site", () => pageOf(site));
+  await keepsHold(example, "pulumi config set --path stacks.shop.timeoutSeconds 700");
   // No service's previous spec has this image.
   say(await swarm("rollback shop --to 2 --yes"));
   await serves(example, "cart");
@@ -185,6 +233,7 @@ async function withoutIngress(world: World): Promise<void> {
   await interruption(world);
   await nextDeployments(world);
   assert.equal(await migrations(), before);
+  await takeover(world);
 }
 
 async function failedCheck(world: World): Promise<void> {
@@ -204,10 +253,8 @@ async function interruption(world: World): Promise<void> {
   await world.onControl("flock swarm-stacks/shop true");
   assert.equal((await liveRelease(world)).restores, 1);
   await runs(world, "first");
-  assert.equal(
-    await world.onControl("cat swarm-stacks/shop/begun-steps; find swarm-stacks -user root"),
-    "shop_other:1",
-  );
+  assert.match(await world.onControl("docker config inspect attempt-shop"), /shop_other:1/);
+  assert.equal(await world.onControl("find swarm-stacks -user root -o -name begun-steps"), "");
 
   assert.match(await run(world, "rollback --yes", 2), /no earlier release/);
   assert.match(await run(world, "rollback shop --to 2 --yes"), /shop runs release 2 again/);
@@ -228,7 +275,31 @@ async function nextDeployments(world: World): Promise<void> {
   await runs(world, "first");
 
   const changed = checkOut(world, "second", { timeoutSeconds: 500 });
-  await previewSays(changed, /ends the rollback of shop to release 1/);
-  assert.doesNotMatch((await world.up(changed)).log, /pre-start/);
-  await runs(world, "second");
+  await previewSays(changed, /shop is rolled back to release 1, until .*shop_web: configs, \$PLAIN/);
+  assert.match((await world.up(changed)).log, /warning: this deployment keeps the rollback/);
+  await runs(world, "first");
+}
+
+/** A fix hangs, once with a `pulumi up` that goes on waiting, and once with one that is killed. */
+async function takeover(world: World): Promise<void> {
+  const hangs = { overrides: [JSON.stringify({ services: { web: { command: "sleep 9999" } } })] };
+  for (const version of ["waiting", "killed"]) {
+    const kill = new AbortController();
+    const up = world.upFails(checkOut(world, version, hangs), { kill: kill.signal });
+    await world.eventually(300, "the hanging task", () => world.onControl("docker ps | grep 'sleep 9999'"));
+    if (version === "killed") {
+      kill.abort();
+      await up;
+      await world.driver.cancel();
+    }
+
+    const start = Date.now();
+    const served = world
+      .eventually(120, "the old version", () => runs(world, "first"))
+      .then(() => Date.now() - start);
+    const [printed, ms] = await Promise.all([run(world, "rollback --yes"), served]);
+    say(`${printed}\n     the old version serves after ${ms} ms`);
+    if (version === "waiting") assert.match(await up, /has stopped this deployment with/);
+  }
+  assert.match((await world.up(checkOut(world, "second-fixed"))).log, /this release ends the rollback/);
 }

@@ -61,6 +61,11 @@ export const UPGRADE_RELEASES = ofItsOwnCluster(
     );
     assert.match(history, /held is rolled back to release 1/);
 
+    const { log } = await world.up(configOf({ ...stackOf(2), timeoutSeconds: 700 }, stackOf(2)));
+    assert.match(log, /keeps the rollback of held to release 1/);
+    assert.match(await run(world, "run held_migrate", 2), /was rolled back/);
+    assert.equal(await tasks(), before);
+
     await run(world, "rollback held --to 2 --yes");
     await run(world, "rollback failed --to 1 --yes");
     assert.deepEqual([await versionOf("held"), await versionOf("failed")], ["2", "1"]);

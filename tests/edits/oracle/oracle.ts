@@ -81,6 +81,21 @@ export class Oracle {
     for (const task of observation.running) this.markers.check(task);
   }
 
+  /** Checks that the servers of these files run with their data after a command, and that nothing else has run. */
+  public checkCommand(files: Files, observation: Observation, reports: readonly Report[]): void {
+    const other = reports.find(({ role }) => role !== "server");
+    if (other)
+      throw new Violation(
+        other.role === "step" ? "pre_start runs again" : "one-off runs again",
+        `as task ${other.task}`,
+        other.service,
+      );
+    this.deployed = files;
+    this.markers.checkReports(reports);
+    this.checkServers(observation);
+    for (const task of observation.running) this.markers.check(task);
+  }
+
   /** Checks the swarm after `volumes move`. A service whose constraints exclude the new node waits for the next deployment. */
   public checkMove(name: string, node: string, observation: Observation, reports: readonly Report[]): void {
     const placement = new Placement(this.workloads, observation, this.markers);

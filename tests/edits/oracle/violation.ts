@@ -20,6 +20,9 @@ export type ViolationKind =
   | "failure without a reason"
   | "advice does not work"
   | "taking back does not work"
+  | "command fails"
+  | "rollback does not hold"
+  | "live record is wrong"
   | "script crashes";
 
 /** A broken rule. Any other error is a problem of the test or of the lab. */
