@@ -1,3 +1,5 @@
+import os
+
 import pytest
 from hypothesis import HealthCheck, settings
 
@@ -7,7 +9,7 @@ settings.register_profile(
     derandomize=True,
     database=None,
     deadline=None,
-    max_examples=100,
+    max_examples=100 if os.environ.get("CI") else 20,
     suppress_health_check=[HealthCheck.too_slow],
 )
 settings.load_profile("seeded")

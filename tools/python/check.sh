@@ -2,7 +2,7 @@
 # Checks the Python files for `npm run check`. With --format, it formats them.
 set -euo pipefail
 cd "$(dirname "$0")/../.."
-source tools/python/tools.sh
+source tools/python/tools.sh check
 export RUFF_CACHE_DIR=$TOOLS/ruff MYPY_CACHE_DIR=$TOOLS/mypy MYPYPATH=components/scripts
 
 files() { git ls-files --cached --others --exclude-standard "$@"; }

@@ -2,6 +2,6 @@
 # Runs the tests in tests/python. The arguments are pytest's.
 set -euo pipefail
 cd "$(dirname "$0")/../.."
-source tools/python/tools.sh
+source tools/python/tools.sh test
 export PYTHONPYCACHEPREFIX=$TOOLS/pycache HYPOTHESIS_STORAGE_DIRECTORY=$TOOLS/hypothesis
 pytest --quiet tests/python "$@"

@@ -1,11 +1,12 @@
 # shellcheck shell=bash
-# Installs the Python tools below node_modules, and puts them on PATH. Source it in the repository's root.
+# Installs a set of Python tools below node_modules, and puts them on PATH. Source it in the repository's root, with `test` or `check`.
 HERE=tools/python
-TOOLS=$PWD/node_modules/.cache/python-tools
+TOOLS=$PWD/node_modules/.cache/python-$1
+REQUIREMENTS=$HERE/requirements-$1.txt
 
-if ! cmp -s $HERE/requirements.txt "$TOOLS/requirements.txt"; then
+if ! cmp -s "$REQUIREMENTS" "$TOOLS/requirements.txt"; then
   python3 -m venv --clear "$TOOLS"
-  "$TOOLS/bin/pip" install --quiet --disable-pip-version-check --requirement $HERE/requirements.txt
-  cp $HERE/requirements.txt "$TOOLS"
+  "$TOOLS/bin/pip" install --quiet --disable-pip-version-check --no-compile --requirement "$REQUIREMENTS"
+  cp "$REQUIREMENTS" "$TOOLS/requirements.txt"
 fi
 PATH=$TOOLS/bin:$PATH
