@@ -4,7 +4,7 @@ import process from "node:process";
 const { PULUMI_SDK: sdk } = process.env;
 // These tests run the nodes' scripts and the lab, so they need Linux.
 const LINUX = "{tests/scripts,lab/tests}";
-// The files of `npm test`, `npm run test:scripts` and `npm run test:slow`. A slow file takes a minute or more.
+// The files of `npm test`, `npm run test:scripts` and `npm run test:slow`. A slow file takes five CPU seconds or more.
 const SUITES = {
   unit: ["<rootDir>/tests/**/*.test.ts", `!**/${LINUX}/**`, "!**/*.slow.test.ts"],
   scripts: [`<rootDir>/${LINUX}/**/*.test.ts`, "!**/*.slow.test.ts"],
@@ -17,6 +17,11 @@ export default {
   testEnvironment: "<rootDir>/tests/environment.mjs",
   // Jest itself would leave one core idle.
   maxWorkers: "100%",
+  testSequencer: "<rootDir>/tests/sequencer.mjs",
+  // A worker would grow to a gigabyte, which makes it slow to start programs, and to exit.
+  workerIdleMemoryLimit: "400MB",
+  // On a busy machine, a worker needs more than Jest's half second to free its memory, and Jest would report a leak.
+  workerGracefulExitTimeout: 5000,
   // For what hangs: how long a test takes is the machine's business.
   testTimeout: 120_000,
   // Each look at a global name of Jest's sandbox is slow, and Pulumi's SDK uses these all the time.

@@ -1,9 +1,11 @@
 /** Lets Jest read TypeScript, and packages that are published as ES modules only. `npm run check` looks at the types. */
 import { transform } from "sucrase";
-import ts from "typescript";
+
+/** Node.js itself loads such a package, once for all test files of a worker. TypeBox has 700 modules. */
+const FROM_PACKAGE = { code: "module.exports = requireOutsideJest(__filename);" };
 
 export default {
-  process: (source, file) => (file.endsWith(".mjs") ? fromPackage(source) : fromUs(source, file)),
+  process: (source, file) => (/node_modules.*\.mjs$/.test(file) ? FROM_PACKAGE : fromUs(source, file)),
 };
 
 function fromUs(source, file) {
@@ -14,10 +16,4 @@ function fromUs(source, file) {
     filePath: file,
   });
   return { code, map: sourceMap };
-}
-
-/** Sucrase does not take an export that a module has twice, by its name and by `export *`. */
-function fromPackage(source) {
-  const compilerOptions = { module: ts.ModuleKind.CommonJS, target: ts.ScriptTarget.ES2022 };
-  return { code: ts.transpileModule(source, { compilerOptions }).outputText };
 }
