@@ -40,14 +40,9 @@ export class FakePrograms {
 
   /** Starts this package's CLI. */
   public start(...args: readonly string[]) {
-    const loader = require.resolve("ts-node/register/transpile-only");
+    const loader = require.resolve("sucrase/register/ts");
     const child = spawn(process.execPath, ["--require", loader, CLI, ...args], {
-      env: {
-        ...process.env,
-        HOME: this.dir,
-        TMPDIR: this.dir,
-        TS_NODE_PROJECT: path.join(ROOT, "tsconfig.json"),
-      },
+      env: { ...process.env, HOME: this.dir, TMPDIR: this.dir },
       stdio: ["ignore", "pipe", "pipe"],
     });
     const said = { stdout: "", stderr: "" };

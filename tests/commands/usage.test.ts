@@ -4,6 +4,7 @@ import * as path from "node:path";
 
 import type { Command } from "commander";
 
+import type * as Processes from "../../commands/common/process";
 import { STATE_FORMAT } from "../../components/last-state/format";
 import { FakePrograms } from "./fake-programs";
 import { OUTPUTS } from "./fixtures";
@@ -14,6 +15,11 @@ const secret = (value: unknown) => ({
 });
 const newProgram = () => {
   jest.resetModules();
+  // The fake SSH would print its errors in the terminal of the test run.
+  const processes = jest.requireActual<typeof Processes>("../../commands/common/process");
+  jest
+    .spyOn(processes, "runInTerminal")
+    .mockImplementation(async (program, args) => (await processes.run(program, args)).code ?? 1);
   return jest.requireActual<{ program: Command }>("../../commands/usage/program").program;
 };
 

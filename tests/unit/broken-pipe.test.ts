@@ -7,7 +7,7 @@ const ROOT = path.resolve(__dirname, "../..");
 
 /** Runs a script whose reader is gone before it writes. */
 async function unread(script: string): Promise<{ code: number | null; stderr: string }> {
-  const child = spawn(process.execPath, ["-r", "ts-node/register/transpile-only", "-e", script], {
+  const child = spawn(process.execPath, ["-r", "sucrase/register/ts", "-e", script], {
     cwd: ROOT,
     stdio: ["pipe", "pipe", "pipe"],
   });

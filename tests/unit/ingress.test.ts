@@ -205,12 +205,10 @@ test("examples/shop makes its registry, gives the nodes its login, and has alert
     pulumi.runtime.setAllConfig(
       Object.fromEntries(Object.entries(config).map(([key, value]) => [`digitalocean-swarm:${key}`, value])),
     );
-    await jest.isolateModulesAsync(async () => {
-      await valueOf(
-        jest.requireActual<{ services: pulumi.Output<unknown> }>("../../examples/shop/index").services,
-      );
-      await quiet();
-    });
+    await valueOf(
+      jest.requireActual<{ services: pulumi.Output<unknown> }>("../../examples/shop/index").services,
+    );
+    await quiet();
     expect(stdinOf(world, "shop")).toMatchObject({
       registries: [{ server: "registry.digitalocean.com", username: "t", password: "o:k" }],
       compose: {

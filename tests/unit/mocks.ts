@@ -1,7 +1,9 @@
+import * as path from "node:path";
 import { setImmediate as nextTurn } from "node:timers/promises";
 
 import * as pulumi from "@pulumi/pulumi";
 
+import * as git from "../../components/common/git";
 import * as silence from "../../components/ssh/silence";
 import { ANSWERS, COMMAND, idOf, type MockOptions, outputs } from "./mock-cloud";
 import { Stillness } from "./stillness";
@@ -92,6 +94,14 @@ interface Monitor {
   registerResource(request: Request, callback: Callback): Promise<void>;
 }
 
+const ROOT = path.resolve(__dirname, "../..");
+const { originOf } = git;
+let ownOrigin: git.Origin | undefined;
+
+/** Asks Git about this repository only once for each test file. A test's own repository can change. */
+const originOnce = (folder: string) =>
+  path.relative(ROOT, folder).startsWith("..") ? originOf(folder) : (ownOrigin ??= originOf(ROOT));
+
 /** Starts a new recording of the resources that are made from now on. */
 export async function startRecording(options: MockOptions = {}): Promise<Recording> {
   // Pulumi takes a stack trace for every promise and resource, and Jest maps each to its source. That takes two thirds of the time.
@@ -129,6 +139,9 @@ export async function startRecording(options: MockOptions = {}): Promise<Recordi
   const state: Recording["state"] = {};
   record(pulumi.runtime.getMonitor() as unknown as Monitor, resources, state, stillness);
   jest.spyOn(silence, "isPortOpen").mockResolvedValue(!options.areOff);
+  jest.spyOn(git, "originOf").mockImplementation(originOnce);
+  // A test that reads the notes has its own mock.
+  if (!jest.isMockFunction(pulumi.log.info)) jest.spyOn(pulumi.log, "info").mockResolvedValue();
   const warnings: string[] = [];
   jest.spyOn(pulumi.log, "warn").mockImplementation(message => {
     warnings.push(message);

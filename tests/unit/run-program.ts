@@ -1,6 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 
-import type * as Program from "../../components/program";
+import { type ProgramOptions, swarmFromConfig } from "../../components/program";
 import { CLUSTER } from "./cluster";
 import { quiet, type Recording, startRecording } from "./mocks";
 
@@ -15,23 +15,17 @@ const CONFIG = {
 export async function runProgram(
   preview: boolean,
   more: Readonly<Record<string, string>> = {},
-  options?: Program.ProgramOptions,
+  options?: ProgramOptions,
 ): Promise<{ world: Recording; outputs: Record<string, Out> }> {
   const outputs: Record<string, Out> = {};
-  let world: Recording | undefined;
-  await jest.isolateModulesAsync(async () => {
-    world = await startRecording({ preview });
-    pulumi.runtime.setAllConfig({ ...CONFIG, ...more });
-    const run = jest.requireActual<() => Promise<Record<string, pulumi.Output<unknown>>>>("../../index");
-    const program = await (options
-      ? jest.requireActual<typeof Program>("../../components/program").swarmFromConfig(options)
-      : run());
-    await quiet();
-    // Pulumi leaves out outputs that are `undefined`.
-    for (const key of Object.keys(program).filter(key => program[key] !== undefined))
-      outputs[key] = await lookInto(program[key]);
-  });
-  if (!world) throw new Error("the program did not run");
+  const world = await startRecording({ preview });
+  pulumi.runtime.setAllConfig({ ...CONFIG, ...more });
+  const run = jest.requireActual<() => Promise<Record<string, pulumi.Output<unknown>>>>("../../index");
+  const program = await (options ? swarmFromConfig(options) : run());
+  await quiet();
+  // Pulumi leaves out outputs that are `undefined`.
+  for (const key of Object.keys(program).filter(key => program[key] !== undefined))
+    outputs[key] = await lookInto(program[key]);
   return { world, outputs };
 }
 
