@@ -4,7 +4,7 @@ import process from "node:process";
 const { PULUMI_SDK: sdk } = process.env;
 // These tests run the nodes' scripts and the lab, so they need Linux.
 const LINUX = "{tests/scripts,lab/tests}";
-// The files of `npm test`, `npm run test:scripts` and `npm run test:slow`. A slow file takes five CPU seconds or more.
+// The files of `npm test`, `npm run test:scripts` and `npm run test:slow`.
 const SUITES = {
   unit: ["<rootDir>/tests/**/*.test.ts", `!**/${LINUX}/**`, "!**/*.slow.test.ts"],
   scripts: [`<rootDir>/${LINUX}/**/*.test.ts`, "!**/*.slow.test.ts"],
