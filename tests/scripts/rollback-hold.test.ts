@@ -81,3 +81,29 @@ test("`run` refuses the one-off of a failed release", async () => {
   await shop.deploy(withMigrations(2, { command: "fails" }));
   expect(await run(shop)).toContain("`--force` runs it anyway");
 });
+
+test("new code runs its migrations while only a variable is held", async () => {
+  const flag = (FLAG: string) => ({ environment: { FLAG } });
+  const shop = await released(withMigrations(1, flag("off")), withMigrations(1, flag("on")));
+  await shop.rollBack();
+  expect(await shop.release(withMigrations(2, flag("on")))).toMatch(/plan: run .*shop_web-pre-start-1/);
+  expect([shop.images.web, shop.web?.Env]).toEqual(["built/app:2", ["FLAG=off"]]);
+  await shop.rollBack();
+  expect(shop.images).toMatchObject(OLD);
+});
+
+test("a rebuild of the rejected sources keeps it", async () => {
+  const shop = await rolledBack();
+  const more = { redeploy: "1", sources: { "built/app:2-again": "built/app:2+1" } };
+  expect(await shop.release(withMigrations("2-again"), more)).toMatch(KEEPS);
+  expect(shop.specs.events).toEqual([]);
+});
+
+test("its end does not downgrade a database that a failed release has upgraded", async () => {
+  const db = (version: number) => ({ db: { image: `db:${version}`, volumes: ["rows:/data"] } });
+  const shop = await released({ ...web(1), ...db(1) }, { ...web(2), ...db(2) });
+  await shop.rollBack({ include: ["db"] });
+  await shop.deploy({ ...web(3, { command: "fails", depends_on: ["db"] }), ...db(3) });
+  await shop.rollBack({ to: 2 });
+  expect(shop.images).toEqual({ web: "built/app:2", db: "db:3" });
+});

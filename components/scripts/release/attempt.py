@@ -14,7 +14,9 @@ from shared.service_labels import STACK_LABEL, VERSION_LABEL
 
 # Up to version 0.8.0, each set of names was a file in the stack's folder. The next write imports them.
 FILES = {
-    field.name: Path(field.name.replace("_", "-")) for field in fields(Attempt) if field.name != "attempted"
+    field.name: Path(field.name.replace("_", "-"))
+    for field in fields(Attempt)
+    if field.default == frozenset()
 }
 
 
@@ -28,7 +30,9 @@ class AttemptStore:
     def read(self) -> Attempt:
         value = with_files(retry(self.who, self.state).value)
         return Attempt(
-            parse_versions(value.get("attempted", {})), **{key: frozenset(value[key]) for key in FILES}
+            parse_versions(value.get("attempted", {})),
+            attempted_redeploy=value.get("attempted_redeploy", ""),
+            **{key: frozenset(value[key]) for key in FILES},
         )
 
     def add(self, **names: Iterable[str]) -> None:
@@ -39,9 +43,16 @@ class AttemptStore:
         lists = {key: sorted(entries) for key, entries in names.items()}
         self.update(lambda _: lists)
 
-    def set_attempted(self, versions: Versions, steps: Iterable[str]) -> None:
+    def set_attempted(
+        self, versions: Versions, steps: Iterable[str] = (), codes: Iterable[str] = (), redeploy: str = ""
+    ) -> None:
         attempted = {name: asdict(version) for name, version in versions.items()}
-        changes = {"attempted": attempted, "attempted_steps": sorted(steps)}
+        changes = {
+            "attempted": attempted,
+            "attempted_steps": sorted(steps),
+            "attempted_codes": sorted(codes),
+            "attempted_redeploy": redeploy,
+        }
         self.update(lambda _: changes)
 
     def state(self) -> State:
@@ -78,5 +89,11 @@ def is_rejected(who: str, one_off: ServiceSpec) -> bool:
     live = history[-1]
     if one_off.name in live.steps:
         return live.steps[one_off.name] != one_off.label(VERSION_LABEL)
+    # A one-off without replicas is in no record.
+    if any(
+        version.image == one_off.template.image != live.versions[name].image
+        for name, version in live.hold.versions
+    ):
+        return True
     attempt = AttemptStore(who, one_off.stack).read()
     return one_off.name in {*live.hold.steps, *attempt.failed_one_offs, *attempt.unproven}

@@ -58,7 +58,14 @@ def parse_record(config: Json) -> ReleaseRecord:
         parse(Settings, body["settings"]),
         services,
         body["steps"],
-        Hold(parse_versions(hold["rejected"]), parse_versions(hold["interrupted"]), hold["steps"]),
+        Hold(
+            parse_versions(hold["rejected"]),
+            parse_versions(hold["interrupted"]),
+            hold["steps"],
+            hold["step_codes"],
+            hold["redeploy"],
+        ),
+        body.get("step_codes", ()),
     )
 
 

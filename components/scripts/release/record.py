@@ -18,6 +18,8 @@ class Summary:
     # For a rollback: the release that it has restored, and the last one that `pulumi up` has made.
     restores: Optional[int] = None
     deployed: Optional[int] = None
+    # Whether a deployment has made this release, and has kept that rollback.
+    keeps: bool = False
     # What deployments keep rolled back, as in `shop_web: image`. Version 0.8.0 did not record that.
     held: Optional[Sequence[str]] = None
     # The services that may be applications, and still run a later version.
@@ -27,6 +29,11 @@ class Summary:
     def original(self) -> int:
         """The release with which `pulumi up` has deployed this version."""
         return self.restores or self.number
+
+    @property
+    def previous(self) -> int:
+        """The release that was live before this version."""
+        return (self.number if self.keeps else self.original) - 1
 
     @property
     def last_deployed(self) -> int:
@@ -61,6 +68,7 @@ class Version:
     # A salted hash of each part that a rollback cannot change, such as `mounts`.
     shape: Mapping[str, str]
     # For a built image: a hash of its sources, without the stack's compose files and the commit's hash.
+    # A `+` and a hash of the stack's `redeploy` follow.
     source: str = ""
     # The mounts that the label `move-files` names. Version 0.8.0 did not record them.
     moved: Optional[Sequence[str]] = None
@@ -92,6 +100,10 @@ class Hold:
     interrupted: Versions = field(default_factory=dict)
     # The one-offs and `pre_start` steps of both.
     steps: Sequence[str] = ()
+    # The `ReleaseRecord.step_codes` of both. Empty if version 0.8.0 has recorded none.
+    step_codes: Sequence[str] = ()
+    # The `redeploy` of the interrupted deployment.
+    redeploy: str = ""
 
     @property
     def versions(self) -> Sequence[tuple[str, Version]]:
@@ -106,6 +118,8 @@ class ReleaseRecord:
     # The version of each one-off and `pre_start` that belongs to this release, by its description.
     steps: Mapping[str, str]
     hold: Hold = field(default_factory=Hold)
+    # A hash of the image, the command and the configs of each one-off and `pre_start`.
+    step_codes: Sequence[str] = ()
 
     @property
     def versions(self) -> Versions:
@@ -128,6 +142,8 @@ class Attempt:
     # What the latest deployment has planned: its new versions, and the one-offs and steps that it runs.
     attempted: Versions = field(default_factory=dict)
     attempted_steps: frozenset[str] = frozenset()
+    attempted_codes: frozenset[str] = frozenset()
+    attempted_redeploy: str = ""
     # The services that were changed, but never confirmed as healthy.
     unproven: frozenset[str] = frozenset()
     # The one-offs that were left running, and whose result no deployment has checked yet.

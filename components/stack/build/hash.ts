@@ -40,7 +40,7 @@ export class Hasher {
 
   /** Returns the hash of a build. @throws InvalidPattern, or a file system error if a file cannot be read. */
   public of(build: Build): string {
-    return this.withFiles(build, this.contextOf(build).hash);
+    return this.withFiles(build, this.contextOf(build).hash, this.redeploy);
   }
 
   /** Returns a hash that stays the same if only the stack's settings or the commit's hash change. Such an image ends no rollback. */
@@ -49,15 +49,16 @@ export class Hasher {
       value.replace(/\b[\da-f]{7,}\b/g, word => (commit.startsWith(word) ? "" : word));
     const args = mapValues(build.args, withoutCommit);
     const labels = mapValues(build.labels, withoutCommit);
-    return this.withFiles({ ...build, args, labels }, this.contextOf(build).sourceHash);
+    const source = this.withFiles({ ...build, args, labels }, this.contextOf(build).sourceHash, "");
+    return `${source}+${createHash("sha256").update(this.redeploy).digest("hex").slice(0, 8)}`;
   }
 
-  private withFiles(build: Build, files: string): string {
+  private withFiles(build: Build, files: string, redeploy: string): string {
     const { context, dockerfile, args, labels, target, platforms } = build;
     const text =
       "text" in dockerfile ? dockerfile.text : readFileSync(path.resolve(context, dockerfile.path), "utf8");
     const sorted = (values: object) => Object.entries(values).sort(([a], [b]) => (a < b ? -1 : 1));
-    const all = [files, text, sorted(args), sorted(labels), target, platforms, this.redeploy];
+    const all = [files, text, sorted(args), sorted(labels), target, platforms, redeploy];
     return createHash("sha256").update(JSON.stringify(all)).digest("hex").slice(0, 16);
   }
 

@@ -7,8 +7,8 @@ from dataclasses import replace
 from deploy.apply.client import StackClient
 from deploy.apply.logins import store_logins
 from deploy.model.facts import Facts
-from deploy.plan.describe import deployed_version, describe_release, is_one_off
-from deploy.plan.hold import with_hold, with_kept_hold
+from deploy.plan.describe import deployed_version, describe_release, is_one_off, step_codes
+from deploy.plan.hold import with_hold, with_kept_hold, without_services
 from deploy.plan.operations import Kind, Plan
 from deploy.plan.pre_start import postponed_steps
 from deploy.plan.restore import may_be_application
@@ -61,7 +61,12 @@ class Recorder:
                 steps.append(
                     pre_start_of(self.request.scoped(spec.label(STEP_LABEL))) if spec.is_step else name
                 )
-        self.attempt.set_attempted(differing(versions, self.live.versions if self.live else {}), steps)
+        self.attempt.set_attempted(
+            differing(versions, self.live.versions if self.live else {}),
+            steps,
+            step_codes(self.request).values(),
+            self.request.redeploy,
+        )
 
     def record_earlier(self) -> None:
         """Records what a stack without records runs, unless a failed deployment has left it."""
@@ -70,11 +75,10 @@ class Recorder:
         if not self.live and servers - self.facts.unproven - self.plan.unpruned.keys():
             summary = Summary(1, timestamp(), subject=EARLIER_SUBJECT)
             with self.warning_on_failure():
-                self.write(
-                    describe_release(
-                        summary, self.with_earlier_file, self.swarm, self.plan, self.facts.listening
-                    )
+                record = describe_release(
+                    summary, self.with_earlier_file, self.swarm, self.plan, self.facts.listening
                 )
+                self.write(replace(record, step_codes=()))
 
     def close_attempt(self) -> None:
         """Call this once the plan has passed its checks."""
@@ -85,7 +89,7 @@ class Recorder:
                 failed_one_offs=self.facts.failed_one_offs & self.plan.hold.steps,
                 begun_steps=postponed_steps(self.facts.begun_steps, self.plan),
             )
-            self.attempt.set_attempted({}, [])
+            self.attempt.set_attempted({})
         else:
             proven = {name for name, service in self.plan.services.items() if service.has_changed}
             self.attempt.replace(unproven=self.facts.unproven.difference(proven, self.plan.removals))
@@ -137,20 +141,21 @@ class Recorder:
         if not changed:
             return
 
+        # Undoing a rollback must not downgrade them.
+        hold = without_services(live.hold, changed)
         partial = sorted(name for name in changed if may_be_application(services[name].spec, live))
         summary = replace(
             live.summary,
             number=live.summary.number + 1,
             time=timestamp(),
             who=self.request.origin["who"],
+            keeps=False,
             restores=live.summary.original,
             deployed=live.summary.last_deployed,
             partial=sorted({*live.summary.partial, *partial}),
         )
         with self.warning_on_failure():
-            self.write(
-                with_hold(replace(live, summary=summary, services={**live.services, **changed}), live.hold)
-            )
+            self.write(with_hold(replace(live, summary=summary, services={**live.services, **changed}), hold))
         if undeclared := [name for name in partial if not services[name].spec.declared_role]:
             yield (
                 f"The rollback is partial. `digitalocean-swarm rollback {self.request.name}` asks whether"

@@ -68,7 +68,13 @@ def describe_release(
     settings = Settings(
         request.owner, request.seconds, request.address, request.http_ranges, request.setting_prefix
     )
-    return ReleaseRecord(summary, settings, services, steps_of(swarm.services_of(request.name)))
+    return ReleaseRecord(
+        summary,
+        settings,
+        services,
+        steps_of(swarm.services_of(request.name)),
+        step_codes=sorted(step_codes(request).values()),
+    )
 
 
 def deployed_version(request: Request, plan: Plan, spec: ServiceSpec, salt: str) -> Version:
@@ -88,6 +94,28 @@ def as_text(name: str, parts: Collection[str]) -> str:
     """Names parts of a service's version as a compose file does, with the image first."""
     names = {"configs" if part.startswith("config ") else FIELDS.get(part, part) for part in parts}
     return f"{name}: {', '.join(sorted(names, key=lambda part: (part != 'image', part != 'configs', part)))}"
+
+
+def step_codes(request: Request) -> Mapping[str, str]:
+    """Returns a hash of what each service would run as a one-off, and of its `pre_start`. Variables and
+    secrets do not count, so that rotating one does not make a rejected migration look fixed."""
+
+    def code_of(part: Mapping[str, object]) -> object:
+        image = str(part.get("image"))
+        return [
+            request.sources.get(image, image).partition("+")[0],
+            part.get("entrypoint"),
+            part.get("command"),
+        ]
+
+    codes = {}
+    for key, service in request.shown[0]["services"].items() if request.shown else ():
+        name = request.scoped(key)
+        configs = [request.contents["configs"].get(entry["source"]) for entry in service.get("configs", [])]
+        steps = [code_of({"image": service["image"], **step}) for step in service.get("pre_start", [])]
+        codes[name] = hash_of([name, code_of(service), configs])
+        codes[pre_start_of(name)] = hash_of([name, steps])
+    return codes
 
 
 def repository_of(spec: ServiceSpec) -> str:

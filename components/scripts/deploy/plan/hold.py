@@ -1,13 +1,13 @@
 """Keeps a rollback in a deployment that still asks for the rejected version."""
 
 import re
-from collections.abc import Iterator, Mapping
+from collections.abc import Collection, Iterator, Mapping
 from dataclasses import replace
 
 from deploy.model.request import Request
-from deploy.plan.describe import as_text, describe_version, values_of, with_values
+from deploy.plan.describe import as_text, describe_version, step_codes, values_of, with_values
 from deploy.plan.operations import Held, KeptHold, Needs, Notice, ServicePlan
-from deploy.plan.versions import is_redeployed
+from deploy.plan.restore import may_be_database
 from model.service import Lifecycle
 from model.spec import ServiceSpec
 from model.swarm import Swarm
@@ -23,14 +23,22 @@ COMMIT = r"\b[0-9a-f]{7,64}\b"
 def keep_hold(request: Request, swarm: Swarm, live: ReleaseRecord, specs: Specs) -> tuple[KeptHold, Specs]:
     """Returns what the deployment keeps of a rollback, and the specs with those parts restored."""
     asked = {spec.name: asked_version(request, spec, swarm.created_at) for spec in specs.values()}
+    asked = {name: as_before_redeploy(version, live) for name, version in asked.items()}
+    live = replace(live, hold=without_services(live.hold, upgraded_databases(swarm, live)))
     held = still_asked_for(request, live.hold.rejected, live, asked)
-    if not is_retried(request, swarm, live, asked):
+    if not is_retried(request, live, asked):
         held = {**held, **still_asked_for(request, live.hold.interrupted, live, asked)}
     if not held:
         return KeptHold(), specs
 
     images = [service.rejected for service in held.values() if IMAGE in service.parts]
-    steps = set(live.hold.steps)
+    codes = step_codes(request)
+    # A step that has been fixed runs.
+    steps = {
+        step
+        for step in live.hold.steps
+        if codes.get(step) in live.hold.step_codes or not live.hold.step_codes
+    }
     for name, version in asked.items():
         if any(is_same_image(version, image) for image in images):
             steps |= {name, pre_start_of(name)}
@@ -63,14 +71,49 @@ def is_one_off_in(request: Request, live: ReleaseRecord, key: str, spec: Service
     return spec.name in {*live.steps, *live.hold.steps}
 
 
-def is_retried(request: Request, swarm: Swarm, live: ReleaseRecord, asked: Versions) -> bool:
-    """Returns whether an interrupted deployment is tried again: on request, or because the restored version
-    may not listen on the ports that it asks for."""
-    return is_redeployed(request, swarm.services_of(request.name)) or any(
-        asked[name].shape[part] != live.versions[name].shape[part]
-        for name in live.hold.interrupted.keys() & asked.keys()
+def as_before_redeploy(asked: Version, live: ReleaseRecord) -> Version:
+    """A rebuild of rejected sources is still rejected, unless what was rejected is a rebuild itself."""
+    for name, rejected in live.hold.rejected.items():
+        files = [version.source.partition("+")[0] for version in (asked, rejected, live.versions[name])]
+        if files[0] == files[1] != files[2]:
+            return replace(asked, source=rejected.source)
+    return asked
+
+
+def upgraded_databases(swarm: Swarm, live: ReleaseRecord) -> set[str]:
+    """Returns the possible databases that a failed deployment has left on another image than the live one."""
+    specs = (
+        (swarm.services[name].spec, record)
+        for name, record in live.services.items()
+        if name in swarm.services
+    )
+    return {
+        spec.name
+        for spec, record in specs
+        if may_be_database(spec, record) and spec.template.image != record.version.image
+    }
+
+
+def without_services(hold: Hold, names: Collection[str]) -> Hold:
+    return replace(
+        hold,
+        rejected={name: version for name, version in hold.rejected.items() if name not in names},
+        interrupted={name: version for name, version in hold.interrupted.items() if name not in names},
+    )
+
+
+def has_other_ports(versions: Versions, live: Versions) -> bool:
+    return any(
+        versions[name].shape[part] != live[name].shape[part]
+        for name in versions.keys() & live.keys()
         for part in ("ports", "routes")
     )
+
+
+def is_retried(request: Request, live: ReleaseRecord, asked: Versions) -> bool:
+    """Returns whether an interrupted deployment is tried again: on request, or because the restored version
+    may not listen on the ports that it asks for."""
+    return request.redeploy != live.hold.redeploy or has_other_ports(live.hold.interrupted, asked)
 
 
 def held_services(rejected: Versions, live: ReleaseRecord) -> Mapping[str, Held]:
@@ -116,6 +159,9 @@ def restored(swarm: Swarm, spec: ServiceSpec, asked: Version, hold: KeptHold) ->
     template = with_values(spec.template, version.public).with_container(
         Image=version.image, Configs=version.configs
     )
+    if IMAGE not in held.parts and pre_start_of(spec.name) not in hold.steps:
+        return spec.with_template(template)
+
     # The label says for which version the `pre_start` steps have run.
     running = swarm.services.get(spec.name)
     return spec.with_template(template).with_labels(
@@ -160,8 +206,10 @@ def hold_warnings(request: Request, live: ReleaseRecord, hold: KeptHold) -> Iter
 
 def with_hold(record: ReleaseRecord, hold: Hold) -> ReleaseRecord:
     """Returns a record with those of the hold's services that run another version."""
-    hold = Hold(
-        differing(hold.rejected, record.versions), differing(hold.interrupted, record.versions), hold.steps
+    hold = replace(
+        hold,
+        rejected=differing(hold.rejected, record.versions),
+        interrupted=differing(hold.interrupted, record.versions),
     )
     held = {as_text(name, changed_parts(version, record.versions[name])) for name, version in hold.versions}
     return replace(record, summary=replace(record.summary, held=sorted(held)), hold=hold)
@@ -185,8 +233,12 @@ def with_kept_hold(record: ReleaseRecord, live: ReleaseRecord, kept: KeptHold, s
             if name in record.services
         }
 
+    has_old_code = any(IMAGE in service.parts for service in kept.services.values())
     summary = replace(
-        live.summary,
+        live.summary if has_old_code else record.summary,
+        restores=live.summary.restores,
+        deployed=live.summary.deployed,
+        keeps=True,
         number=record.summary.number,
         time=record.summary.time,
         who=record.summary.who,
@@ -203,6 +255,8 @@ def with_kept_hold(record: ReleaseRecord, live: ReleaseRecord, kept: KeptHold, s
     hold = Hold(
         carried_over(live.hold.rejected),
         carried_over(live.hold.interrupted),
-        sorted({*live.hold.steps, *kept.steps}),
+        sorted(kept.steps),
+        live.hold.step_codes,
+        live.hold.redeploy,
     )
     return with_hold(replace(record, summary=summary, steps=steps), hold)

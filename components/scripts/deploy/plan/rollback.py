@@ -7,7 +7,7 @@ from typing import Optional
 
 from deploy.model.facts import Facts
 from deploy.plan.describe import is_one_off, running_version, steps_of
-from deploy.plan.hold import with_hold
+from deploy.plan.hold import has_other_ports, with_hold
 from deploy.plan.operations import Kind, Notice, Plan
 from deploy.plan.outages import rollback_outages
 from deploy.plan.partial import plan_partial
@@ -27,7 +27,7 @@ from model.service import Service
 from model.spec import ServiceSpec
 from model.swarm import Swarm
 from release.parts import IMAGE, changed_parts, differing, without_tag
-from release.record import Hold, ReleaseRecord, Summary, Version
+from release.record import Hold, ReleaseRecord, Summary, Version, Versions
 from shared.service_labels import MOVE_FILES_LABEL, ROLE_LABEL
 
 
@@ -143,13 +143,15 @@ class Return:
 
     def is_due(self) -> bool:
         """For the live release: returns whether a deployment or a manual update has left another version."""
-        is_open = self.choices.takes_over and (
-            self.facts.unproven or self.facts.attempted or self.facts.attempted_steps
+        return bool(
+            self.choices.takes_over
+            or self.partial
+            or any(service.changes for service in self.services.values())
         )
-        return bool(is_open or self.partial or any(service.changes for service in self.services.values()))
 
     def is_database(self, name: str) -> bool:
-        if name in self.choices.included or (self.is_last_deployed and name in self.live.hold.rejected):
+        is_undone = self.is_last_deployed and name in self.live.hold.rejected.keys() - self.facts.unproven
+        if name in self.choices.included or is_undone:
             return False
         records = (record.services[name] for record in (self.live, self.target) if name in record.services)
         return any(may_be_database(self.running[name].spec, record) for record in records)
@@ -172,7 +174,9 @@ class Return:
         if may_undo:
             unchanged = Restored(base, replace(unchanged.record, version=self.describe(base)))
         if name not in self.target.services:
-            return replace(unchanged, stays=[f"{name}, which was added later"])
+            is_own_code = may_be_application(spec, self.live) and not self.is_last_deployed
+            warnings = [f"{name} has no old version, and keeps its new one until you remove it"] * is_own_code
+            return replace(unchanged, stays=[f"{name}, which was added later"], warnings=warnings)
 
         restored = self.restore(base, now)
         if name not in self.databases:
@@ -302,10 +306,13 @@ class Return:
             number=live.summary.number + 1,
             restores=self.target.summary.original,
             deployed=live.summary.last_deployed,
+            keeps=False,
             partial=self.partial,
         )
         services = {name: service.record for name, service in self.services.items()}
-        record = ReleaseRecord(summary, live.settings, services, self.target.steps)
+        record = ReleaseRecord(
+            summary, live.settings, services, self.target.steps, step_codes=self.target.step_codes
+        )
 
         # `--to` with the last deployed release ends the hold.
         is_undone = self.is_last_deployed and self.number != live.summary.number
@@ -325,8 +332,25 @@ class Return:
             ),
         }
 
-        interrupted = earlier.interrupted
-        if self.choices.takes_over or self.facts.unproven.intersection(changed):
-            interrupted = {**interrupted, **differing(self.facts.attempted, record.versions)}
-            steps |= self.facts.attempted_steps
-        return with_hold(record, Hold(rejected, interrupted, sorted(steps)))
+        hold = replace(
+            earlier,
+            rejected=rejected,
+            steps=sorted(steps),
+            step_codes=sorted({*earlier.step_codes, *live.step_codes}),
+        )
+        has_interrupted = self.choices.takes_over or self.facts.unproven.intersection(changed)
+        return with_hold(record, self.with_attempt(hold, record.versions) if has_interrupted else hold)
+
+    def with_attempt(self, hold: Hold, restored: Versions) -> Hold:
+        facts = self.facts
+        interrupted = differing(facts.attempted, restored)
+        # The restored version could not serve the ports that the checkout asks for.
+        if not interrupted or has_other_ports(interrupted, restored):
+            return hold
+        return replace(
+            hold,
+            interrupted=interrupted,
+            steps=sorted(facts.attempted_steps.union(hold.steps)),
+            step_codes=sorted(facts.attempted_codes.union(hold.step_codes)),
+            redeploy=facts.attempted_redeploy,
+        )

@@ -23,14 +23,14 @@ def previous_version(history: History, databases: frozenset[str]) -> int:
     secrets, or the settings of these databases. Releases that were rolled back are left out."""
     live = history[-1]
     records = {record.summary.number: record for record in history}
-    number = live.summary.original - 1
+    number = live.summary.previous
     while record := records.get(number):
         if record.services.keys() - live.services.keys() or any(
             name not in databases or IMAGE in changed_parts(version, live.versions[name])
             for name, version in differing(record.versions, live.versions).items()
         ):
             return number
-        number = record.summary.original - 1
+        number = record.summary.previous
     raise NoRollbackError(f"it has no earlier release with another version. {REVERT}")
 
 
@@ -53,6 +53,10 @@ def find_release(history: History, number: int) -> ReleaseRecord:
         }
         steps = {step: version for step, version in live.steps.items() if step not in live.hold.steps}
         return replace(original, services=services, steps={**original.steps, **steps})
+
+    if record.summary.keeps and record.summary.commit != original.summary.commit:
+        # It has new code, beside settings that were rolled back.
+        return replace(record, summary=replace(record.summary, restores=None))
 
     missed = {name: service for name, service in original.services.items() if name in record.summary.partial}
     return replace(record, summary=original.summary, services={**record.services, **missed})
