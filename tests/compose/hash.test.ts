@@ -104,3 +104,15 @@ test.each(["db.env", "!a", "#a", "app/[id]/*.key", "a?b\\c", "^a"])(
 test.each(["!", "a[b", "[z-a]"])("the pattern %s is refused with its line", pattern => {
   expect(() => new Dockerignore(`# comment\n${pattern}`)).toThrow(`line 2: \`${pattern}\` is not a valid`);
 });
+
+test("the hash of a build's sources leaves out the compose files and the commit's hash", () => {
+  const source = (files: Contents, commit = "abcdef012345") =>
+    inFolder({ ...FILES, ...files }, context =>
+      new Hasher("", [`${context}/compose.yaml`]).sourceOf(
+        { ...BUILD, context, args: { V: commit.slice(0, 7) } },
+        commit,
+      ),
+    );
+  expect(source({ "compose.yaml": "scaled" }, "0123456789ab")).toBe(source({}));
+  expect(source({ "src/a": "fixed" })).not.toBe(source({}));
+});

@@ -13,7 +13,7 @@ const permissionsOf = (mode: number): number => mode & 0o7757;
 interface Context {
   readonly entries: readonly Entry[];
   readonly hash: string;
-  /** The hash without the stack's own settings, and without Git's files. */
+  /** The hash without the stack's compose files. */
   readonly sourceHash: string;
 }
 
@@ -31,11 +31,11 @@ export class Hasher {
   /**
    * @param redeploy - The stack's `redeploy` argument. It is part of the hash, so changing it rebuilds with fresh base
    * images.
-   * @param settingFiles - The absolute paths of the files that configure the stack.
+   * @param composeFiles - The absolute paths of the stack's compose files.
    */
   public constructor(
     private readonly redeploy: string,
-    private readonly settingFiles: readonly string[] = [],
+    private readonly composeFiles: readonly string[] = [],
   ) {}
 
   /** Returns the hash of a build. @throws InvalidPattern, or a file system error if a file cannot be read. */
@@ -43,7 +43,7 @@ export class Hasher {
     return this.withFiles(build, this.contextOf(build).hash, this.redeploy);
   }
 
-  /** Returns a hash that stays the same if only the stack's settings or the commit's hash change. Such an image ends no rollback. */
+  /** Returns a hash that stays the same if only the stack's compose files or the commit's hash change. Such an image ends no rollback. */
   public sourceOf(build: Build, commit: string): string {
     const withoutCommit = (value: string) =>
       value.replace(/\b[\da-f]{7,}\b/g, word => (commit.startsWith(word) ? "" : word));
@@ -73,7 +73,7 @@ export class Hasher {
     const sources = createHash("sha256");
     for (const entry of entries) {
       const file = path.resolve(build.context, entry.name);
-      const isSource = !this.settingFiles.includes(file) && !/^\.git(\/|$)/.test(entry.name);
+      const isSource = !this.composeFiles.includes(file);
       const hashes = isSource ? [all, sources] : [all];
       this.add(data => hashes.forEach(hash => hash.update(data)), entry, file);
     }

@@ -2,8 +2,6 @@
  * Provides images for services that have a `build`. A preview only computes the image tags, and an update also builds the
  * missing images.
  */
-import * as path from "node:path";
-
 import * as pulumi from "@pulumi/pulumi";
 
 import { type Fault, raise } from "../../common/errors";
@@ -120,10 +118,7 @@ export function checkBuilds(
   warn: (text: string) => void,
 ): { tags: Map<string, string>; faults: Fault[]; hasher: Hasher } {
   const faults: Fault[] = [];
-  const hasher = new Hasher(redeploy, [
-    ...real.composeFiles,
-    path.resolve(`Pulumi.${pulumi.getStack()}.yaml`),
-  ]);
+  const hasher = new Hasher(redeploy, real.composeFiles);
   const tags = new Map<string, string>();
   for (const [name, build] of Object.entries(real.builds)) {
     faults.push(...secretsIn(name, build, masked[name], real));
