@@ -19,6 +19,8 @@ export interface Release extends Summary, Rollback {
   readonly stack: string;
   readonly live: boolean;
   readonly images: readonly string[];
+  /** The URLs that have shown a page, each with whether 400, 403 or 404 is an error there, or a warning. */
+  readonly pages?: Readonly<Record<string, boolean>>;
 }
 
 const timeOf = ({ time }: Summary): string => `${time.slice(0, 16).replace("T", " ")} UTC`;

@@ -3,16 +3,15 @@
  * would. Both `pulumi up` and the `status` command use this check.
  */
 import * as assert from "node:assert/strict";
-import { type IncomingMessage, request as plainRequest } from "node:http";
+import { type IncomingMessage, type OutgoingHttpHeaders, request as plainRequest } from "node:http";
 import { request } from "node:https";
 import { checkServerIdentity, TLSSocket } from "node:tls";
 
 import { lookUp } from "./name-lookup";
 import { urlAt } from "./ports";
+import { NO_PAGE, type Page, sample, SHORT_MS, type Visit } from "./visit";
 
 const TIMEOUT_MS = 15_000;
-/** No further request begins after this long. A port that is not known to speak HTTP gets no longer to respond. */
-const SHORT_MS = 5000;
 const DAY_MS = 86_400_000;
 /**
  * A certificate that expires in fewer days than this is reported as a problem. DigitalOcean and Traefik renew
@@ -32,12 +31,15 @@ export interface Route {
   readonly ids: readonly string[];
   /** Whether the service's label allows a 5xx status at this URL. */
   readonly allows5xx?: boolean;
+  readonly allows4xx?: boolean;
+  /** Set if a release has seen a page here: whether 400, 403 or 404 is an error now, or a warning. */
+  readonly needsPage?: boolean;
   /** Whether the deployment has found it failing, and has accepted that, as it was already failing before. */
   readonly mayFail?: boolean;
 }
 
 /** A published port of a cluster without an ingress. */
-export interface PortRoute extends Pick<Route, "service" | "allows5xx"> {
+export interface PortRoute extends Pick<Route, "service" | "allows5xx" | "allows4xx" | "needsPage"> {
   readonly port: number;
   /** Whether the port has spoken HTTP before. Otherwise it may have another protocol. */
   readonly isHttp?: boolean;
@@ -61,7 +63,7 @@ export interface UrlProblem {
 export interface UrlStatus {
   readonly url: string;
   readonly service: string;
-  /** The HTTP status code. Absent if there was no response. */
+  /** The HTTP status code before any redirect. Absent if there was no response. */
   readonly status?: number;
   /** The median time from connecting to the response's headers. Absent if there was no response. */
   readonly responseMs?: number;
@@ -91,9 +93,12 @@ export async function checkUrl(
   requests = 2,
 ): Promise<UrlStatus> {
   const { url, service } = route;
-  const { hostname, pathname } = new URL(url.replace("*", "ingress-check"));
+  const start = new URL(url.replace("*", "ingress-check"));
+  const { hostname } = start;
   const [result, records] = await Promise.all([
-    sample(requests, () => get(hostname, pathname, address)).catch((error: unknown) => reasonOf(error)),
+    sample(start, requests, (path, headers) => get(hostname, path, address, headers)).catch(
+      (error: unknown) => reasonOf(error),
+    ),
     address ? dnsProblems(hostname, address.replace(/:\d+$/, "")) : [],
   ]);
   if (typeof result === "string") {
@@ -120,25 +125,32 @@ export async function checkPort(
   const { port, service } = route;
   const url = urlAt(address, port);
   let { isHttp } = route;
-  const send = () =>
-    new Promise<IncomingMessage>((resolve, reject) => {
+  const send = (path: string, headers: OutgoingHttpHeaders) =>
+    new Promise<{ response: IncomingMessage }>((resolve, reject) => {
       const signal = AbortSignal.timeout(isHttp ? TIMEOUT_MS : SHORT_MS);
       // Browsers accept headers that Node.js refuses by default, such as those of a CGI script that ends its lines with LF.
-      const options = { rejectUnauthorized: false, insecureHTTPParser: true, agent: false, signal };
+      const options = {
+        path,
+        headers,
+        rejectUnauthorized: false,
+        insecureHTTPParser: true,
+        agent: false,
+        signal,
+      };
       const sent = (url.startsWith("https") ? request : plainRequest)(url, options, response => {
         isHttp = true;
-        resolve(response.destroy());
+        resolve({ response: response.destroy() });
       });
       sent.on("error", reject).end();
     });
   try {
-    const { response, responseMs } = await sample(requests, async () => ({ response: await send() }));
+    const { response, responseMs, page } = await sample(new URL(url), requests, send);
     return {
       url,
       service,
       status: response.statusCode,
       responseMs,
-      problems: statusProblems({ ...route, url }, response, String(port)),
+      problems: statusProblems({ ...route, url }, page, String(port)),
     };
   } catch (error) {
     if (!isHttp && reasonOf(error) !== "ECONNREFUSED") return undefined;
@@ -169,26 +181,15 @@ export function respondsOk(host: string, path: string, address: string): Promise
   );
 }
 
-/** Repeats a request until it gives a server error. Returns the last result, and the median time of all. */
-async function sample<Result extends Pick<HttpResult, "response">>(
-  requests: number,
-  send: () => Promise<Result>,
-): Promise<Result & { responseMs: number }> {
-  const deadline = Date.now() + SHORT_MS;
-  const times: number[] = [];
-  for (;;) {
-    const began = performance.now();
-    const result = await send();
-    times.push(Math.round(performance.now() - began));
-    if (times.length >= requests || Date.now() > deadline || (result.response.statusCode ?? 0) >= 500)
-      return { ...result, responseMs: times.sort((a, b) => a - b)[Math.floor(times.length / 2)] ?? 0 };
-  }
-}
-
 /** Sends a GET request. The request contains no secret, so it is sent even if the server's certificate is invalid. */
-function get(host: string, path: string, address = host): Promise<HttpResult> {
+function get(
+  host: string,
+  path: string,
+  address = host,
+  more: OutgoingHttpHeaders = {},
+): Promise<HttpResult> {
   return new Promise((resolve, reject) => {
-    const options = { servername: host, headers: { host }, rejectUnauthorized: false, agent: false };
+    const options = { servername: host, headers: { ...more, host }, rejectUnauthorized: false, agent: false };
     const signal = AbortSignal.timeout(TIMEOUT_MS);
     const sent = request(`https://${address}${path}`, { ...options, signal }, response => {
       const { socket } = response;
@@ -211,11 +212,8 @@ function reasonOf(error: unknown): string {
   return name === "AbortError" ? `no response within ${TIMEOUT_MS / 1000} s` : (code ?? message);
 }
 
-/**
- * Checks that the response came from the right service. A 4xx status is accepted: not every application has a page
- * at `/`.
- */
-function responseProblems(route: Route, { response }: HttpResult): UrlProblem[] {
+/** Checks that the first response came from the right service. */
+function responseProblems(route: Route, { response, page }: Visit<HttpResult>): UrlProblem[] {
   const { url, service, ids, allows5xx } = route;
   const { statusCode = 0, headers } = response;
   const problem = (what: string, todo: string): UrlProblem[] => [
@@ -251,35 +249,39 @@ function responseProblems(route: Route, { response }: HttpResult): UrlProblem[] 
       `responds with ${statusCode}, because ${service} does not reach its backend`,
       "`digitalocean-swarm logs` with the backend's name may show why",
     );
-  return statusProblems(route, response, url.replace("https://", ""));
+  return statusProblems(route, page, url.replace("https://", ""));
 }
 
-/** @param name - What stands for the URL in the label that allows a 5xx status. */
+/** @param name - What stands for the URL in the labels that allow a status. */
 function statusProblems(
-  { url, service, allows5xx }: Omit<Route, "ids">,
-  { statusCode = 0, headers: { location } }: IncomingMessage,
+  { url, service, allows5xx, allows4xx, needsPage }: Omit<Route, "ids">,
+  { status, isLoop, symptom }: Page,
   name: string,
 ): UrlProblem[] {
-  const { hostname, href } = new URL(url.replace("*", "ingress-check"));
-  if (statusCode === 400) {
+  const what = `${url} ${symptom}`;
+  const logs = `\`digitalocean-swarm logs ${service}\` may show why`;
+  const ifIntended = (statuses: string) =>
+    `If this status is intended, add \`digitalocean-swarm.allow-${statuses}: "${name}"\` to the service's \`deploy.labels\``;
+
+  if (NO_PAGE.includes(status) && needsPage !== undefined)
+    return [
+      {
+        kind: needsPage ? "status" : "setup",
+        what: `${what}, but it showed a page before`,
+        todo: `${logs}. ${ifIntended("4xx")}`,
+      },
+    ];
+  if (status === 400 && !allows4xx) {
+    const { hostname } = new URL(url.replace("*", "ingress-check"));
     const todo = `Unless that is intended, add ${hostname} to the application's allowed hosts, such as Django's ALLOWED_HOSTS`;
-    return [{ kind: "setup", what: `${url} responds with 400`, todo }];
+    return [{ kind: "setup", what, todo }];
   }
-  if (
-    statusCode >= 300 &&
-    statusCode < 400 &&
-    location &&
-    URL.canParse(location, href) &&
-    new URL(location, href).href === href
-  ) {
-    const todo =
-      "The application usually takes the request for plain HTTP: let it trust the header X-Forwarded-Proto, or turn off its redirect to HTTPS";
-    return [{ kind: "setup", what: `${url} redirects to itself`, todo }];
-  }
-  if (statusCode < 500 || allows5xx) return [];
-  const label = `digitalocean-swarm.allow-5xx: "${name}"`;
-  const todo = `\`digitalocean-swarm logs ${service}\` may show why, and \`digitalocean-swarm restart ${service}\` replaces its tasks. If this status is intended, add \`${label}\` to the service's \`deploy.labels\``;
-  return [{ kind: "status", what: `${url} responds with ${statusCode}`, todo }];
+  if (allows5xx || (status < 500 && !isLoop)) return [];
+
+  const todo = isLoop
+    ? "The application usually takes the request for plain HTTP: let it trust the header X-Forwarded-Proto, or turn off its redirect to HTTPS"
+    : `${logs}, and \`digitalocean-swarm restart ${service}\` replaces its tasks. ${ifIntended("5xx")}`;
+  return [{ kind: "status", what, todo }];
 }
 
 async function dnsProblems(host: string, address: string): Promise<UrlProblem[]> {

@@ -82,6 +82,12 @@ export interface SwarmStackArgs {
    */
   readonly rollback?: boolean;
   /**
+   * Whether a service with `x-ports` and no health check gets requests only once it responds, so that its old task can serve until
+   * then. A release then also fails if a page turns into 400, 403 or 404, and a 500 gets 10 seconds instead of a minute. A change
+   * restarts no task: it applies from each service's next version. `init` turns it on. @default false
+   */
+  readonly readinessCheck?: boolean;
+  /**
    * Seconds allowed for all services to become healthy, in total across all deployment stages: 10 to 86400. Waits such as
    * `stop_grace_period` are added to this limit. A rollback gets the same amount of time again. @default 600
    */
@@ -184,7 +190,7 @@ export const STACK = {
     repository: required(string, "set `cluster`, or an image repository such as `ghcr.io/team/shop`"),
   } satisfies Keys<BuildOptions>),
   ...all(string, "redeploy", "dockerConfig"),
-  ...all(plain(boolean), "prune", "rollback", "removeVolumes"),
+  ...all(plain(boolean), "prune", "rollback", "readinessCheck", "removeVolumes"),
   timeoutSeconds: plain(number),
   ...all(plain(string), "name", "formerCommand"),
 } satisfies Keys<SwarmStackArgs>;

@@ -53,7 +53,14 @@ export function deploy(context: StackContext, plan: Plan, removal: pulumi.Resour
       ...named,
       ...(config === undefined ? [] : loginsIn(config, context.subject)),
     ]);
-  const settings = { redeploy, prune, rollback, seconds };
+  // A further key would deploy the stacks of earlier versions again.
+  const settings = {
+    redeploy,
+    prune,
+    rollback,
+    seconds,
+    ...(args.readinessCheck && { readiness_check: true }),
+  };
   const asked = {
     ...settings,
     owner: context.owner,

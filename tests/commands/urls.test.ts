@@ -21,13 +21,14 @@ const DAY_MS = 86_400_000;
 const ROUTE = { url: "https://shop.example.org/api", service: "shop_web", ids: ["own"] };
 const PROXIED = { via: "1.1 traefik", "x-route-id": "own" };
 let server: Server;
-let answer: { status: number; headers: Record<string, string> };
+let answer: { status: number; headers: Record<string, string>; login?: number };
 let asked: string;
 /** Statuses that the next requests get instead. 0 closes the connection. */
 let statuses: number[] = [];
 const respond: RequestListener = (request, response) => {
   asked = `${request.headers.host}${request.url}`;
-  const status = statuses.shift() ?? answer.status;
+  const isLogin = request.url?.startsWith("/login") && request.headers.cookie === "visit=1";
+  const status = isLogin ? answer.login : (statuses.shift() ?? answer.status);
   if (status) response.writeHead(status, answer.headers).end();
   else response.destroy();
 };
@@ -144,18 +145,25 @@ const CASES = JSON.parse(readFileSync(path.join(__dirname, "../url-cases.json"),
   name: string;
   statuses: number[];
   headers: Record<string, string>;
+  /** The status of /login, for a request with its cookie. */
+  login?: number;
   result: string;
-} & Partial<Record<"allows5xx" | "isPort" | "hasCertificate" | "pointsHere", boolean>>)[];
+} & Partial<Record<"allows5xx" | "needsPage" | "isPort" | "hasCertificate" | "pointsHere", boolean>>)[];
 
 test.each(CASES)(
   "$name",
-  async ({ allows5xx, isPort, hasCertificate = true, pointsHere = true, ...given }) => {
+  async ({ allows5xx, needsPage, isPort, hasCertificate = true, pointsHere = true, ...given }) => {
     statuses = given.statuses.slice(0, -1);
-    answer = { status: given.statuses.at(-1) ?? 0, headers: given.headers };
+    answer = { status: given.statuses.at(-1) ?? 0, headers: given.headers, login: given.login };
     if (!pointsHere) pointsTo([]);
     const plain = createPlainServer(respond);
     await once(plain.listen(0, "127.0.0.1"), "listening");
-    const route = { ...ROUTE, allows5xx, url: `https://shop.example.${hasCertificate ? "org" : "net"}` };
+    const route = {
+      ...ROUTE,
+      allows5xx,
+      needsPage,
+      url: `https://shop.example.${hasCertificate ? "org" : "net"}`,
+    };
     const { port } = plain.address() as AddressInfo;
     const status = await (isPort ? checkPort({ ...route, port }, "127.0.0.1") : checkUrl(route, address()));
     plain.close();

@@ -88,6 +88,7 @@ class Leader:
             "check_swarm",
             "task_problems",
             "host_problems",
+            "required_pages",
         ):
             monkeypatch.setattr(heartbeat, name, lambda *_, **__: {})
 

@@ -86,7 +86,7 @@ def warnings_of(key, listens=False, **changes):
     cluster.deploy(chain(**services))
     services[key] = {**services[key], "image": "built:2" if key == "web" else "app:2", **changes}
     plan = checked(cluster, chain(**services), listening={f"shop_{key}": listens})
-    return " ".join(notice.text for notice in outage_warnings(plan, cluster.swarm))
+    return " ".join(notice.text for notice in outage_warnings(chain(**services), plan, cluster.swarm))
 
 
 def test_an_outage_is_announced_with_the_safe_edits():
@@ -141,10 +141,14 @@ def test_a_new_database_is_first_checked_after_its_interval():
             *["    at f (a.js)"] * 10,
             *["  a,"] * 12,
         ],
+        ["a.rb:2:in `check': no class (NameError)", *["\tfrom /app/boot.rb:1:in `step'"] * 30],
+        ["the class is not defined", *["/app/boot.rb:1:in 'Kernel#require'"] * 30],
+        ["[1a] ActionView::Template::Error (no asset):", *["[1a] 1: <html>"] * 30],
         ["java.lang.IllegalStateException: x", *["\tat a.B(B.java:1)"] * 80, "Caused by: y", "\t... 8 more"],
     ],
 )
 def test_an_excerpt_has_the_message_above_a_stack_trace(lines):
-    shown = excerpt([*["started"] * 20, *lines], 10)
+    shown = excerpt([*["started"] * 20, *lines])
     assert lines[0] in shown
-    assert len(shown) <= 12
+    assert len(shown) <= 18
+    assert shown[0] == "started"

@@ -13,7 +13,6 @@ import pytest
 from alerts.problems import advance, alerted, failing_urls
 from checks import urls
 from checks.proxy import Proxy
-from deploy.inspect.urls import Url, failures
 from model.ports import PortRoute
 from model.spec import ServiceSpec
 from model.swarm import Swarm
@@ -28,7 +27,8 @@ def test_the_shared_cases(monkeypatch, case):
 
     class Handler(BaseHTTPRequestHandler):
         def do_GET(self):
-            if status := next(statuses):
+            is_login = self.path.startswith("/login") and self.headers["Cookie"] == "visit=1"
+            if status := case["login"] if is_login else next(statuses):
                 self.send_response_only(status)
                 for header in case["headers"].items():
                     self.send_header(*header)
@@ -40,6 +40,7 @@ def test_the_shared_cases(monkeypatch, case):
         monkeypatch.setattr(Proxy, "certificate", lambda *_: b"DER" * case.get("hasCertificate", True))
         proxy, check = Proxy(ServiceSpec({"Name": "traefik"})), urls.UrlCheck("127.0.0.1")
         monkeypatch.setattr(urls, "addresses_of", lambda _: [proxy.address] * case.get("pointsHere", True))
+        check.pages = ["https://shop.example.org"] if case.get("needsPage") else []
         found = (
             check.of_port("127.0.0.1", PortRoute(server.server_port, "web", allows))
             if case.get("isPort")
@@ -61,9 +62,3 @@ def test_a_day_of_random_failures_does_not_flap(share, changes):
         heard.append(bool(alerted(problems)))
     assert sum(before != after for before, after in zip(heard, heard[1:])) == changes
     assert heard[5] == bool(changes)
-
-
-@pytest.mark.parametrize(("status", "fails"), [(0, True), (200, False), (499, False), (500, True)])
-def test_a_release_counts_a_server_error_and_silence_as_failures(status, fails):
-    url = Url("https://shop", Route("shop", "web", ()), "shop", lambda: status)
-    assert failures([url]) == ({url: status} if fails else {})

@@ -68,7 +68,12 @@ export class FakeObjects {
   private inspectContainer(id: string): object {
     const Pid = this.pidOf(id);
     if (Pid === undefined) throw refuse("No such container", 404);
-    return { State: { Pid }, Config: {}, NetworkSettings: { Networks: {} } };
+    const time = new Date().toISOString();
+    return {
+      State: { Pid, StartedAt: time, FinishedAt: time },
+      Config: {},
+      NetworkSettings: { Networks: {} },
+    };
   }
 
   private inspectImage(repository: string): object {

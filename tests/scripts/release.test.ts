@@ -90,9 +90,7 @@ describe("stages", () => {
     const others = Object.fromEntries(Array.from({ length: 8 }, (_, i) => [`s${i}`, service(1)]));
     const file = (command: string) => ({ services: { ...others, db: service(1, { command }) } });
     const { stderr } = await second(file("runs"), file("unhealthy"), { setting_prefix: "stacks.shop." });
-    expect(stderr).toMatch(
-      /shop_s7: .*\nThe cause: shop_db .*\(stacks\.shop\.timeoutSeconds\).*\n {2}\| .+\n$/,
-    );
+    expect(stderr).toMatch(/shop_s7: .*\nThe cause: shop_db .*\(stacks\.shop\.timeoutSeconds\).*\n$/);
   });
 
   test("a cycle is one stage, with a warning", async () => {

@@ -17,6 +17,7 @@ import { printWarnings, type Review, review } from "./review/review";
 import { doubtfulValues } from "./review/values";
 import { addressesInCode, unknownAddress } from "./site/addresses";
 import { askSite, checkSiteFlags, type Site } from "./site/site";
+import { offerStartFirst } from "./start-first";
 import { askValues } from "./values/settings";
 
 const DEFAULT_CLUSTER = "swarm";
@@ -55,7 +56,8 @@ export async function askAll(questions: Questions): Promise<Answers> {
   );
 
   const site = await askSite(questions, api, reviewed.draft);
-  const { draft, open } = await reviewValues(questions, site, reviewed.open);
+  const { draft: withValues, open } = await reviewValues(questions, site, reviewed.open);
+  const draft = await offerStartFirst(questions, withValues);
   const cluster = { clusterName, droplet, site };
   const config = Object.entries(configOf(cluster)).map(
     ([key, value]) => [key, { value, secret: false }] as const,

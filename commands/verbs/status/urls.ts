@@ -1,6 +1,6 @@
 /** Sends a test request from this machine to each URL that a stack publishes. */
 import { ADDRESS_LABEL } from "../../../components/network/ingress";
-import { hasUrl } from "../../../components/network/ports";
+import { hasUrl, urlAt } from "../../../components/network/ports";
 import { checkPort, checkUrl, unreported, type UrlStatus } from "../../../components/network/url-check";
 import { eachOf } from "../../common/process";
 import { table } from "../../common/table";
@@ -16,18 +16,22 @@ const REQUESTS = 10;
 /** Checks the URLs of all services that have at least one desired task. */
 export async function checkUrls(
   { openPorts, controlEndpoint }: Cluster,
-  { services, routes, ports = [] }: SwarmView,
+  { services, routes, ports = [], releases = [] }: SwarmView,
 ): Promise<UrlStatus[]> {
   const address = services.map(({ Spec }) => Spec.Labels?.[ADDRESS_LABEL]).find(Boolean);
+  const pages = new Map(releases.flatMap(release => Object.entries(release.pages ?? {})));
   const sorted = routes.toSorted((first, second) => first.url.localeCompare(second.url));
   const open = ports.filter(({ port }) => openPorts && hasUrl(port, openPorts));
   const ofPorts = await eachOf(open, AT_A_TIME, async route => {
-    const found = await checkPort(route, controlEndpoint, REQUESTS);
+    const needsPage = pages.get(urlAt(controlEndpoint, route.port));
+    const found = await checkPort({ ...route, needsPage }, controlEndpoint, REQUESTS);
     // ports.ts explains a port that is closed.
     return found && (found.status ?? route.isHttp) ? [found] : [];
   });
   return [
-    ...(await eachOf(sorted, AT_A_TIME, route => checkUrl(route, address, new Date(), REQUESTS))),
+    ...(await eachOf(sorted, AT_A_TIME, route =>
+      checkUrl({ ...route, needsPage: pages.get(route.url) }, address, new Date(), REQUESTS),
+    )),
     ...ofPorts.flat(),
   ];
 }

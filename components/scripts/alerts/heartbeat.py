@@ -27,6 +27,7 @@ from client.parse import parse_time
 from client.state import State, find_config
 from data.inventory import take_inventory
 from model.swarm import Swarm
+from release.index import required_pages
 from shared.progress import fail
 from shared.swarm import noted_generation
 
@@ -50,6 +51,7 @@ def report(node: str) -> None:
         settings.get("ranges", []),
         failing_urls(state.value),
         {*settings.get("http_ports", [])},
+        pages=required_pages(node),
     )
     of_swarm = [*check_swarm(swarm, inspect_quorum(swarm.nodes), backups), *task_problems(swarm)]
     found = [

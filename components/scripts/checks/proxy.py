@@ -6,21 +6,17 @@ import socket
 import ssl
 from collections.abc import Mapping, Sequence
 from concurrent.futures import ThreadPoolExecutor
-from contextlib import closing
-from dataclasses import dataclass, replace
+from dataclasses import dataclass
 from enum import Enum, auto
 from functools import cache
 from typing import Optional
 
+from checks.visit import REQUEST_SECONDS, Response, Visitor
 from model.spec import ServiceSpec
 from model.traefik import CHECK_HEADER, ID_HEADER, UNAVAILABLE_ID, Route
 from shared.service_labels import INGRESS_LABEL
 
-REQUEST_SECONDS = 20
 AT_A_TIME = 8
-# The statuses with which a login or a redirect of the proxy may respond in place of the service.
-MIDDLEWARE_STATUSES = (301, 302, 303, 307, 308, 401, 403)
-NOT_IMPLEMENTED = 501
 
 
 class Problem(Enum):
@@ -33,19 +29,12 @@ class Problem(Enum):
     TIMEOUT = auto()
 
 
-@dataclass(frozen=True)
-class Response:
-    status: int
-    headers: http.client.HTTPMessage
-    # The start of the response body, if the status is 503.
-    body: bytes
-
-    @property
-    def is_from_proxy(self) -> bool:
-        """Whether Traefik has not reached the service. Its 502 and 504 have only the status text."""
-        length = {502: "11", 504: "15"}.get(self.status)
-        is_bare = "Server" not in self.headers and self.headers.get("Content-Length", length) == length
-        return bool(length and is_bare) or self.body.startswith(b"no available")
+def is_from_proxy(response: Response) -> bool:
+    """Returns whether Traefik has not reached the service. Its 502 and 504 have only the status text."""
+    headers = response.headers
+    length = {502: "11", 504: "15"}.get(response.status)
+    is_bare = "Server" not in headers and headers.get("Content-Length", length) == length
+    return bool(length and is_bare) or response.body.startswith(b"no available")
 
 
 @dataclass(frozen=True)
@@ -75,27 +64,13 @@ class Proxy:
         instead of the service, so if the route has a secret test token, another request sends that token to
         bypass the middlewares."""
         try:
-            responses = [self.request("HEAD", route, {CHECK_HEADER: route.token})] if route.token else []
-            responses.append(self.request("GET", route, {}))
+            responses = [self.past_middlewares(route).request(route.test_url)] if route.token else []
+            responses.append(self.visitor(route).request(route.test_url))
         except socket.timeout:
             return Problem.TIMEOUT
         except (OSError, http.client.HTTPException):
             return Problem.NO_ANSWER
         return self.problem_in(route, responses)
-
-    def status_of(self, route: Route) -> int:
-        """Returns the status with which a URL's service responds, or 0 if it does not."""
-        try:
-            response = self.request("GET", route, {})
-            problem = self.problem_in(replace(route, token=""), [response])
-            if problem in (Problem.NO_ROUTE, Problem.OTHER_SERVICE):
-                return 0
-            if route.token and response.status in MIDDLEWARE_STATUSES:
-                status = self.request("HEAD", route, {CHECK_HEADER: route.token}).status
-                return response.status if status == NOT_IMPLEMENTED else status
-        except (OSError, http.client.HTTPException):
-            return 0
-        return response.status
 
     @staticmethod
     def problem_in(route: Route, responses: Sequence[Response]) -> Optional[Problem]:
@@ -108,19 +83,23 @@ class Proxy:
             return Problem.NO_ROUTE
         if last.headers.get(ID_HEADER, "") not in (route.ids or ("",)):
             return Problem.OTHER_SERVICE
-        if any(found.is_from_proxy for found in responses):
+        if any(map(is_from_proxy, responses)):
             return Problem.NOT_LISTENING
         if any(found.status in (502, 504) for found in responses) and not route.allows_5xx:
             return Problem.BAD_GATEWAY
         return None
 
-    def request(self, method: str, route: Route, headers: Mapping[str, str]) -> Response:
-        with closing(http.client.HTTPConnection(route.host)) as connection:
+    def visitor(self, route: Route) -> Visitor:
+        def connect() -> http.client.HTTPConnection:
+            connection = http.client.HTTPConnection(route.host)
             connection.sock = self.connect(route.host)
-            connection.request(method, route.path, headers={"X-Forwarded-Proto": "https", **headers})
-            response = connection.getresponse()
-            body = response.read(30) if response.status == 503 else b""
-            return Response(response.status, response.headers, body)
+            return connection
+
+        return Visitor(connect, {"X-Forwarded-Proto": "https"})
+
+    def past_middlewares(self, route: Route) -> Visitor:
+        visitor = self.visitor(route)
+        return Visitor(visitor.connect, {**visitor.headers, CHECK_HEADER: route.token}, "HEAD")
 
     def connect(self, host: str) -> socket.socket:
         port = max(int(port.name.partition("/")[0]) for port in self.spec.ports)

@@ -49,12 +49,20 @@ def isolation_violations(swarm: Swarm) -> Iterator[Violation]:
             yield Violation(Rule.ISOLATION, leak.service, str(leak), how_to_close(exposure, leak))
 
 
-def scaled_to_zero(_: Swarm, service: Service) -> Iterator[Violation]:
+def scaled_to_zero(swarm: Swarm, service: Service) -> Iterator[Violation]:
     """Reports a service that has 0 replicas although its compose file does not set `replicas: 0`."""
     spec, scale = service.spec, service.spec.label(SCALE_LABEL)
     if spec.replicas:
         return
-    if scale == Scale.STOPPED.value:
+    if scale == Scale.STOPPED.value and swarm.active_tasks(service):
+        yield Violation(
+            Rule.HANDED_OVER,
+            spec.name,
+            f"{title_of(service)} is down, while a deployment waits for its old task to stop",
+            "That takes at most its `stop_grace_period`. If the program ignores its stop signal, give the"
+            " service `init: true`",
+        )
+    elif scale == Scale.STOPPED.value:
         yield Violation(
             Rule.HANDED_OVER,
             spec.name,
@@ -107,12 +115,15 @@ def missing_tasks(swarm: Swarm, service: Service) -> Iterator[Violation]:
 
 def repeated_exits(swarm: Swarm, service: Service, failures: Sequence[Task]) -> Violation:
     running, wanted = task_counts(swarm, service)
+    clean_exit = "it is a server, and exits with status 0"
+    if service.spec.has_health_check:
+        clean_exit = "its health check fails, or it exits with status 0"
     minutes = math.ceil((swarm.now - failures[0].state_since) / 60)
     return Violation(
         Rule.CRASH_LOOP,
         service.name,
         f"{title_of(service)} runs {running} of {wanted} tasks, and keeps failing ({len(failures)} times in"
-        f" the last {minutes} min): {failures[-1].error or 'it is a server, and exits with status 0'}",
+        f" the last {minutes} min): {failures[-1].error or clean_exit}",
         f"`digitalocean-swarm logs {service.name}` shows its output",
         containers=[task.container_id for task in failures],
     )

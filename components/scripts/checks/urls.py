@@ -2,15 +2,14 @@
 
 import http.client
 import re
-import time
 from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from concurrent.futures import ThreadPoolExecutor
-from contextlib import closing
 from dataclasses import dataclass, field
 from typing import Optional
 
-from checks.proxy import REQUEST_SECONDS, Problem, Proxy, addresses_of, unverified_tls
+from checks.proxy import Problem, Proxy, addresses_of, unverified_tls
 from checks.violation import Rule, Violation, logs_or_restart
+from checks.visit import MORE_SAMPLES, REQUEST_SECONDS, SAMPLES, SHORT_SECONDS, Visitor, samples
 from client.parse import parse_time
 from model.health import task_counts
 from model.ports import PortRoute, port_routes
@@ -18,10 +17,6 @@ from model.service import Lifecycle, Service
 from model.swarm import Swarm
 from model.traefik import Route, routes_of
 
-# How many requests a URL gets, and how many once it has failed, as only some of its tasks may be broken.
-REQUESTS, MORE_REQUESTS = 4, 12
-# No further request begins after this long. A port that is not known to speak HTTP gets no longer to respond.
-SHORT_SECONDS = 5
 # As in components/network/url-check.ts.
 RENEWED_DAYS = 14
 # The validity of a certificate in DER: two values of the type UTCTime. Python decodes only a certificate that
@@ -52,6 +47,8 @@ class UrlCheck:
     # The keys of the ports that have spoken HTTP. Any other port may have another protocol.
     http_ports: set[str] = field(default_factory=set)
     checked: list[str] = field(default_factory=list)
+    # The URLs at which 400, 403 or 404 is a failure.
+    pages: Collection[str] = ()
 
     def run(self, swarm: Swarm, starting: Collection[str]) -> list[Violation]:
         ports = [route for route in served_ports(swarm) if route.is_in(self.ranges)]
@@ -69,7 +66,7 @@ class UrlCheck:
     def of_route(self, proxy: Proxy, route: Route, now: float) -> Iterator[Violation]:
         url = f"https://{route.url}"
         self.checked.append(url)
-        found = list(self.sample(url, lambda: route_failure(proxy, route)))
+        found = list(self.sample(url, lambda: route_failure(proxy, route, url in self.pages)))
         yield from found
         yield from certificate_problems(proxy, route.host, now, responds=not found)
 
@@ -79,10 +76,11 @@ class UrlCheck:
         def attempt() -> Optional[Violation]:
             is_http = route.key in self.http_ports
             seconds = REQUEST_SECONDS if is_http else SHORT_SECONDS
-            status = port_status(host, route, self.address, seconds)
-            if status:
+            page = port_visitor(host, route, self.address, seconds).visit(url)
+            if page.first.status:
                 self.http_ports.add(route.key)
-            return status_failure(url, route.service, status, route.allows_5xx) if status or is_http else None
+            fails = route.key in self.http_ports and page.fails(route.allows_5xx, url in self.pages)
+            return failure(url, page.symptom, route.service) if fails else None
 
         if route.key not in self.http_ports:
             attempt()
@@ -93,15 +91,15 @@ class UrlCheck:
     def sample(self, url: str, attempt: Callable[[], Optional[Violation]]) -> Iterator[Violation]:
         """A problem begins with two failures in one check, and lasts as long as there is one."""
         failures: list[Violation] = []
-        began = time.monotonic()
-        for count in range(1, MORE_REQUESTS + 1):
-            failures += filter(None, [attempt()])
-            is_late = time.monotonic() - began > SHORT_SECONDS
-            if len(failures) >= (1 if is_late or self.failing.get(url) else 2):
-                yield failures[-1]
-                return
-            if is_late or (count == REQUESTS and not failures and url not in self.failing):
-                return
+        count = 0
+        for count, found in enumerate(samples(attempt, MORE_SAMPLES), 1):
+            failures += filter(None, [found])
+            is_certain = len(failures) >= (1 if self.failing.get(url) else 2)
+            if is_certain or (count == SAMPLES and not failures and url not in self.failing):
+                break
+        # A slow URL has no time for a second failure.
+        if count < MORE_SAMPLES or len(failures) > 1 or self.failing.get(url):
+            yield from failures[-1:]
 
 
 def host_of(swarm: Swarm, route: PortRoute) -> str:
@@ -109,55 +107,41 @@ def host_of(swarm: Swarm, route: PortRoute) -> str:
     return (swarm.data_node(swarm.services[route.service]) or swarm.nodes[0]).address
 
 
-def port_status(host: str, route: PortRoute, address: str, seconds: int) -> int:
+def port_visitor(host: str, route: PortRoute, address: str, seconds: int) -> Visitor:
     """Requests a published port of `host`, as a visitor of `address` would."""
     name = address if route.port in (80, 443) else f"{address}:{route.port}"
-    return status_at(host, route.port, seconds, {"Host": name})
+    return visitor_at(host, route.port, seconds, {"Host": name})
 
 
 def task_status(address: str, port: int, route: Route) -> int:
     """Requests a route from one container, as the proxy would."""
     headers = {"Host": route.host, "X-Forwarded-Proto": "https"}
-    return status_at(address, port, SHORT_SECONDS, headers, route.path)
+    return visitor_at(address, port, SHORT_SECONDS, headers).visit(route.test_url).status
 
 
-def status_at(host: str, port: int, seconds: int, headers: Mapping[str, str], path: str = "/") -> int:
-    """Returns 0 if there is no HTTP response."""
-    connection = (
-        http.client.HTTPSConnection(host, port, timeout=seconds, context=unverified_tls())
-        if port == 443
-        else http.client.HTTPConnection(host, port, timeout=seconds)
-    )
-    try:
-        with closing(connection):
-            connection.request("GET", path, headers=headers)
-            return connection.getresponse().status
-    except (OSError, http.client.HTTPException):
-        return 0
+def visitor_at(host: str, port: int, seconds: int, headers: Mapping[str, str]) -> Visitor:
+    def connect() -> http.client.HTTPConnection:
+        if port == 443:
+            return http.client.HTTPSConnection(host, port, timeout=seconds, context=unverified_tls())
+        return http.client.HTTPConnection(host, port, timeout=seconds)
+
+    return Visitor(connect, headers)
 
 
 def failure(url: str, what: str, service: str) -> Violation:
     return Violation(Rule.URL, url, f"{url} {what}", logs_or_restart(service))
 
 
-def status_failure(url: str, service: str, status: int, allows_5xx: bool) -> Optional[Violation]:
-    if not status:
-        return failure(url, "does not respond", service)
-    return failure(url, f"responds with {status}", service) if status >= 500 and not allows_5xx else None
-
-
-def route_failure(proxy: Proxy, route: Route) -> Optional[Violation]:
+def route_failure(proxy: Proxy, route: Route, had_page: bool) -> Optional[Violation]:
     url, service = f"https://{route.url}", route.service
-    try:
-        response = proxy.request("GET", route, {})
-    except (OSError, http.client.HTTPException):
-        return failure(url, "does not respond", service)
-    problem, what = proxy.problem_in(route, [response]), f"responds with {response.status}"
+    page = proxy.visitor(route).visit(route.test_url)
+    problem = proxy.problem_in(route, [page.first]) if page.first.status else None
+    what = f"responds with {page.first.status}"
     if problem is Problem.BAD_GATEWAY:
         return failure(url, f"{what}, because {service} does not reach its backend", "BACKEND")
     if problem:
         return failure(url, f"{what}, and does not reach {service}", service)
-    return status_failure(url, service, response.status, route.allows_5xx)
+    return failure(url, page.symptom, service) if page.fails(route.allows_5xx, had_page) else None
 
 
 def certificate_problems(proxy: Proxy, host: str, now: float, responds: bool) -> Iterator[Violation]:

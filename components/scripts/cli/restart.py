@@ -41,7 +41,7 @@ def restart(name: str, address: str, http_ranges: Sequence[Sequence[int]]) -> No
         reply({"containers": [asdict(subject) for subject in subjects if subject.is_live]})
         if read_line() == "go":
             error = replace_tasks(stack, lock, service)
-            reply({"error": error, "hasHealthCheck": service.spec.has_health_check})
+            reply({"error": error, "hasHealthCheck": service.spec.waits_until_ready})
 
 
 def restartable(swarm: Swarm, name: str) -> Service:

@@ -17,13 +17,14 @@ from deploy.apply.client import StackClient
 from deploy.apply.covered import COPY_SECONDS
 from deploy.apply.locks import DeploymentLock, SwarmLock, return_to_user
 from deploy.apply.logins import read_logins
+from deploy.apply.readiness import add_readiness_checks
 from deploy.console import Console
 from deploy.deployment import Deployment, Outcome
 from deploy.model.compose import File
 from deploy.model.facts import Facts, ImageConfig
 from deploy.model.request import Request
 from deploy.plan.describe import VARIABLE, values_of
-from deploy.plan.operations import Plan
+from deploy.plan.operations import Kind, Plan
 from images import store
 from model.swarm import Swarm
 from release.attempt import AttemptStore
@@ -64,6 +65,8 @@ class LiveStack:
 
     def run(self, lock: DeploymentLock, plan: Plan, images: Mapping[str, ImageConfig]) -> Outcome:
         client = StackClient(self.request, self.console)
+        if plan.kind is Kind.ROLLBACK:
+            plan = add_readiness_checks(client, self.swarm, plan, lambda: None)
         outcome = Deployment(client, lock, self.swarm, self.facts, plan, images).run()
         if outcome.error:
             self.console.say(f"error: {outcome.error}")

@@ -1,7 +1,6 @@
 """Observes the containers of the tasks on this node. A manager cannot see those of other nodes."""
 
 import os
-import signal
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from functools import cache
@@ -23,9 +22,8 @@ class Container:
     id: str
     # The folder of its first process in /proc.
     process: Path
-    # Unlike the task's spec, these include the settings of the image.
+    # Unlike the task's spec, this includes the settings of the image.
     has_health_check: bool
-    stop_signal: str
     # Its address on each network, by the network's name.
     addresses: Mapping[str, str]
 
@@ -44,16 +42,6 @@ class Container:
             # It has just exited, or /proc hides the processes of other users.
             return None
         return sockets
-
-    def ignores_stop_signal(self) -> bool:
-        """Returns whether its first process is known to neither handle its stop signal nor wait for it."""
-        name = f"SIG{self.stop_signal.upper().removeprefix('SIG')}"
-        try:
-            fields = dict(line.split(":", 1) for line in (self.process / "status").read_text().splitlines())
-        except OSError:
-            return False
-        handled = int(fields["SigCgt"], 16) | int(fields["SigBlk"], 16)
-        return name in signal.Signals.__members__ and not handled & (1 << (signal.Signals[name] - 1))
 
 
 @cache
@@ -78,8 +66,7 @@ def container_of(task: Task) -> Optional[Container]:
     return Container(
         task.container_id,
         PROC / str(found["State"]["Pid"]),
-        has_health_check=defines_health_check(config),
-        stop_signal=config.get("StopSignal") or "SIGTERM",
+        has_health_check=defines_health_check(config) and not task.template.readiness_ports,
         addresses={name: network["IPAddress"] for name, network in networks.items()},
     )
 

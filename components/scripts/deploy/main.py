@@ -22,11 +22,12 @@ from deploy.apply.client import StackClient
 from deploy.apply.covered import resume_copies
 from deploy.apply.jobs import job_refusals, with_logins
 from deploy.apply.locks import DeploymentLock, SwarmLock, claim, claims_of_others, placement_lock
+from deploy.apply.readiness import add_readiness_checks
 from deploy.apply.records import pin_running_services, save_records
 from deploy.apply.recovery import find_templated, track_mounts
 from deploy.apply.report import output_of, routes_output
 from deploy.console import Console
-from deploy.deployment import Deployment
+from deploy.deployment import Deployment, specs_of
 from deploy.inspect.backups import with_bucket_facts
 from deploy.inspect.covered import read_covered
 from deploy.inspect.images import look_up_tags, read_images
@@ -74,7 +75,9 @@ def main() -> None:
         specs = [*specs_to_check(plan), *(own.spec for own in plan.services.values() if own.is_new_version)]
         images = read_images((spec.template.image for spec in specs), request.registries)
         plan = with_health_checks(plan, swarm, images)
-        show(console, swarm, facts, plan, images)
+        fallback = lock.inherited or specs_of(swarm.services_of(request.name))
+        plan = add_readiness_checks(client, swarm, plan, lambda: lock.hand_over_if_asked(fallback))
+        show(client, swarm, facts, plan, images)
         plan = with_logins(client, plan, swarm.created_at)
         # The services may take that long, and then their URLs.
         seconds = 2 * request.seconds + plan.extra_seconds
@@ -95,7 +98,7 @@ def main() -> None:
             route.as_json
             for own in plan.services.values()
             for route in port_routes(own.spec)
-            if route.allows_5xx
+            if route.allows_5xx or route.allows_4xx
         ]:
             print(json.dumps({"ports": ports}))
         print(json.dumps(services))
@@ -193,7 +196,10 @@ def without_backup(plan: Plan) -> list[str]:
     )
 
 
-def show(console: Console, swarm: Swarm, facts: Facts, plan: Plan, images: Mapping[str, ImageConfig]) -> None:
+def show(
+    client: StackClient, swarm: Swarm, facts: Facts, plan: Plan, images: Mapping[str, ImageConfig]
+) -> None:
+    console = client.console
     for line in summarize(plan, swarm):
         console.say(f"plan: {line}")
     if names := without_backup(plan):
@@ -213,7 +219,7 @@ def show(console: Console, swarm: Swarm, facts: Facts, plan: Plan, images: Mappi
             f"no registry has returned {tag}; only nodes that have this image can run it"
             f" ({facts.lookups[tag].error})"
         )
-    for warning in (*plan.warnings, *outage_warnings(plan, swarm)):
+    for warning in (*plan.warnings, *outage_warnings(client.request, plan, swarm)):
         console.warn(warning.text)
     specs = specs_to_check(plan)
     for image in sorted({spec.template.image for spec in specs}):

@@ -4,7 +4,8 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 
 from model.spec import ServiceSpec
-from model.traefik import urls_with_5xx
+from model.traefik import urls_in
+from shared.service_labels import ALLOW_4XX_LABEL, ALLOW_5XX_LABEL
 
 
 @dataclass(frozen=True)
@@ -12,6 +13,7 @@ class PortRoute:
     port: int
     service: str
     allows_5xx: bool = False
+    allows_4xx: bool = False
 
     @property
     def key(self) -> str:
@@ -26,11 +28,23 @@ class PortRoute:
     @property
     def as_json(self) -> Mapping[str, object]:
         """The `PortRoute` of components/network/url-check.ts."""
-        return {"port": self.port, "service": self.service, "allows5xx": self.allows_5xx}
+        return {
+            "port": self.port,
+            "service": self.service,
+            "allows5xx": self.allows_5xx,
+            "allows4xx": self.allows_4xx,
+        }
 
 
 def port_routes(spec: ServiceSpec) -> list[PortRoute]:
-    # The label may have `http://IP:8080` or only `8080`.
-    allowed = {url.rpartition(":")[2] for url in urls_with_5xx(spec)}
+    def is_listed(number: str, label: str) -> bool:
+        # The label may have `http://IP:8080` or only `8080`.
+        return any(url.rpartition(":")[2] in ("true", number) for url in urls_in(spec, label))
+
     numbers = (port.name.removesuffix("/tcp") for port in spec.ports if port.name.endswith("/tcp"))
-    return [PortRoute(int(number), spec.name, bool({"true", number} & allowed)) for number in numbers]
+    return [
+        PortRoute(
+            int(number), spec.name, is_listed(number, ALLOW_5XX_LABEL), is_listed(number, ALLOW_4XX_LABEL)
+        )
+        for number in numbers
+    ]

@@ -39,6 +39,8 @@ ROUTE_PREFIXES = ("traefik.http.", "traefik.tcp.", "caddy")
 RESOURCES = {"NanoCPUs": "cpus", "MemoryBytes": "memory"}
 # An image ID that does not exist. Nodes never try to pull an image that is specified by ID.
 NO_IMAGE = f"sha256:{'0' * 64}"
+# The name of the health check that deploy/plan/readiness.py adds. It is a word of its command.
+READINESS_CHECK = "digitalocean-swarm-readiness"
 # No node meets this constraint. It stops a global service, which cannot be scaled.
 NO_NODE = "node.id==none"
 
@@ -172,8 +174,15 @@ class TaskTemplate:
 
     @property
     def has_health_check(self) -> bool:
+        """Whether it has one of the user's. The readiness check shows only that a server has started."""
         check = self.container.get("Healthcheck") or {}
-        return any(check.values()) and check.get("Test") != ["NONE"]
+        return any(check.values()) and check.get("Test") != ["NONE"] and not self.readiness_ports
+
+    @property
+    def readiness_ports(self) -> Sequence[int]:
+        """The ports that its readiness check waits for, if it has one."""
+        test = (self.container.get("Healthcheck") or {}).get("Test") or []
+        return [int(port) for port in test[-1].split()] if READINESS_CHECK in test else []
 
     @property
     def first_check_seconds(self) -> float:
@@ -310,6 +319,11 @@ class ServiceSpec:
     def has_health_check(self) -> bool:
         """Unlike the property of the template, this includes the HEALTHCHECK of the image."""
         return self.template.has_health_check or IMAGE_CHECK_LABEL in self.labels
+
+    @property
+    def waits_until_ready(self) -> bool:
+        """Whether a new task gets no requests until it has passed a check."""
+        return self.has_health_check or bool(self.template.readiness_ports)
 
     @property
     def may_listen(self) -> bool:

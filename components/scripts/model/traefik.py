@@ -8,7 +8,7 @@ from dataclasses import dataclass
 from typing import NamedTuple
 
 from model.spec import ServiceSpec
-from shared.service_labels import ALLOW_5XX_LABEL, ROUTE_IDS_LABEL, ROUTES_LABEL
+from shared.service_labels import ALLOW_4XX_LABEL, ALLOW_5XX_LABEL, ROUTE_IDS_LABEL, ROUTES_LABEL
 
 INGRESS_NETWORK = "zz-ingress"
 # The response header that identifies the service whose router matched the request.
@@ -63,6 +63,9 @@ class Route:
     # The token for CHECK_HEADER. Empty unless this deployment has written the route's labels.
     token: str = ""
     allows_5xx: bool = False
+    allows_4xx: bool = False
+    # Whether a middleware of the user may respond in place of the service.
+    has_middlewares: bool = False
 
     @property
     def as_json(self) -> Mapping[str, object]:
@@ -72,6 +75,7 @@ class Route:
             "service": self.service,
             "ids": self.ids,
             "allows5xx": self.allows_5xx,
+            "allows4xx": self.allows_4xx,
         }
 
     @property
@@ -81,23 +85,34 @@ class Route:
         return self.url.partition("/")[0].replace("*", "ingress-check")
 
     @property
-    def path(self) -> str:
-        return f"/{self.url.partition('/')[2]}"
+    def test_url(self) -> str:
+        return f"https://{self.host}/{self.url.partition('/')[2]}"
 
 
 def urls_of(spec: ServiceSpec) -> list[str]:
     return spec.label(ROUTES_LABEL).split()
 
 
-def urls_with_5xx(spec: ServiceSpec) -> set[str]:
-    words = spec.label(ALLOW_5XX_LABEL).lower().replace(",", " ").split()
+def urls_in(spec: ServiceSpec, label: str) -> set[str]:
+    words = spec.label(label).lower().replace(",", " ").split()
     return {word.removeprefix("https://").rstrip("/") for word in words}
 
 
 def routes_of(spec: ServiceSpec, token: str = "") -> list[Route]:
     ids = tuple(spec.label(ROUTE_IDS_LABEL).split())
-    allowed = urls_with_5xx(spec)
-    return [Route(url, spec.name, ids, token, bool({"true", url.lower()} & allowed)) for url in urls_of(spec)]
+    return [
+        Route(
+            url,
+            spec.name,
+            ids,
+            token,
+            allows_5xx=bool({"true", url.lower()} & urls_in(spec, ALLOW_5XX_LABEL)),
+            allows_4xx=bool({"true", url.lower()} & urls_in(spec, ALLOW_4XX_LABEL)),
+            # The first one sets ID_HEADER.
+            has_middlewares="," in option(options_of_router(spec, url), "middlewares"),
+        )
+        for url in urls_of(spec)
+    ]
 
 
 def router_of(url: str) -> Name:
@@ -105,11 +120,19 @@ def router_of(url: str) -> Name:
     return Name(HTTP_ROUTER, url.replace("*", "").replace(".", "_").replace("/", "__"))
 
 
+def options_of_router(spec: ServiceSpec, url: str) -> Mapping[str, str]:
+    objects = objects_of(spec)
+    return objects.get(router_of(url).scoped_to(spec.name)) or objects.get(router_of(url), {})
+
+
+def routed_ports(spec: ServiceSpec) -> list[int]:
+    return sorted({port_of(spec, url) for url in urls_of(spec)} - {0})
+
+
 def port_of(spec: ServiceSpec, url: str) -> int:
     """Returns the container's port to which the proxy sends the requests for a URL, or 0 if it is unknown."""
-    objects, name = objects_of(spec), router_of(url)
-    router = objects.get(name.scoped_to(spec.name)) or objects.get(name, {})
-    service = objects.get(Name("http.services", option(router, "service")), {})
+    router = options_of_router(spec, url)
+    service = objects_of(spec).get(Name("http.services", option(router, "service")), {})
     port = option(service, "loadbalancer.server.port")
     return int(port) if port.isdecimal() else 0
 

@@ -34,6 +34,12 @@ def list_releases(who: str) -> list[Json]:
     ]
 
 
+def required_pages(who: str) -> set[str]:
+    """Returns the URLs at which 400, 403 or 404 is an error."""
+    live = (label_of(configs[-1]) for configs in record_configs(who).values())
+    return {url for label in live for url, is_required in label.get("pages", {}).items() if is_required}
+
+
 def of_last_versions(configs: Sequence[Json], key: str) -> list[Json]:
     """Returns a stack's last records, and the newest record of each of its last versions. key: the field of
     the label that tells versions apart. The records of version 0.8.0 have only their images."""

@@ -24,6 +24,8 @@ class Summary:
     held: Optional[Sequence[str]] = None
     # The services that may be applications, and still run a later version.
     partial: Sequence[str] = ()
+    # The URLs that have shown a page, each with whether 400, 403 or 404 is an error there, or a warning.
+    pages: Mapping[str, bool] = field(default_factory=dict)
 
     @property
     def original(self) -> int:
@@ -49,6 +51,7 @@ class Settings:
     address: str
     http_ranges: Sequence[Sequence[int]]
     setting_prefix: str
+    readiness_check: bool = False
 
 
 @dataclass(frozen=True)
@@ -156,3 +159,5 @@ class Attempt:
     working_urls: frozenset[str] = frozenset()
     # `SERVICE:HASH:PATH` for some files of an image that are not live, because a volume hides them.
     hidden_files: frozenset[str] = frozenset()
+    # The addresses of localhost in the sites' scripts of which a deployment has warned.
+    local_addresses: frozenset[str] = frozenset()

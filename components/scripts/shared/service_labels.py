@@ -59,6 +59,8 @@ ROUTE_IDS_LABEL = "digitalocean-swarm.route-ids"
 UNAVAILABLE_LABEL = "digitalocean-swarm.unavailable"
 # Set by users: the URLs of the service that may respond with a 5xx status, separated by commas, or `true`.
 ALLOW_5XX_LABEL = "digitalocean-swarm.allow-5xx"
+# The same for URLs that had a page, and may respond with 400, 403 or 404 now.
+ALLOW_4XX_LABEL = "digitalocean-swarm.allow-4xx"
 
 # On a config or secret: its key in the compose file.
 CONTENT_KEY_LABEL = "digitalocean-swarm.version-of"

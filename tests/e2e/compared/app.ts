@@ -35,3 +35,6 @@ export async function assertStatus(stack: DirectStack, service: string, status: 
     new RegExp(`HTTP/... ${status}`),
   );
 }
+
+/** The input of a deployment with `readinessCheck`. */
+export const READY = { readiness_check: true };

@@ -95,7 +95,9 @@ export async function slowDependency(stack: DirectStack): Promise<void> {
 export async function busyWorker(stack: DirectStack): Promise<void> {
   const script = 'trap "sleep 15; exit" TERM; while sleep 1; do :; done';
   const release = (V: number, more: object = {}) =>
-    stack.deploy({ services: { a: shell(script, { stop_signal: undefined, environment: { V }, ...more }) } });
+    stack.deploy({
+      services: { a: shell(script, { init: true, stop_signal: undefined, environment: { V }, ...more }) },
+    });
   const advised = { stop_grace_period: "2m" };
   await release(1);
   assert.match(

@@ -3,7 +3,7 @@ import * as assert from "node:assert/strict";
 
 import { deployDirectly, type DirectStack } from "../direct-stack";
 import { onNode, shell } from "../workloads";
-import { assertStatus, forwardingTo, limit, routed, serving, servingFrom } from "./app";
+import { assertStatus, forwardingTo, limit, READY, routed, serving, servingFrom } from "./app";
 
 export async function serverError(stack: DirectStack, place: object = {}): Promise<void> {
   const file = (script: string, more: object = {}) => ({
@@ -112,4 +112,50 @@ export async function errorAtPort(stack: DirectStack): Promise<void> {
   assert.match(`${code} ${stderr}`, /^1 [^]*responds with 500, as it has since an earlier release/);
   await stack.deploy(file(200), args);
   await stack.world.onControl(`docker service rm ${stack.name}_a`);
+}
+
+/** The home page sets a cookie, and redirects to a login that needs it. */
+const behindLogin = (status: number) => `
+  mkdir -p /site/cgi-bin
+  echo '#!/bin/sh
+  [ "$HTTP_COOKIE" ] && status=${status} || status=302
+  printf "Status: $status X\\r\\nLocation: /cgi-bin/index.cgi\\r\\nSet-Cookie: a=1\\r\\nContent-Type: text/html\\r\\n\\r\\n"
+  echo "<script src=/gone.js></script>"' >/site/cgi-bin/index.cgi
+  chmod +x /site/cgi-bin/index.cgi; exec httpd -f -p 8000 -h /site`;
+
+export async function brokenPages(stack: DirectStack): Promise<void> {
+  const file = (status: number, labels: object = {}) => ({
+    services: { a: shell(behindLogin(status), { ...routed(stack), deploy: { labels } }) },
+  });
+  const first = await stack.deploy(file(200), READY);
+  for (const [status, error] of [
+    [500, /redirects to \S+, which responds with 500, but it worked[^]*update_config.monitor/],
+    [302, /redirects in a loop, but it worked/],
+    [403, /responds with 403, but it worked[^]*allow-4xx/],
+  ] as const)
+    assert.match(await stack.fails(file(status), READY), error);
+  assert.match(first, /warning: \S+ loads \S+gone.js, which responds with 404/);
+
+  assert.match(await stack.deploy(file(404)), /warning: .*404, but it showed a page before/);
+  await stack.deploy(file(200), READY);
+  assert.doesNotMatch(
+    await stack.deploy(file(404, { "digitalocean-swarm.allow-4xx": "true" }), READY),
+    /warning/,
+  );
+}
+
+export async function addressFilter(stack: DirectStack): Promise<void> {
+  const release = (middleware?: string) => {
+    const labels = middleware && [
+      `traefik.http.routers.${stack.name}_example_org.middlewares=guard`,
+      `traefik.http.middlewares.guard.${middleware}`,
+    ];
+    return stack.deploy(
+      { services: { a: shell(serving(200), { ...routed(stack), deploy: { labels } }) } },
+      READY,
+    );
+  };
+  await release();
+  for (const middleware of ["ipallowlist.sourcerange=192.0.2.0/24", "ratelimit.average=1"])
+    assert.doesNotMatch(await release(middleware), /warning/);
 }

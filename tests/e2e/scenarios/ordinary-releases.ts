@@ -5,7 +5,9 @@ import { ask } from "../account-api";
 import { sleeper } from "../app-stack";
 import { run } from "../commands";
 import { assertStatus, limit, routed, serving } from "../compared/app";
+import * as causes from "../compared/causes";
 import * as images from "../compared/images";
+import * as ready from "../compared/readiness";
 import { hangingReleases, layouts, pushLayoutImages } from "../compared/rollbacks";
 import * as tasks from "../compared/tasks";
 import * as urls from "../compared/urls";
@@ -64,6 +66,7 @@ export async function ordinaryReleases(world: World, outside: Outside): Promise<
     error: urls.serverError,
     silent: tasks.silentBackend,
     hanging: withGallery(({ stack, site }) => hangingReleases(stack, site)),
+    ready: withGallery(({ stack, site }) => ready.oldTaskServes(stack, site)),
     undone: commandRollsBack,
     "new-volume": lateVolume,
   };
@@ -73,6 +76,17 @@ export async function ordinaryReleases(world: World, outside: Outside): Promise<
 /** Runs further cases on the same cluster, in which a release is compared with the one before it. */
 export async function comparedReleases(world: World, outside: Outside): Promise<void> {
   await runAndRemove(world, {
+    "slow-start": ready.slowServer,
+    "no-shell": ready.imageWithoutShell,
+    writers: ready.oneWriter,
+    "open-port": ready.portBeforeApplication,
+    pages: urls.brokenPages,
+    filtered: urls.addressFilter,
+    twins: causes.crashOfBoth,
+    dying: causes.crashBeforeListening,
+    unhealthy: causes.cleanExitAfterHealthCheck,
+    memory: causes.lackOfMemory,
+    recycling: causes.recyclingWorker,
     stopped: urls.stoppedBackend,
     code: urls.codeInVolume,
     allowed: urls.allowedError,
@@ -155,11 +169,15 @@ async function commandRollsBack(stack: DirectStack): Promise<void> {
   await assertStatus(stack, "web", 200);
 }
 
-/** As process 1, `sleep` ignores SIGTERM. */
+/** Like Node.js, the program catches SIGTERM only to raise it again, which process 1 ignores. */
 async function ignoredSignal(stack: DirectStack): Promise<void> {
   const release = (version: number) => {
     const service = (more: object) =>
-      sleeper({ stop_signal: undefined, environment: { VERSION: version }, ...more });
+      shell(`trap 'trap - TERM; kill $$' TERM; while sleep 1; do :; done`, {
+        stop_signal: undefined,
+        environment: { VERSION: version },
+        ...more,
+      });
     const services = {
       ignoring: service({}),
       advised: service({ init: true }),
@@ -171,7 +189,8 @@ async function ignoredSignal(stack: DirectStack): Promise<void> {
   await release(1);
   const log = await release(2);
   assert.deepEqual(log.match(/(?<=an old task of )\S+/g), ["signals_ignoring"]);
-  assert.match(log, /note: .* did not exit on SIGTERM, .* 10 s .*`init: true`/);
+  assert.match(log, /warning: .* killed 10 s after SIGTERM. Give the service `init: true`/);
+  assert.doesNotMatch(log, /stop_grace_period/);
 }
 
 /** Saves a stack whose database passes its health check while its init script still runs. */

@@ -40,7 +40,7 @@ export function codeFolderOf(service: ServiceView): CodeFolder | undefined {
   return { service, folder: build.context, target };
 }
 
-const writableTargetsOf = ({ declared }: ServiceView): string[] =>
+export const writableTargetsOf = ({ declared }: ServiceView): string[] =>
   (declared.volumes ?? [])
     .filter(
       ({ source, target = "", read_only }) =>
@@ -150,6 +150,13 @@ function* unkeptSqlite(service: ServiceView, draft: Draft): Generator<Finding> {
     what: `seems to use SQLite (${source}), whose DATA IS LOST at each release${unless}`,
     todo: `${unless ? "If it is elsewhere, have" : "Have"} the application keep the database in a folder of its own, and mount a named volume there`,
   };
+}
+
+/** Unlike the warning, this also counts SQLite beside a database server, as for a cache or a queue. */
+export function mayUseSqlite(service: ServiceView, draft: Draft): boolean {
+  const folder = codeFolderOf(service)?.folder;
+  const traces = folder ? [...databasesIn(folder), ...codeWith(folder, LOADS_SQLITE)] : [];
+  return traces.length > 0 || sqliteOf(service, draft) !== undefined;
 }
 
 /** Returns what shows that a service uses SQLite, and the database's path in the container if that is known. */

@@ -9,7 +9,7 @@ from typing import Optional
 
 from client.update import update_service
 from deploy.apply.monitor import Health, Monitor
-from deploy.plan.operations import ServicePlan
+from deploy.plan.operations import Action, ServicePlan
 from model.health import MOST_REJECTIONS, NO_NODE_SECONDS, most_of_one_replica
 from model.service import Lifecycle, Service, State, Task, UpdateState
 from model.swarm import Availability, Node
@@ -49,6 +49,8 @@ class Blame(Enum):
     """Whether a task's exit is its own service's fault. A task may also exit because it needs another
     service, such as a database that is restarting."""
 
+    # The task crashed while nothing that it may need was changing.
+    CERTAIN = auto()
     OWN = auto()
     # The task exited while another service was restarting. The exit does not fail an update, but counts
     # towards a crash loop.
@@ -80,7 +82,7 @@ class FailureDetector:
         failures = self.failures(pending, early)
         for name in [] if failures else pending:
             if self.may_resume(name, pending, early):
-                say(f"resumes the update of {name}, whose task exited because of another service or Docker")
+                say(f"resumes the update of {name}, whose task has exited without a failure of its own")
                 update_service(self.monitor.who, name, lambda _: self.monitor.watched[name].spec)
         return failures
 
@@ -113,13 +115,33 @@ class FailureDetector:
         watched = self.monitor.watched
         starting = {name for name in pending if not watched[name].exits}
         for name in (name for name in pending if watched[name].exits):
+            for task in self.monitor.unexpected_exits(name):
+                if self.monitor.is_clean_exit_of_worker(name, task):
+                    # Its next task may find more to do.
+                    self.blame.setdefault(task.id, Blame.DOUBTFUL)
+                elif task.id not in self.blame and self.is_certain(name, task, pending, early):
+                    self.blame[task.id] = Blame.CERTAIN
+            if Blame.CERTAIN in map(self.blame.get, watched[name].exits):
+                continue
+
             if self.is_down_too_long(name, starting):
                 self.blame.update(dict.fromkeys(watched[name].exits.keys() - self.blame.keys(), Blame.OWN))
             elif name in early or starting:
                 self.blame.update(dict.fromkeys(watched[name].exits, Blame.EXCUSED))
-            blame = Blame.DOUBTFUL if self.is_another_restarting(name, pending) else Blame.OWN
+            blame = Blame.DOUBTFUL if self.restarting_beside(name, pending) else Blame.OWN
             for task_id in watched[name].exits:
                 self.blame.setdefault(task_id, blame)
+
+    def is_certain(self, name: str, task: Task, pending: Sequence[str], early: Collection[str]) -> bool:
+        watched = self.monitor.watched[name]
+        plan = watched.plan
+        has_crashed = task.state is State.FAILED and task.has_container and not task.is_cancelled
+        is_update = plan.action is Action.RESTART and watched.lifecycle is not Lifecycle.ONE_OFF
+        if not (has_crashed and is_update) or plan.may_need is None:
+            return False
+        if name in early and not plan.may_need <= self.monitor.watched.keys():
+            return False
+        return not plan.may_need & self.restarting_beside(name, pending)
 
     def is_down_too_long(self, name: str, starting: set[str]) -> bool:
         """Returns whether a site's further exits count as its own failures, whatever else is starting."""
@@ -145,7 +167,7 @@ class FailureDetector:
         is_behind = name in front.behind or may_be_named
         return is_behind and not backend.spec.starts_first
 
-    def is_another_restarting(self, name: str, pending: Collection[str]) -> bool:
+    def restarting_beside(self, name: str, pending: Collection[str]) -> set[str]:
         seconds = (
             DEPENDENCY_SECONDS if self.monitor.watched[name].plan.has_changing_dependency else WARM_UP_SECONDS
         )
@@ -162,7 +184,7 @@ class FailureDetector:
         changed = (
             other for other, watched in self.monitor.watched.items() if watched.plan.action.changes_tasks
         )
-        return any(may_not_serve(other) for other in changed if other != name)
+        return {other for other in changed if other != name and may_not_serve(other)}
 
     def track_stuck_tasks(self, pending: Sequence[str], early: Collection[str]) -> None:
         services = [self.monitor.services[name] for name in pending]
@@ -189,6 +211,8 @@ class FailureDetector:
         exits = self.monitor.unexpected_exits(name)
         if watched.plan.runs_once and any(task.state is State.FAILED for task in exits):
             return Reason.ONE_OFF_FAILED
+        if any(self.blame.get(task.id) is Blame.CERTAIN for task in exits):
+            return Reason.UPDATE_FAILED
         is_halted = service.update.is_paused or service.spec != watched.spec
         is_own = any(self.blame[task.id] is Blame.OWN for task in exits)
         if is_halted and is_own and watched.lifecycle is not Lifecycle.ONE_OFF:
@@ -232,7 +256,9 @@ class FailureDetector:
         is_rolled_back = service.spec != watched.spec and service.update is UpdateState.ROLLBACK_COMPLETED
         if not is_rolled_back and not service.update.is_paused:
             return False
+        if self.monitor.only_restarts_itself(name):
+            return True
         new = [task for task in service.replicas if service.spec == watched.spec and service.is_current(task)]
         if new:
             return all(self.monitor.is_steady(service, task, watched.lifecycle) for task in new)
-        return name not in early and not self.is_another_restarting(name, pending)
+        return name not in early and not self.restarting_beside(name, pending)

@@ -6,10 +6,10 @@ from dataclasses import dataclass, field
 from enum import Enum, auto
 from typing import Optional
 
-from client.containers import container_of
 from client.inspect import poll_stack
+from client.logs import task_log
 from deploy.apply.ports import PortMonitor, PortProblem
-from deploy.inspect.health import runs_init_scripts
+from deploy.inspect.health import Ending, ending_of, runs_init_scripts
 from deploy.plan.operations import Action, Role, ServicePlan
 from model.health import OUTLIVE_FACTOR, RECOVERY_SECONDS, STEADY_SECONDS, is_failing
 from model.service import Lifecycle, Service, State, Task, UpdateState
@@ -20,6 +20,8 @@ SHORTEST_PAUSE, LONGEST_PAUSE, PAUSE_FACTOR = 0.1, 1.0, 4
 # How long to wait for the swarm to begin an update that changes no container setting, such as a change of a
 # published port.
 BEGIN_SECONDS = 2
+# A worker that exits sooner has not begun to work.
+IMMEDIATE_SECONDS = 1.5
 SINCE_BEFORE = float("-inf")
 
 
@@ -62,6 +64,8 @@ class Watched:
     # The service's tasks that have exited during the deployment. They are collected here because the swarm
     # retains only the last few.
     exits: dict[str, Task] = field(default_factory=dict)
+    # Whether it is a worker that has run for a while, and has then exited with 0 to be restarted.
+    restarts_itself: bool = False
 
 
 class Monitor:
@@ -78,8 +82,11 @@ class Monitor:
         # For how many seconds each task that has exited was seen running, keyed by task ID.
         self.lifetimes: dict[str, float] = {}
         self.ports = PortMonitor()
-        # The IDs of the old tasks that are known to ignore their stop signal.
-        self.ignoring_signal: set[str] = set()
+        # By task ID. They are read at once, because the swarm deletes all but the last few containers.
+        self.endings: dict[str, Ending] = {}
+        self.first_logs: dict[str, Sequence[str]] = {}
+        # The tasks that were seen stopping, by the name of their service and their ID.
+        self.stopped: dict[str, dict[str, Task]] = {}
         # The times at which each task was first and last seen stopping, keyed by task ID.
         self.seen_stopping: dict[str, tuple[float, float]] = {}
         # Pairs of a node ID and a volume or path that a container has mounted on that node.
@@ -117,6 +124,8 @@ class Monitor:
         for task in self.stopping(self.tasks()):
             first, _ = self.seen_stopping.get(task.id, (now, now))
             self.seen_stopping[task.id] = (first, now)
+        for name, service in self.services.items():
+            self.stopped.setdefault(name, {}).update({task.id: task for task in self.stopping(service.tasks)})
         for task in self.tasks():
             if task.state is State.RUNNING:
                 self.running_since.setdefault(task.id, now)
@@ -136,6 +145,7 @@ class Monitor:
         # A cancelled task matters only if the swarm does not replace it.
         exits = (task for task in exits if not task.is_cancelled or task in service.stopped_replicas)
         watched.exits.update({task.id: task for task in exits})
+        self.observe_exits(service, watched)
         if watched.lifecycle is Lifecycle.UNDECIDED:
             running = (task for task in service.tasks if task.is_running and service.is_current(task))
             if any(task.template.has_health_check for task in running):
@@ -148,13 +158,34 @@ class Monitor:
         if watched.healthy_since is None and self.health(service.name).is_final:
             watched.healthy_since = time.monotonic()
 
-    def observe_signal_handlers(self, names: Iterable[str]) -> None:
-        """Call this before the services' tasks are stopped, because a handler may remove itself."""
-        for name in self.services.keys() & set(names):
-            containers = {task.id: container_of(task) for task in self.services[name].live_tasks}
-            self.ignoring_signal |= {
-                key for key, container in containers.items() if container and container.ignores_stop_signal()
-            }
+    def observe_exits(self, service: Service, watched: Watched) -> None:
+        for task in watched.exits.values():
+            if task.id not in self.endings:
+                ending = self.endings[task.id] = ending_of(task) if task.has_container else Ending()
+                seconds = self.lifetimes.get(task.id, 0) if ending.seconds is None else ending.seconds
+                if seconds >= IMMEDIATE_SECONDS and self.is_clean_exit_of_worker(service.name, task):
+                    watched.restarts_itself = True
+
+        for task in self.unexpected_exits(service.name)[:1]:
+            if task.id not in self.first_logs and not watched.plan.was_failing:
+                self.first_logs[task.id] = task_log(task)
+
+    def is_clean_exit_of_worker(self, name: str, task: Task) -> bool:
+        service = self.services[name]
+        watched = self.watched[name]
+        plan = watched.plan
+        may_be_one_off = plan.may_be_one_off or service.may_exit or watched.lifecycle is Lifecycle.ONE_OFF
+        # The swarm would undo the update at each such exit.
+        is_undone = watched.spec.update_config.get("FailureAction") == "rollback"
+        if may_be_one_off or is_undone or plan.must_listen or watched.spec.has_clients:
+            return False
+        return task.state is State.COMPLETE and service.is_current(task) and not self.is_unhealthy(task)
+
+    def is_unhealthy(self, task: Task) -> bool:
+        return task.is_unhealthy or self.endings.get(task.id, Ending()).was_unhealthy
+
+    def only_restarts_itself(self, name: str) -> bool:
+        return name in self.watched and self.watched[name].restarts_itself and not self.unexpected_exits(name)
 
     def watch(self, plans: Iterable[ServicePlan]) -> None:
         """Starts monitoring the services that were created or updated since the last poll."""
@@ -179,6 +210,9 @@ class Monitor:
             return Health.REMOVED
         watched = self.watched.get(name)
         lifecycle = watched.lifecycle if watched else service.lifecycle
+        is_updated = service.update.is_over and all(map(service.is_current, service.replicas))
+        if is_updated and self.only_restarts_itself(name):
+            return Health.HEALTHY
         if not service.is_started(lifecycle) or (
             watched and (watched.is_initializing or self.has_old_tasks(service, watched))
         ):
@@ -252,4 +286,6 @@ class Monitor:
         service, watched = self.services[name], self.watched[name]
         may_exit = service.may_exit and watched.lifecycle is not Lifecycle.SERVER
         exits = (task for task in watched.exits.values() if service.is_current(task, watched.spec))
+        if watched.restarts_itself:
+            exits = (task for task in exits if not self.is_clean_exit_of_worker(name, task))
         return [task for task in exits if task.has_failed or not may_exit]

@@ -24,13 +24,22 @@ def half_initialized(monitor: Monitor, plan: Plan) -> Iterator[str]:
     for name, watched in sorted(monitor.watched.items()):
         task = next((task for task in watched.exits.values() if task.has_container), None)
         if task and watched.plan.role is Role.DATABASE:
-            why = "its health check failed" if task.is_unhealthy else task.error or "status 0"
+            why = "its health check failed" if monitor.is_unhealthy(task) else task.error or "status 0"
             for volume in sorted(watched.spec.data & new):
                 yield (
                     f"{name} has exited during its first start ({why}), so {volume} may be half initialized."
                     f" If so, and you need nothing in it, fix that cause, deploy without {name}, and run"
                     f" `digitalocean-swarm volumes remove {shlex.quote(volume)}`"
                 )
+
+
+def restarting_workers(monitor: Monitor) -> Iterator[str]:
+    for name, watched in sorted(monitor.watched.items()):
+        if watched.restarts_itself and watched.plan.has_changed:
+            yield (
+                f"{name} has exited with status 0, and is restarted. That suits a worker with a limit of"
+                f" jobs. Otherwise `digitalocean-swarm logs {name}` may show why"
+            )
 
 
 def undecided(monitor: Monitor) -> Iterator[str]:

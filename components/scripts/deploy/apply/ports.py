@@ -10,7 +10,7 @@ from deploy.inspect.health import runs_init_scripts
 from deploy.plan.operations import ServicePlan
 from model.service import Service, Task
 from model.sockets import Socket, open_ports, wrongly_bound
-from model.traefik import INGRESS_NETWORK, port_of, urls_of
+from model.traefik import INGRESS_NETWORK, routed_ports, urls_of
 
 # Some programs run a temporary server on another address while they set themselves up.
 WRONG_ADDRESS_SECONDS = 15
@@ -40,6 +40,8 @@ class PortMonitor:
         self.ready: set[str] = set()
         # By service name: a routed port that is bound only to the task's address in the proxy's network.
         self.single_addresses: dict[str, Socket] = {}
+        # By service name: says that a task listens, but not on the port of its route.
+        self.other_ports: dict[str, str] = {}
         # By service name and task ID.
         self.problems: dict[str, dict[str, PortProblem]] = {}
 
@@ -62,24 +64,25 @@ class PortMonitor:
         problems = self.problems[service.name] = {}
         for task in service.live_tasks:
             if task.has_process and task.id not in self.ready and service.is_current(task):
-                problem = self.problem_in(task, plan)
+                problem = self.problem_in(task, plan, earlier.get(task.id))
                 if problem:
                     known = earlier.get(task.id, problem)
                     problems[task.id] = (
                         replace(problem, since=known.since) if known.socket == problem.socket else problem
                     )
 
-    def problem_in(self, task: Task, plan: ServicePlan) -> Optional[PortProblem]:
+    def problem_in(self, task: Task, plan: ServicePlan, last: Optional[PortProblem]) -> Optional[PortProblem]:
         container = container_of(task)
         sockets = container.sockets() if container else None
         if container is None or sockets is None:
-            return None
+            # It may have just crashed, which the swarm reports a moment later.
+            return last and replace(last, task=task)
 
-        routed = {port_of(plan.spec, url) for url in urls_of(plan.spec)} - {0}
+        routed = set(routed_ports(plan.spec))
         address = container.addresses.get(INGRESS_NETWORK)
         socket = wrongly_bound(sockets, sorted(routed), address) if address else None
         # Until its health check has passed, a server on the loopback address may be a temporary one.
-        if socket and (task.is_running or not socket.address.is_loopback):
+        if socket and (task.is_running or not container.has_health_check or not socket.address.is_loopback):
             return PortProblem(task, socket, time.monotonic())
 
         if address and not socket and (single := wrongly_bound(sockets, sorted(routed), "")):
@@ -87,6 +90,12 @@ class PortMonitor:
         ports = open_ports(sockets)
         if ports and routed <= set(ports):
             self.ready.add(task.id)
+            self.other_ports.pop(plan.name, None)
+        elif ports:
+            found = ", ".join(map(str, ports))
+            self.other_ports[plan.name] = (
+                f"it listens on {found}, not on the {min(routed - set(ports))} of its `x-ports`"
+            )
         is_silent = plan.must_listen and not ports and not container.has_health_check
         return PortProblem(task, None, time.monotonic()) if is_silent else None
 

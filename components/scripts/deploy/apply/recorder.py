@@ -33,6 +33,7 @@ class Recorder:
         self.facts = facts
         self.plan = plan
         self.live = facts.live
+        self.pages = facts.live.summary.pages if facts.live else {}
         self.with_earlier_file = client.request
         # What the last deployment has shown may have become a secret.
         self.request = replace(client.request, shown=client.request.shown[:1])
@@ -94,7 +95,10 @@ class Recorder:
             proven = {name for name, service in self.plan.services.items() if service.has_changed}
             self.attempt.replace(unproven=self.facts.unproven.difference(proven, self.plan.removals))
 
-    def record_live(self, services: Mapping[str, Service], listening: Mapping[str, bool]) -> None:
+    def record_live(
+        self, services: Mapping[str, Service], listening: Mapping[str, bool], pages: Mapping[str, bool]
+    ) -> None:
+        self.pages = pages
         with self.warning_on_failure():
             if self.plan.record:
                 self.write(self.plan.record)
@@ -167,6 +171,7 @@ class Recorder:
         # The ingress is a part of the cluster, and has no releases.
         if any(service.spec.label(INGRESS_LABEL) for service in self.plan.services.values()):
             return
+        record = replace(record, summary=replace(record.summary, pages=self.pages))
         write_release(self.console.who, self.request.name, record)
         self.live = record
         if self.plan.kind is Kind.UP:

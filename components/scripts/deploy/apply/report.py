@@ -3,29 +3,28 @@
 import re
 import time
 from collections.abc import Collection, Iterator, Mapping, Sequence
-from itertools import takewhile
+from itertools import groupby
 from typing import Optional
 
 from checks.tasks import IF_ON_PURPOSE
-from client.logs import MESSAGE, excerpt, log_tail
+from client.logs import task_log, without_frames
 from deploy.apply.failures import MOST_EXITS, Failure, Reason
 from deploy.apply.monitor import Monitor
 from deploy.apply.ports import describe, how_to_bind
+from deploy.apply.slow_stops import KILLED
 from deploy.console import Console
-from deploy.inspect.health import health_check_of, pull_error
+from deploy.inspect.health import Ending, health_check_of, pull_error
 from deploy.plan.pre_start import has_run_other_steps
 from images import PREFIX
 from model.health import STEADY_SECONDS
 from model.service import Lifecycle, Service, State, Task, UpdateState
 from model.traefik import Route, urls_of
-from shared.service_labels import PRE_START_LABEL
+from shared.service_labels import LISTENS_LABEL, PRE_START_LABEL
 
 LOG_LINES, LONGEST_LINE = 10, 500
 QUOTE = "  | "
 # How many lines of an error stay on the screen above the outputs and the summary that Pulumi prints.
 VISIBLE_LINES = 8
-# How many lines are searched for the message above a stack trace.
-SEARCHED_LINES = 500
 # After this long in one state, the progress says what a task waits for.
 SLOW_SECONDS = 10
 INITIALIZING = "it is still running its init scripts"
@@ -48,11 +47,13 @@ STATES = {
     State.RUNNING: "it has not run for long enough",
     State.COMPLETE: "its command exits with status 0; if it is a one-off, give it `restart: on-failure`",
 }
+NOT_READY = "it does not respond on the port of its `x-ports` yet"
+MORE_MEMORY = "Raise its memory limit, or use a larger droplet"
 SERVER_EXITS = "it is a server, and its command exits with status 0"
 
 
 def explain(console: Console, monitor: Monitor, failures: Sequence[Failure], seconds: int) -> list[str]:
-    """Describes each failure, with the swarm's reason and the last log lines of the most relevant task."""
+    """Describes each failure, with the swarm's reason and the log of the most relevant task."""
     lines, limit = [], console.setting("timeoutSeconds")
     for failure in failures:
         name = failure.service
@@ -64,7 +65,7 @@ def explain(console: Console, monitor: Monitor, failures: Sequence[Failure], sec
         lines.append(
             f"{line}: {reason_of_task(monitor, name, task) if task else reason_of_service(monitor, name)}"
         )
-        if task and task.is_unhealthy and failure.reason is not Reason.WRONG_ADDRESS:
+        if task and monitor.is_unhealthy(task) and failure.reason is not Reason.WRONG_ADDRESS:
             lines += describe_health_check(console, monitor, task)
         if task and task.lacks_its_image:
             lines.append(f"  {explain_pull(console, monitor, task)}")
@@ -73,16 +74,17 @@ def explain(console: Console, monitor: Monitor, failures: Sequence[Failure], sec
                 "  Lower `deploy.resources.reservations`, or add a node. If other services of the stack have"
                 " taken its room, let them depend on it."
             )
-        log = log_of(console, task) if task else []
-        lines += ["  Its log ends with:", *log] if log and task and task.is_unhealthy else log
+        log = logs_of_failure(console, monitor, name, task) if task else []
+        lines += ["  Its log:", *log] if log and task and monitor.is_unhealthy(task) else log
         lines += explain_exec_format([task.error, *log]) if task else []
-        if task and task.is_unhealthy and task.has_failed:
+        if task and monitor.is_unhealthy(task) and task.has_exited:
             lines.append(
                 "  If it only needs longer to start, raise the health check's `start_period`, or run its"
                 " migration in `pre_start`."
             )
         if (problem := monitor.port_problem(name)) and problem.task == task:
-            if_slow = f"If it needs longer to start, raise `{limit}`. {IF_ON_PURPOSE}."
+            if_slow = f"If it needs longer to start, raise `{limit}`."
+            if_slow += "" if urls_of(monitor.watched[name].spec) else f" {IF_ON_PURPOSE}."
             lines.append(f"  {how_to_bind(problem.socket) if problem.socket else if_slow}")
     return lines
 
@@ -97,9 +99,20 @@ def explain_exec_format(output: Sequence[str]) -> list[str]:
     ]
 
 
-def log_of(console: Console, task: Task) -> list[str]:
-    tail = log_tail(task.id, SEARCHED_LINES) if task.has_container else b""
-    return quoted(console, excerpt(tail.decode(errors="replace").splitlines(), LOG_LINES))
+def log_of(console: Console, monitor: Monitor, task: Task) -> list[str]:
+    return quoted(console, monitor.first_logs.get(task.id) or task_log(task))
+
+
+def logs_of_failure(console: Console, monitor: Monitor, name: str, task: Task) -> list[str]:
+    """Begins with the first task that failed, because a later one may fail only on what that one has left."""
+    first = next(iter(monitor.unexpected_exits(name)), task)
+    log = log_of(console, monitor, task)
+    first_log = log if first.id == task.id else log_of(console, monitor, first)
+    # Times and IDs differ in each run.
+    texts = {re.sub(r"\w*\d\w*", "", "".join(lines)) for lines in (first_log, log) if lines}
+    if len(texts) < 2:
+        return first_log or log
+    return ["  The first task that failed:", *first_log, "  The last one:", *log]
 
 
 def remark_if_slow(monitor: Monitor, name: str) -> str:
@@ -107,8 +120,12 @@ def remark_if_slow(monitor: Monitor, name: str) -> str:
     if name in monitor.watched and monitor.watched[name].is_initializing:
         return f" ({INITIALIZING})"
     problem = monitor.port_problem(name)
+    if name in monitor.ports.other_ports and not problem:
+        return f" ({monitor.ports.other_ports[name]})"
     if problem and (problem.socket or time.monotonic() - problem.since > SLOW_SECONDS):
-        return f" ({describe(problem)})"
+        is_routed = urls_of(monitor.watched[name].spec)
+        label = "" if is_routed else f'; if that is intended, give it the label `{LISTENS_LABEL}: "false"`'
+        return f" ({describe(problem)}{label})"
     if (
         name in monitor.watched.keys() & monitor.services.keys()
         and (seconds := monitor.outliving_seconds(name)) > STEADY_SECONDS
@@ -116,8 +133,14 @@ def remark_if_slow(monitor: Monitor, name: str) -> str:
         return f" (a task has exited, so its replacement must run for {seconds:.0f} s)"
     for task in monitor.services[name].waiting_tasks if name in monitor.services else []:
         if task.state in STATES and monitor.swarm.now - task.state_since > SLOW_SECONDS:
-            return f" ({STATES[task.state]})"
+            return f" ({state_of(task)})"
     return ""
+
+
+def state_of(task: Task) -> str:
+    if task.state is State.STARTING and task.template.readiness_ports:
+        return NOT_READY
+    return STATES.get(task.state, f"a task is {task.state.value}")
 
 
 def explain_pull(console: Console, monitor: Monitor, task: Task) -> str:
@@ -186,13 +209,20 @@ def most_relevant_task(monitor: Monitor, failure: Failure) -> Optional[Task]:
 
 
 def reason_of_task(monitor: Monitor, name: str, task: Task) -> str:
+    if monitor.endings.get(task.id, Ending()).ran_out_of_memory:
+        return f"it ran out of memory. {MORE_MEMORY}"
+    if task.has_exited and monitor.is_unhealthy(task):
+        return task.error if task.is_unhealthy else "its health check has failed"
+    if task.has_failed and task.exit_code == KILLED:
+        return f"{task.error}, which usually means a lack of memory. {MORE_MEMORY}"
     if task.state is State.COMPLETE and monitor.watched[name].lifecycle is Lifecycle.SERVER:
         return SERVER_EXITS
     if monitor.watched[name].is_initializing and task.is_running:
         return INITIALIZING
     if (problem := monitor.port_problem(name)) and problem.task == task:
         return describe(problem)
-    return task.error or STATES.get(task.state, f"a task is {task.state.value}")
+    other_ports = monitor.ports.other_ports.get(name) if task.has_process else ""
+    return task.error or other_ports or state_of(task)
 
 
 def reason_of_service(monitor: Monitor, name: str) -> str:
@@ -229,11 +259,12 @@ def running_now(services: Mapping[str, Service]) -> Iterator[str]:
 
 
 def cause(errors: Sequence[str]) -> list[str]:
-    """Repeats the first error, with the last error message of its log, or else the last line."""
-    details = takewhile(lambda line: line.startswith(" "), errors[1:])
-    log = [line.removeprefix(QUOTE) for line in details if line.startswith(QUOTE)]
-    telling = list(filter(MESSAGE.match, log)) or log
-    return [f"The cause: {errors[0]}", *(QUOTE + line for line in telling[-1:])]
+    """Repeats the first error, with the last exception in the first log that has one."""
+    messages: list[str] = []
+    for is_quoted, lines in groupby(errors, lambda line: line.startswith(QUOTE)):
+        if is_quoted and not messages:
+            _, messages = without_frames([line.removeprefix(QUOTE) for line in lines])
+    return [f"The cause: {errors[0]}", *(QUOTE + line for line in messages[-1:])]
 
 
 def output_of(console: Console, services: Mapping[str, Service]) -> list[Mapping[str, object]]:

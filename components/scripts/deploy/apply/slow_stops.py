@@ -13,37 +13,37 @@ KILLED = 137
 
 
 def report_slow_stops(console: Console, monitor: Monitor) -> None:
-    for _, service in sorted(monitor.services.items()):
-        killed = next((task for task in service.tasks if has_timed_out(monitor, task)), None)
-        if killed is None:
-            continue
-        old, new = killed.template.container, service.spec.template.container
-        if killed.id not in monitor.ignoring_signal:
-            console.warn(lost_work(service, killed))
-        # This deployment may have brought the fix.
-        elif all(old.get(key) == new.get(key) for key in ("Init", "StopSignal")):
-            console.say(
-                f"note: an old task of {service.name} did not exit on {signal_of(killed)}, so the release"
-                f" waited {grace_seconds(killed.template):g} s to kill it. Handle the signal in the program,"
-                " or give the service `init: true`"
-            )
+    for name, service in sorted(monitor.services.items()):
+        # The swarm deletes the tasks of a service that is scaled to 0 for its volumes.
+        tasks = {**monitor.stopped.get(name, {}), **{task.id: task for task in service.tasks}}
+        killed = next((task for task in tasks.values() if has_timed_out(monitor, task)), None)
+        if killed and (warning := lost_work(service, killed)):
+            console.warn(warning)
 
 
 def lost_work(service: Service, killed: Task) -> str:
-    seconds, new = grace_seconds(killed.template), service.spec.template
-    what = (
-        f"an old task of {service.name} was killed {seconds:g} s after {signal_of(killed)}, so any work that"
-        " it was finishing is lost"
-    )
-    if grace_seconds(new) > seconds:
-        return f"{what}. Its new `stop_grace_period` applies from the next release on"
+    """A program that ignores the signal cannot be told from one that is busy. More time would only prolong
+    the first one's outage, so `init: true` comes first."""
+    old = killed.template
+    new = service.spec.template
+    what = f"an old task of {service.name} was killed {grace_seconds(old):g} s after {signal_of(killed)}"
+    if any(old.container.get(key) != new.container.get(key) for key in ("Init", "StopSignal")):
+        # This deployment may have brought the fix.
+        return ""
+    if not new.container.get("Init"):
+        return (
+            f"{what}. Give the service `init: true`, because process 1 of a container ignores a signal that"
+            " it does not handle"
+        )
 
-    advice = (
-        "Set its `stop_grace_period` to the time of its longest request or job. That applies from the release"
-        " after the one that sets it"
+    what += ", so any work that it was finishing is lost"
+    if grace_seconds(new) > grace_seconds(old):
+        return f"{what}. Its new `stop_grace_period` applies from the next release on"
+    return (
+        f"{what}. Set its `stop_grace_period` to the time of its longest request or job. That applies from"
+        " the release after the one that sets it. If the program ignores the signal instead, set the"
+        " `stop_signal` that it expects"
     )
-    fix = "set the `stop_signal` that it expects" if new.container.get("Init") else "give it `init: true`"
-    return f"{what}. {advice}. If the program ignores the signal instead, {fix}"
 
 
 def signal_of(task: Task) -> str:
@@ -58,8 +58,7 @@ def has_timed_out(monitor: Monitor, task: Task) -> bool:
     """The exit status is not enough, because an image's stop signal may be SIGKILL."""
     first, last = monitor.seen_stopping.get(task.id, (0, 0))
     return (
-        task.state is State.SHUTDOWN
-        and task.exit_code == KILLED
+        (task.desired_state is State.REMOVE or (task.state is State.SHUTDOWN and task.exit_code == KILLED))
         and task.template.container.get("StopSignal") not in ("SIGKILL", "KILL", "9")
         and SHORTEST_GRACE_SECONDS <= grace_seconds(task.template) <= last - first + 2 * LONGEST_PAUSE
     )

@@ -143,7 +143,6 @@ class Stages:
             unproven=(service.name for service in changing),
             begun_steps=(step_record(service.spec) for service in changing if service.spec.is_step),
         )
-        self.monitor.observe_signal_handlers(service.name for service in changing)
         final = {**self.plan.unpruned, **{name: service.spec for name, service in self.plan.services.items()}}
         release_for(self.client, self.monitor, [service.spec for service in changing], final, self.seconds)
         if changing:

@@ -6,10 +6,13 @@ import subprocess
 from dataclasses import dataclass
 from typing import Optional
 
-from client.containers import container_of
+from client.containers import NOT_FOUND, container_of
+from client.parse import parse_time
 from model.service import Task
 from model.sockets import open_ports
 from shared.engine import EngineError, Json, ask
+
+DEFAULT_RETRIES = 3
 
 
 @dataclass(frozen=True)
@@ -21,6 +24,34 @@ class HealthCheck:
     # manager.
     exit_code: Optional[int] = None
     output: str = ""
+
+
+@dataclass(frozen=True)
+class Ending:
+    """How a container has ended. The swarm reports only its exit status."""
+
+    # Whether its health check was failing. A server that Docker stops for that may exit with 0.
+    was_unhealthy: bool = False
+    ran_out_of_memory: bool = False
+    # How long it ran, if that is known.
+    seconds: Optional[float] = None
+
+
+def ending_of(task: Task) -> Ending:
+    try:
+        container = ask("GET", f"/containers/{task.container_id}/json")
+    except EngineError as error:
+        if error.status != NOT_FOUND:
+            raise
+        return Ending()
+
+    state = container["State"]
+    retries = (container["Config"].get("Healthcheck") or {}).get("Retries") or DEFAULT_RETRIES
+    return Ending(
+        was_unhealthy=(state.get("Health") or {}).get("FailingStreak", 0) >= retries,
+        ran_out_of_memory=bool(state.get("OOMKilled")),
+        seconds=parse_time(state["FinishedAt"]) - parse_time(state["StartedAt"]),
+    )
 
 
 def health_check_of(task: Task) -> HealthCheck:

@@ -90,6 +90,7 @@ class Request:
     redeploy: str = ""
     prune: bool = True
     rollback: bool = True
+    readiness_check: bool = False
     registries: Sequence[Login] = ()
     release: Mapping[str, Release] = field(default_factory=dict)
     # The keys of the volumes that replace local folders.

@@ -139,24 +139,27 @@ def survives_new_login(running: Service, spec: ServiceSpec) -> bool:
 
 def with_changing_dependencies(stack: str, services: Mapping[str, ServicePlan]) -> Mapping[str, ServicePlan]:
     """A service seems to need those that it names in `depends_on`, its command or its environment, and also
-    the stack's migrations and databases."""
+    the stack's migrations and databases. Its image may name any other one that listens on a port."""
     changing = [
         service for service in services.values() if service.action.changes_tasks and service.spec.replicas
     ]
 
-    def needs_one(service: ServicePlan) -> bool:
+    def with_needs(service: ServicePlan) -> ServicePlan:
         template = service.spec.template
         words = re.findall(r"[\w-]+", " ".join([*template.command, *template.environment]))
         named = {*service.needs, *words, *(f"{stack}_{word}" for word in words)}
-        return any(
-            other.name in named
+        others = [other for other in changing if other is not service]
+        needed = {
+            other.name
+            for other in others
+            if other.name in named
             or other.lifecycle is Lifecycle.ONE_OFF
             or other.spec.data - service.spec.mounted
-            for other in changing
-            if other is not service and not other.spec.is_step
-        )
+            if not other.spec.is_step
+        }
+        reachable = {
+            other.name for other in others if other.has_listened is not False or other.spec.has_health_check
+        }
+        return replace(service, has_changing_dependency=bool(needed), may_need=frozenset(needed | reachable))
 
-    return {
-        **services,
-        **{own.name: replace(own, has_changing_dependency=True) for own in changing if needs_one(own)},
-    }
+    return {**services, **{service.name: with_needs(service) for service in changing}}

@@ -66,7 +66,12 @@ def describe_release(
         )
 
     settings = Settings(
-        request.owner, request.seconds, request.address, request.http_ranges, request.setting_prefix
+        request.owner,
+        request.seconds,
+        request.address,
+        request.http_ranges,
+        request.setting_prefix,
+        request.readiness_check,
     )
     return ReleaseRecord(
         summary,
@@ -153,6 +158,8 @@ def shown_values(request: Request, key: str) -> Iterator[Values]:
 
 
 def values_of(template: TaskTemplate) -> Values:
+    # The readiness check belongs to no version.
+    template = template.with_container(Healthcheck=None) if template.readiness_ports else template
     variables = (entry.partition("=") for entry in template.environment)
     return {
         **{field: normal(template.container.get(field)) or None for field in FIELDS},

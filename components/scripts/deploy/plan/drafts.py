@@ -18,6 +18,7 @@ from deploy.plan.versions import is_redeployed, version_of
 from model.service import Lifecycle, Service
 from model.spec import Restart, Scale, ServiceSpec
 from model.swarm import Swarm
+from model.traefik import routed_ports
 from shared.service_labels import (
     EXPLICIT_RESTART_LABEL,
     IMAGE_CHECK_LABEL,
@@ -110,7 +111,7 @@ def draft_services(
         is_done = lifecycle is not Lifecycle.SERVER and before.has_completed and not spec.mode.is_job
         if before.spec.label(IMAGE_CHECK_LABEL):
             spec = with_image_check(spec, lifecycle)
-        spec = with_running_template(spec, before, lifecycle)
+        spec = with_order(with_running_template(spec, before, lifecycle), lifecycle)
         is_settled = is_left_running or (is_done and spec.own_constraints == before.spec.own_constraints)
         drafts.append(Draft(key, spec, lifecycle, before, is_unchanged=True, is_settled=is_settled))
     return drafts
@@ -124,6 +125,8 @@ def is_same(
     if running.label(VERSION_LABEL) not in ("", written.label(VERSION_LABEL)):
         return False
     if running.is_parked and lifecycle is Lifecycle.SERVER:
+        return False
+    if not set(running.template.readiness_ports) <= set(routed_ports(written)):
         return False
     templates = [spec.template.with_restart(Restart.ANY) for spec in (running, written)]
     templates[0] = with_written_timing(templates[0], templates[1])

@@ -26,7 +26,7 @@ DEFAULT_INTERVAL = 30 * NANOSECONDS
 
 def with_health_checks(plan: Plan, swarm: Swarm, images: Mapping[str, ImageConfig]) -> Plan:
     """Changes only the services that get a new version anyway."""
-    has_start_interval = all(node.engine_version[:2] >= str(START_INTERVAL_VERSION) for node in swarm.nodes)
+    has_start_interval = has_start_intervals(swarm)
     awaited = {name for service in plan.services.values() for name in service.needs}
     new_data = {record.name for record in plan.records if record.is_new}
 
@@ -51,6 +51,10 @@ def with_health_checks(plan: Plan, swarm: Swarm, images: Mapping[str, ImageConfi
 
     new = {name: changed(service) for name, service in plan.services.items() if service.is_new_version}
     return replace(plan, services={**plan.services, **new})
+
+
+def has_start_intervals(swarm: Swarm) -> bool:
+    return all(node.engine_version[:2] >= str(START_INTERVAL_VERSION) for node in swarm.nodes)
 
 
 def with_image_check(spec: ServiceSpec, lifecycle: Lifecycle) -> ServiceSpec:

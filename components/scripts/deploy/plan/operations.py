@@ -80,6 +80,8 @@ class ServicePlan:
     is_new_version: bool = False
     # Whether this deployment also changes a service that this one seems to need.
     has_changing_dependency: bool = False
+    # The changing services that it cannot be shown to do without. None if that is unknown.
+    may_need: Optional[frozenset[str]] = None
     # Whether the service needs new tasks even if its spec stays the same.
     is_forced: bool = False
     # Whether the service is left exactly as it is, without an update.

@@ -2,11 +2,12 @@
 
 from collections.abc import Iterator
 
+from deploy.model.request import Request
 from deploy.plan.operations import Action, Notice, Plan, Role, ServicePlan
 from model.service import Lifecycle
 from model.spec import ServiceSpec
 from model.swarm import Swarm
-from model.traefik import urls_of
+from model.traefik import routed_ports, urls_of
 from shared.service_labels import INGRESS_LABEL
 
 
@@ -15,13 +16,19 @@ def with_order(spec: ServiceSpec, lifecycle: Lifecycle) -> ServiceSpec:
     ready and two tasks can run at once."""
     if lifecycle is Lifecycle.ONE_OFF or "Order" in spec.update_config:
         return spec
-    if not (spec.takes_requests and spec.has_health_check) or any(exclusive_resources(spec)):
+    if not (spec.takes_requests and spec.waits_until_ready) or any(exclusive_resources(spec)):
         return spec
     default = {"Parallelism": 1, "Order": "start-first"}
     rollback = spec.body.get("RollbackConfig") or {}
     return spec.changed(
         UpdateConfig={**default, **spec.update_config}, RollbackConfig={**default, **rollback}
     )
+
+
+def may_get_readiness_check(spec: ServiceSpec) -> bool:
+    """A disabled health check turns that check off too."""
+    test = (spec.template.container.get("Healthcheck") or {}).get("Test")
+    return bool(routed_ports(spec)) and not test and not spec.has_health_check
 
 
 def exclusive_resources(spec: ServiceSpec) -> Iterator[tuple[str, str]]:
@@ -59,17 +66,18 @@ def servers_with_clients(plan: Plan) -> Iterator[tuple[ServicePlan, ServiceSpec]
             yield service, sites[0] if sites else service.spec
 
 
-def outage_warnings(plan: Plan, swarm: Swarm) -> Iterator[Notice]:
+def outage_warnings(request: Request, plan: Plan, swarm: Swarm) -> Iterator[Notice]:
     for service, front in servers_with_clients(plan):
-        if text := outage_of(service, front, swarm):
+        if text := outage_of(request, service, front, swarm):
             yield Notice(text)
 
 
-def rollback_outages(plan: Plan, swarm: Swarm) -> Iterator[Notice]:
+def rollback_outages(plan: Plan, swarm: Swarm, readiness_check: bool) -> Iterator[Notice]:
     """The update order was chosen for the newer version, and nobody can edit the old one now."""
     for service, front in servers_with_clients(plan):
         spec = service.spec
-        is_safe = spec.has_health_check and (spec.starts_first or has_rolling_update(spec, swarm))
+        is_checked = spec.waits_until_ready or (readiness_check and may_get_readiness_check(spec))
+        is_safe = is_checked and (spec.starts_first or has_rolling_update(spec, swarm))
         if service.action is Action.RESTART and swarm.services[spec.name].is_running and not is_safe:
             yield Notice(f"this interrupts {site_of(front)} until the old version of {spec.name} has started")
 
@@ -83,15 +91,17 @@ def site_of(front: ServiceSpec) -> str:
     return next((f"https://{url}" for url in urls_of(front)), f"the requests to {front.name}")
 
 
-def outage_of(service: ServicePlan, front: ServiceSpec, swarm: Swarm) -> str:
+def outage_of(request: Request, service: ServicePlan, front: ServiceSpec, swarm: Swarm) -> str:
     spec = service.spec
-    if service.lifecycle is Lifecycle.ONE_OFF or "Order" in spec.update_config or not spec.replicas:
+    # `start-first` alone does not keep the old task until the new one responds.
+    is_chosen = "Order" in spec.update_config and not (spec.starts_first and may_get_readiness_check(spec))
+    if service.lifecycle is Lifecycle.ONE_OFF or is_chosen or not spec.replicas:
         return ""
     # A new application is warned of its later releases.
     is_new = service.action is Action.CREATE and (spec is front or service.role is Role.APPLICATION)
     is_stopped = service.action is Action.RESTART and swarm.services[spec.name].is_running
     is_rolling = has_rolling_update(spec, swarm)
-    if not (is_new or is_stopped) or (is_rolling and spec.has_health_check):
+    if not (is_new or is_stopped) or (is_rolling and spec.waits_until_ready):
         return ""
 
     at = f"services.{spec.name.removeprefix(f'{spec.stack}_')}"
@@ -101,11 +111,15 @@ def outage_of(service: ServicePlan, front: ServiceSpec, swarm: Swarm) -> str:
         why = "it may be a database, whose old task must stop first"
         return "" if is_new else f"{what}, because {why}. {accept}"
 
-    resources = [] if is_rolling else list(exclusive_resources(spec))
+    resources = [] if is_rolling or spec.starts_first else list(exclusive_resources(spec))
     reasons, edits = [reason for reason, _ in resources], []
-    if not spec.has_health_check:
+    if not spec.waits_until_ready:
         reasons.append("it has no `healthcheck`")
         edits.append("a `healthcheck`")
+    if may_get_readiness_check(spec) and request.readiness_check:
+        reasons.append("its image could not run /bin/sh for the readiness check")
+    elif may_get_readiness_check(spec):
+        edits[-1] += f" (or set `{request.setting('readinessCheck')}` to true)"
     if not is_rolling and (resources or not spec.takes_requests):
         edits.append("`deploy.update_config.order: start-first`")
     why = " and ".join(reasons) or "its old task stops before the new one starts"

@@ -268,7 +268,11 @@ class Return:
         return RollbackPlan(
             self.number,
             self.target.summary,
-            replace(plan, refusals=refusals, warnings=[*rollback_outages(plan, self.swarm), *warnings]),
+            replace(
+                plan,
+                refusals=refusals,
+                warnings=[*rollback_outages(plan, self.swarm, self.live.settings.readiness_check), *warnings],
+            ),
             self.record(specs),
             changes=[
                 f"{name}: {', '.join(service.changes)}"

@@ -3,6 +3,7 @@
 import time
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import replace
+from functools import partial
 from typing import Optional
 
 from checks.proxy import Problem, Proxy, addresses_of
@@ -14,15 +15,15 @@ from deploy.console import Console
 from deploy.model.request import Request
 from deploy.plan.operations import Plan
 from deploy.plan.traefik_labels import route_id
-from deploy.verify.statuses import SLOW_SECONDS, StatusCheck
+from deploy.verify.statuses import StatusCheck
 from deploy.verify.suspects import changed_servers, logs_of, may_be_behind, may_be_starting
+from deploy.verify.waiting import overdue_problems
 from model.exposure import key_of
 from model.swarm import Availability, Swarm
 from model.traefik import Route, is_enabled, routes_of
 from shared.progress import WAIT_SECONDS, wait_until
 from shared.service_labels import INGRESS_LABEL
 
-PAUSE_SECONDS = 0.3
 CERTIFICATE_SECONDS = 90
 # The problems of a site that may still be starting.
 SYMPTOMS = {
@@ -74,37 +75,27 @@ class RouteCheck:
         broken = proxy.problems(routes)
         return [route for route in routes if route not in broken]
 
-    def errors(self, monitor: Monitor, statuses: StatusCheck, before_poll: Callable[[], None]) -> list[str]:
+    def errors(self, monitor: Monitor, statuses: StatusCheck, poll: Callable[[], None]) -> list[str]:
         """Waits until each URL reaches its service. Returns an error message for each URL that does not."""
         if self.proxy is None:
             return []
-        start, pending, announced = time.monotonic(), list(self.routes), ""
         self.began = time.time()
-        while problems := self.proxy.problems(pending):
-            seconds = time.monotonic() - start
-            monitor.poll()
-            excuses = {route: self.excuse(statuses, route, problem) for route, problem in problems.items()}
-            limits = {
-                route: self.patience(monitor, statuses, route, problem) for route, problem in problems.items()
-            }
-            overdue = [route for route in problems if seconds >= limits[route]]
-            if failed := {route: problems[route] for route in overdue if not excuses[route]}:
-                self.console.say(f"waited {seconds:.0f} s for the proxy to reach the services")
+        patience = partial(self.patience, monitor, statuses)
+        progress = partial(self.progress, monitor)
+        for overdue in overdue_problems(
+            self.console, self.routes, self.proxy.problems, patience, progress, poll
+        ):
+            excuses = {route: self.excuse(statuses, route, problem) for route, problem in overdue.items()}
+            if failed := {route: problem for route, problem in overdue.items() if not excuses[route]}:
+                self.console.say(
+                    f"waited {time.time() - self.began:.0f} s for the proxy to reach the services"
+                )
                 return self.fail(self.proxy, monitor, failed)
 
-            for route in overdue:
-                self.console.warn(
-                    f"https://{route.url} fails ({SYMPTOMS[problems[route]]}), but {excuses[route]}"
-                )
+            for route, problem in overdue.items():
+                self.console.warn(f"https://{route.url} fails ({SYMPTOMS[problem]}), but {excuses[route]}")
             self.excused += overdue
-            pending = [route for route in problems if route not in overdue]
-            for route in pending[:1] if seconds > SLOW_SECONDS else []:
-                progress = self.progress(monitor, route, problems[route], limits[route])
-                if progress != announced:
-                    self.console.say(announced := progress)
-            before_poll()
-            time.sleep(PAUSE_SECONDS)
-        return self.broken_neighbours(self.proxy)
+        return self.broken_neighbours(self.proxy, poll)
 
     def excuse(self, statuses: StatusCheck, route: Route, problem: Problem) -> str:
         changed = {service.name for service in statuses.changes_behind(route.service)}
@@ -122,6 +113,7 @@ class RouteCheck:
         servers = self.suspects(monitor, route, problem)
         names = ", ".join(server.spec.name for server in servers) or route.service
         symptom = SYMPTOMS.get(problem, "the proxy has no route yet")
+        symptom = monitor.ports.other_ports.get(route.service, symptom)
         return f"waits for {names} to serve https://{route.url}, for up to {seconds} s: {symptom}"
 
     def patience(self, monitor: Monitor, statuses: StatusCheck, route: Route, problem: Problem) -> float:
@@ -162,24 +154,27 @@ class RouteCheck:
         port = monitor.ports.problem_of(route.service)
         if problem is Problem.NOT_LISTENING and port and port.socket:
             return f"https://{route.url} does not reach {at}: {describe(port)}. {how_to_bind(port.socket)}"
+        ports = monitor.ports.other_ports.get(route.service) if problem is Problem.NOT_LISTENING else ""
+        reason = f"nothing listens on the port in {at}.x-ports: {ports}" if ports else reasons[problem]
         is_slow = self.may_be_starting(monitor, route, problem)
         limit = self.request.setting("timeoutSeconds")
         advice = f". If the program needs longer to start, raise `{limit}`" if is_slow else ""
-        return f"https://{route.url} does not answer: {reasons[problem]}{advice}"
+        return f"https://{route.url} does not answer: {reason}{advice}"
 
-    def broken_neighbours(self, proxy: Proxy) -> list[str]:
-        start, pending = time.monotonic(), self.neighbours
-        while pending := [
-            route for route, found in proxy.problems(pending).items() if self.is_ours(proxy, route, found)
-        ]:
-            if time.monotonic() - start >= WAIT_SECONDS:
-                self.console.say(f"waited {WAIT_SECONDS} s for the proxy to reach the other stacks")
-                break
-            time.sleep(PAUSE_SECONDS)
+    def broken_neighbours(self, proxy: Proxy, poll: Callable[[], None]) -> list[str]:
+        def problems_of(routes: Sequence[Route]) -> Mapping[Route, Problem]:
+            found = proxy.problems(routes).items()
+            return {route: problem for route, problem in found if self.is_ours(proxy, route, problem)}
+
+        progress = f"waits for the proxy to reach the other stacks, for up to {WAIT_SECONDS} s"
+        overdue = overdue_problems(
+            self.console, self.neighbours, problems_of, lambda *_: WAIT_SECONDS, lambda *_: progress, poll
+        )
         return [
             f"https://{route.url} has reached {route.service} before this deployment, and no longer does;"
             " check this stack's `x-ports` and the rules of its routers"
-            for route in pending
+            for routes in overdue
+            for route in routes
         ]
 
     def is_ours(self, proxy: Proxy, route: Route, problem: Problem) -> bool:

@@ -2,22 +2,25 @@
 
 import time
 from collections.abc import Callable, Collection, Mapping, Sequence
+from functools import partial
+from typing import Optional
 
 from checks.urls import task_status
+from checks.visit import MORE_SAMPLES, NO_PAGE, NO_RESPONSE, SAMPLES, SHORT_SECONDS, Page, samples
 from client.containers import gateway_addresses, ports_of
 from deploy.apply.monitor import Monitor
 from deploy.console import Console
-from deploy.inspect.urls import NO_RESPONSE, Url, Urls, failures, first_failures
+from deploy.inspect.urls import Url, Urls, for_each
 from deploy.plan.operations import Kind, Plan, Role, ServicePlan
-from deploy.verify.suspects import changed_servers, logs_of, may_be_behind, may_be_starting
+from deploy.verify.suspects import changed_servers, logs_of, may_be_behind, may_be_starting, responding_since
+from deploy.verify.waiting import overdue_problems
 from model.traefik import objects_of
 from release.attempt import AttemptStore
 from shared.progress import WAIT_SECONDS
-from shared.service_labels import ALLOW_5XX_LABEL
+from shared.service_labels import ALLOW_4XX_LABEL, ALLOW_5XX_LABEL
 
-PAUSE_SECONDS = 0.5
-# After this long, the progress says what the deployment waits for.
-SLOW_SECONDS = 3
+# With `readinessCheck`: how long servers that respond may do so with an error of their own.
+ERROR_SECONDS = 10
 # What a server or its proxy responds while it starts. Any other 5xx status is the program's own error.
 STARTING_STATUSES = (NO_RESPONSE, 502, 503, 504)
 
@@ -25,20 +28,30 @@ STARTING_STATUSES = (NO_RESPONSE, 502, 503, 504)
 class StatusCheck:
     """Create this object before changing any service, so that it can record which URLs work."""
 
-    def __init__(self, console: Console, urls: Urls, plan: Plan, is_takeover: bool) -> None:
+    def __init__(
+        self, console: Console, urls: Urls, plan: Plan, is_takeover: bool, recorded: Collection[str]
+    ) -> None:
+        """recorded: the URLs that have shown a page in the live release."""
         self.console = console
         self.urls = urls
         self.plan = plan
         self.running = urls.swarm.services_of(urls.request.name)
         self.seconds = urls.request.seconds
-        # The URLs that have failed the deployment, each with its status.
-        self.failed: Mapping[Url, int] = {}
+        # The URLs that have failed the deployment.
+        self.failed: Mapping[Url, Page] = {}
+        # Where each URL has last led after the change.
+        self.seen: dict[Url, Page] = {}
+        self.recorded = recorded
+        self.is_strict = urls.request.readiness_check
         self.responding: Sequence[Url] = []
 
         self.attempt = AttemptStore(console.who, console.stack)
         self.old = urls.before()
         earlier = self.attempt.read().working_urls
-        failing = {url.text for url in (self.old if plan.kind is Kind.TAKEOVER else first_failures(self.old))}
+        before = for_each([] if plan.kind is Kind.TAKEOVER else self.old, lambda url: url.usual_page(3))
+        failing = {url.text for url in self.old if url not in before or before[url].fails()}
+        self.had_page = {url.text for url, page in before.items() if page.is_shown}
+        self.had_page |= earlier.intersection(recorded)
         # The deployment is rolled back if one of these URLs fails.
         self.working = ({url.text for url in self.old} - failing) | (earlier if is_takeover else set())
         self.already_failing = failing - self.working
@@ -76,13 +89,13 @@ class StatusCheck:
             return "this release has changed nothing behind it"
         return ""
 
-    def errors(self, monitor: Monitor, before_poll: Callable[[], None]) -> list[str]:
+    def errors(self, monitor: Monitor, poll: Callable[[], None]) -> list[str]:
         """Returns an error for each URL that worked before, and keeps failing."""
         urls = [url for url in self.planned(monitor, self.working) if not self.excuse(url.text, url.service)]
         self.responding = urls
-        return self.check(monitor, urls, before_poll, "but it worked before this release")
+        return self.check(monitor, urls, poll, "but it worked before this release")
 
-    def remaining_errors(self, monitor: Monitor, before_poll: Callable[[], None]) -> list[str]:
+    def remaining_errors(self, monitor: Monitor, poll: Callable[[], None]) -> list[str]:
         """Checks the URLs for which a rollback is no repair. Call this after the clean-up."""
         removed = [name for name in self.plan.removals if self.running[name].is_running]
         texts = self.unrepaired | (self.working if removed else set())
@@ -90,79 +103,121 @@ class StatusCheck:
         why = (
             f"after the removal of {', '.join(removed)}" if removed else "as it has since an earlier release"
         )
-        errors = self.check(monitor, urls, before_poll, why)
+        errors = self.check(monitor, urls, poll, why)
         self.attempt.replace(working_urls={url.text for url in self.failed})
         return errors
 
-    def after_rollback(self, before_poll: Callable[[], None]) -> list[str]:
+    def after_rollback(self, poll: Callable[[], None]) -> list[str]:
         """Returns a line for each URL that worked before the deployment, and fails after its rollback."""
         urls = [url for url in self.old if url.text in self.working]
-        failed = self.await_statuses(urls, lambda *_: min(self.seconds, WAIT_SECONDS), before_poll)
+        failed = self.await_pages(urls, lambda *_: min(self.seconds, WAIT_SECONDS), poll)
         self.attempt.replace(working_urls={*self.unrepaired, *(url.text for url in failed)})
-        return [f"After the rollback, {url.text} still {symptom(status)}." for url, status in failed.items()]
+        return [f"After the rollback, {url.text} still {page.symptom}." for url, page in failed.items()]
 
     def still_failing(self, monitor: Monitor) -> list[str]:
         """Returns a line for each URL that failed before, and that this change has not repaired."""
-        urls = self.planned(monitor, self.already_failing)
-        found = failures(
-            [url for url in urls if self.plan.kind is not Kind.RESTART or self.changes_behind(url.service)]
-        )
-        # An open port that has never responded may not be for HTTP.
         urls = [
-            url for url, status in found.items() if status or self.plan.services[url.service].spec.is_routed
+            url
+            for url in self.planned(monitor, self.already_failing)
+            if self.plan.kind is not Kind.RESTART or self.changes_behind(url.service)
+            # An open port that has never responded may not be for HTTP.
+            if url.proxy or url.visit().first.status
         ]
-        failed = self.await_statuses(urls, lambda *_: min(self.seconds, WAIT_SECONDS), monitor.poll)
-        return [f"{url.text} still {symptom(status)}" for url, status in failed.items()]
+        failed = self.await_pages(urls, lambda *_: min(self.seconds, WAIT_SECONDS), monitor.poll)
+        return [f"{url.text} still {page.symptom}" for url, page in failed.items()]
+
+    def report_pages(self, monitor: Monitor) -> Mapping[str, bool]:
+        """Warns of the pages that a successful deployment has lost. Returns `Summary.pages`."""
+        urls = self.urls.after(self.plan, monitor.swarm, SHORT_SECONDS)
+        self.seen.update(for_each([url for url in urls if url not in self.seen], Url.visit))
+        pages = {}
+        for url in (url for url in urls if not url.route.allows_4xx):
+            page = self.seen[url]
+            if page.status in NO_PAGE and url.text in self.had_page:
+                self.console.warn(
+                    f"{url.text} {page.symptom}, but it showed a page before. {if_intended(url, page)}"
+                )
+            # A middleware may refuse other addresses than this one.
+            if (
+                page.is_shown or url.text in {*self.had_page, *self.recorded}
+            ) and not url.route.has_middlewares:
+                pages[url.text] = self.is_strict and page.status not in NO_PAGE
+        return pages
+
+    def changed_html(self) -> list[Url]:
+        return [
+            url
+            for url, page in self.seen.items()
+            if page.is_shown and page.last.headers.get_content_type() == "text/html"
+            if self.plan.kind is Kind.UP and self.changes_behind(url.service)
+        ]
 
     def planned(self, monitor: Monitor, texts: Collection[str]) -> list[Url]:
         return [url for url in self.urls.after(self.plan, monitor.swarm) if url.text in texts]
 
-    def check(
-        self, monitor: Monitor, urls: Sequence[Url], before_poll: Callable[[], None], why: str
-    ) -> list[str]:
+    def fails(self, url: Url, page: Page) -> bool:
+        if page.status == NO_RESPONSE:
+            return not url.route.allows_5xx
+        # An older version may not have had the page yet.
+        needs_page = self.is_strict and self.plan.kind is Kind.UP and not url.route.allows_4xx
+        return page.fails(url.route.allows_5xx, needs_page and url.text in self.had_page)
+
+    def check(self, monitor: Monitor, urls: Sequence[Url], poll: Callable[[], None], why: str) -> list[str]:
         began = time.time()
+        start = time.monotonic()
 
-        def patience(url: Url, status: int) -> float:
+        def patience(url: Url, page: Page) -> float:
             servers = changed_servers(monitor, may_be_behind(self.plan, url.service))
-            if status not in STARTING_STATUSES:
-                # The program's own error can still mean that its database is upgrading its files.
-                servers = [server for server in servers if is_pulled_database(server.plan)]
-            return self.seconds if may_be_starting(servers, began) else min(self.seconds, WAIT_SECONDS)
+            usual = min(self.seconds, WAIT_SECONDS)
+            if page.status in STARTING_STATUSES:
+                return self.seconds if may_be_starting(servers, began) else usual
+            # The program's own error can still mean that its database is upgrading its files.
+            if may_be_starting([server for server in servers if is_pulled_database(server.plan)], began):
+                return self.seconds
+            since = responding_since(monitor, servers, url.service, start) if self.is_strict else None
+            return usual if since is None else min(usual, round(since + ERROR_SECONDS - start))
 
-        def poll() -> None:
-            before_poll()
-            monitor.poll()
-
-        self.failed = self.await_statuses(urls, patience, poll)
+        self.failed = self.await_pages(urls, patience, poll)
         behind = [service for url in self.failed for service in may_be_behind(self.plan, url.service)]
         errors = []
-        for url, status in self.failed.items():
-            label = f'`{ALLOW_5XX_LABEL}: "{url.key}"`'
+        for url, page in self.failed.items():
             errors += [
-                f"{url.text} {symptom(status)}, {why}",
-                "  If it only needs longer to warm up, give its server a `healthcheck` that waits for that."
-                f" If this is intended, add {label} to the `deploy.labels` of {url.service}.",
+                f"{url.text} {page.symptom}, {why}",
+                "  If it only needs longer to warm up, set its server's `deploy.update_config.monitor` to"
+                f" that time. {if_intended(url, page)}.",
             ]
         return [*errors, *logs_of(self.console, monitor, changed_servers(monitor, behind), began)]
 
-    def await_statuses(
-        self, urls: Sequence[Url], patience: Callable[[Url, int], float], poll: Callable[[], None]
-    ) -> Mapping[Url, int]:
-        """Waits until each URL has responded with a status below 500. Returns the first that run out of
-        time."""
-        start, announced = time.monotonic(), ""
-        while failed := failures(urls):
-            seconds, urls = time.monotonic() - start, list(failed)
-            limits = {url: patience(url, status) for url, status in failed.items()}
-            if overdue := {url: status for url, status in failed.items() if seconds >= limits[url]}:
-                return overdue
+    def await_pages(
+        self, urls: Sequence[Url], patience: Callable[[Url, Page], float], poll: Callable[[], None]
+    ) -> Mapping[Url, Page]:
+        """Waits until each URL works in several samples in a row. Returns the first that run out of time, and
+        then fail in most samples."""
+        doubtful: set[Url] = set()
 
-            url = urls[0]
-            progress = f"waits for {url.text}, for up to {limits[url]} s: it {symptom(failed[url])}"
-            if seconds > SLOW_SECONDS and progress != announced:
-                self.console.say(announced := progress)
-            time.sleep(PAUSE_SECONDS)
-            poll()
+        def failure_of(url: Url) -> Optional[Page]:
+            for page in samples(url.visit, MORE_SAMPLES if url in doubtful else SAMPLES):
+                self.seen[url] = page
+                if self.fails(url, page):
+                    doubtful.add(url)
+                    return page
+            return None
+
+        def failures(pending: Sequence[Url]) -> Mapping[Url, Page]:
+            return {url: page for url, page in for_each(pending, failure_of).items() if page}
+
+        def progress(url: Url, page: Page, seconds: float) -> str:
+            return f"waits for {url.text}, for up to {seconds} s: it {page.symptom}"
+
+        for overdue in overdue_problems(self.console, urls, failures, patience, progress, poll):
+            usual = for_each(
+                list(overdue), lambda url: url.usual_page(2 * MORE_SAMPLES, partial(self.fails, url))
+            )
+            if failed := {url: page for url, page in usual.items() if self.fails(url, page)}:
+                return failed
+            self.seen.update(usual)
+            for url, page in overdue.items():
+                self.console.warn(f"{url.text} works, but sometimes {page.symptom}")
         return {}
 
     def failing_applications(self, monitor: Monitor, fronts: Collection[str]) -> set[str]:
@@ -182,9 +237,9 @@ class StatusCheck:
         """Returns whether a service gives the error of a URL of `front` when it is requested directly."""
         # A database with an HTTP port may respond with 503 while it upgrades its files.
         errors = {
-            url: status
-            for url, status in self.failed.items()
-            if url.service == front and status not in STARTING_STATUSES
+            url: page.status
+            for url, page in self.failed.items()
+            if url.service == front and page.status >= 500 and page.status not in STARTING_STATUSES
         }
         addresses = gateway_addresses() if errors and name in monitor.services else {}
         tasks = monitor.services[name].live_tasks if addresses else []
@@ -200,5 +255,6 @@ def is_pulled_database(service: ServicePlan) -> bool:
     return service.role is Role.DATABASE and not service.is_built
 
 
-def symptom(status: int) -> str:
-    return f"responds with {status}" if status else "does not respond"
+def if_intended(url: Url, page: Page) -> str:
+    label = ALLOW_4XX_LABEL if page.status in NO_PAGE else ALLOW_5XX_LABEL
+    return f'If this is intended, add `{label}: "{url.key}"` to the `deploy.labels` of {url.service}'

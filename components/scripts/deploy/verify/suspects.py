@@ -1,8 +1,9 @@
 """Finds the services of a deployment that may have caused a URL's failure."""
 
 from collections.abc import Iterator, Sequence
+from typing import Optional
 
-from deploy.apply.monitor import Monitor, Watched
+from deploy.apply.monitor import SINCE_BEFORE, Monitor, Watched
 from deploy.apply.report import log_of
 from deploy.console import Console
 from deploy.plan.operations import Plan, ServicePlan
@@ -42,12 +43,27 @@ def may_be_starting(servers: Sequence[Watched], since: float) -> bool:
     return any(not server.spec.has_health_check for server in servers)
 
 
+def responding_since(monitor: Monitor, servers: Sequence[Watched], front: str, now: float) -> Optional[float]:
+    """Returns the monotonic time since which all servers respond, or None if one cannot be observed."""
+    times = []
+    for server in servers:
+        name = server.spec.name
+        if server.spec.waits_until_ready or server.plan.has_listened is False:
+            tasks = monitor.services[name].live_tasks if name in monitor.services else []
+            times += [monitor.running_since.get(task.id, now) for task in tasks]
+        elif name == front or server.plan.must_listen:
+            times.append(now)
+        else:
+            return None
+    return max((time for time in times if time != SINCE_BEFORE), default=now)
+
+
 def logs_of(console: Console, monitor: Monitor, servers: Sequence[Watched], since: float) -> Iterator[str]:
     found = {server.spec.name: server for server in servers}
     for name in sorted(found.keys() & monitor.services.keys()):
         exits = [task for task in found[name].exits.values() if task.state_since > since]
         for task in (exits or monitor.services[name].live_tasks)[-1:]:
-            log = log_of(console, task)
+            log = log_of(console, monitor, task)
             state = f", and has exited ({task.error or 'status 0'})" if exits else ""
-            yield f"{name} was updated{state}. Its log {'ends with:' if log else 'is empty.'}"
+            yield f"{name} was updated{state}. Its log{':' if log else ' is empty.'}"
             yield from log

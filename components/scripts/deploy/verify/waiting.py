@@ -1,0 +1,40 @@
+"""The loop in which a deployment waits for URLs."""
+
+import time
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from typing import TypeVar
+
+from deploy.console import Console
+
+PAUSE_SECONDS = 0.3
+# After this long, the progress says what the deployment waits for.
+SLOW_SECONDS = 3
+
+Item = TypeVar("Item")
+Problem = TypeVar("Problem")
+
+
+def overdue_problems(
+    console: Console,
+    pending: Sequence[Item],
+    problems_of: Callable[[Sequence[Item]], Mapping[Item, Problem]],
+    patience: Callable[[Item, Problem], float],
+    progress: Callable[[Item, Problem, float], str],
+    poll: Callable[[], None],
+) -> Iterator[Mapping[Item, Problem]]:
+    """Waits until each item has had no problem once. Yields those whose seconds of `patience` are over."""
+    start = time.monotonic()
+    announced = ""
+    while problems := problems_of(pending):
+        seconds = time.monotonic() - start
+        poll()
+        limits = {item: patience(item, problem) for item, problem in problems.items()}
+        if overdue := {item: problem for item, problem in problems.items() if seconds >= limits[item]}:
+            yield overdue
+
+        pending = [item for item in problems if item not in overdue]
+        for item in pending[:1]:
+            text = progress(item, problems[item], limits[item])
+            if seconds > SLOW_SECONDS and text != announced:
+                console.say(announced := text)
+            time.sleep(PAUSE_SECONDS)
