@@ -57,7 +57,8 @@ async function visit<Result extends Exchange>(start: URL, send: Send<Result>): P
     const target = REDIRECTS.includes(status) && headers.location && onSameHost(url, headers.location);
     if (!target) {
       // The query may have a token.
-      const way = redirects > 0 ? `redirects to ${url.pathname.slice(0, 100)}, which ` : "";
+      const way =
+        redirects > 0 ? `redirects to ${url.pathname.replace(/;.*/, "").slice(0, 100)}, which ` : "";
       return { ...first, page: { status, isLoop: false, symptom: `${way}responds with ${status}` } };
     }
 

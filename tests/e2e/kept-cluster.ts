@@ -61,7 +61,7 @@ export async function removeCase(world: World, name: string): Promise<void> {
         node,
         `${remove("container", "ls --all")} --force && ${remove("volume", "ls", "Name")}`,
       );
-    await world.onControl(["config", "secret"].map(kind => remove(kind)).join(" && "));
+    await world.onControl(["config", "secret", "network"].map(kind => remove(kind)).join(" && "));
   });
   await world.onControl(`rm -rf swarm-stacks/${name} swarm-stacks/${name}-*
     for node in $(docker node ls --quiet); do

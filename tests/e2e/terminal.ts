@@ -26,6 +26,7 @@ const CURSOR = ["\u001b[6n", "\u001b[1;1R"] as const;
 /** The shell prints this when it has taken the commands. All later output is theirs. */
 const TAKEN = "\u001b[?2004l";
 
+/** In a block with a condition, a failure before `&&` is not noticed, because some are intended there. */
 const CONDITION = /\|\||(^|[\s;(])(if|while|until|!)\s/;
 
 /** A terminal with a shell, into which somebody pastes commands. */

@@ -61,10 +61,9 @@ class Page:
         if self.is_loop:
             return "redirects in a loop"
         end = f"responds with {self.status}" if self.status else "does not respond"
-        # The query may have a token.
-        return (
-            end if self.last is self.first else f"redirects to {urlsplit(self.url).path[:100]}, which {end}"
-        )
+        # The query may have a token, and so may the path after a semicolon.
+        path = urlsplit(self.url).path.partition(";")[0][:100]
+        return end if self.last is self.first else f"redirects to {path}, which {end}"
 
 
 @dataclass

@@ -155,7 +155,7 @@ function* unkeptSqlite(service: ServiceView, draft: Draft): Generator<Finding> {
 /** Unlike the warning, this also counts SQLite beside a database server, as for a cache or a queue. */
 export function mayUseSqlite(service: ServiceView, draft: Draft): boolean {
   const folder = codeFolderOf(service)?.folder;
-  const traces = folder ? [...databasesIn(folder), ...codeWith(folder, LOADS_SQLITE)] : [];
+  const traces = folder ? [...databasesIn(folder), ...codeWith(folder, "sqlite")] : [];
   return traces.length > 0 || sqliteOf(service, draft) !== undefined;
 }
 

@@ -49,6 +49,8 @@ def with_volumes(old: ServiceSpec, new: ServiceSpec, sources: Sequence[Source]) 
         *(NO_NODE for source in sources if source.is_moved),
     ]
     spec = old.with_template(old.template.with_container(Mounts=mounts))
+    # The old version may start first, because it had no volume.
+    spec = spec.changed(**{key: new.body.get(key) for key in ("UpdateConfig", "RollbackConfig")})
     return spec.with_constraints(list(dict.fromkeys(constraints)))
 
 

@@ -177,7 +177,10 @@ class Monitor:
         may_be_one_off = plan.may_be_one_off or service.may_exit or watched.lifecycle is Lifecycle.ONE_OFF
         # The swarm would undo the update at each such exit.
         is_undone = watched.spec.update_config.get("FailureAction") == "rollback"
-        if may_be_one_off or is_undone or plan.must_listen or watched.spec.has_clients:
+        is_server = watched.spec.has_clients or (plan.has_listened and watched.spec.may_listen)
+        # The results of a health check on another node cannot be seen.
+        is_unchecked = watched.spec.has_health_check and self.endings.get(task.id, Ending()).seconds is None
+        if may_be_one_off or is_undone or is_server or is_unchecked:
             return False
         return task.state is State.COMPLETE and service.is_current(task) and not self.is_unhealthy(task)
 

@@ -94,7 +94,8 @@ def site_of(front: ServiceSpec) -> str:
 def outage_of(request: Request, service: ServicePlan, front: ServiceSpec, swarm: Swarm) -> str:
     spec = service.spec
     # `start-first` alone does not keep the old task until the new one responds.
-    is_chosen = "Order" in spec.update_config and not (spec.starts_first and may_get_readiness_check(spec))
+    needs_setting = spec.starts_first and may_get_readiness_check(spec) and not request.readiness_check
+    is_chosen = "Order" in spec.update_config and not needs_setting
     if service.lifecycle is Lifecycle.ONE_OFF or is_chosen or not spec.replicas:
         return ""
     # A new application is warned of its later releases.
@@ -124,4 +125,5 @@ def outage_of(request: Request, service: ServicePlan, front: ServiceSpec, swarm:
         edits.append("`deploy.update_config.order: start-first`")
     why = " and ".join(reasons) or "its old task stops before the new one starts"
     advice = f"To avoid that, give it {' and '.join(edits)}"
-    return ". ".join([f"{what}, because {why}", advice, *(risk for _, risk in resources), accept])
+    last = [] if spec.starts_first else [accept]
+    return ". ".join([f"{what}, because {why}", advice, *(risk for _, risk in resources), *last])

@@ -9,12 +9,13 @@ from deploy.plan.operations import Plan, ServicePlan
 from deploy.plan.outages import may_get_readiness_check, with_order
 from model.spec import NANOSECONDS, READINESS_CHECK, ServiceSpec
 from model.swarm import Swarm
-from model.traefik import routed_ports, routes_of
+from model.traefik import port_of, routed_ports, urls_of
 
 SHELL = "/bin/sh"
-# Its arguments are a host name and the ports. Each port must be open to other containers. Puma and Gunicorn
-# open theirs before they load the application, so a request must not time out either, if the image has a
-# program to send one. Any other end of the request counts, which suits TLS, gRPC and a single address too.
+# Its arguments are a list of URLs and the list of their ports. Each port must be open to other containers.
+# Puma and Gunicorn open theirs before they load the application, so a request must not time out either, if
+# the image has a program to send one. A connection that closes counts if the port stays open, which suits
+# TLS and gRPC. A 502 counts only after a minute: it may come from a proxy in the container, such as Thruster.
 SCRIPT = r"""
 [ -e /dev/shm/.ready ] && exit
 listens() {
@@ -28,17 +29,31 @@ listens() {
   done
   false
 }
-request() { printf 'HEAD / HTTP/1.0\r\nHost: %s\r\nX-Forwarded-Proto: https\r\n\r\n' "$1"; }
+now() { IFS=. read -r seconds _ </proc/uptime && echo "$seconds"; }
+first_line() {
+  host=${2%%/*}
+  path=${2#"$host"}
+  printf 'GET %s HTTP/1.0\r\nHost: %s\r\nX-Forwarded-Proto: https\r\n\r\n' "${path:-/}" "$host" |
+    if command -v bash >&2; then
+      bash -c 'exec 3<>/dev/tcp/127.0.0.1/$0 && cat >&3 && read -rn 12 -t 20 <&3; echo "$REPLY"' "$1"
+    else
+      nc -w 20 127.0.0.1 "$1" | { read -r line; echo "$line"; }
+    fi
+}
+urls=$1
 for port in $2; do
-  listens "$(printf %04X "$port")" || exit 1
-  IFS=. read -r start _ </proc/uptime
-  if command -v bash; then
-    request "$1" | bash -c 'exec 3<>/dev/tcp/127.0.0.1/$0 && cat >&3 && read -rd "" -n 1 -t 20 <&3' "$port"
-  elif command -v nc; then
-    request "$1" | nc -w 20 127.0.0.1 "$port"
-  fi >/dev/null 2>&1
-  IFS=. read -r end _ </proc/uptime
-  [ $((end - start)) -lt 19 ] || exit 1
+  hex=$(printf %04X "$port")
+  listens "$hex" || exit 1
+  start=$(now)
+  case $(first_line "$port" "${urls%% *}" 2>/dev/null) in
+    HTTP/???" 502"*)
+      [ -e /dev/shm/.waiting ] || now >/dev/shm/.waiting
+      read -r since </dev/shm/.waiting && [ $((start - since)) -lt 60 ] && exit 1 ;;
+    "")
+      sleep 1
+      [ $(($(now) - start)) -lt 19 ] && listens "$hex" || exit 1 ;;
+  esac
+  urls=${urls#* }
 done
 true >/dev/shm/.ready || true
 """
@@ -66,14 +81,15 @@ def with_readiness_checks(plan: Plan, swarm: Swarm, with_shell: Collection[str])
 
 
 def with_check(spec: ServiceSpec, swarm: Swarm) -> ServiceSpec:
-    ports = " ".join(map(str, routed_ports(spec)))
+    ports = routed_ports(spec)
+    urls = [next(url for url in urls_of(spec) if port_of(spec, url) == port) for port in ports]
     intervals = (
         {"StartInterval": START_INTERVAL, "Interval": 60 * NANOSECONDS}
         if has_start_intervals(swarm)
         else {"Interval": 3 * NANOSECONDS}
     )
     check = {
-        "Test": ["CMD", SHELL, "-c", SCRIPT, READINESS_CHECK, routes_of(spec)[0].host, ports],
+        "Test": ["CMD", SHELL, "-c", SCRIPT, READINESS_CHECK, " ".join(urls), " ".join(map(str, ports))],
         "Timeout": TIMEOUT,
         "Retries": NEVER_UNHEALTHY,
         "StartPeriod": INITIALIZATION_PERIOD,
