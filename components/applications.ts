@@ -1,7 +1,7 @@
 /** Creates the ingress and the Docker stacks that the Pulumi stack's configuration declares. */
 import * as pulumi from "@pulumi/pulumi";
 
-import { log } from "./common/log";
+import { describesChanges, log } from "./common/log";
 import type { ClusterConfig } from "./config";
 import { SwarmIngress } from "./ingress/swarm-ingress";
 import { hasUrl, urlAt } from "./network/ports";
@@ -22,7 +22,7 @@ export function applicationsOn(
   const ingress = wanted && new SwarmIngress("ingress", { ...wanted, cluster: cluster.access });
   const entries = Object.entries(stacks);
   if (entries.length === 0) return ingress ? { ingressAddress: ingress.address } : {};
-  if (pulumi.runtime.isDryRun()) warnOfSharedEnvFiles();
+  if (describesChanges()) warnOfSharedEnvFiles();
   const asSaved = secrecy();
   const made = entries.map(([name, { compose, variables = {}, ...args }]) => {
     configuredStacks().add(name);

@@ -158,7 +158,7 @@ function start(program: string, args: readonly string[], options: SpawnOptions):
   return child.once("close", () => running.delete(child));
 }
 
-function notStarted(program: string, error: NodeJS.ErrnoException): Error {
+export function notStarted(program: string, error: NodeJS.ErrnoException): Error {
   return error.code === "ENOENT"
     ? new CommandFailed(`there is no \`${program}\` on PATH: install it, then run this command again`)
     : error;

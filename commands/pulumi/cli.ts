@@ -4,6 +4,8 @@ import { text } from "node:stream/consumers";
 
 import { announceStack } from "../common/print";
 import { CommandFailed, messageOf, type Result, run } from "../common/process";
+import { prompt } from "../common/prompt";
+import { userPath } from "./project-folder";
 
 /** The stack or the file that outputs are read from. */
 export interface Source {
@@ -25,7 +27,7 @@ export async function readFileOrStdin(file: string): Promise<string> {
   try {
     // Read stdin as a stream. A synchronous read would fail if the program at the other end of the pipe has not written
     // anything yet.
-    return await (file === "-" ? text(process.stdin) : readFile(file, "utf8"));
+    return await (file === "-" ? text(process.stdin) : readFile(userPath(file), "utf8"));
   } catch (error) {
     throw new CommandFailed(`${file} cannot be read: ${messageOf(error)}`);
   }
@@ -48,6 +50,15 @@ export async function pulumi(
   throw new CommandFailed(
     `\`pulumi ${args.join(" ")}\` failed; ${adviceFor(result)}:\n${result.stderr.trim()}`.trimEnd(),
   );
+}
+
+/** Asks for the passphrase if Pulumi's error says that it lacks one. Later runs of Pulumi get it. */
+export async function askedForPassphrase(error: string): Promise<boolean> {
+  const isMissing =
+    error.includes("PULUMI_CONFIG_PASSPHRASE") && process.env.PULUMI_CONFIG_PASSPHRASE === undefined;
+  if (!isMissing || !process.stdin.isTTY) return false;
+  process.env.PULUMI_CONFIG_PASSPHRASE = await prompt("Passphrase: ", true);
+  return true;
 }
 
 /** Returns what to do about a failed Pulumi CLI command. */

@@ -1,7 +1,6 @@
+import { PrivateFolder } from "../../components/ssh/private-folder";
 import type { ChildProcessWithoutNullStreams } from "node:child_process";
-import { mkdtempSync, rmSync } from "node:fs";
-import { constants, tmpdir } from "node:os";
-import * as path from "node:path";
+import { constants } from "node:os";
 
 import { ALLOW_ACCESS } from "../../components/common/advice";
 import { quote } from "../../components/common/quote";
@@ -51,19 +50,16 @@ export class Ssh {
     act: (ssh: Ssh) => Promise<T>,
     signal?: AbortSignal,
   ): Promise<T> {
-    const dir = mkdtempSync(path.join(tmpdir(), "swarm-ssh-"));
-    const remove = () => rmSync(dir, { recursive: true, force: true });
+    const { path: dir, remove } = new PrivateFolder();
     const signals = (signal ? [] : TERMINATION_SIGNALS).map(
       name => [name, () => process.exit(128 + constants.signals[name])] as const,
     );
-    process.once("exit", remove);
     for (const [name, end] of signals) process.once(name, end);
     try {
       const ssh = new Ssh(writeSshFiles(dir, cluster), cluster, new Logins());
       return await act(ssh).finally(() => ssh.adviseIfShutOut());
     } finally {
       for (const [name, end] of signals) process.off(name, end);
-      process.off("exit", remove);
       remove();
     }
   }

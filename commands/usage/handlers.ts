@@ -7,6 +7,7 @@ export interface Verbs {
   access: typeof import("../verbs/access");
   "bundle/bundle": typeof import("../verbs/bundle/bundle");
   context: typeof import("../verbs/context");
+  "deploy/deploy": typeof import("../verbs/deploy/deploy");
   "doctor/doctor": typeof import("../verbs/doctor/doctor");
   exec: typeof import("../verbs/exec");
   "forward/forward": typeof import("../verbs/forward/forward");

@@ -28,7 +28,7 @@ ${path.join(PACKAGE_ROOT, "docs")}`;
 
 const root = new Command("digitalocean-swarm")
   .description(
-    "Inspects and manages a Docker Swarm. Run it in your Pulumi project's folder.\nTo deploy your application, or to change the cluster, run `pulumi up` there.",
+    "Deploys, inspects and manages a Docker Swarm. Run it in your Pulumi project's\nfolder, or in the folder above its deploy/.",
   )
   .version(MANIFEST.version, "--version", "print the version of this command")
   .enablePositionalOptions()
@@ -47,6 +47,14 @@ const root = new Command("digitalocean-swarm")
 export const program = root as unknown as TypedCommand;
 
 program.commandsGroup("Daily commands:");
+program
+  .command("deploy")
+  .summary("releases the application, and updates the cluster")
+  .description(
+    "runs `pulumi up`, and prints what changes, what it waits for, and the URL or the cause of a failure",
+  )
+  .option(...YES_FLAG)
+  .action(verb("deploy/deploy"));
 program
   .command("status")
   .summary("shows the cluster, and each problem with its fix")

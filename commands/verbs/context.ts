@@ -1,9 +1,10 @@
 /** Creates and removes Docker contexts, with which `docker --context NAME` connects to the cluster. */
-import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { homedir, tmpdir } from "node:os";
+import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { homedir } from "node:os";
 import * as path from "node:path";
 
 import { print } from "../common/print";
+import { PrivateFolder } from "../../components/ssh/private-folder";
 import { CommandFailed, run } from "../common/process";
 import type { Source } from "../pulumi/cli";
 import type { Cluster, DockerApi } from "../pulumi/cluster";
@@ -89,7 +90,7 @@ export async function makeTlsContext({ dockerApi }: Cluster, name: string): Prom
     throw new CommandFailed(
       "the stack has no output `dockerApi`: the Docker API is served over TLS only if `firewall.dockerApiFrom` is set. Add your address to it, or omit `--tls` to connect over SSH",
     );
-  const dir = mkdtempSync(path.join(tmpdir(), "swarm-tls-"));
+  const { path: dir, remove } = new PrivateFolder();
   try {
     const files = Object.entries({ ca: "ca", cert: "certificate", key: "key" } as const).map(
       ([option, part]: [string, keyof DockerApi]) => {
@@ -100,7 +101,7 @@ export async function makeTlsContext({ dockerApi }: Cluster, name: string): Prom
     );
     await setContext(name, [`host=${dockerApi.host}`, ...files].join());
   } finally {
-    rmSync(dir, { recursive: true, force: true });
+    remove();
   }
 }
 

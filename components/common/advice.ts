@@ -45,3 +45,6 @@ export function addStackFlag(message: string, stack: string | undefined): string
     .join("\n")
     .replaceAll(NOT_ADVICE, "");
 }
+
+/** `deploy --yes` has no preview, and sets this variable so that the update says what a preview would. */
+export const DESCRIBE_VARIABLE = "DIGITALOCEAN_SWARM_DESCRIBE";

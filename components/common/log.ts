@@ -3,7 +3,7 @@ import * as path from "node:path";
 
 import * as pulumi from "@pulumi/pulumi";
 
-import { addStackFlag } from "./advice";
+import { addStackFlag, DESCRIBE_VARIABLE } from "./advice";
 import { hasOtherStacks } from "./pulumi-stacks";
 import { hasEngine } from "./run";
 
@@ -20,6 +20,9 @@ export function stackForAdvice(): string | undefined {
   const organization = organizationName();
   return organization === NO_ORGANIZATION ? pulumi.getStack() : `${organization}/${pulumi.getStack()}`;
 }
+
+/** Returns whether this run prints the messages of a preview. */
+export const describesChanges = (): boolean => pulumi.runtime.isDryRun() || DESCRIBE_VARIABLE in process.env;
 
 export const log: Pick<typeof pulumi.log, "info" | "warn"> = {
   info: (message, ...rest) => pulumi.log.info(addStackFlag(message, stackForAdvice()), ...rest),

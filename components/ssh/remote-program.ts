@@ -1,12 +1,10 @@
 /** Runs a program on a host with the system's `ssh`, for work that a Command cannot do. */
 import { type ChildProcessWithoutNullStreams, spawn } from "node:child_process";
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
-import * as path from "node:path";
 import { createInterface } from "node:readline";
 import type { Writable } from "node:stream";
 
 import { writeClientFiles } from "./client-files";
+import { PrivateFolder } from "./private-folder";
 
 /** The exit status of ssh if it could not connect or lost the connection. */
 export const NO_CONNECTION = 255;
@@ -40,14 +38,14 @@ export class RemoteProgram {
   private readonly child: ChildProcessWithoutNullStreams;
   private readonly lines: AsyncIterator<string, undefined>;
   private readonly exit: Promise<RemoteError>;
-  private readonly dir = mkdtempSync(path.join(tmpdir(), "swarm-ssh-"));
+  private readonly folder = new PrivateFolder();
 
   /** @param command - A line for the login shell. */
   public constructor({ proxy, ...login }: Login, command: string) {
     process.once("exit", this.close);
     const host = { alias: ALIAS, address: login.host, hostKeys: login.hostKey ? [login.hostKey] : [] };
     const config = writeClientFiles(
-      this.dir,
+      this.folder.path,
       { ...withDefaults(login), bastion: proxy && withDefaults(proxy) },
       [host],
     );
@@ -56,8 +54,8 @@ export class RemoteProgram {
     this.child.stdin.on("error", () => undefined);
     this.lines = createInterface({ input: this.child.stdout })[Symbol.asyncIterator]();
 
-    // The keys are not needed after the login, and a killed process could not remove them.
-    this.child.stdout.once("data", () => rmSync(this.dir, { recursive: true, force: true }));
+    // The keys are not needed after the login.
+    this.child.stdout.once("data", this.folder.remove);
 
     let stderr = "";
     this.child.stderr.on("data", (chunk: Buffer) => (stderr = (stderr + chunk.toString()).slice(-2000)));
@@ -88,7 +86,7 @@ export class RemoteProgram {
 
   public readonly close = (): void => {
     process.off("exit", this.close);
-    rmSync(this.dir, { recursive: true, force: true });
+    this.folder.remove();
     this.child.kill();
     // The connection to a bastion may hold these open.
     for (const stream of this.child.stdio) stream?.destroy();

@@ -112,14 +112,13 @@ export function deploy(context: StackContext, plan: Plan, removal: pulumi.Resour
       };
     }),
   );
-  const attempt = pulumi.interpolate`${versions.all} #${attemptNumber(context)}`.apply(next =>
-    afterUpload(context, upload, next),
-  );
+  const planned = pulumi.interpolate`${versions.all} #${attemptNumber(context)}`;
   // Like the last deployment, this one is read from its JSON.
   const snapshot = pulumi
     .jsonStringify({ compose: real.file, contents: real.contents, redeploy, prune, origin })
     .apply(json => snapshotOf(JSON.parse(json) as Deployment));
-  const previewed = previewRelease(context, plan, snapshot, attempt);
+  const previewed = previewRelease(context, plan, snapshot, planned, stdin);
+  const attempt = planned.apply(next => previewed.then(() => afterUpload(context, upload, next)));
   const copied = copyScripts(context, attempt);
   watchManager(context, attempt, copied);
   const deployed = new remote.Command(

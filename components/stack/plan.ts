@@ -85,6 +85,7 @@ export function planOf(context: StackContext): Plan {
       cluster,
       redeploy,
       commit: origin.commit,
+      isNew: last.isNew,
       secrets: [...secrets, ...passwords],
       masked: masked.builds,
       deployed,

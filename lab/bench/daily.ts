@@ -125,6 +125,12 @@ async function releaseCases(example: Example): Promise<Case[]> {
     },
     changedVariable(2),
     changedVariable(1),
+    {
+      ...changedVariable(2),
+      title: "`deploy --yes` of a changed variable",
+      command: "digitalocean-swarm deploy --yes",
+      baseline: `sed -i s/ROUND=/ROUND=-/ ../compose.yaml && ${UP}`,
+    },
   ];
 }
 

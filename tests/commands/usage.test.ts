@@ -179,9 +179,9 @@ test("a rejected key is not blamed on the firewall", async () => {
   expect(printed.stderr).toBe("");
 });
 
-test("the help names `pulumi up`, and then the daily verbs", () => {
+test("the help names the daily verbs first", () => {
   expect(newProgram().helpInformation()).toMatch(
-    /`pulumi up`[^]*Daily commands:\n {2}status[^]*restart[^]*Setup:\n {2}init/,
+    /Daily commands:\n {2}deploy[^]*restart[^]*Setup:\n {2}init/,
   );
 });
 

@@ -89,7 +89,7 @@ test.each([mounting(), web("env_file: .env")])("%j names local edits without the
   const local = { ".env": 'FROM="laptop" <a@b>\nexport PASSWORD = laptop\n' };
   const { warnings, notes } = withCopy(compose, {}, local);
   expect(warnings).toEqual([expect.stringContaining("lacks FROM.")]);
-  expect(notes).toEqual([expect.stringContaining("differs from this copy in PASSWORD.")]);
+  expect(notes).toEqual([]);
   expect([warnings, notes].join()).not.toMatch(/laptop|1234/);
 
   const listed = withCopy(`${compose}x-local-variables: [FROM, PASSWORD]`, {}, local);

@@ -57,6 +57,8 @@ export interface Choices {
   readonly storage?: Storage;
   /** The answers about backups and alerts. @default none of them */
   readonly protection?: Answers;
+  /** Replaces the README's first `pulumi up`. */
+  readonly deploy?: (reader: Reader) => Promise<void>;
 }
 
 const textOf = (name: string) => blockOf("README.md", `# ${name}\n`).replaceAll("example.com", "example.org");
@@ -150,6 +152,7 @@ async function followReadme(world: World, reader: Reader, outside: Outside, choi
     },
     "prod",
   );
+  if (choices.deploy) return choices.deploy(reader);
   const lastScreen = (await reader.paste(up)).split("\n").slice(-24).join("\n");
   assert.match(lastScreen, /https:\/\/shop\.example\.org/);
   if (!choices.version)

@@ -56,7 +56,6 @@ def test_a_reader_that_sees_an_empty_volume_is_moved():
     before = cluster.swarm
     assert list(summarize(cluster.deploy(asked), before)) == [
         "restart shop_nginx",
-        "volumes on n0: shop_files",
     ]
     assert cluster.nodes_of("shop_nginx") == {"n0"}
 

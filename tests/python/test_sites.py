@@ -3,7 +3,7 @@
 import pytest
 from cluster import Cluster, request, service
 
-from client.logs import excerpt
+from client.logs import excerpt, without_frames
 from deploy.model.facts import ImageConfig
 from deploy.plan.health_checks import with_health_checks
 from deploy.plan.operations import Action, Role
@@ -152,3 +152,8 @@ def test_an_excerpt_has_the_message_above_a_stack_trace(lines):
     assert lines[0] in shown
     assert len(shown) <= 18
     assert shown[0] == "started"
+
+
+def test_rubys_message_is_not_the_code_that_it_quotes():
+    lines = ["a.rb:25:in `load': no constant (NameError)", "  raise error", "  ^^^^^", "\tfrom b.rb:31"]
+    assert without_frames(lines)[1] == lines[:1]

@@ -28,7 +28,7 @@ const write = (files: Record<string, string>) => save(dir, files);
 const compose = (services: object, more = {}) =>
   write({ "compose.yaml": JSON.stringify({ services, ...more }) });
 const recorded = (...labels: object[]) =>
-  response.mockResolvedValue({ records: labels.map(label => ["shop", JSON.stringify(label)]) });
+  response.mockResolvedValue({ warnings: [], records: labels.map(label => ["shop", JSON.stringify(label)]) });
 
 beforeEach(() => {
   dir = realpathSync(mkdtempSync(path.join(tmpdir(), "preview-")));
@@ -44,7 +44,9 @@ beforeEach(() => {
   recorded();
   jest
     .spyOn(ssh, "RemoteProgram")
-    .mockImplementation(() => ({ response, close: jest.fn() }) as unknown as ssh.RemoteProgram);
+    .mockImplementation(
+      () => ({ response, stdin: { end: jest.fn() }, close: jest.fn() }) as unknown as ssh.RemoteProgram,
+    );
   jest.spyOn(pulumi.log, "info").mockImplementation(text => Promise.resolve(void said.push(text)));
 });
 afterEach(() => {
@@ -172,6 +174,8 @@ test("the preview says that a rollback holds, and what ends it", async () => {
   const first = await up();
   recorded({ number: 10, restores: 8, deployed: 9 }, { number: 9 });
   expect((await preview(first)).warnings.join()).toMatch(/^shop stays rolled back to release 8.* --to 9/);
+  // The manager lists its releases, but cannot plan.
+  response.mockResolvedValueOnce(await response(0)).mockRejectedValueOnce(new Error("old scripts"));
   expect((await preview(first, { redeploy: "1" })).warnings.join()).toMatch(
     /^shop is rolled back to release 8, until a release changes what was rolled back/,
   );
@@ -189,6 +193,7 @@ test("a silent manager is asked once for all stacks, for 3 s", async () => {
 });
 
 test("the preview names the uncommitted and git-ignored files that an image copies", async () => {
+  jest.spyOn(buildx, "isDockerStopped").mockReturnValue(false);
   jest.spyOn(buildx, "whyNoBuildx").mockResolvedValue(undefined);
   const warnings = async () =>
     (await preview(undefined, { build: { repository: "example.com/shop" } })).warnings;
@@ -248,4 +253,44 @@ test.each<[string, object, string?]>([
   write({ ".gitignore": "" });
   commitAll(dir, "Commit the env files");
   expect(sharedEnvFileWarnings()).toEqual([]);
+});
+
+test("a database's changed password is a warning, and a client's is not", async () => {
+  const withPassword = (POSTGRES_PASSWORD: string, volumes: string[]) =>
+    compose({ db: { ...DB, environment: { POSTGRES_PASSWORD }, volumes } }, { volumes: { rows: null } });
+  for (const volumes of [["rows:/var/lib/postgresql/data"], []]) {
+    withPassword("first", volumes);
+    const first = await up();
+    withPassword("second", volumes);
+    expect((await preview(first)).warnings.filter(text => text.includes("PASSWORD changes"))).toHaveLength(
+      volumes.length,
+    );
+  }
+});
+
+test("`latest` is a warning unless it is pulled", async () => {
+  compose({ web: { image: "web:latest" }, db: DB });
+  const first = await up();
+  expect((await preview(first)).warnings).toEqual([
+    expect.stringContaining("services.web: the tag `latest`"),
+  ]);
+  expect((await preview(first, { redeploy: "2" })).warnings).toEqual([]);
+});
+
+test.each([
+  ["Bob", 1],
+  ["Ann", 0],
+])("an uncommitted release by %s gives Ann %i warnings", async (who, count) => {
+  const first = await up();
+  recorded({ ...originIn(first), number: 1, dirty: true, who });
+  compose({ web: WEB });
+  expect((await preview(first)).warnings.filter(text => text.includes("released uncommitted"))).toHaveLength(
+    count,
+  );
+});
+
+test("a compose file can use the commit", async () => {
+  compose({ web: { image: "web:${DIGITALOCEAN_SWARM_COMMIT}" } });
+  const commit = commitAll(dir, "Second");
+  expect((await up()).get("shop-stack-deploy").inputs.stdin).toContain(`web:${commit}`);
 });

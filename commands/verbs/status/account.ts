@@ -24,6 +24,15 @@ const REFRESH = "Run `pulumi up --refresh`";
 const NEW_ADDRESS =
   "Run `pulumi refresh --target '**:ReservedIp::*'`, then `pulumi up`, which creates a new reserved IP. Point your DNS records to the new address";
 
+function apiIn(state: readonly StateResource[]): Api | undefined {
+  const [provider, second] = state.filter(({ type }) => type === "pulumi:providers:digitalocean");
+  const config = Object.entries(provider?.inputs ?? {}).map(
+    ([key, value]) => [`digitalocean:${key}`, { value, secret: true }] as const,
+  );
+  const { token, endpoint } = wantedOf(Object.fromEntries(config));
+  return token && provider && !second ? new Api(token, endpoint) : undefined;
+}
+
 /**
  * Returns a function that checks the account. With `--outputs` there is no API token or state, so the function returns no
  * findings.
@@ -36,6 +45,14 @@ export function accountOf(
   let wanted: Promise<Wanted> | undefined;
   return async () => {
     if (state.length === 0) return { findings: [] };
+    // The configuration would have to be decrypted too, so it is read only if the last update's token does not work.
+    const last = wanted ? undefined : apiIn(state);
+    try {
+      if (last) return await compareAccount(cluster, state, last);
+    } catch (error) {
+      if (!(error instanceof CommandFailed)) throw error;
+    }
+
     try {
       const { token, endpoint } = await (wanted ??= readConfig().then(wantedOf));
       if (!token)

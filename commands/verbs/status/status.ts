@@ -19,12 +19,9 @@ import { checkUrls } from "./urls";
 const REDRAW_MS = 5000;
 
 export async function main(source: Source, options: Json & { readonly watch?: boolean }): Promise<void> {
-  // Both runs of Pulumi take a while. If only the configuration is unreadable, the check of the account says so.
-  const config = source.outputs === undefined ? readConfig(source) : Promise.resolve({});
-  config.catch(() => undefined);
   const stack = await readStack(source);
   const cluster = clusterWithStacks(stack);
-  const inspectAccount = accountOf(cluster, stack.state, () => config);
+  const inspectAccount = accountOf(cluster, stack.state, () => readConfig(source));
   await Ssh.within(cluster, async ssh => {
     ssh.advisesAccess = false;
     do {

@@ -13,7 +13,7 @@ FIRST_LINES = 5
 LAST_LINES = 10
 # A line of a stack trace of Node.js, Java, .NET or Ruby, and the message that stands above one.
 FRAME = re.compile(r"\s+(at \S|from \S+:\d|\.\.\. \d+ )|\S+:\d+:in [`'][^']*'$")
-MESSAGE = re.compile(r"(?!\s).*(error|exception)\b.*:|Caused by|Exception in", re.IGNORECASE)
+MESSAGE = re.compile(r"(?!\s).*(error|exception)(\b.*:|\)$)|Caused by|Exception in", re.IGNORECASE)
 # A message without a trace below it, as from Python or Rails.
 EXCEPTION = re.compile(r"(Error|Exception)(: | \()")
 MOST_MESSAGES = 3

@@ -17,6 +17,8 @@ VERSION_LABEL = "digitalocean-swarm.version"
 IMAGE_LABEL = "digitalocean-swarm.image"
 # Present if the service runs the HEALTHCHECK of its image.
 IMAGE_CHECK_LABEL = "digitalocean-swarm.image-health-check"
+# Present if its image could not run the readiness check.
+NO_SHELL_LABEL = "digitalocean-swarm.no-shell"
 # The reason for the service's replica count, as a value of the enum `Scale`. If the label is absent, a
 # deployment keeps a number that was set by hand.
 SCALE_LABEL = "digitalocean-swarm.scale"

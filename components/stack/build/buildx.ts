@@ -1,7 +1,7 @@
 /**
  * Builds images with `docker buildx`, on the machine that runs Pulumi and with the user's own registry logins.
  */
-import { type ChildProcess, spawn } from "node:child_process";
+import { type ChildProcess, spawn, spawnSync } from "node:child_process";
 import * as path from "node:path";
 
 import { reasonOf, UserError } from "../../common/errors";
@@ -67,6 +67,17 @@ export async function whyNoBuildx(): Promise<string | undefined> {
   return output.includes("ENOENT")
     ? "this machine has no `docker`; install Docker with buildx: https://docs.docker.com/get-started/get-docker/"
     : "this machine's `docker` lacks buildx; install it: https://github.com/docker/buildx#installing";
+}
+
+/**
+ * Returns whether the builder is known to be unable to build. This blocks the program, so that an update without a preview
+ * creates no droplet meanwhile.
+ */
+export function isDockerStopped(): boolean {
+  const run = (...args: string[]) =>
+    spawnSync("docker", args, { env: process.env, encoding: "utf8", timeout: QUERY_SECONDS * 1000 });
+  // A remote builder needs no engine.
+  return Boolean(run("version").status) && !/^Status: +running/m.test(run("buildx", "inspect").stdout);
 }
 
 /**

@@ -6,13 +6,14 @@ import * as pulumi from "@pulumi/pulumi";
 
 import { type Fault, raise } from "../../common/errors";
 import { CLUSTER_REPOSITORY, storeRepository } from "../../common/image-store";
-import { log } from "../../common/log";
+import { describesChanges, log } from "../../common/log";
+import { hasEngine } from "../../common/run";
 import type { OwnCluster } from "../../ssh/access";
 import type { Compose } from "../compose/compose";
 import { HIDDEN } from "../compose/load/variables";
 import type { Build } from "../compose/translate/builds";
 import type { Tree } from "../compose/tree";
-import { allBuilt, type BuildRun, isPushed, runBuild, whyNoBuildx } from "./buildx";
+import { allBuilt, type BuildRun, isDockerStopped, isPushed, runBuild, whyNoBuildx } from "./buildx";
 import { ignoreFileOf } from "./context";
 import { InvalidPattern } from "./dockerignore";
 import { Hasher } from "./hash";
@@ -33,6 +34,7 @@ export interface BuildSettings {
   readonly repository: string;
   readonly redeploy: string;
   readonly commit: string;
+  readonly isNew: boolean;
   /** Values that must be masked in the build output. */
   readonly secrets: readonly string[];
   /** A copy of the build settings in which each secret variable is replaced by the placeholder `HIDDEN`. */
@@ -68,19 +70,30 @@ export async function provideImages(
   );
 
   const changed = runs.filter(({ image }) => !deployed.includes(`"${image}"`));
+  const usesStore = repository === CLUSTER_REPOSITORY;
+  const isStopped = hasEngine() && building.isNew && changed.length > 0 && isDockerStopped();
+  if (
+    isStopped &&
+    (usesStore || (await Promise.all(changed.map(({ image }) => isPushed(image)))).includes(false))
+  )
+    raise(subject, [
+      {
+        path: "build",
+        reason: "Docker does not respond on this machine. Start it, and check with `docker version`",
+      },
+    ]);
   const problem = changed.length > 0 && (await whyNoBuildx());
   raise(subject, problem ? [{ path: "build", reason: problem }] : []);
 
-  const usesStore = repository === CLUSTER_REPOSITORY;
+  for (const { service, build } of describesChanges() ? changed : [])
+    for (const warning of uncommittedFilesIn(service, build, hasher.contextOf(build).entries))
+      void log.warn(warning, parent);
   if (pulumi.runtime.isDryRun()) {
-    for (const { service, image, build } of changed) {
+    for (const { service, image } of changed)
       void log.info(
         `services.${service}.build: will build ${image}, unless the ${usesStore ? "cluster" : "registry"} already has it`,
         parent,
       );
-      for (const warning of uncommittedFilesIn(service, build, hasher.contextOf(build).entries))
-        void log.warn(warning, parent);
-    }
     return { sources };
   }
   // Unlike a registry, the store can lose a deployed image: with its only droplet.

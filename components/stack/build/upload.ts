@@ -33,6 +33,7 @@ export function storeErrors(builds: Compose["builds"], cluster?: OwnCluster): Fa
 
 export class Upload {
   private readonly builds = new Map<BuildRun, Promise<ExportedImage>>();
+  private isSending = false;
 
   public constructor(
     private readonly runs: readonly BuildRun[],
@@ -40,13 +41,21 @@ export class Upload {
     private readonly parent: pulumi.Resource,
   ) {}
 
-  /** Starts the builds of a new stack, while its droplets boot. `send` reports their errors. */
+  /** Starts the builds of a new stack, while its droplets boot. A failure is shown at once, and `send` then fails. */
   public startBuilds(): void {
-    void Promise.allSettled(this.runs.map(run => this.build(run)));
+    for (const run of this.runs)
+      allBuilt(this.subject, [run], () => this.build(run)).catch((error: unknown) => {
+        if (!this.isSending)
+          void log.warn(
+            `${(error as Error).message}\nThe cluster is still being set up. Fix the build meanwhile`,
+            this.parent,
+          );
+      });
   }
 
   /** @throws UserError if an image cannot be built or sent. */
   public async send(login: Login): Promise<void> {
+    this.isSending = true;
     let store: Store | undefined;
     try {
       store = await Store.open(

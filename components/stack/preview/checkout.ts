@@ -1,12 +1,13 @@
 /** Compares the checkout with the commit that is live. */
 import { printable } from "../../common/advice";
-import { git, type Origin } from "../../common/git";
+import { currentUser, git, type Origin } from "../../common/git";
 import type { LiveRelease } from "./live";
 
 /** Only warns, because a rebase or a squash merge also drops a commit. */
 export function checkoutWarnings(folder: string, live?: Origin & Partial<LiveRelease>): string[] {
   if (!live || !/^[\da-f]{40,}$/.test(live.commit)) return [];
-  if (git(folder, "merge-base", "--is-ancestor", live.commit, "HEAD") !== undefined) return [];
+  if (git(folder, "merge-base", "--is-ancestor", live.commit, "HEAD") !== undefined)
+    return uncommittedWarnings(folder, live);
 
   const verb = live.restores === undefined ? "released" : "restored";
   const time = live.time ? ` at ${live.time}` : "";
@@ -21,5 +22,19 @@ export function checkoutWarnings(folder: string, live?: Origin & Partial<LiveRel
     shallow === "true"
       ? `cannot tell whether this checkout has ${commit}, because it is a shallow clone. Run \`git fetch --unshallow\`, or give actions/checkout \`fetch-depth: 0\``
       : `this checkout lacks ${commit}, so this release may undo it. Run \`git pull\` first, unless that commit was rebased or squashed`,
+  ];
+}
+
+/** Those changes count as pulled once this checkout has a later commit of the same person. */
+function uncommittedWarnings(
+  folder: string,
+  { commit, dirty, who, restores }: Origin & Partial<LiveRelease>,
+): string[] {
+  if (!dirty || restores !== undefined || who === currentUser(folder)) return [];
+  if (git(folder, "log", "--format=%an", `${commit}..HEAD`)?.split("\n").includes(who)) return [];
+  return [
+    printable(
+      `${who} has released uncommitted changes, which this release may undo. Ask them to commit and push, and run \`git pull\` first`,
+    ),
   ];
 }

@@ -6,8 +6,10 @@ import type { Rollback } from "../../common/rollback";
 import { deferred, hasEngine, oncePerRun } from "../../common/run";
 import { lastLogins } from "../../last-state/stacks";
 import { type Login, NO_CONNECTION, RemoteError, RemoteProgram } from "../../ssh/remote-program";
+import { PLACE } from "../../swarm/commands/script-copy";
 
 const SECONDS = 3;
+const PLAN_SECONDS = 10;
 const LABEL = "digitalocean-swarm.release";
 const FORMAT = `[{{json (.Label "com.docker.stack.namespace")}},{{json (.Label "${LABEL}")}}]`;
 const LIST = `all=$(timeout 30 docker config ls --filter label=${LABEL} --format '${FORMAT}') && printf '{"records":[%s]}\\n' "$(printf %s "$all" | paste -sd, -)"`;
@@ -36,6 +38,19 @@ export async function liveRelease(
   return (await (await queries()).get(keyOf(login)))?.get(stack);
 }
 
+/**
+ * Returns the warnings of a deployment's plan, from the manager's own planner.
+ * @throws RemoteError if the manager does not respond, or has no scripts that can tell.
+ */
+export async function plannedWarnings(stack: string, login: Login, request: string): Promise<string[]> {
+  const script = `for folder in ${PLACE} swarm-stacks/${stack}; do
+    [ ! -e $folder/preview-stack.py ] || exec timeout 60 python3 -ES $folder/preview-stack.py ${stack}
+  done; echo "its scripts are of an earlier version" >&2`;
+  const program = new RemoteProgram(login, script);
+  program.stdin.end(request);
+  return (await program.response<{ warnings: string[] }>(PLAN_SECONDS).finally(program.close)).warnings;
+}
+
 const keyOf = ({ host, port = 22, proxy }: Login): string => `${host} ${port} ${proxy?.host ?? ""}`;
 
 /** Each manager is asked once, and all at the same time, so that the waits do not add up. */
@@ -57,9 +72,11 @@ async function releasesOn(login: Login): Promise<ReadonlyMap<string, LiveRelease
   } catch (error) {
     const isSilent = error instanceof RemoteError && (error.code ?? NO_CONNECTION) === NO_CONNECTION;
     const advice = isSilent && !login.proxy ? `. ${ALLOW_ACCESS}` : "";
-    void log.warn(
-      `could not ask the manager at ${login.host} what is live (${printable((error as Error).message)}), so this preview cannot tell whether a rollback holds${advice}`,
-    );
+    const text = `could not ask the manager at ${login.host} what is live (${printable((error as Error).message)}), so this preview cannot tell whether a rollback holds`;
+    // The job for a pull request has no access on purpose.
+    void (process.env.GITHUB_EVENT_NAME?.startsWith("pull_request")
+      ? log.info(text)
+      : log.warn(text + advice));
     return undefined;
   } finally {
     program?.close();

@@ -1,7 +1,8 @@
 /** Says in a preview what a release will do. The update that follows it repeats none of this. */
 import * as pulumi from "@pulumi/pulumi";
 
-import { log } from "../../common/log";
+import { printable } from "../../common/advice";
+import { describesChanges, log } from "../../common/log";
 import { describeHold, holds } from "../../common/rollback";
 import { known } from "../../common/run";
 import type { Snapshot } from "../../last-state/stacks";
@@ -11,7 +12,8 @@ import { proxyStacks } from "../own-ingress";
 import type { Plan } from "../plan";
 import { Changes } from "./changes";
 import { checkoutWarnings } from "./checkout";
-import { type LiveRelease, liveRelease } from "./live";
+import { changedPasswords, unpulledLatest } from "./ineffective";
+import { type LiveRelease, liveRelease, plannedWarnings } from "./live";
 import { baselineOf } from "./snapshot";
 import { VariableSources } from "./variable-sources";
 
@@ -21,25 +23,30 @@ export async function previewRelease(
   plan: Plan,
   snapshot: pulumi.Output<Snapshot>,
   attempt: pulumi.Output<string>,
+  request: pulumi.Output<string>,
 ): Promise<void> {
   const { name, resourceName, parent, settingPrefix } = context;
-  if (!pulumi.runtime.isDryRun() || proxyStacks().has(resourceName)) return;
+  if (!describesChanges() || proxyStacks().has(resourceName)) return;
   const say = (text: string) => void log.info(text, parent);
   const warn = (text: string) => void log.warn(text, parent);
 
   const history = await context.history;
-  const [live, after, sources, isKept] = await Promise.all([
+  const [live, after, sources, shown, isKept] = await Promise.all([
     liveRelease(name, history.login, known(pulumi.all([attempt, context.connection]))),
     known(snapshot),
     known(plan.sources),
+    known(plan.shown),
     isUnchanged(context, attempt),
   ]);
   const rollback = live && holds(live) ? live : undefined;
-  // The manager decides whether a release ends it.
-  if (rollback) warn(`${name} ${isKept ? "stays" : "is"} ${describeHold(name, rollback)}`);
-  if (isKept) return;
-
   const baseline = baselineOf(history);
+  if (shown && baseline && after)
+    unpulledLatest(shown, baseline.before, after, isKept, settingPrefix).forEach(warn);
+  if (isKept) {
+    if (rollback) warn(`${name} stays ${describeHold(name, rollback)}`);
+    return;
+  }
+
   if (!after || !sources) say("cannot tell what this release changes, because an input is not known yet");
   else if (!baseline)
     say("cannot tell what this release changes, because Pulumi's state lacks the last successful one");
@@ -48,12 +55,28 @@ export async function previewRelease(
     const lines = changes.lines.length > 0 ? changes.lines : ["changes no service's settings"];
     say([headingOf(baseline.touched.length > 0, rollback), ...lines].join("\n  "));
     changes.warnings(settingPrefix).forEach(warn);
+    if (shown) changedPasswords(shown, baseline.before, after).forEach(warn);
   }
 
   // A rollback leaves parts of the last deployed commit live, such as its databases.
   const origins = [live, live && !rollback ? undefined : baseline?.before.origin];
   const [stale] = sources ? origins.flatMap(origin => checkoutWarnings(folderOf(sources.files), origin)) : [];
   if (stale) warn(stale);
+
+  const hold = rollback && `${name} is ${describeHold(name, rollback)}`;
+  if (hold && !pulumi.runtime.isDryRun()) say(hold);
+  // In an update, the deployment itself prints these.
+  if (!pulumi.runtime.isDryRun() || !live || !history.login) return;
+  const stdin = await known(request);
+  try {
+    if (!stdin) throw new Error("an input is not known yet");
+    (await plannedWarnings(name, history.login, stdin)).map(printable).forEach(warn);
+  } catch (error) {
+    say(
+      `the manager cannot tell whether this release interrupts a service: ${printable((error as Error).message)}`,
+    );
+    if (hold) warn(hold);
+  }
 }
 
 async function isUnchanged(context: StackContext, attempt: pulumi.Output<string>): Promise<boolean> {

@@ -1,12 +1,8 @@
 import * as pulumi from "@pulumi/pulumi";
 
-import { log } from "../../common/log";
 import type { SwarmContext } from "../commands/context";
 import { input, type Inputs } from "../commands/script";
 import { snapshotValues } from "./snapshots";
-
-const NOTHING =
-  "this step backs up nothing, because `backup` is not set. Your data has its own setting, `volumeBackups`";
 
 /**
  * Turns scheduled backups and volume snapshots on or off. Each manager always has a Command whose input says `on` or `off`,
@@ -22,7 +18,7 @@ export function backUp(
   change: pulumi.Output<string>,
   after: readonly pulumi.Resource[],
 ): void {
-  const { backup, snapshots, volumeBackups } = context.args;
+  const { backup, snapshots } = context.args;
   const ofVolumes = snapshots ? snapshotValues(snapshots, clusterId) : {};
   for (const node of context.managers) {
     const stdin = backup
@@ -40,7 +36,7 @@ export function backUp(
       : pulumi
           .all([change, ofVolumes])
           .apply(([CHANGE, more]) => input({ WANTED: "off", CHANGE, ...more } satisfies Inputs["backup"]));
-    const command = context.run(
+    context.run(
       {
         name: `${node.name}-backup`,
         script: "backup",
@@ -53,8 +49,5 @@ export function backUp(
       },
       { dependsOn: [...after] },
     );
-    // Logged only after the step has run, and so never in a preview or before the error of a refused `up`.
-    if (!backup && !snapshots && !volumeBackups && !pulumi.runtime.isDryRun())
-      pulumi.all([context.isNew, command.id]).apply(([isNew]) => isNew && void log.info(NOTHING, command));
   }
 }

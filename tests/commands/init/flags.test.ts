@@ -31,7 +31,7 @@ test("without a domain, there is no ingress, and only the confirmed port is open
     "shop:region": "ams3",
     "shop:managers": { count: 1, size: "s-1vcpu-2gb", image: "debian-13-x64" },
     "shop:firewall": { sshFrom: ["192.0.2.7/32"], publish: ["80/tcp"] },
-    "shop:stacks": { shop: { compose: "../docker-compose.yml", envFiles: [] } },
+    "shop:stacks": { shop: { compose: "../docker-compose.yml", envFiles: [], readinessCheck: true } },
   });
   expect(printed).toMatch(
     /\$12 a month[^]*http:\/\/IP:80\n[^]*~\/.pulumi[^]*Back up the state and its passphrase/,
@@ -53,7 +53,7 @@ test.each<Partial<Flags>>([{}, { repository: " Cluster" }, { registryUser: "me" 
   "with %j, built images stay in the cluster, and need no login",
   async flags => {
     expect((await run(BUILT, flags))["shop:stacks"]).toEqual({
-      shop: { compose: "../docker-compose.yml", envFiles: [], build: { repository: "cluster" } },
+      shop: { compose: "../docker-compose.yml", envFiles: [], readinessCheck: true, build: { repository: "cluster" } },
     });
     expect(programs.calls().join()).not.toContain("docker login");
     expect(printed).not.toMatch(/registry|warning/i);

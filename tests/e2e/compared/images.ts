@@ -7,6 +7,7 @@ import execa from "execa";
 import { save } from "../../compose/folder";
 import { sleeper } from "../app-stack";
 import type { DirectStack } from "../direct-stack";
+import { loadImage } from "../images/images";
 import type { Outside } from "../outside";
 import { shell } from "../workloads";
 import { assertStatus, forwardingTo, limit, routed, serving } from "./app";
@@ -102,6 +103,7 @@ export async function foreignProgram(stack: DirectStack, outside: Outside): Prom
 
 /** The init script takes longer than the health check allows. */
 export async function longInit(stack: DirectStack): Promise<void> {
+  await loadImage(stack.world, "postgres", "17");
   const a = {
     image: "postgres:17",
     environment: { POSTGRES_PASSWORD: "a-long-password" },

@@ -33,6 +33,7 @@ import { IMAGE_CLEANUP } from "./image-cleanup";
 import { IMAGE_STORE } from "./image-store";
 import { INGRESS_SCENARIOS } from "./ingress";
 import { STRUCK } from "./injected";
+import { DEPLOY } from "./deploy";
 import { INSTALLED } from "./installed";
 import { FIRST_BOOTS, INTERRUPTED_BOOTS } from "./interrupted-boots";
 import { ISOLATION } from "./isolation";
@@ -156,6 +157,7 @@ export const GROUPS: readonly (readonly Scenario[])[] = [
   ...inParts(ACCESS, 1),
   PROJECTS,
   INSTALLED,
+  [DEPLOY],
   ...inParts(ROLLOUTS, 1),
   RECONCILE,
   KILLS,

@@ -92,7 +92,6 @@ async function withoutDomain(world: World, reader: Reader): Promise<void> {
   const log = await reader.run(
     "npm ci --prefix . && pulumi stack select prod && pulumi up --yes --skip-preview",
   );
-  assert.match(log, /this step backs up nothing/);
   const [url = ""] = /http:[\d/.]+:80/.exec(log.split("\n").slice(-24).join()) ?? [];
   assert.equal(await pageAt(url), "Hello from your swarm");
 }

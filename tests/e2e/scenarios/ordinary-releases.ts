@@ -109,9 +109,12 @@ export async function comparedReleases(world: World, outside: Outside): Promise<
 
 async function runAndRemove(world: World, cases: Parameters<typeof sideBySide>[1]): Promise<void> {
   await sideBySide(world, cases);
-  await world.onControl(
-    `docker service ls --format '{{.Name}}' | grep -E '^(${Object.keys(cases).join("|")})_' | xargs -r docker service rm`,
-  );
+  const stacks = Object.keys(cases);
+  // `status` would report a partial rollback from the records.
+  await world.onControl(`docker service ls --format '{{.Name}}' | grep -E '^(${stacks.join("|")})_' | xargs -r docker service rm
+    for stack in ${stacks.join(" ")}; do
+      docker config ls --quiet --filter label=digitalocean-swarm.release --filter label=com.docker.stack.namespace=$stack
+    done | xargs -r docker config rm`);
 }
 
 const startSeconds = (stack: DirectStack) => limit(stack).seconds;

@@ -9,6 +9,7 @@ import { inContainer } from "../data";
 import type { Example } from "../first-example";
 import { failuresDuring, pageOf } from "../https";
 import { say } from "../make-world";
+import { PASSPHRASE } from "../reader";
 import { ofItsOwnCluster, type Scenario } from "../scenario";
 import { pageAt } from "../traffic";
 import { withTutorial } from "../tutorial";
@@ -136,6 +137,7 @@ async function routineWork(example: Example): Promise<void> {
   await keepsHold(example, "sed -i 's/replicas: 2/replicas: 3/' ../compose.yaml");
   assert.match(await swarm("status"), /shop_web .*3\/3/);
 
+  await reader.paste(`export PULUMI_CONFIG_PASSPHRASE="${PASSPHRASE}"`);
   await reader.follow("docs/recipes.md", "A colleague leaves");
   await serves(example, "old");
 
@@ -275,7 +277,7 @@ async function nextDeployments(world: World): Promise<void> {
   await runs(world, "first");
 
   const changed = checkOut(world, "second", { timeoutSeconds: 500 });
-  await previewSays(changed, /shop is rolled back to release 1, until .*shop_web: configs, \$PLAIN/);
+  await previewSays(changed, /keeps the rollback of shop to release 1 .*shop_web: configs, \$PLAIN/);
   assert.match((await world.up(changed)).log, /warning: this deployment keeps the rollback/);
   await runs(world, "first");
 }

@@ -209,7 +209,7 @@ async function failedRelease(bob: Checkout): Promise<void> {
   save(bob.dir, FIRST_ENV);
   gitIn(bob.dir, "checkout", ".");
   const preview = await bob.answeredPreview();
-  assert.match(preview, /shop is rolled back to release 2, until a release changes/);
+  assert.match(preview, /keeps the rollback of shop to release 2/);
   assert.match(
     preview,
     /the last release failed.*\s+changes web: PAYMENT_KEY from \S+\s+undoes .* in queue$/m,

@@ -136,7 +136,7 @@ async function withoutDomain(receiver: Receiver, url: string, storage: Storage):
   });
   const { log } = await world.up(config({}, "", { hang }));
   assert.match(log, /shop_web serves http:\S+:8080/);
-  assert.doesNotMatch(log, /:8081|backs up nothing/);
+  assert.doesNotMatch(log, /:8081/);
   await inContainer(world, "shop_hang-run-.*", "true");
   await world.up(config());
   await command(

@@ -97,14 +97,6 @@ export function* unknownAddress(draft: Draft): Generator<Finding> {
         what: "trusts no proxy, so links and assets get http:// on an HTTPS page",
         todo: "Set `$proxies = '*'` there",
       };
-
-  const [route] = draft.changes("add-route");
-  if (route && !settingsOf(draft).some(({ value }) => value.includes(hostOf(route.url))))
-    yield {
-      where: route.keys[1] ?? "",
-      what: `no setting has the address https://${route.url}, so links and webhooks may say localhost or http://`,
-      todo: "Set the application's public URL, if it has such a setting. If it takes its address from requests, have it trust the proxy's X-Forwarded-Proto: see docs/recipes.md",
-    };
 }
 
 function isReplaceable(candidate: Candidate, draft: Draft): boolean {

@@ -8,7 +8,7 @@ from deploy.apply.monitor import Monitor
 from deploy.plan.operations import Action, Plan, Role
 from model.service import Lifecycle
 from model.spec import Restart
-from shared.service_labels import LIFECYCLE_LABEL
+from shared.service_labels import INGRESS_LABEL, LIFECYCLE_LABEL
 
 AFTER_EXIT = {
     Restart.ANY: "it runs again, even after status 0",
@@ -49,6 +49,7 @@ def undecided(monitor: Monitor) -> Iterator[str]:
         for name, watched in sorted(monitor.watched.items())
         if watched.plan.action is Action.CREATE and watched.lifecycle is Lifecycle.UNDECIDED
         if monitor.is_active(name) and not watched.spec.mode.is_global
+        if not any(map(ports_of, monitor.services[name].live_tasks))
     ]
     for restart, outcome in AFTER_EXIT.items():
         if names := " or ".join(spec.name for spec in specs if spec.template.restart is restart):
@@ -61,6 +62,9 @@ def undecided(monitor: Monitor) -> Iterator[str]:
 def unchecked(monitor: Monitor, with_urls: Collection[str]) -> Iterator[str]:
     """Names the changed services of which nothing is known but that they run. with_urls: the services whose
     URLs have responded."""
+    if any(watched.spec.label(INGRESS_LABEL) for watched in monitor.watched.values()):
+        return
+
     names = []
     for name, watched in sorted(monitor.watched.items()):
         tasks = monitor.services[name].live_tasks if name in monitor.services else []
@@ -73,7 +77,8 @@ def unchecked(monitor: Monitor, with_urls: Collection[str]) -> Iterator[str]:
             node = monitor.swarm.node(tasks[0].node_id)
             where = (node.name or node.hostname) if node else "its node"
             names.append(f"{name} (its ports on {where} cannot be seen)")
-        elif not all(observed):
+        # A worker that has never listened is named only when it is new.
+        elif not all(observed) and watched.plan.has_listened is not False:
             names.append(name)
     if names:
         yield f'only "running" could be checked for {", ".join(names)}. A `healthcheck` would check more'

@@ -122,6 +122,8 @@ class Recorder:
             return
 
         self.write(record)
+        if self.live is not before:
+            self.console.say(f"release {summary.number} of {self.request.name} is live")
         if before and before.hold.versions:
             number = before.summary.original
             self.console.say(

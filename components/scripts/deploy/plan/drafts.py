@@ -23,6 +23,7 @@ from shared.service_labels import (
     EXPLICIT_RESTART_LABEL,
     IMAGE_CHECK_LABEL,
     IMAGE_LABEL,
+    NO_SHELL_LABEL,
     OWNER_LABEL,
     REDEPLOY_LABEL,
     SCALE_LABEL,
@@ -109,6 +110,8 @@ def draft_services(
             bool(swarm.active_tasks(before)) or before.name in facts.unfinished
         )
         is_done = lifecycle is not Lifecycle.SERVER and before.has_completed and not spec.mode.is_job
+        if before.spec.label(NO_SHELL_LABEL):
+            spec = spec.with_labels({NO_SHELL_LABEL: "true"})
         if before.spec.label(IMAGE_CHECK_LABEL):
             spec = with_image_check(spec, lifecycle)
         spec = with_order(with_running_template(spec, before, lifecycle), lifecycle)

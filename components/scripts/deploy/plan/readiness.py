@@ -10,6 +10,7 @@ from deploy.plan.outages import may_get_readiness_check, with_order
 from model.spec import NANOSECONDS, READINESS_CHECK, ServiceSpec
 from model.swarm import Swarm
 from model.traefik import port_of, routed_ports, urls_of
+from shared.service_labels import NO_SHELL_LABEL
 
 SHELL = "/bin/sh"
 # Its arguments are a list of URLs and the list of their ports. Each port must be open to other containers.
@@ -72,11 +73,13 @@ def candidates(plan: Plan) -> list[ServicePlan]:
 
 def with_readiness_checks(plan: Plan, swarm: Swarm, with_shell: Collection[str]) -> Plan:
     """with_shell: names of services."""
-    checked = {
-        service.name: replace(service, spec=with_order(with_check(service.spec, swarm), service.lifecycle))
-        for service in candidates(plan)
-        if service.name in with_shell
-    }
+
+    def spec_of(service: ServicePlan) -> ServiceSpec:
+        if service.name not in with_shell:
+            return service.spec.with_labels({NO_SHELL_LABEL: "true"})
+        return with_order(with_check(service.spec, swarm), service.lifecycle)
+
+    checked = {service.name: replace(service, spec=spec_of(service)) for service in candidates(plan)}
     return replace(plan, services={**plan.services, **checked})
 
 

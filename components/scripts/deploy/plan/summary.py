@@ -32,8 +32,8 @@ def summarize(plan: Plan, swarm: Swarm) -> Iterator[str]:
     new = {(record.node, record.name) for record in plan.records if record.is_new}
     by_node: dict[str, list[str]] = defaultdict(list)
     for name, nodes in sorted(plan.locations.items()):
-        for node in nodes:
-            by_node[node.name or node.hostname].append(f"{name} (new)" if (node, name) in new else name)
+        for node in (node for node in nodes if (node, name) in new):
+            by_node[node.name or node.hostname].append(f"{name} (new)")
     yield from (f"volumes on {node}: {', '.join(names)}" for node, names in sorted(by_node.items()))
 
 

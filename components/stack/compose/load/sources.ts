@@ -1,6 +1,7 @@
 /** Loads a stack's inputs: its variables, its env files and its compose files. */
 import * as path from "node:path";
 
+import { git } from "../../../common/git";
 import type { ErrorCollector } from "../errors";
 import { own, type Tree } from "../tree";
 import { Disk, type Report } from "./disk";
@@ -33,6 +34,9 @@ export interface Sources {
   readonly deployed?: string;
 }
 
+/** A compose file that uses it changes with every commit. */
+const COMMIT_VARIABLE = "DIGITALOCEAN_SWARM_COMMIT";
+
 interface Loaded {
   /** The merged compose files, not yet validated. */
   readonly tree: Tree;
@@ -51,8 +55,11 @@ export function loadSources(
 ): Loaded {
   const variables = { COMPOSE_PROJECT_NAME: sources.name, ...sources.variables };
   const used = new Set<string>();
+  let commit: string | undefined;
   const given: LookUp = name => {
     used.add(name);
+    if (name === COMMIT_VARIABLE && !own(variables, name))
+      return (commit ??= git(folderOf(sources.files), "rev-parse", "HEAD")?.trim());
     return own(variables, name);
   };
 

@@ -12,7 +12,7 @@ import type { TranslationContext } from "./context";
 import { type DeployedService, discardedMounts } from "./discarded";
 import { isLocal } from "./folder-kinds";
 import { isInside } from "./folders";
-import { editCopy, mountedCopies, passVariable, setVariable } from "./stored-copies";
+import { mountedCopies, passVariable, setVariable } from "./stored-copies";
 
 /** The config that `init` of version 0.7.0 mounts in place of an application's `.env`. */
 const EMPTY_ENV_FILE = "empty-env-file";
@@ -49,7 +49,6 @@ export class LocalVariables {
       );
 
     for (const service of this.services) this.warnOfHiddenEntries(service);
-    for (const file of this.translation.disk.stored.used) this.noteDifferences(file);
   }
 
   /** Returns the entries of a local file, except those that are meant only for this machine. */
@@ -143,25 +142,6 @@ export class LocalVariables {
           `\`${name}: \${${variable}}\` in ${reset.file} hides the value of an earlier compose file. To deploy that value, delete the line. Otherwise add \`x-local-variables: [${name}]\` at the top level`,
         );
     }
-  }
-
-  private noteDifferences(file: string): void {
-    const { disk, variables, note } = this.translation;
-    const names = [...disk.storedEntries(file)]
-      .filter(([name, value]) => (this.localEntries(file).get(name) ?? value) !== value)
-      .map(([name]) => name)
-      .filter(name => !Object.hasOwn(variables, name));
-    const [first] = names;
-    if (!first) return;
-
-    const isMounted = this.services.some(service =>
-      mountedCopies(service, this.compose, this.translation).includes(file),
-    );
-    const advice = isMounted ? editCopy(file, this.translation) : setVariable(first, this.translation);
-    note(
-      disk.stored.settingOf(file),
-      `the local file is not read, and differs from this copy in ${names.join(", ")}. To change production's ${first}, ${advice}`,
-    );
   }
 }
 

@@ -1,0 +1,25 @@
+/** Lets commands run in an application's folder. */
+import { existsSync, readFileSync } from "node:fs";
+import * as path from "node:path";
+
+import { MANIFEST } from "../common/package";
+
+const FOLDER = "deploy";
+/** The folder in which the user has typed the command, and to which their paths are relative. */
+let typedIn: string | undefined;
+
+export const userPath = (file: string): string => (typedIn ? path.resolve(typedIn, file) : file);
+
+const isProject = (folder: string): boolean =>
+  ["Pulumi.yaml", "Pulumi.yml"].some(name => existsSync(path.join(folder, name)));
+
+/** Enters deploy/ if that is a project which depends on this package, and the current folder is no project. */
+export function enterProject(): void {
+  const manifest = path.join(FOLDER, "package.json");
+  if (isProject(".") || !isProject(FOLDER) || !existsSync(manifest)) return;
+  if (!readFileSync(manifest, "utf8").includes(`"${MANIFEST.name}"`)) return;
+  typedIn = process.cwd();
+  const { env } = process;
+  if (env.PULUMI_CONFIG_PASSPHRASE_FILE) env.PULUMI_CONFIG_PASSPHRASE_FILE = userPath(env.PULUMI_CONFIG_PASSPHRASE_FILE);
+  process.chdir(FOLDER);
+}

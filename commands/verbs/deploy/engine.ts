@@ -1,0 +1,61 @@
+/** Runs a preview or an update, and passes on its events. Pulumi's Automation API would add seconds to each run. */
+import { spawn } from "node:child_process";
+import { constants } from "node:os";
+import { createInterface } from "node:readline";
+
+import type { EngineEvent } from "@pulumi/pulumi/automation";
+
+import { notStarted, TERMINATION_SIGNALS } from "../../common/process";
+
+/** `npx` repeats the terminal's Ctrl-C, and a second one would make Pulumi exit without saving its state. */
+const REPEATED_MS = 200;
+
+export interface Listener {
+  onEvent(event: EngineEvent): void;
+  /** Gets what Pulumi prints besides its events. */
+  onText(line: string): void;
+  onInterrupt(): void;
+}
+
+/** @returns Pulumi's exit status, and its stderr from the first error on. */
+export async function runEngine(
+  args: readonly string[],
+  env: NodeJS.ProcessEnv,
+  listener: Listener,
+): Promise<{ status: number; errors: string }> {
+  // In its own process group, Pulumi gets each signal exactly once, whether that came from the terminal or from `kill`.
+  const child = spawn("pulumi", [...args, "--json", "--non-interactive", "--color", "never"], {
+    env: { ...process.env, ...env, PULUMI_ENABLE_STREAMING_JSON_PREVIEW: "true" },
+    stdio: ["ignore", "pipe", "pipe"],
+    detached: true,
+  });
+
+  let errors = "";
+  createInterface({ input: child.stdout }).on("line", line => {
+    if (/^\{"sequence".*\}$/.test(line)) listener.onEvent(JSON.parse(line) as EngineEvent);
+    else if (!line.startsWith('{"sequence"')) listener.onText(line);
+  });
+  createInterface({ input: child.stderr }).on("line", line => {
+    if (errors || line.startsWith("error: ")) errors += `${line}\n`;
+    else listener.onText(line);
+  });
+
+  let interruptedAt = 0;
+  const interrupt = (signal: NodeJS.Signals) => {
+    if (interruptedAt > 0 && (signal !== "SIGINT" || Date.now() - interruptedAt < REPEATED_MS)) return;
+    interruptedAt = Date.now();
+    child.kill("SIGINT");
+    listener.onInterrupt();
+  };
+  for (const signal of TERMINATION_SIGNALS) process.on(signal, interrupt);
+  try {
+    return await new Promise((resolve, reject) => {
+      child.on("error", error => reject(notStarted("pulumi", error)));
+      child.on("close", (code, signal) =>
+        resolve({ status: code ?? 128 + constants.signals[signal ?? "SIGKILL"], errors }),
+      );
+    });
+  } finally {
+    for (const signal of TERMINATION_SIGNALS) process.off(signal, interrupt);
+  }
+}

@@ -1,0 +1,66 @@
+"""Prints the warnings that a preview shows for a deployment, as JSON. It takes the input of deploy-stack.py,
+also from a later version, and changes nothing."""
+
+import json
+import sys
+from collections.abc import Iterator
+from dataclasses import fields
+
+from client.listening import read_record
+from data.inventory import take_inventory
+from deploy.console import Console
+from deploy.inspect.swarm import inspect_for_plan
+from deploy.model.facts import Facts, ImageConfig
+from deploy.model.request import Request
+from deploy.plan.health_checks import with_health_checks
+from deploy.plan.hold import hold_warnings
+from deploy.plan.operations import Plan
+from deploy.plan.outages import outage_warnings
+from deploy.plan.planner import plan_deployment
+from deploy.plan.readiness import with_readiness_checks
+from model.swarm import Swarm
+from release.attempt import AttemptStore
+from release.history import read_releases
+from shared.service_labels import IMAGE_CHECK_LABEL, NO_SHELL_LABEL
+
+
+def warnings_of(who: str, request: Request) -> Iterator[str]:
+    swarm = inspect_for_plan(who, take_inventory(who, request.name).swarm, request)
+    live = next(reversed(read_releases(who, request.name)), None)
+    record = read_record()
+    listening = {name: True for name, service in swarm.services.items() if service.id in record}
+    facts = Facts(**vars(AttemptStore(who, request.name).read()), live=live, listening=listening)
+    plan = with_running_checks(request, swarm, plan_deployment(request, swarm, facts))
+
+    if live and live.hold.versions and not plan.hold.services:
+        yield f"this release ends the rollback of {request.name} to release {live.summary.original}"
+    for warning in (
+        *(hold_warnings(request, live, plan.hold) if live else ()),
+        *outage_warnings(request, plan, swarm),
+    ):
+        yield warning.text
+
+
+def with_running_checks(request: Request, swarm: Swarm, plan: Plan) -> Plan:
+    """The new images may not be built yet, so they count as being like the running ones."""
+    labels = {name: swarm.services[name].spec.labels for name in plan.services.keys() & swarm.services.keys()}
+    checked = {
+        plan.services[name].spec.template.image for name in labels if IMAGE_CHECK_LABEL in labels[name]
+    }
+    unchecked = {plan.services[name].spec.template.image for name in labels} - checked
+    images = {service.spec.template.image for service in plan.services.values()}
+    plan = with_health_checks(
+        plan, swarm, {image: ImageConfig(has_health_check=image not in unchecked) for image in images}
+    )
+    with_shell = [name for name in plan.services if NO_SHELL_LABEL not in labels.get(name, {})]
+    return with_readiness_checks(plan, swarm, with_shell) if request.readiness_check else plan
+
+
+def main() -> None:
+    given = {**json.load(sys.stdin), "name": sys.argv[1]}
+    request = Request(**{field.name: given[field.name] for field in fields(Request) if field.name in given})
+    console = Console(request)
+    print(json.dumps({"warnings": [console.mask(text) for text in warnings_of(console.who, request)]}))
+
+
+main()

@@ -1,0 +1,49 @@
+/** Warns of inputs that a release takes, but that do not have the effect which people expect. */
+import * as path from "node:path";
+
+import type { Snapshot } from "../../last-state/stacks";
+import type { Compose } from "../compose/compose";
+import { listOf, own, treeOf } from "../compose/tree";
+
+/** The official images of PostgreSQL, MySQL, MariaDB and MongoDB read these only while their volume is empty. */
+const INITIAL_PASSWORD = /^(POSTGRES|(MYSQL|MARIADB)(_ROOT)?|MONGO_INITDB_ROOT)_PASSWORD(_FILE)?$/;
+const DATA_FOLDER = /\/var\/lib\/(postgresql|mysql)|\/data\/db/;
+
+export function changedPasswords({ file }: Compose, before: Snapshot, after: Snapshot): string[] {
+  const changed = Object.entries(file.services).flatMap(([name, { environment, volumes }]) => {
+    const old = own(before.services, name);
+    const next = own(after.services, name);
+    if (!old || !next || !DATA_FOLDER.test(JSON.stringify(listOf(volumes)))) return [];
+
+    return Object.entries(treeOf(environment)).flatMap(([variable, value]) => {
+      const files = [String(value), path.basename(String(value))].map(target => `secret ${target}`);
+      const hasChanged =
+        old.variables[variable] !== next.variables[variable] ||
+        files.some(key => old.settings[key] !== next.settings[key]);
+      return INITIAL_PASSWORD.test(variable) && variable in old.variables && hasChanged ? [variable] : [];
+    });
+  });
+  return [...new Set(changed)].map(
+    variable =>
+      `${variable} changes, but a database reads it only when its volume is empty. Change the password in the database too: see "A database password" in docs/recipes.md`,
+  );
+}
+
+/** @param isKept - Whether the stack is unchanged. Only then does an image without a tag count, as nothing else can be meant. */
+export function unpulledLatest(
+  { file, release }: Compose,
+  before: Snapshot,
+  after: Snapshot,
+  isKept: boolean,
+  settingPrefix: string,
+): string[] {
+  const names = Object.entries(file.services)
+    .filter(([, { image }]) => (isKept ? /(:latest|(^|\/)[\w.-]+)$/ : /:latest$/).test(String(image)))
+    .map(([name]) => name)
+    .filter(name => own(before.services, name)?.settings.image === own(after.services, name)?.settings.image)
+    .filter(name => !release[name]?.always_pull);
+  if (names.length === 0 || (before.redeploy ?? "") !== after.redeploy) return [];
+  return [
+    `${names.map(name => `services.${name}`).join(", ")}: the tag \`latest\` is not pulled again. To deploy its newest image, change \`${settingPrefix}redeploy\`. A fixed version ends this warning`,
+  ];
+}
