@@ -1,9 +1,9 @@
-import { PrivateFolder } from "../../components/ssh/private-folder";
 import type { ChildProcessWithoutNullStreams } from "node:child_process";
 import { constants } from "node:os";
 
 import { ALLOW_ACCESS } from "../../components/common/advice";
 import { quote } from "../../components/common/quote";
+import { PrivateFolder } from "../../components/ssh/private-folder";
 import { NO_CONNECTION } from "../../components/ssh/remote-program";
 import { report } from "../common/print";
 import {

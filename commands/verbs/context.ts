@@ -3,8 +3,8 @@ import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from "no
 import { homedir } from "node:os";
 import * as path from "node:path";
 
-import { print } from "../common/print";
 import { PrivateFolder } from "../../components/ssh/private-folder";
+import { print } from "../common/print";
 import { CommandFailed, run } from "../common/process";
 import type { Source } from "../pulumi/cli";
 import type { Cluster, DockerApi } from "../pulumi/cluster";

@@ -8,6 +8,7 @@ import { Account } from "../account/account";
 import { checkSameName } from "../account/checks";
 import { Findings } from "../account/findings";
 import { log } from "../common/log";
+import { stackChecks } from "../common/run";
 import { lastCluster } from "../last-state/last-cluster";
 import { lastSwarm } from "../last-state/swarm";
 import type { MissingVolume } from "../nodes/missing-volumes";
@@ -53,6 +54,7 @@ export async function runPreflightChecks(
   const missing = await missingVolumes(wanted, found);
   const volumes = await checkVolumes(wanted, found, missing);
   await checkNewDroplets(wanted, found);
+  if (last.droplets.size === 0) await Promise.all(stackChecks());
   warnOfDroplets(found);
   if (last.isKnown && last.droplets.size === 0)
     for (const { what, todo = "" } of checkSameName(name, droplets ?? [], last.tag))

@@ -1,6 +1,6 @@
 import { spawn } from "node:child_process";
 import { mkdtempSync, rmSync } from "node:fs";
-import type { Socket } from "node:net";
+import { Socket } from "node:net";
 import { tmpdir } from "node:os";
 import * as path from "node:path";
 
@@ -21,7 +21,7 @@ export class PrivateFolder {
     process.once("exit", this.remove);
     // Without a shell, as on Windows, the folder is still removed at an ordinary exit.
     this.guard.on("error", () => undefined).unref();
-    (this.guard.stdin as Socket).unref();
+    if (this.guard.stdin instanceof Socket) this.guard.stdin.unref();
   }
 
   public readonly remove = (): void => {

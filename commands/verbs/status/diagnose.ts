@@ -1,11 +1,11 @@
 /** Finds a cluster's problems by comparing the stack's outputs with the inspected swarm and hosts. */
-import { ofPartial } from "../../inspect/releases";
 import { ALLOW_ACCESS } from "../../../components/common/advice";
 import type { NodeOutput } from "../../../components/nodes/node";
 import { hostnameOf, isShort, percentUsed } from "../../inspect/facts";
 import type { Finding } from "../../inspect/finding";
 import type { HostView } from "../../inspect/host";
 import type { ClusterView } from "../../inspect/inspect";
+import { ofPartial } from "../../inspect/releases";
 import type { Inspected, SwarmView } from "../../inspect/swarm";
 import type { Cluster } from "../../pulumi/cluster";
 import { TOO_SLOW } from "../../remote/ssh";

@@ -1,6 +1,6 @@
 /** Explains why a cluster does not respond although its droplets exist: SSH is blocked, a disk is full, or the swarm's state is damaged. */
-import { REVERT_FIRST } from "../../../components/common/rollback";
 import { ALLOW_ACCESS } from "../../../components/common/advice";
+import { REVERT_FIRST } from "../../../components/common/rollback";
 import type { Finding } from "../../inspect/finding";
 import type { ClusterView } from "../../inspect/inspect";
 import { TOO_SLOW } from "../../remote/ssh";

@@ -69,10 +69,7 @@ export async function whyNoBuildx(): Promise<string | undefined> {
     : "this machine's `docker` lacks buildx; install it: https://github.com/docker/buildx#installing";
 }
 
-/**
- * Returns whether the builder is known to be unable to build. This blocks the program, so that an update without a preview
- * creates no droplet meanwhile.
- */
+/** Returns whether the builder is known to be unable to build. */
 export function isDockerStopped(): boolean {
   const run = (...args: string[]) =>
     spawnSync("docker", args, { env: process.env, encoding: "utf8", timeout: QUERY_SECONDS * 1000 });

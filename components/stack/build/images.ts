@@ -7,7 +7,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { type Fault, raise } from "../../common/errors";
 import { CLUSTER_REPOSITORY, storeRepository } from "../../common/image-store";
 import { describesChanges, log } from "../../common/log";
-import { hasEngine } from "../../common/run";
+import { hasEngine, stackChecks } from "../../common/run";
 import type { OwnCluster } from "../../ssh/access";
 import type { Compose } from "../compose/compose";
 import { HIDDEN } from "../compose/load/variables";
@@ -71,17 +71,11 @@ export async function provideImages(
 
   const changed = runs.filter(({ image }) => !deployed.includes(`"${image}"`));
   const usesStore = repository === CLUSTER_REPOSITORY;
-  const isStopped = hasEngine() && building.isNew && changed.length > 0 && isDockerStopped();
-  if (
-    isStopped &&
-    (usesStore || (await Promise.all(changed.map(({ image }) => isPushed(image)))).includes(false))
-  )
-    raise(subject, [
-      {
-        path: "build",
-        reason: "Docker does not respond on this machine. Start it, and check with `docker version`",
-      },
-    ]);
+  if (hasEngine() && building.isNew && changed.length > 0) {
+    const check = requireDocker(changed, building);
+    stackChecks().push(check);
+    await check;
+  }
   const problem = changed.length > 0 && (await whyNoBuildx());
   raise(subject, problem ? [{ path: "build", reason: problem }] : []);
 
@@ -198,4 +192,23 @@ async function push(run: BuildRun, parent: pulumi.Resource): Promise<void> {
   if (await isPushed(run.image)) return;
   await runBuild(run, ["--push", `--tag=${run.image}`]);
   void log.info(`services.${run.service}.build: built and pushed ${run.image}`, parent);
+}
+
+/** @throws UserError if Docker is stopped, unless a registry has all the images. */
+async function requireDocker(
+  runs: readonly BuildRun[],
+  { subject, repository }: BuildSettings,
+): Promise<void> {
+  if (!isDockerStopped()) return;
+  if (
+    repository !== CLUSTER_REPOSITORY &&
+    (await Promise.all(runs.map(({ image }) => isPushed(image)))).every(Boolean)
+  )
+    return;
+  raise(subject, [
+    {
+      path: "build",
+      reason: "Docker does not respond on this machine. Start it, and check with `docker version`",
+    },
+  ]);
 }
