@@ -69,7 +69,7 @@ describe("stages", () => {
       Array.from({ length: 9 }, (_, i) => [`s${i}`, service(1, i > 0 ? { depends_on: [`s${i - 1}`] } : {})]),
     );
     const { events, stderr } = await second({ services: chain }, { services: chain });
-    expect([events, stderr]).toEqual([[], "stack shop: plan: no task changes\n"]);
+    expect([events, stderr]).toEqual([[], "stack shop: plan: no task changes\nstack shop: release 2 of shop is live\n"]);
   });
 
   test("a service whose health check does not succeed holds up those that wait for it, and no others", async () => {
@@ -207,7 +207,7 @@ describe("whose failure it is", () => {
 
   test.each([
     [1, 0, /warning: shop_feed is unchanged, and was already failing/, "2"],
-    [2, 1, /shop_feed has exited 5 times[^]*The stack was rolled back/, "1"],
+    [2, 1, /shop_feed failed in its update[^]*The stack was rolled back/, "1"],
   ])("a service that was failing before, and gets version %i", async (V, code, said, api) => {
     const file = (feed: number, own: number) => ({
       services: {

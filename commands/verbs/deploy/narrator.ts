@@ -140,6 +140,8 @@ export class Narrator implements Listener {
     else if (!isOwn(urn)) this.screen.line(subject + text);
     else if (urn.includes("$command:remote:Command::")) this.onScriptLine(urn, text);
     else if (ephemeral) this.onProgress(urn, text);
+    // The changes name a new image too.
+    else if (/^services\.\S+: will build /.test(text)) return;
     else {
       this.running.delete(urn);
       // The heading of a release's changes names no stack, because Pulumi's own display does.
