@@ -47,7 +47,7 @@ test("the clone's program prints that a build's folder is missing, and nothing e
   });
   expect({ exitCode, all }).toEqual({
     exitCode: FAILED,
-    all: `error: stacks.shop: 1 error in the arguments\n  - services.web.build: ${ROOT}/nope/Dockerfile does not exist`,
+    all: `error: stacks.shop: 1 error in the arguments\n  - services.web.build: ${ROOT}/nope does not exist`,
   });
 });
 
