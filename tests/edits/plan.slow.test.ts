@@ -21,14 +21,14 @@ function editsOf(seed: number, count: number) {
 }
 
 const textsOf = (seed: number, count: number) => editsOf(seed, count).map(({ edit }) => edit.text);
-const SAMPLE = [1, 2, 3, 4, 5, 6].flatMap(seed => editsOf(seed, 50));
+const SAMPLE = [1, 2, 3, 4, 5, 6, 11].flatMap(seed => editsOf(seed, 50));
 
 test("a seed decides its edits, however many there are", () => {
   expect(textsOf(1, 20)).toEqual(textsOf(1, 30).slice(0, 20));
   expect(textsOf(1, 20)).not.toEqual(textsOf(2, 20));
 });
 
-test("six seeds have every kind of edit", () => {
+test("seven seeds have every kind of edit", () => {
   const unused = KINDS.filter(
     kind => !SAMPLE.some(({ before, edit }) => kind.edits(before).some(({ text }) => text === edit.text)),
   );
@@ -42,10 +42,11 @@ test("the text of an edit is enough to replay it", () => {
   }
 });
 
-test("each edit changes the compose file, and the reader accepts the result", () => {
+test("each edit but a restart changes the compose file, and the reader accepts the result", () => {
   const namespace = new Namespace(1);
   for (const { before, edit } of SAMPLE) {
     const [previous, file] = [before.files[edit.stack], composeFile(namespace, edit.stack, edit.file)];
+    if (edit.incident?.kind === "restart") continue;
     expect(file).not.toEqual(previous && composeFile(namespace, edit.stack, previous));
     expect(() => stackInput(namespace.stack(edit.stack), file)).not.toThrow();
   }

@@ -11,7 +11,7 @@ import type { Build } from "../compose/translate/builds";
 import { unlessUnreadable } from "../compose/translate/folders";
 import { listOf, treeOf } from "../compose/tree";
 import { type Entry, ignoreFileOf } from "./context";
-import { buildMayRead, buildMayRead, buildNames, destinationsOf, imageOf } from "./dockerfile";
+import { buildMayRead, buildNames, destinationsOf, imageOf } from "./dockerfile";
 import { lineFor } from "./dockerignore";
 
 /** Shorter secrets are not searched for, because they could occur in any text by chance. */
@@ -95,7 +95,9 @@ export function privateFilesIn(
   // Without a known COPY, the Dockerfile may not have been understood. A wildcard counts as matching any rest.
   const sources = [...stage.copies, ...stage.inputs];
   const mayBeCopied = (file: string) =>
-    sources.length === 0 || buildMayRead(local(file), stage) || sources.some(({ from }) => local(file).startsWith(from.replace(/[*?[].*/, "")));
+    sources.length === 0 ||
+    buildMayRead(local(file), stage) ||
+    sources.some(({ from }) => local(file).startsWith(from.replace(/[*?[].*/, "")));
   const secrets = uncommitted.filter(file => !named.includes(file) && mayBeCopied(file));
   const data = Object.values(stack.folders)
     .filter(({ hasFiles }) => hasFiles)

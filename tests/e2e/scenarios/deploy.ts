@@ -3,7 +3,8 @@ import * as assert from "node:assert/strict";
 import { stripVTControlCharacters } from "node:util";
 
 import { type Example, FIRST_PASSWORD, withFirstExample } from "../first-example";
-import { pageOf } from "../https";
+import { pageOf, provideProxy } from "../https";
+import { provide } from "../images/images";
 import { say } from "../make-world";
 import { PASSPHRASE, type Reader } from "../reader";
 import type { Scenario } from "../scenario";
@@ -134,7 +135,10 @@ async function interruption(example: Example): Promise<void> {
 }
 
 async function replacement(example: Example): Promise<void> {
-  const { reader, swarm } = example;
+  const { world, reader, swarm } = example;
+  // Each droplet of the example waits for these images.
+  await provideProxy(world, /jobs/);
+  await provide(world, "postgres", "17", /jobs/);
   const pool = { count: 1, image: "debian-13-x64" };
   await reader.configure({ workers: { jobs: pool } }, "prod");
   await swarm("deploy --yes");
