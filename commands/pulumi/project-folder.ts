@@ -20,6 +20,7 @@ export function enterProject(): void {
   if (!readFileSync(manifest, "utf8").includes(`"${MANIFEST.name}"`)) return;
   typedIn = process.cwd();
   const { env } = process;
-  if (env.PULUMI_CONFIG_PASSPHRASE_FILE) env.PULUMI_CONFIG_PASSPHRASE_FILE = userPath(env.PULUMI_CONFIG_PASSPHRASE_FILE);
+  if (env.PULUMI_CONFIG_PASSPHRASE_FILE)
+    env.PULUMI_CONFIG_PASSPHRASE_FILE = userPath(env.PULUMI_CONFIG_PASSPHRASE_FILE);
   process.chdir(FOLDER);
 }

@@ -69,7 +69,10 @@ describe("stages", () => {
       Array.from({ length: 9 }, (_, i) => [`s${i}`, service(1, i > 0 ? { depends_on: [`s${i - 1}`] } : {})]),
     );
     const { events, stderr } = await second({ services: chain }, { services: chain });
-    expect([events, stderr]).toEqual([[], "stack shop: plan: no task changes\nstack shop: release 2 of shop is live\n"]);
+    expect([events, stderr]).toEqual([
+      [],
+      "stack shop: plan: no task changes\nstack shop: release 2 of shop is live\n",
+    ]);
   });
 
   test("a service whose health check does not succeed holds up those that wait for it, and no others", async () => {

@@ -119,7 +119,8 @@ export class Narrator implements Listener {
       const removed = op === "delete" && ofStack?.groups?.removed;
       if (!ofStack) this.scripts.add(nameOf(urn));
       else if (removed) this.screen.line(`${verb} the stack ${removed}`);
-      else if (op !== "delete" && isDeployment(urn) && urn.includes(`${OWN}SwarmIngress$`)) this.screen.once("deploys the ingress's proxy");
+      else if (op !== "delete" && isDeployment(urn) && urn.includes(`${OWN}SwarmIngress$`))
+        this.screen.once("deploys the ingress's proxy");
     } else if (!this.isPreview) {
       this.doing(urn, `${verb} ${titleOf(step)}`);
       this.screen.line(`  ${verb} ${titleOf(step)}`);

@@ -53,7 +53,12 @@ test.each<Partial<Flags>>([{}, { repository: " Cluster" }, { registryUser: "me" 
   "with %j, built images stay in the cluster, and need no login",
   async flags => {
     expect((await run(BUILT, flags))["shop:stacks"]).toEqual({
-      shop: { compose: "../docker-compose.yml", envFiles: [], readinessCheck: true, build: { repository: "cluster" } },
+      shop: {
+        compose: "../docker-compose.yml",
+        envFiles: [],
+        readinessCheck: true,
+        build: { repository: "cluster" },
+      },
     });
     expect(programs.calls().join()).not.toContain("docker login");
     expect(printed).not.toMatch(/registry|warning/i);
