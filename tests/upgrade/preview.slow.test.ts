@@ -170,7 +170,11 @@ async function preview(kept: KeptState): Promise<Record<string, string[]>> {
   expect(log).not.toContain("this release");
 
   const names: Record<string, string[]> = {};
-  for (const { op, urn } of steps) (names[op] ??= []).push(nameOf(urn));
+  // Another build of a provider records another version of its framework.
+  const relevant = steps.filter(
+    ({ op, urn }) => op !== "update" || !urn.includes("::pulumi:providers:command::"),
+  );
+  for (const { op, urn } of relevant) (names[op] ??= []).push(nameOf(urn));
   for (const found of Object.values(names)) found.sort();
   return names;
 }
