@@ -139,7 +139,7 @@ export class Narrator implements Listener {
     if (severity === "error") this.onError(urn, text);
     else if (severity === "warning") this.screen.once(`warning: ${subject}${text}`);
     else if (!isOwn(urn)) this.screen.line(subject + text);
-    else if (urn.includes("$command:remote:Command::")) this.onScriptLine(urn, text);
+    else if (urn.includes("$command:remote:")) this.onScriptLine(urn, text);
     else if (ephemeral) this.onProgress(urn, text);
     // The changes name a new image too.
     else if (/^services\.\S+: will build /.test(text)) return;

@@ -145,6 +145,6 @@ async function replacement(example: Example): Promise<void> {
   await reader.configure({ workers: { jobs: { ...pool, revision: 2 } } }, "prod");
   assert.match(
     await deploy(example, "succeeds"),
-    /creates Droplet swarm-jobs-0-r2[^]*DELETES Droplet swarm-jobs-0[^]*yes\/no[^]*deleting Droplet/,
+    /creates Droplet swarm-jobs-0-2[^]*DELETES Droplet swarm-jobs-0[^]*yes\/no[^]*deleting Droplet/,
   );
 }
