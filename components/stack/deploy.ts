@@ -121,12 +121,13 @@ export function deploy(context: StackContext, plan: Plan, removal: pulumi.Resour
   const attempt = planned.apply(next => previewed.then(() => afterUpload(context, upload, next)));
   const copied = copyScripts(context, attempt);
   watchManager(context, attempt, copied);
+  const removedNames = context.history.then(({ removed }) => removed.map(stack => stack.name));
   const deployed = new remote.Command(
     `${resourceName}-stack-deploy`,
     {
       connection,
-      create: Promise.all([context.history, previewed]).then(([{ removed }]) => {
-        const names = [name, ...removed.map(stack => stack.name)].join(" ");
+      create: pulumi.all([removedNames, previewed]).apply(([removed]) => {
+        const names = [name, ...removed].join(" ");
         // The time limit covers waiting for other deployments, removing network aliases, deploying, checking routes and
         // rolling back.
         const limit = 12 * (seconds + MAX_EXTRA_SECONDS) + 600;
