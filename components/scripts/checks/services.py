@@ -162,7 +162,7 @@ def restart_policy(_: Swarm, service: Service) -> Iterator[Violation]:
 
 
 def skipped_pre_start(swarm: Swarm, service: Service) -> Iterator[Violation]:
-    if service.spec.label(PRE_START_PENDING_LABEL) and swarm.active_tasks(service):
+    if service.spec.label(PRE_START_PENDING_LABEL) == "true" and swarm.active_tasks(service):
         what = f"{title_of(service)} was scaled up by hand, and its `pre_start` has not run for this version"
         yield Violation(
             Rule.PRE_START, service.name, what, "Raise its `replicas` in the compose file instead"

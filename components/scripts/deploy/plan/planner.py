@@ -167,7 +167,9 @@ def plan_services(
         begun = frozenset() if draft.key in placement.blocked else facts.begun_steps
         must_wait = service.spec.replicas == 0 or bool({draft.name, pre_start_of(draft.name)} & hold.steps)
         if has_pending_steps(file, begun, draft) and must_wait:
-            service = replace(service, spec=service.spec.with_labels({PRE_START_PENDING_LABEL: "true"}))
+            # A held service is meant to run without its steps.
+            pending = "held" if service.spec.replicas else "true"
+            service = replace(service, spec=service.spec.with_labels({PRE_START_PENDING_LABEL: pending}))
         elif has_pending_steps(file, begun, draft):
             has_other_files = has_run_other_steps(begun, draft.spec) and service.spec.mounted
             if has_other_files and not service.is_new_version:
