@@ -8,6 +8,8 @@ import { INGRESS, type SwarmIngressArgs } from "./ingress/args";
 import { FORMER_SWARM, type SwarmClusterArgs } from "./released-programs";
 import { savedValues } from "./saved-config";
 import { STACK, type SwarmStackArgs } from "./stack/args";
+import { isTree, mapValues } from "./stack/compose/tree";
+import { fromStoredByName } from "./stack/stored-by-name";
 import { CLUSTER } from "./table";
 
 const IN_MANUAL = "digitalocean-swarm";
@@ -52,23 +54,25 @@ export function readConfig(): ClusterConfig {
   const given = Object.keys(pulumi.runtime.allConfig())
     .filter(key => key.startsWith(`${config.name}:`))
     .map(key => key.slice(config.name.length + 1));
-  const values = given.map(key => [key, parse(config.get(key) ?? "", KEYS[key])]);
+  const values = Object.fromEntries(given.map(key => [key, parse(config.get(key) ?? "", KEYS[key])]));
   const reader = new ConfigReader("Stack configuration");
+  if (isTree(values.stacks))
+    values.stacks = mapValues(values.stacks, (stack, key) =>
+      isTree(stack)
+        ? fromStoredByName(stack, (at, reason) => reader.addError(`stacks.${key}.${at}`, reason))
+        : stack,
+    );
+
   const {
     name = "swarm",
     ingress,
     stacks,
     ...args
-  } = readArguments<Partial<Omit<ClusterConfig, "args">>>(
-    reader,
-    Object.fromEntries(values) as object,
-    KEYS,
-    (path, known) => {
-      const meant = SYNONYMS.get(path);
-      const advice = meant ? `did you mean ${meant}?` : `the valid keys are ${known.join(", ")}`;
-      reader.addError(path, `is not a key of this program; ${advice}`);
-    },
-  );
+  } = readArguments<Partial<Omit<ClusterConfig, "args">>>(reader, values, KEYS, (path, known) => {
+    const meant = SYNONYMS.get(path);
+    const advice = meant ? `did you mean ${meant}?` : `the valid keys are ${known.join(", ")}`;
+    reader.addError(path, `is not a key of this program; ${advice}`);
+  });
   // Pulumi ignores the keys of other projects, so a line that was copied from the manual would have no effect.
   for (const key of Object.keys(pulumi.runtime.allConfig()))
     if (key.startsWith(`${IN_MANUAL}:`) && config.name !== IN_MANUAL)

@@ -8,7 +8,7 @@ import { isCommitted } from "./common/git";
 import { stackFiles } from "./common/pulumi-stacks";
 import { savedConfig, SavedValue } from "./saved-config";
 import { listOf, mapValues, treeOf } from "./stack/compose/tree";
-import { VariableSources } from "./stack/preview/variable-sources";
+import { VariableSources } from "./stack/variable-sources";
 
 export function sharedEnvFileWarnings(): string[] {
   const current = pulumi.getStack();
@@ -26,7 +26,7 @@ export function sharedEnvFileWarnings(): string[] {
     try {
       const shared = envFilesOf(config).filter(file => uncommitted.includes(file));
       if (shared.length === 0) return [];
-      return `the Pulumi stacks ${current} and ${other} both read the uncommitted ${shared.map(file => path.relative(".", file)).join(", ")}, so they get the same secrets. Give each its own copy in \`storedFiles\`: see docs/team.md`;
+      return `the Pulumi stacks ${current} and ${other} both read the uncommitted ${shared.map(file => path.relative(".", file)).join(", ")}, so they get the same secrets. Give each its own copy in \`storedFiles\`: see docs/variables.md`;
     } catch (error) {
       return `cannot tell whether ${config} names the same env files: ${(error as Error).message}`;
     }

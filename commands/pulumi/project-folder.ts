@@ -24,3 +24,9 @@ export function enterProject(): void {
     env.PULUMI_CONFIG_PASSPHRASE_FILE = userPath(env.PULUMI_CONFIG_PASSPHRASE_FILE);
   process.chdir(FOLDER);
 }
+
+/** Enters the nearest project, starting at the current folder. */
+export function enterProjectAbove(folder = process.cwd()): void {
+  if (isProject(folder)) process.chdir(folder);
+  else if (folder !== path.dirname(folder)) enterProjectAbove(path.dirname(folder));
+}

@@ -9,6 +9,7 @@ export interface Verbs {
   context: typeof import("../verbs/context");
   "deploy/deploy": typeof import("../verbs/deploy/deploy");
   "doctor/doctor": typeof import("../verbs/doctor/doctor");
+  "env/env": typeof import("../verbs/env/env");
   exec: typeof import("../verbs/exec");
   "forward/forward": typeof import("../verbs/forward/forward");
   "image/image": typeof import("../verbs/image/image");

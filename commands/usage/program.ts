@@ -7,6 +7,7 @@ import { Command } from "commander";
 import { DEFAULT_IMAGE, DOCKER_MIRROR } from "../../components/nodes/args";
 import { MANIFEST, PACKAGE_ROOT } from "../common/package";
 import { verb } from "./action";
+import { addEnv } from "./env";
 import { addInit } from "./init";
 import {
   collect,
@@ -72,6 +73,7 @@ program
   .option("--since <time>", "only lines newer than this, such as 10m, or 2026-01-02T13:00:00")
   .option("-t, --timestamps", "show the time of each line")
   .action(verb("logs"));
+addEnv(program);
 program
   .command("exec")
   .summary("runs a shell or a command in a container")
@@ -115,7 +117,7 @@ program
   .option("--to <number>", "a number from `releases`; by default the previous version", count)
   .option(
     "--include <service>",
-    "also takes back this service, although it may be a database; can be repeated",
+    "also rolls back this service, although it may be a database; can be repeated",
     collect,
   )
   .option(...YES_FLAG)

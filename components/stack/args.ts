@@ -53,6 +53,11 @@ export interface SwarmStackArgs {
    * read instead of the local env file, secret or mounted file, which need not exist. Secret. @default {}
    */
   readonly storedFiles?: pulumi.Input<Record<string, pulumi.Input<string>>>;
+  /**
+   * Environment variables for single services: the values by name, for each service's key in the compose file. They outrank the
+   * service's `environment` and `env_file`, and are not interpolated. Secret. @default {}
+   */
+  readonly environment?: pulumi.Input<Record<string, pulumi.Input<Record<string, pulumi.Input<string>>>>>;
   /** The Compose profiles to activate. Services without a profile are always deployed. @default [] */
   readonly profiles?: pulumi.Input<pulumi.Input<string>[]>;
   /** Credentials for private registries. @default the SSH user's `docker login` on the manager */
@@ -181,6 +186,7 @@ export const STACK = {
   ...all(list(string), "overrides", "envFiles", "profiles"),
   variables: names(anything),
   storedFiles: names(required({ ...string, isExact: true }, "pass the text of the file")),
+  environment: names(names(required({ ...string, isExact: true }, "pass the value"))),
   registries: list({
     ...keys(LOGIN),
     acceptsOutput: true,

@@ -45,6 +45,7 @@ export function planOf(context: StackContext): Plan {
     envFiles: args.envFiles,
     // The copies' values are masked in `shown`, which must stay readable, and `real` is always secret.
     storedFiles: pulumi.unsecret(pulumi.output(args.storedFiles ?? {})),
+    environment: pulumi.unsecret(pulumi.output(args.environment ?? {})),
     profiles: args.profiles ?? [],
     variables: pulumi
       .unsecret(pulumi.output(args.variables ?? {}))

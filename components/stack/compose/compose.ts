@@ -4,6 +4,7 @@ import * as path from "node:path";
 import { reportMarkers } from "./error-markers";
 import { type ComposeError, ErrorCollector } from "./errors";
 import { TooLarge } from "./limits";
+import { Disk } from "./load/disk";
 import { overridesBeside } from "./load/files";
 import { loadSources, type Sources } from "./load/sources";
 import { type LookUp, passwordsIn, plainValues } from "./load/variables";
@@ -24,7 +25,7 @@ import { Routes } from "./translate/routes";
 import { translate } from "./translate/service";
 import { deployedName, withoutDots, withOwnName } from "./translate/service-names";
 import { buildFor, sourceMountsOf, warnOfFrozenCode } from "./translate/source-mounts";
-import { warnOfStoredFiles } from "./translate/stored-copies";
+import { mountedCopies, warnOfStoredFiles, warnOfUnknownServices } from "./translate/stored-copies";
 import { Uploads } from "./translate/uploads";
 import {
   warnOfExtensions,
@@ -78,6 +79,9 @@ export interface Merged {
   /** The names of the variables that the files refer to. */
   readonly used: ReadonlySet<string>;
   readonly lookUp: LookUp;
+  readonly disk: Disk;
+  /** The absolute paths of the stored files that each service mounts. */
+  readonly mountedCopies: Readonly<Record<string, readonly string[]>>;
 }
 
 const NOTHING: Omit<Compose, "faults"> = {
@@ -113,7 +117,7 @@ export function inspectCompose(sources: Sources): { compose: Compose; merged?: M
 }
 
 function read(sources: Sources, errors: ErrorCollector): Omit<Compose, "faults"> & { merged: Merged } {
-  const { name: stack, variables, settingPrefix = "" } = sources;
+  const { name: stack, variables, environment = {}, settingPrefix = "" } = sources;
   const { tree: loaded, project, disk, files, lookUp, used } = loadSources(sources, errors);
   const notes = new Set<string>();
   const note = (at: string, text: string) => void notes.add(`${errors.asWritten(at)}: ${text}`);
@@ -125,6 +129,7 @@ function read(sources: Sources, errors: ErrorCollector): Omit<Compose, "faults">
     project,
     lookUp,
     variables,
+    environment,
     disk,
     complain: errors.complain,
     note,
@@ -197,6 +202,7 @@ function read(sources: Sources, errors: ErrorCollector): Omit<Compose, "faults">
   }));
   for (const service of results) warnOfDiscarded(service, file, translation);
   warnOfStoredFiles(results, file, translation);
+  warnOfUnknownServices(Object.keys(written).map(deployedName), translation);
   new LocalVariables(results, file, translation).report(referenced, files.variableFiles);
 
   const folders = Object.fromEntries(local.folders);
@@ -214,7 +220,17 @@ function read(sources: Sources, errors: ErrorCollector): Omit<Compose, "faults">
     secrets: contents.secrets.declared,
   };
   return {
-    merged: { file, written, jobs: errors.jobs, used: new Set(used), lookUp },
+    merged: {
+      file,
+      written,
+      jobs: errors.jobs,
+      used: new Set(used),
+      lookUp,
+      disk,
+      mountedCopies: Object.fromEntries(
+        results.map(service => [service.name, mountedCopies(service, file, translation)]),
+      ),
+    },
     file: forSwarm,
     contents: { configs: contents.configs.data, secrets: contents.secrets.data },
     hidden: disk.values.map(([, value]) => value),

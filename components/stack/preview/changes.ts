@@ -6,7 +6,7 @@ import type { Attempts, ServiceSnapshot, Snapshot } from "../../last-state/stack
 import { own } from "../compose/tree";
 import { briefly } from "./brief";
 import { changedKeys } from "./snapshot";
-import type { VariableSources } from "./variable-sources";
+import type { VariableSources } from "../variable-sources";
 
 const MAX_NAMES = 12;
 
@@ -48,7 +48,7 @@ export class Changes {
     const files = [...this.files].filter(file => !isCommitted(file)).map(file => path.relative(".", file));
     if (files.length === 0) return [];
     return [
-      `this release replaces deployed values with those in your uncommitted ${files.sort().join(", ")}. If you did not mean to change them, get the current values first. \`${settingPrefix}storedFiles\` gives everybody the same: see docs/team.md`,
+      `this release replaces deployed values with those in your uncommitted ${files.sort().join(", ")}. If you did not mean to change them, get the current values first. \`${settingPrefix}storedFiles\` gives everybody the same: see docs/variables.md`,
     ];
   }
 

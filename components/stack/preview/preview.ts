@@ -15,7 +15,7 @@ import { checkoutWarnings } from "./checkout";
 import { changedPasswords, unpulledLatest } from "./ineffective";
 import { type LiveRelease, liveRelease, plannedWarnings } from "./live";
 import { baselineOf } from "./snapshot";
-import { VariableSources } from "./variable-sources";
+import { VariableSources } from "../variable-sources";
 
 /** @param attempt - The trigger that changes with any input of the deployment. */
 export async function previewRelease(

@@ -7,11 +7,11 @@ import * as path from "node:path";
 import { hasErrorMarker } from "../error-markers";
 import type { ErrorCollector } from "../errors";
 import { Budget, KIB, MAX_FILE_BYTES } from "../limits";
-import type { ErrorDetails } from "../tree";
+import { type ErrorDetails, mapValues } from "../tree";
 import { isEnvFile, parseEnvFile, parseRawFile, type Setting, valuesOf } from "./env-file";
 import { lenientEntries } from "./env-lines";
 import { StoredFiles } from "./stored-files";
-import { HIDDEN, type LookUp } from "./variables";
+import { HIDDEN, type LookUp, type Variables } from "./variables";
 
 /** Resolves a path that is relative to `folder`, absolute, or starts with `~`. */
 export function within(folder: string, file: string): string {
@@ -51,6 +51,8 @@ export class Disk {
   public readonly values: [name: string, value: string][] = [];
   /** The absolute paths of the env files that were read and define at least one variable. */
   public readonly envPaths = new Set<string>();
+  /** The `format` of each env file that was parsed, by its absolute path. */
+  public readonly formats = new Map<string, string | undefined>();
   private readonly recorded = new Set<string>();
   private readonly settings = new Map<string, readonly Setting[]>();
 
@@ -90,6 +92,7 @@ export class Disk {
   /** Returns the contents of a secret: the stored copy, whose values are then masked, or else the local file. */
   public readSecret(file: string, report: Report, tooLarge: SizeLimit): Buffer | undefined {
     const content = this.readCopyOrFile(file, report, tooLarge);
+    if (this.stored.has(file)) this.stored.mounted.add(path.resolve(file));
     if (content) for (const [name, value] of this.storedEntries(file)) this.record(name, value);
     return content;
   }
@@ -151,6 +154,12 @@ export class Disk {
     return all;
   }
 
+  /** Treats further values like those of an env file. */
+  public asSecrets(values: Variables): Variables {
+    for (const [name, value] of Object.entries(values)) this.record(name, value);
+    return this.hides ? mapValues(values, () => HIDDEN) : values;
+  }
+
   private record(name: string, value: string): void {
     const line = `${name}=${value}`;
     if (!hasErrorMarker(value) && !this.recorded.has(line)) this.values.push([name, value]);
@@ -177,12 +186,13 @@ export class Disk {
         this.errors.add(shown, `line ${line}`, reason),
       );
     this.settings.set(key, settings);
+    this.formats.set(path.resolve(file), format);
     if (settings.length > 0) this.envPaths.add(path.resolve(file));
     this.budget.spend(settings.filter(({ value }) => value === undefined).length);
 
     return settings.map(setting => {
       const value = this.replacementIn(file, setting.name);
-      return value === undefined ? setting : { name: setting.name, value, isLiteral: true };
+      return value === undefined ? setting : { ...setting, value, isLiteral: true };
     });
   }
 }

@@ -9,6 +9,8 @@ export interface Setting {
   readonly value?: string;
   /** Whether the value is used literally, without interpolating `$NAME`. */
   readonly isLiteral?: boolean;
+  /** Where the entry starts and ends in the text of its file. */
+  readonly span: readonly [number, number];
 }
 
 const ENV_NAME = /(^|\/)(\.env([._-][^/]*)?|[^/]+\.env|\.envs\/.+)$/;
@@ -56,10 +58,11 @@ export function parseEnvFile(text: string, report: Report): Setting[] {
   while (at < text.length) {
     const [taken, name, character] = take(NOTHING) ?? take(NAME) ?? [];
     if (taken === undefined) return fail("is not in the form NAME=value; put multi-line values in quotes");
+    const first = at;
     at += taken.length;
     if (name === undefined) continue;
     const quote = text[at];
-    if (!character) settings.push({ name });
+    if (!character) settings.push({ name, span: [first, at] });
     else if (quote === '"' || quote === "'") {
       const [start, end] = [at, closingQuote(text, at)];
       at = end + 1;
@@ -69,11 +72,16 @@ export function parseEnvFile(text: string, report: Report): Setting[] {
           `has an unclosed quote, or text after the closing quote; write \\${quote} for a quote inside a value`,
         );
       }
-      settings.push({ name, value: unescaped(text.slice(start + 1, end), quote), isLiteral: quote === "'" });
+      settings.push({
+        name,
+        value: unescaped(text.slice(start + 1, end), quote),
+        isLiteral: quote === "'",
+        span: [first, at],
+      });
     } else {
       const [line = ""] = take(/[^\n]*/y) ?? [];
       at += line.length;
-      settings.push({ name, value: line.split(" #", 1).join().trimEnd() });
+      settings.push({ name, value: line.split(" #", 1).join().trimEnd(), span: [first, at] });
     }
   }
   return settings;
@@ -94,13 +102,26 @@ function unescaped(text: string, quote: string): string {
   });
 }
 
+/** Returns a value as `parseEnvFile` reads it back exactly, on one line. */
+export function escaped(value: string): string {
+  if (/^[\w@%+=:,./-]*$/.test(value)) return value;
+  if (!/['\\\r\n]/.test(value)) return `'${value}'`;
+  return `"${value
+    .replaceAll(/["$\\]/g, "\\$&")
+    .replaceAll("\n", "\\n")
+    .replaceAll("\r", "\\r")}"`;
+}
+
 /** Parses an env file with `format: raw`, in which quotes and "$" have no special meaning. */
 export function parseRawFile(text: string, report: Report): Setting[] {
+  let at = 0;
   return text.split("\n").flatMap((line, i) => {
+    const span = [at, at + line.length] as const;
+    at += line.length + 1;
     if (/^\s*(#|$)/.test(line)) return [];
     const [, name, value] = /^\s*([^\s=]+)(?:=([^]*))?$/.exec(line) ?? [];
     if (name === undefined) report(i + 1, "is not in the form NAME=value");
-    return name === undefined ? [] : { name, value, isLiteral: true };
+    return name === undefined ? [] : { name, value, isLiteral: true, span };
   });
 }
 

@@ -23,6 +23,10 @@ export function replaceLines(text: string, replace: (name: string) => string | u
   });
 }
 
+/** Removes the entries of a name. All other characters stay. */
+export const withoutLines = (text: string, removed: string): string =>
+  text.replaceAll(LENIENT_ENTRY, (line, _start, name?: string) => (name === removed ? "" : line));
+
 export const unquoted = (written: string): string => written.replace(/^(["'`])([^]*)\1$/, "$2");
 
 export const quoted = (value: string): string => (/^[\w@%+=:,./-]*$/.test(value) ? value : `'${value}'`);

@@ -20,6 +20,8 @@ export interface Sources {
   readonly envFiles?: readonly string[];
   /** The texts that are read instead of local files, indexed by path. @default none */
   readonly storedFiles?: Readonly<Record<string, string>>;
+  /** The values that outrank each service's own `environment`. @default none */
+  readonly environment?: Readonly<Record<string, Variables>>;
   /** The start of the stack's configuration keys, such as `stacks.shop.`. @default "", for a stack in a program */
   readonly settingPrefix?: string;
   /** The values of the secret variables. @default none */
@@ -35,7 +37,7 @@ export interface Sources {
 }
 
 /** A compose file that uses it changes with every commit. */
-const COMMIT_VARIABLE = "DIGITALOCEAN_SWARM_COMMIT";
+export const COMMIT_VARIABLE = "DIGITALOCEAN_SWARM_COMMIT";
 
 interface Loaded {
   /** The merged compose files, not yet validated. */

@@ -6,6 +6,8 @@ import type { LookUp } from "./variables";
 export class StoredFiles {
   /** The absolute paths of the copies that the stack has read. */
   public readonly used = new Set<string>();
+  /** Those of them that a container or a build gets as a file. */
+  public readonly mounted = new Set<string>();
   /** Maps each absolute path to its key in `storedFiles`. */
   public readonly keys: ReadonlyMap<string, string>;
 

@@ -48,6 +48,10 @@ export function interpolate(text: string, lookUp: LookUp, reason?: string, depth
 export const referencedNames = (text: string): string[] =>
   [...text.matchAll(/\$\$|\$\{?(\w+)/g)].flatMap(([, name]) => name ?? []);
 
+/** Returns the variable that makes up a whole text, as in `${NAME:-default}`. */
+export const onlyVariable = (text: string): string | undefined =>
+  /^\$(?:(\w+)|\{(\w+)(?::?[-?][^{}]*)?\})$/.exec(text)?.slice(1).join("");
+
 /** Returns the error message for an unset variable. @param customMessage - The custom message in `${NAME:?message}`. */
 function unset(name: string, customMessage?: string): string {
   const lacks = `the variable ${name} has no value${customMessage ? ` (${customMessage.slice(0, 200)})` : ""}; add it to \`variables\``;

@@ -13,6 +13,8 @@ export interface TranslationContext {
   readonly lookUp: LookUp;
   /** The stack's argument `variables`. */
   readonly variables: Variables;
+  /** The stack's argument `environment`. */
+  readonly environment: Readonly<Record<string, Variables>>;
   readonly disk: Disk;
   readonly complain: Complain;
   /** Adds an informational message to the preview about how a key was translated. */

@@ -12,7 +12,7 @@ import type { TranslationContext } from "./context";
 import { type DeployedService, discardedMounts } from "./discarded";
 import { isLocal } from "./folder-kinds";
 import { isInside } from "./folders";
-import { mountedCopies, passVariable, setVariable } from "./stored-copies";
+import { mountedCopies, setValue } from "./stored-copies";
 
 /** The config that `init` of version 0.7.0 mounts in place of an application's `.env`. */
 const EMPTY_ENV_FILE = "empty-env-file";
@@ -111,14 +111,10 @@ export class LocalVariables {
     const services = [
       ...new Set(missing.filter(({ name }) => name === first).flatMap(({ service }) => service ?? [])),
     ];
-    const steps = [
-      setVariable(first, this.translation),
-      ...(services.length > 0 ? [`${passVariable(first, services)} in an override file`] : []),
-    ];
 
     this.translation.warn(
       path.relative(".", file),
-      `production does not read this local file, and lacks ${names.join(", ")}. To give it a value, ${steps.join(", and ")}${names.length > 1 ? "; likewise for the other names" : ""}. List what production does not need at the top level of a compose file: \`x-local-variables: [${names.join(", ")}]\``,
+      `production does not read this local file, and lacks ${names.join(", ")}. To give it a value, ${setValue(first, this.translation, services)}${names.length > 1 ? "; likewise for the other names" : ""}. List what production does not need at the top level of a compose file: \`x-local-variables: [${names.join(", ")}]\``,
     );
   }
 

@@ -81,6 +81,7 @@ export function translate(
     environment: reportMarkedErrors("environment", {
       ...fromFiles,
       ...withValues(environment),
+      ...translation.disk.asSecrets(own(translation.environment, name) ?? {}),
     }),
     pre_start: pre_start.map(step => ({
       ...step,

@@ -3,6 +3,7 @@ import * as path from "node:path";
 
 import { quote } from "../../../common/quote";
 import { within } from "../load/disk";
+import { type Variables } from "../load/variables";
 import type { ComposeFile } from "../table";
 import { own } from "../tree";
 import type { TranslationContext } from "./context";
@@ -13,22 +14,15 @@ import { isInside } from "./folders";
 /** A shorter value may occur in another line by chance. */
 const MIN_REPEATED_LENGTH = 16;
 
-/** Returns the advice to set a stack variable. */
-export const setVariable = (name: string, { settingPrefix }: TranslationContext): string =>
-  settingPrefix
-    ? `run \`pulumi config set --secret --path ${quote(`${settingPrefix}variables.${name}`)}\``
-    : `set ${name} in \`variables\``;
-
-export const passVariable = (name: string, services: readonly string[]): string =>
-  `add \`${name}: \${${name}}\` to the \`environment\` of ${services.join(", ")}`;
-
-/** Returns the advice to change a stored file. */
-export function editCopy(file: string, { settingPrefix, disk }: TranslationContext): string {
-  const setting = disk.stored.settingOf(file);
-  const key = quote(settingPrefix + setting);
-  return settingPrefix
-    ? `edit the copy: \`pulumi config get --path ${key} >FILE\`, then \`pulumi config set --secret --path ${key} <FILE\`, and delete FILE`
-    : `edit \`${setting}\``;
+/** Returns the advice to give a name its value. @param services - Those that do not have the name yet. */
+export function setValue(
+  name: string,
+  { settingPrefix }: TranslationContext,
+  services: readonly string[] = [],
+): string {
+  if (settingPrefix)
+    return `run \`digitalocean-swarm env set ${quote(name)}${services.map(service => ` --service ${service}`).join("")}\``;
+  return `set ${name} in ${services.length > 0 ? `the stack's \`environment\` of ${services.join(", ")}` : "`variables`"}`;
 }
 
 /** Returns the absolute paths of the stored files that a service mounts. */
@@ -61,7 +55,46 @@ export function warnOfStoredFiles(
   for (const copy of stored.used) {
     const mounting = services.filter(service => mountedCopies(service, file, translation).includes(copy));
     warnOfMountedLines(copy, mounting, translation);
+    warnOfOutrankedLines(copy, translation);
+
+    if (stored.read(copy)?.includes("\ufffd"))
+      translation.warn(
+        stored.settingOf(copy),
+        "is damaged, because Pulumi keeps only UTF-8 text. Store the file again as UTF-8. If it is binary, store it in base64, and decode it in the container",
+      );
   }
+}
+
+/** The values of a renamed service would be lost without a word. */
+export function warnOfUnknownServices(
+  known: readonly string[],
+  { environment, warn }: TranslationContext,
+): void {
+  for (const service of Object.keys(environment).filter(name => !known.includes(name)))
+    warn(
+      `environment.${service}`,
+      "the compose files have no such service. Rename or remove this key of the stack's settings",
+    );
+}
+
+const isOutranked = (name: string, written: string, variables: Variables): boolean =>
+  (own(variables, name) ?? written) !== written && written !== `\${${name}}`;
+
+/** A program may replace a line on purpose, as with another resource's output. */
+function warnOfOutrankedLines(
+  copy: string,
+  { disk, variables, settingPrefix, warn }: TranslationContext,
+): void {
+  if (!settingPrefix || !disk.formats.has(copy)) return;
+
+  const names = [...disk.storedEntries(copy)]
+    .filter(([name, value]) => isOutranked(name, value, variables))
+    .map(([name]) => name);
+  if (names.length > 0)
+    warn(
+      disk.stored.settingOf(copy),
+      `the lines of ${names.join(", ")} have no effect, because \`variables\` has other values. Run \`digitalocean-swarm env edit\`: it shows the values in effect, and stores each only once`,
+    );
 }
 
 /** A password that is replaced in its own line, but not in a URL, would lock the application out. */
@@ -72,12 +105,12 @@ function warnOfRepeatedValues(translation: TranslationContext): void {
   );
 
   for (const { name, value } of lines) {
-    if (value.length < MIN_REPEATED_LENGTH || (own(variables, name) ?? value) === value) continue;
+    if (value.length < MIN_REPEATED_LENGTH || !isOutranked(name, value, variables)) continue;
     for (const other of lines)
       if (other.value.includes(value) && !Object.hasOwn(variables, other.name))
         warn(
           `variables.${name}`,
-          `replaces a value that ${other.name} still has in ${disk.stored.settingOf(other.copy)}. To change it there too, ${setVariable(other.name, translation)}`,
+          `replaces a value that ${other.name} still has in ${disk.stored.settingOf(other.copy)}. To change it there too, ${setValue(other.name, translation)}`,
         );
   }
 }
@@ -97,7 +130,7 @@ function warnOfMountedLines(
     if (lacking.length > 0)
       warn(
         `variables.${name}`,
-        `differs from its line in ${disk.stored.settingOf(copy)}, which is mounted unchanged. To use the variable, ${passVariable(name, lacking)}. Or ${editCopy(copy, translation)}`,
+        `differs from its line in ${disk.stored.settingOf(copy)}, which is mounted unchanged. To give ${lacking.join(", ")} the value, ${setValue(name, translation, lacking)}`,
       );
   }
 }

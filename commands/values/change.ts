@@ -1,0 +1,119 @@
+/** Sets or removes a value where it takes effect, for some services and for no others. */
+import { isDeepStrictEqual } from "node:util";
+import { isEnvFile } from "../../components/stack/compose/load/env-file";
+import { type Place } from "../../components/stack/variable-sources";
+import { CommandFailed } from "../common/process";
+import { isMounted, isParsed, whyUnfit, withValueAt } from "./places";
+import { type Entry, type Values } from "./values";
+
+/** Without `services`, all that have the name. */
+export interface Target {
+  readonly name: string;
+  readonly services?: readonly string[];
+}
+
+export function entriesOf(values: Values, { name, services }: Target): Entry[] {
+  return values.named(name).filter(entry => {
+    if (!services) return true;
+    const users = values.servicesOf(entry);
+    return users.length > 0 ? users.every(user => services.includes(user)) : services.length === 0;
+  });
+}
+
+/** @throws CommandFailed if the services would not get exactly this value. */
+export function setValue(start: Values, target: Target, value: string): Values {
+  const { name, services = [] } = target;
+  if (/[\0\ufffd\p{Surrogate}]/u.test(value))
+    throw new CommandFailed(
+      `the value of ${name} is not UTF-8 text, or has a NUL character. Save it as UTF-8, or encode it in base64`,
+    );
+
+  const entries = entriesOf(start, target);
+  const covered = entries.flatMap(entry => start.servicesOf(entry));
+  const receivers = [
+    ...entries.flatMap(({ service }) => service ?? []),
+    ...services.filter(service => !covered.includes(service)),
+  ];
+  const lacking = (values: Values) =>
+    receivers.filter(service => values.find({ name, service })?.value !== value);
+  const sparesOthers = (values: Values) => keepsValues(start, values, name, receivers);
+
+  let values = start;
+  for (const place of placesOf(start, entries)) {
+    const changed = withValueAt(values, place, value);
+    // In `DB_PASS: ${PASSWORD}`, the variable may have further uses.
+    if (sparesOthers(changed) && (place.name === name || values.isEquivalent(changed, name)))
+      values = changed;
+  }
+
+  // A new name goes into a stored env file that exactly its services read.
+  for (const file of start.named(name).length === 0 ? storedEnvFiles(start) : []) {
+    const changed = whyUnfit(value, file, values)
+      ? values
+      : withValueAt(values, { kind: "line", file, name }, value);
+    if (sparesOthers(changed) && lacking(changed).length === 0) return changed;
+  }
+
+  for (const service of lacking(values))
+    values = withValueAt(values, { kind: "environment", service, name }, value);
+  if (entries.some(entry => (values.find(entry)?.value ?? value) !== value))
+    throw new CommandFailed(
+      `\${${name}} cannot change without the ${name} of other services. Name those too`,
+    );
+  return values;
+}
+
+/** @throws CommandFailed if the stack's settings do not have the value. */
+export function unsetValue(start: Values, target: Target): Values {
+  const { name } = target;
+  const entries = entriesOf(start, target);
+  const [first] = entries;
+  if (!first)
+    throw new CommandFailed(
+      `${target.services?.join(", ") ?? "the stack"} has no ${name}: see \`digitalocean-swarm env list\``,
+    );
+
+  // Removing one definition may uncover another.
+  let values = start;
+  const tried: Place[] = [];
+  for (;;) {
+    const current = entries.flatMap(entry => values.find(entry) ?? []);
+    const [place] = current
+      .flatMap(({ source }) => source.place ?? [])
+      .filter(found => !tried.some(old => isDeepStrictEqual(old, found)));
+    if (!place) break;
+    tried.push(place);
+    const changed = withValueAt(values, place, undefined);
+    if (place.name === name || values.changedServices(changed, name).length === 0) values = changed;
+  }
+  if (values === start)
+    throw new CommandFailed(
+      `${name} is written in ${first.source.file ? first.source.name : "a compose file"}, which \`env\` does not edit. Remove it there`,
+    );
+
+  for (const { service, value } of start.named(name).filter(entry => !entries.includes(entry)))
+    if (service !== undefined && values.find({ name, service })?.value !== value)
+      values = withValueAt(values, { kind: "environment", service, name }, value);
+  return values;
+}
+
+const keepsValues = (before: Values, after: Values, name: string, except: readonly string[]): boolean =>
+  before.services.every(
+    service =>
+      except.includes(service) ||
+      before.find({ name, service })?.value === after.find({ name, service })?.value,
+  );
+
+const storedEnvFiles = (values: Values): string[] =>
+  Object.keys(values.sources.storedFiles ?? {}).filter(
+    file => isParsed(file, values) || (isMounted(file, values) && isEnvFile(file)),
+  );
+
+/** A mounted file is kept in agreement with the environment, because its application may prefer either. */
+function placesOf(values: Values, entries: readonly Entry[]): Place[] {
+  const places = entries.flatMap(({ name, service = "", source, variable }): Place[] => [
+    ...(source.place ? [source.place] : variable ? [{ kind: "variable" as const, name: variable }] : []),
+    ...values.mountedLines(service).flatMap(line => (line.name === name && line.source.place) || []),
+  ]);
+  return [...new Map(places.map(place => [JSON.stringify(place), place])).values()];
+}

@@ -1,0 +1,59 @@
+/** Decides how the configuration stores a stack's values. Nothing here changes what a service gets. */
+import { isTree, mapValues } from "../../components/stack/compose/tree";
+import { joinLines } from "../../components/stack/stored-by-name";
+import { isMounted, isParsed, parsedLines, whyUnfit, withLine, withValueAt } from "./places";
+import { Values } from "./values";
+
+/** Moves each variable that outranks a stored line into that line. If a compose file needs the variable, the line refers to it. */
+export function withSingleDefinitions(start: Values): Values {
+  let values = start;
+  for (const [name, value] of Object.entries(start.sources.variables)) {
+    const lines = Object.keys(start.sources.storedFiles ?? {})
+      .filter(file => isParsed(file, start) && parsedLines(file, start).some(([other]) => other === name))
+      .map(file => ({ kind: "line", file, name }) as const);
+    if (lines.length === 0) continue;
+
+    const ifEquivalent = (changed: Values) => (values.isEquivalent(changed) ? changed : values);
+    const written = (line: (typeof lines)[0]) =>
+      whyUnfit(value, line.file, values) ? values : withValueAt(values, line, value);
+    const [only, other] = lines;
+    if (only && !other)
+      values = ifEquivalent(withValueAt(written(only), { kind: "variable", name }, undefined));
+
+    for (const line of Object.hasOwn(values.sources.variables, name) ? lines : [])
+      values = ifEquivalent(
+        isMounted(line.file, values) ? written(line) : withLine(values, line, `\${${name}}`),
+      );
+  }
+  return values;
+}
+
+/** A stored file's text, or its lines by name. */
+type StoredFile = string | Record<string, string>;
+
+/** A mounted file stays whole. So does one whose values depend on the order of its lines. */
+export function storedFilesOf(values: Values): Record<string, StoredFile> {
+  const { storedFiles = {} } = values.sources;
+  return mapValues(storedFiles, (text, file) => {
+    if (!isParsed(file, values) || isMounted(file, values)) return text;
+
+    const lines = Object.fromEntries(
+      parsedLines(file, values).sort(([a], [b]) => Number(a > b) - Number(a < b)),
+    );
+    const names = Object.keys(lines);
+    const fitsMap = names.length > 0 && names.every(name => /^(?!secure$)[a-z_][\w.-]*$/i.test(name));
+    return fitsMap &&
+      values.isEquivalent(values.with({ storedFiles: { ...storedFiles, [file]: joinLines(lines) } }))
+      ? lines
+      : text;
+  });
+}
+
+/** Yields each text of a tree with its path for `pulumi config --path`. */
+export function* leavesOf(value: unknown, at: string): Generator<[path: string, text: string]> {
+  if (!isTree(value)) yield [at, String(value)];
+  else for (const [key, part] of Object.entries(value)) yield* leavesOf(part, pathBelow(at, key));
+}
+
+export const pathBelow = (at: string, key: string): string =>
+  /^[a-z_]\w*$/i.test(key) ? `${at}.${key}` : `${at}[${JSON.stringify(key)}]`;

@@ -1,0 +1,21 @@
+/** Decides which of a stack's `variables` are encrypted. */
+import { isHostName } from "../../components/network/ingress";
+import { isOptional } from "../../components/stack/compose/load/variables";
+
+export const ADDRESS_VARIABLE = /HOST|UR[LI]|DSN|ORIGIN|DOMAIN|SERVER|ENDPOINT/i;
+/** Bundlers read these variables during the build. */
+export const BUILD_VARIABLE = /^((NEXT_|NUXT_)?PUBLIC|VITE|REACT_APP|VUE_APP|GATSBY)_/;
+
+/**
+ * Pulumi masks an encrypted value wherever it occurs in a message, so what is plainly no secret stays plain.
+ * @param names - The names in the stack's messages, such as those of its services.
+ */
+export function isSecret(name: string, value: string, names: readonly string[]): boolean {
+  const isAddress = ADDRESS_VARIABLE.test(name) && isHostName(value.replaceAll(/^https?:\/\/|\/$/g, ""));
+  const isCommon =
+    /^(true|false|yes|no|on|off|prod|production|[\d.]{1,5})$/i.test(value) || names.includes(value);
+  return value !== "" && !(isOptional(name) && (isAddress || isCommon));
+}
+
+/** A build argument cannot be encrypted. */
+export const mayBePublic = (name: string): boolean => isOptional(name) || BUILD_VARIABLE.test(name);

@@ -1,0 +1,188 @@
+/** The values that a stack's services get, as a deployment would read them, and where each is written. */
+import { isDeepStrictEqual } from "node:util";
+import {
+  type Compose,
+  inspectCompose,
+  type Merged,
+  type Sources,
+} from "../../components/stack/compose/compose";
+import { hasErrorMarker } from "../../components/stack/compose/error-markers";
+import { type ComposeError, ErrorCollector } from "../../components/stack/compose/errors";
+import { COMMIT_VARIABLE, loadSources } from "../../components/stack/compose/load/sources";
+import { deployedName } from "../../components/stack/compose/translate/service-names";
+import { listOf, own, treeOf } from "../../components/stack/compose/tree";
+import { type Source, VariableSources } from "../../components/stack/variable-sources";
+import { CommandFailed } from "../common/process";
+
+export interface Entry {
+  readonly name: string;
+  /** Missing for a variable that only fills in `${NAME}`, or that nothing uses. */
+  readonly service?: string;
+  /** Missing if a compose file asks for a variable that has no value. */
+  readonly value?: string;
+  readonly source: Source;
+  /** The variable whose whole value this is. */
+  readonly variable?: string;
+}
+
+const BUILT_IN = ["COMPOSE_PROJECT_NAME", "COMPOSE_PROFILES", COMMIT_VARIABLE];
+const NOT_SET: Source = { name: "not set" };
+
+const known = (value: unknown): string | undefined =>
+  typeof value === "string" && !hasErrorMarker(value) ? value : undefined;
+
+/** Immutable. The functions in this folder try a change on a new instance, and compare the results. */
+export class Values {
+  public readonly compose: Compose;
+  public readonly merged: Merged;
+  public readonly entries: readonly Entry[];
+  private readonly origins: VariableSources;
+
+  public constructor(public readonly sources: Sources) {
+    const { compose, merged } = inspectCompose(sources);
+    if (!merged) throw new CommandFailed(compose.faults.map(({ reason }) => reason).join("\n"));
+    this.compose = compose;
+    this.merged = merged;
+    this.origins = new VariableSources(sources);
+
+    const ofServices = this.services.flatMap(service => this.entriesOf(service));
+    this.entries = [...ofServices, ...this.variablesBeside(ofServices)];
+  }
+
+  public get services(): string[] {
+    return Object.keys(this.compose.file.services);
+  }
+
+  public with(changes: Partial<Sources>): Values {
+    return new Values({ ...this.sources, ...changes });
+  }
+
+  public named(name: string): Entry[] {
+    return this.entries.filter(entry => entry.name === name);
+  }
+
+  public find({ name, service }: Pick<Entry, "name" | "service">): Entry | undefined {
+    return this.named(name).find(entry => entry.service === service);
+  }
+
+  /** Returns the services that have an entry, or whose settings depend on it. */
+  public servicesOf({ name, service, value = "" }: Entry): string[] {
+    if (service !== undefined) return [service];
+    if (!this.merged.used.has(name)) return [];
+    return this.changedServices(this.with({ variables: { ...this.sources.variables, [name]: `${value}1` } }));
+  }
+
+  /** Returns the lines of the stored env files that a service mounts. */
+  public mountedLines(service: string): Entry[] {
+    return (own(this.merged.mountedCopies, service) ?? []).flatMap(file =>
+      [...this.merged.disk.storedEntries(file)].map(([name, value]) => ({
+        name,
+        service,
+        value,
+        source: this.origins.ofStoredLine(file, name),
+      })),
+    );
+  }
+
+  /** Returns the services that would get other values or settings. @param ignored - A name whose value may differ. */
+  public changedServices(other: Values, ignored?: string): string[] {
+    return [...new Set([...this.services, ...other.services])].filter(
+      service => !isDeepStrictEqual(this.effectOn(service, ignored), other.effectOn(service, ignored)),
+    );
+  }
+
+  /** Returns the errors that only `other` has. */
+  public newErrors(other: Values): ComposeError[] {
+    return other.compose.faults.filter(
+      error => !this.compose.faults.some(old => isDeepStrictEqual(old, error)),
+    );
+  }
+
+  public isEquivalent(other: Values, ignored?: string): boolean {
+    const shared = ({ compose }: Values) => ({ ...compose.file, services: undefined });
+    return (
+      this.changedServices(other, ignored).length === 0 &&
+      this.newErrors(other).length === 0 &&
+      isDeepStrictEqual(shared(this), shared(other))
+    );
+  }
+
+  private effectOn(service: string, ignored?: string): unknown {
+    const { file, builds, contents, release } = this.compose;
+    const settings = own(file.services, service);
+    const values = this.entries.filter(entry => entry.service === service && entry.name !== ignored);
+
+    // The lines of a stored file are among the values.
+    const copies = Object.values(this.sources.storedFiles ?? {}).map(text =>
+      Buffer.from(text).toString("base64"),
+    );
+    const mounted = (["configs", "secrets"] as const)
+      .flatMap(kind =>
+        listOf(settings?.[kind]).map(mount => contents[kind][String(treeOf(mount).source)] ?? ""),
+      )
+      .filter(data => !copies.includes(data));
+
+    const environment = new Map(values.map(({ name, value }) => [name, value]));
+    return [{ ...settings, environment }, mounted, own(builds, service), own(release, service)];
+  }
+
+  private entriesOf(service: string): Entry[] {
+    const environment = treeOf(this.compose.file.services[service]?.environment);
+    const declared = treeOf(
+      Object.entries(this.merged.written).find(([key]) => deployedName(key) === service)?.[1],
+    );
+    const inEnvironment = Object.keys({ ...treeOf(declared.environment), ...environment }).map(
+      (name): Entry => {
+        const { source, variable } = this.origins.definitionOf(service, name);
+        const value = known(own(environment, name));
+        const ofVariable = variable === undefined ? undefined : this.origins.ofVariable(variable);
+        return {
+          name,
+          service,
+          value,
+          variable,
+          source: ofVariable ?? (variable && value === undefined ? NOT_SET : source),
+        };
+      },
+    );
+
+    // Libraries that load env files leave the variables alone that are already set.
+    const unset = inEnvironment.filter(({ value }) => value === undefined);
+    const all = [
+      ...unset,
+      ...this.mountedLines(service),
+      ...inEnvironment.filter(entry => !unset.includes(entry)),
+    ];
+    return [...new Map(all.map(entry => [entry.name, entry])).values()];
+  }
+
+  /** Returns the variables that no service gets under their own name. */
+  private variablesBeside(entries: readonly Entry[]): Entry[] {
+    const { disk, lookUp, file } = this.merged;
+    // `merged.used` also has the text after each "$" in an env file, which may be part of a password.
+    const { used, files } = loadSources(this.sources, new ErrorCollector());
+    const referenced = [
+      ...used,
+      ...[file.secrets, file.configs]
+        .flatMap(all => Object.values(all ?? {}))
+        .flatMap(({ environment }) => environment ?? []),
+    ];
+    const written =
+      files.composeFiles.map(name => disk.text(name, () => undefined)).join() + this.sources.files.join();
+    const names = new Set([
+      ...Object.keys(this.sources.variables),
+      ...files.variableFiles.flatMap(name => [...disk.storedEntries(name).keys()]),
+      ...referenced.filter(name => /^\w+$/.test(name) && written.includes(name) && !BUILT_IN.includes(name)),
+    ]);
+
+    return [...names].flatMap(name => {
+      const source = this.origins.ofVariable(name) ?? NOT_SET;
+      const isListed = entries.some(
+        entry =>
+          entry.name === name &&
+          (entry.variable === name || (source.place && isDeepStrictEqual(entry.source, source))),
+      );
+      return isListed ? [] : { name, value: known(lookUp(name)), source, variable: name };
+    });
+  }
+}

@@ -1,0 +1,162 @@
+/** `env`: shows and changes the values of the configuration's stacks. It needs no cluster, and releases nothing. */
+import * as path from "node:path";
+import { type Json, print, report, show } from "../../common/print";
+import { CommandFailed } from "../../common/process";
+import { table } from "../../common/table";
+import type { Source } from "../../pulumi/cli";
+import { setValue, type Target, unsetValue } from "../../values/change";
+import { withSingleDefinitions } from "../../values/layout";
+import { Values } from "../../values/values";
+import { editValues } from "./edit";
+import { groupsOf } from "./groups";
+import { checkName, readValue, targetOf } from "./input";
+import { ConfiguredStack, configuredStacks, errorLines } from "./stacks";
+
+interface InStack {
+  readonly in?: string;
+}
+
+interface ForServices extends InStack {
+  readonly service?: readonly string[];
+}
+
+/** A shorter value may occur in another one by chance. */
+const MIN_REPEATED_LENGTH = 12;
+
+export async function list(source: Source, options: InStack & Json): Promise<void> {
+  const stacks = options.in === undefined ? await configuredStacks(source) : [await stackOf(source, options)];
+  const all = stacks.flatMap(stack =>
+    groupsOf(stack.read()).map(({ name, services, sources }) => ({
+      stack: stack.name,
+      name,
+      services,
+      sources,
+    })),
+  );
+  const rows = all.map(({ stack, name, services, sources }) => [
+    stacks.length > 1 ? stack : "",
+    name,
+    services.join(", ") || "none",
+    sources.join("; "),
+  ]);
+  show(options, all, () =>
+    rows.length > 0
+      ? `${table(["STACK", "NAME", "SERVICES", "SOURCE"], rows)}\n`
+      : "No service has a variable. Add one with `digitalocean-swarm env set NAME`.\n",
+  );
+}
+
+export async function get(source: Source, name: string, options: ForServices): Promise<void> {
+  const values = (await stackOf(source, options)).read();
+  const { services } = await existingTarget(values, name, options);
+  const entries = values
+    .named(name)
+    .filter(entry => !services || values.servicesOf(entry).some(user => services.includes(user)));
+  const direct = entries.filter(({ service }) => service !== undefined);
+  const [value, other] = new Set((direct.length > 0 ? direct : entries).flatMap(entry => entry.value ?? []));
+
+  if (value === undefined)
+    throw new CommandFailed(`${name} has no value${services ? ` for ${services.join(", ")}` : ""}`);
+  if (other !== undefined)
+    throw new CommandFailed(`these services have different values of ${name}: name one of them`);
+  process.stdout.write(process.stdout.isTTY ? `${value}\n` : value);
+}
+
+export async function set(
+  source: Source,
+  name: string,
+  options: ForServices & { readonly raw?: boolean },
+): Promise<void> {
+  checkName(name);
+  await change(await stackOf(source, options), async values => {
+    const target = await targetOf(values, name, options.service);
+    return setValue(values, target, await readValue(name, options.raw ?? false));
+  });
+}
+
+export async function unset(source: Source, name: string, options: ForServices): Promise<void> {
+  await change(await stackOf(source, options), async values =>
+    unsetValue(values, await existingTarget(values, name, options)),
+  );
+}
+
+export async function edit(source: Source, options: InStack): Promise<void> {
+  await change(await stackOf(source, options), values =>
+    editValues(values, edited => refuseNewErrors(values, edited)),
+  );
+}
+
+async function stackOf(source: Source, options: InStack): Promise<ConfiguredStack> {
+  const all = await configuredStacks(source);
+  const [stack, other] = all.filter(({ name }) => name === (options.in ?? name));
+  if (stack && !other) return stack;
+  throw new CommandFailed(`choose one of the stacks: ${all.map(({ name }) => `--in ${name}`).join(", or ")}`);
+}
+
+function existingTarget(values: Values, name: string, { service }: ForServices): Promise<Target> {
+  if (values.named(name).length > 0) return targetOf(values, name, service);
+  checkName(name);
+  throw new CommandFailed(`the stack has no ${name}: see \`digitalocean-swarm env list\``);
+}
+
+function refuseNewErrors(before: Values, after: Values): void {
+  const errors = before
+    .newErrors(after)
+    .map(error =>
+      error.kind === "unset-variable"
+        ? { ...error, reason: `needs ${error.variable}; remove it there first` }
+        : error,
+    );
+  if (errors.length > 0)
+    throw new CommandFailed(`nothing was changed, because the stack would be invalid:${errorLines(errors)}`);
+}
+
+async function change(stack: ConfiguredStack, act: (values: Values) => Promise<Values>): Promise<void> {
+  const before = stack.read();
+  const after = withSingleDefinitions(await act(withSingleDefinitions(before)));
+  refuseNewErrors(before, after);
+  const changes = await stack.write(after);
+  if (changes.length === 0) return print("Nothing has changed.\n");
+
+  const lines = [...describe(before, after)];
+  if (lines.length === 0) lines.push("No value in effect has changed. Each is now stored only once.");
+  for (const { path } of changes.filter(({ isPlain }) => isPlain))
+    lines.push(`${path} is not encrypted: see docs/variables.md.`);
+  print(
+    `${lines.join("\n")}\nCommit ${path.basename(stack.config.file)}, and release it with \`digitalocean-swarm deploy\`.\n`,
+  );
+  warnOfOldValues(before, after);
+}
+
+function* describe(before: Values, after: Values): Generator<string> {
+  const changed = after.entries.filter(
+    entry => entry.value !== undefined && before.find(entry)?.value !== entry.value,
+  );
+  for (const { name, services, sources } of groupsOf(after, changed))
+    yield `${name} has a new value for ${services.join(", ") || "no service"} (${sources.join("; ")}).`;
+
+  const removed = before.entries.filter(
+    entry =>
+      entry.value !== undefined &&
+      after.find(entry)?.value === undefined &&
+      (entry.service ?? after.merged.lookUp(entry.name) === undefined),
+  );
+  for (const { name, services } of groupsOf(before, removed))
+    yield `${name} is removed from ${services.join(", ") || "the stack"}.`;
+}
+
+/** A password that changes in its own line, but not in a URL, would lock the application out. */
+function warnOfOldValues(before: Values, after: Values): void {
+  const replaced = before.entries.filter(entry => (after.find(entry)?.value ?? entry.value) !== entry.value);
+  for (const { name, value = "" } of groupsOf(before, replaced)) {
+    const others = new Set(
+      after.entries
+        .filter(entry => entry.name !== name && entry.value?.includes(value))
+        .map(entry => entry.name),
+    );
+    if (value.length >= MIN_REPEATED_LENGTH && others.size > 0)
+      report(
+        `warning: the old value of ${name} is still in ${[...others].join(", ")}. If they belong together, change that too`,
+      );
+  }
+}

@@ -1,0 +1,35 @@
+import type { Entry, Values } from "../../values/values";
+
+/** The services that have one value under one name. */
+export interface Group {
+  readonly name: string;
+  readonly value?: string;
+  readonly services: readonly string[];
+  readonly sources: readonly string[];
+}
+
+export function groupsOf(values: Values, entries: readonly Entry[] = values.entries): Group[] {
+  const groups = new Map<string, Group>();
+  for (const entry of entries) {
+    const { name, value } = entry;
+    const key = JSON.stringify([name, value]);
+    const { services = [], sources = [] } = groups.get(key) ?? {};
+    groups.set(key, {
+      name,
+      value,
+      services: [...new Set([...services, ...values.servicesOf(entry)])].sort(),
+      sources: [...new Set([...sources, sourceOf(entry)])],
+    });
+  }
+  return [...groups.values()].sort((a, b) => a.name.localeCompare(b.name, "en"));
+}
+
+function sourceOf({ name, source, variable = name }: Entry): string {
+  const where =
+    source.place?.kind === "line"
+      ? `stored ${source.place.file}`
+      : source.file
+        ? `local ${source.name}`
+        : source.name;
+  return where.replaceAll("`", "") + (variable === name ? "" : `, as ${variable}`);
+}

@@ -1,0 +1,125 @@
+/** Finds out where the values of a stack's variables are written. */
+import * as path from "node:path";
+
+import { inspectCompose } from "./compose/compose";
+import { ErrorCollector } from "./compose/errors";
+import { type EnvFile, within } from "./compose/load/disk";
+import { isEnvFile } from "./compose/load/env-file";
+import { loadSources, type Sources } from "./compose/load/sources";
+import { onlyVariable, referencedNames } from "./compose/load/variables";
+import { isLocal } from "./compose/translate/folder-kinds";
+import { deployedName } from "./compose/translate/service-names";
+import { listOf, own, treeOf } from "./compose/tree";
+
+export interface Source {
+  /** What messages call it. */
+  readonly name: string;
+  /** The absolute path, if the value is read from this machine's disk. */
+  readonly file?: string;
+  /** Set if the stack's settings have the value. */
+  readonly place?: Place;
+}
+
+/** Where the stack's settings have a value. `file` is a key of `storedFiles`. */
+export type Place =
+  | { readonly kind: "variable"; readonly name: string }
+  | { readonly kind: "line"; readonly name: string; readonly file: string }
+  | { readonly kind: "environment"; readonly name: string; readonly service: string };
+
+interface Definition {
+  readonly source: Source;
+  /** The variables that the value refers to. */
+  readonly references: readonly string[];
+  /** The variable that a compose file passes on as the whole value. */
+  readonly variable?: string;
+}
+
+const inVariables = (name: string): Source => ({ name: "`variables`", place: { kind: "variable", name } });
+const COMPOSE_FILE: Source = { name: "the compose file" };
+
+export class VariableSources {
+  private readonly loaded: ReturnType<typeof loadSources>;
+
+  /** Errors in the files are left for `readCompose` to report. */
+  public constructor(private readonly sources: Sources) {
+    this.loaded = loadSources(sources, new ErrorCollector(), { keepsReferences: true });
+  }
+
+  /** Returns the sources of a variable in a service's environment. */
+  public of(service: string, name: string): Source[] {
+    const { source, references } = this.definitionOf(service, name);
+    const referenced = this.ofReferences(references);
+    return source === COMPOSE_FILE && referenced.length > 0 ? referenced : [source, ...referenced];
+  }
+
+  /** Returns what gives a service an environment variable, without following references. */
+  public definitionOf(service: string, name: string): Definition {
+    if (own(own(this.sources.environment, service), name) !== undefined)
+      return {
+        source: { name: "the stack's `environment`", place: { kind: "environment", name, service } },
+        references: [],
+      };
+
+    const { services, jobs } = this.loaded.tree;
+    const all = Object.entries({ ...treeOf(services), ...treeOf(jobs) });
+    const { environment, env_file } = treeOf(all.find(([key]) => deployedName(key) === service)?.[1]);
+    const written = own(treeOf(environment), name);
+    if (written === undefined)
+      return this.lineOf(listOf(env_file) as EnvFile[], name) ?? { source: COMPOSE_FILE, references: [] };
+
+    const template = typeof written === "string" ? written : `\${${name}}`;
+    return { source: COMPOSE_FILE, references: referencedNames(template), variable: onlyVariable(template) };
+  }
+
+  /** Returns what gives `${NAME}` its value in the compose files. */
+  public ofVariable(name: string): Source | undefined {
+    const files = this.loaded.files.variableFiles.map(file => ({ path: file }));
+    return Object.hasOwn(this.sources.variables, name) ? inVariables(name) : this.lineOf(files, name)?.source;
+  }
+
+  public ofStoredLine(file: string, name: string): Source {
+    const { stored } = this.loaded.disk;
+    return {
+      name: stored.settingOf(file),
+      place: { kind: "line", name, file: stored.keys.get(path.resolve(file)) ?? file },
+    };
+  }
+
+  /** Returns the absolute paths of the local env files from which a value can reach a service. */
+  public static localFiles(sources: Sources): string[] {
+    const { merged } = inspectCompose(sources);
+    if (!merged) return [];
+
+    const finder = new VariableSources(sources);
+    const { project, disk } = finder.loaded;
+    const files = Object.values(merged.file.services ?? {}).flatMap(({ env_file, volumes, secrets }) => {
+      const mounted = [
+        ...(volumes ?? []).filter(isLocal).map(({ source = "" }) => within(project, source)),
+        ...(secrets ?? []).flatMap(({ source = "" }) => own(merged.file.secrets, source)?.file ?? []),
+      ];
+      return [...(env_file ?? []).flatMap(entry => entry.path ?? []), ...mounted.filter(isEnvFile)];
+    });
+    const interpolated = finder.ofReferences([...merged.used]).flatMap(({ file }) => file ?? []);
+    return [...files, ...interpolated].filter(file => !disk.stored.has(file)).map(file => path.resolve(file));
+  }
+
+  private ofReferences(names: readonly string[]): Source[] {
+    return names.flatMap(name => this.ofVariable(name) ?? []);
+  }
+
+  /** Finds the last line that sets a variable. */
+  private lineOf(files: readonly Omit<EnvFile, "report">[], name: string): Definition | undefined {
+    const { disk } = this.loaded;
+    for (const file of [...files].reverse()) {
+      const line = disk.settingsOf({ ...file, report: () => undefined }).findLast(line => line.name === name);
+      if (!line) continue;
+
+      const references = line.isLiteral ? [] : referencedNames(line.value ?? `$${name}`);
+      if (!disk.stored.has(file.path))
+        return { source: { name: path.relative(".", file.path), file: path.resolve(file.path) }, references };
+      const isReplaced = Object.hasOwn(this.sources.variables, name);
+      return { source: isReplaced ? inVariables(name) : this.ofStoredLine(file.path, name), references };
+    }
+    return undefined;
+  }
+}

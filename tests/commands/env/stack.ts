@@ -1,0 +1,50 @@
+/** Gives each test a folder, in which it reads a stack. */
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import * as path from "node:path";
+import { storedFilesOf } from "../../../commands/values/layout";
+import { Values } from "../../../commands/values/values";
+import type { Sources } from "../../../components/stack/compose/compose";
+import { readCompose } from "../../../components/stack/compose/compose";
+import { mapValues } from "../../../components/stack/compose/tree";
+import { fromStoredByName } from "../../../components/stack/stored-by-name";
+import { save } from "../../compose/folder";
+
+let folder: string;
+beforeEach(() => void (folder = mkdtempSync(path.join(tmpdir(), "env-"))));
+afterEach(() => rmSync(folder, { recursive: true }));
+
+export const inStack = (file: string): string => path.join(folder, file);
+
+/** @param services - The keys of each service besides its image. */
+export function stackWith(
+  services: Record<string, object>,
+  stored: Record<string, string> = {},
+  more: Partial<Sources> = {},
+): Values {
+  save(folder, {
+    "compose.yaml": JSON.stringify({ services: mapValues(services, keys => ({ image: "shop", ...keys })) }),
+  });
+  return new Values({
+    name: "shop",
+    settingPrefix: "stacks.shop.",
+    files: [inStack("compose.yaml")],
+    profiles: [],
+    variables: {},
+    storedFiles: Object.fromEntries(Object.entries(stored).map(([file, text]) => [inStack(file), text])),
+    ...more,
+  });
+}
+
+/** Returns the services' environments after a round trip through the configuration's format. */
+export function deployedWith(values: Values): Record<string, unknown> {
+  const { storedFiles } = fromStoredByName({ storedFiles: storedFilesOf(values) }, (at, reason) => {
+    throw new Error(`${at}: ${reason}`);
+  });
+  const { file, faults } = readCompose({
+    ...values.sources,
+    storedFiles: storedFiles as Record<string, string>,
+  });
+  expect(faults).toEqual([]);
+  return mapValues(file.services, ({ environment }) => environment ?? {});
+}

@@ -1,0 +1,220 @@
+import fc from "fast-check";
+import { existsSync, readFileSync, writeFileSync } from "node:fs";
+import { messageOf } from "../../../commands/common/process";
+import { setValue, unsetValue } from "../../../commands/values/change";
+import { storedFilesOf, withSingleDefinitions } from "../../../commands/values/layout";
+import { Values } from "../../../commands/values/values";
+import { editValues } from "../../../commands/verbs/env/edit";
+import { groupsOf } from "../../../commands/verbs/env/groups";
+import { readCompose } from "../../../components/stack/compose/compose";
+import { parseEnvFile, valuesOf } from "../../../components/stack/compose/load/env-file";
+import { fromStoredByName } from "../../../components/stack/stored-by-name";
+import { deployedWith, inStack, stackWith } from "./stack";
+
+const LISTED = { env_file: "app.env" };
+const MOUNTED = { volumes: ["./app.env:/app/.env:ro"] };
+const KEY = { name: "KEY" };
+const textOf = (values: Values) => values.sources.storedFiles?.[inStack("app.env")];
+
+describe("any text survives `set`, or is refused with its cause", () => {
+  const special = fc.constantFrom(
+    "'",
+    '"',
+    "`",
+    "$",
+    "${OTHER}",
+    "$$",
+    " #",
+    "\\",
+    "\\n",
+    "\\0101",
+    "\n",
+    "\r",
+    " ",
+    "\t",
+    "=",
+    "\nOTHER=",
+    "\u2028",
+  );
+  const texts = fc.string({
+    unit: fc.oneof(special, special, fc.string({ unit: "binary", maxLength: 2 })),
+    maxLength: 8,
+  });
+
+  test.each<[string, object, RegExp]>([
+    ["a stored env file", LISTED, /UTF-8/],
+    ["a raw one", { env_file: [{ path: "app.env", format: "raw" }] }, /UTF-8|line break/],
+    ["a mounted one", MOUNTED, /UTF-8|libraries disagree/],
+    ["one that is both", { ...LISTED, ...MOUNTED }, /UTF-8|libraries disagree/],
+    ["a variable", { environment: { KEY: "${KEY:-default}", OTHER: "kept" } }, /UTF-8/],
+    ["the compose file", { environment: { KEY: "old", OTHER: "kept" } }, /UTF-8/],
+  ])("in %s", (_, web, causes) => {
+    const start = stackWith({ web }, { "app.env": "KEY=old\nOTHER=kept\n" });
+    fc.assert(
+      fc.property(texts, text => {
+        let changed: Values;
+        try {
+          changed = withSingleDefinitions(setValue(start, KEY, text));
+        } catch (error) {
+          return expect(messageOf(error)).toMatch(causes);
+        }
+
+        const wanted = { KEY: text, OTHER: "kept" };
+        if (web === MOUNTED)
+          expect(
+            Object.fromEntries(
+              valuesOf(
+                parseEnvFile(textOf(changed) ?? "", () => undefined),
+                "",
+                () => undefined,
+                new Map(),
+              ),
+            ),
+          ).toEqual(wanted);
+        else expect(deployedWith(changed)).toEqual({ web: wanted });
+      }),
+      { numRuns: 60, examples: [[""], ["a\0"], ['it\'s "$1" # \\\r\n']] },
+    );
+  });
+});
+
+test("references survive the order of a map, and follow a new value", () => {
+  const changed = setValue(
+    stackWith({ web: LISTED }, { "app.env": "KEY=old\r\nexport A_URL=db://${KEY}@db # main\r\n" }),
+    KEY,
+    "new",
+  );
+  expect(Object.keys(storedFilesOf(changed)[inStack("app.env")] ?? "")).toEqual(["A_URL", "KEY"]);
+  expect(deployedWith(changed)).toEqual({ web: { KEY: "new", A_URL: "db://new@db" } });
+});
+
+test("a file whose order matters stays whole", () => {
+  const text = "A=${B:-none}\nB=1\n";
+  expect(Object.values(storedFilesOf(stackWith({ web: LISTED }, { "app.env": text })))).toEqual([text]);
+});
+
+test("a line that was stored without its name is refused", () => {
+  const complain = jest.fn();
+  fromStoredByName({ storedFiles: { ".env": { KEY: "hunter2" } } }, complain);
+  expect(complain.mock.calls).toEqual([['storedFiles[".env"].KEY', expect.stringContaining("KEY=value")]]);
+});
+
+test("only the chosen services change, also if they share a file", () => {
+  const start = stackWith({ web: LISTED, worker: LISTED, db: {} }, { "app.env": "KEY=old\n" });
+  const old = { KEY: "old" };
+  expect(deployedWith(setValue(start, { ...KEY, services: ["web"] }, "new"))).toEqual({
+    web: { KEY: "new" },
+    worker: old,
+    db: {},
+  });
+  expect(deployedWith(unsetValue(start, { ...KEY, services: ["web"] }))).toEqual({
+    web: {},
+    worker: old,
+    db: {},
+  });
+  expect(deployedWith(setValue(start, { name: "NEW", services: ["web", "db"] }, "1"))).toEqual({
+    web: { ...old, NEW: "1" },
+    worker: old,
+    db: { NEW: "1" },
+  });
+  expect(textOf(setValue(start, { name: "NEW", services: ["web", "worker"] }, "1"))).toContain("NEW=1");
+});
+
+test("a variable under another name changes only if nothing else uses it", () => {
+  const web = { environment: { KEY: "${TAG}" } };
+  const variables = { TAG: "1" };
+  expect(setValue(stackWith({ web }, {}, { variables }), KEY, "2").sources.variables).toEqual({ TAG: "2" });
+
+  const shared = setValue(stackWith({ web, db: { image: "db:${TAG}" } }, {}, { variables }), KEY, "2");
+  expect(shared.compose.file.services).toMatchObject({
+    web: { environment: { KEY: "2" } },
+    db: { image: "db:1" },
+  });
+  expect(groupsOf(shared)).toMatchObject([
+    { name: "KEY", services: ["web"] },
+    { name: "TAG", services: ["db"] },
+  ]);
+});
+
+test("a mounted file keeps its other characters", () => {
+  const start = stackWith({ web: MOUNTED }, { "app.env": "# Mail\r\nKEY = old # note\r\nA=`x`" });
+  expect(textOf(setValue(setValue(start, KEY, "a b"), { name: "NEW", services: ["web"] }, "1"))).toBe(
+    "# Mail\r\nKEY = 'a b' # note\r\nA=`x`\r\nNEW=1\r\n",
+  );
+  expect(textOf(unsetValue(start, KEY))).not.toContain("old");
+});
+
+test("`unset` uncovers no older stored value, and does not edit a compose file", () => {
+  const start = stackWith(
+    { web: { env_file: ["a.env", "app.env"], environment: { FIXED: "1" } } },
+    { "a.env": "KEY=older", "app.env": "KEY=old" },
+  );
+  expect(deployedWith(unsetValue(start, KEY))).toEqual({ web: { FIXED: "1" } });
+  expect(() => unsetValue(start, { name: "FIXED" })).toThrow("FIXED is written in a compose file");
+});
+
+test.each([
+  [{}, {}],
+  [{ command: "serve ${KEY}" }, { KEY: "live-value-of-the-key" }],
+])("outranked lines are named, and end without another change: %j", (db, variables) => {
+  const start = stackWith(
+    { web: LISTED, db },
+    { "app.env": "KEY=sample\nURL=db://${KEY}\n" },
+    { variables: { KEY: "live-value-of-the-key" } },
+  );
+  expect(start.compose.warnings).toEqual([expect.stringContaining("the lines of KEY have no effect")]);
+
+  const single = withSingleDefinitions(start);
+  expect(single.sources.variables).toEqual(variables);
+  expect(single.compose.warnings).toEqual([]);
+  expect(single.compose.file).toEqual(start.compose.file);
+});
+
+test("the stack's `environment` is masked, and a damaged file or an unknown service is named", () => {
+  const { compose, sources } = stackWith(
+    { web: MOUNTED },
+    { "app.env": "\ufffd" },
+    { environment: { web: { KEY: "hunter2" }, gone: { A: "1" } } },
+  );
+  expect(compose.hidden).toContain("hunter2");
+  expect(JSON.stringify(readCompose({ ...sources, hides: true }).file)).not.toContain("hunter2");
+  expect(compose.warnings).toEqual([
+    expect.stringContaining("is damaged"),
+    expect.stringContaining("environment.gone: "),
+  ]);
+});
+
+describe("the editor", () => {
+  afterEach(() => delete process.env.VISUAL);
+  const edited = (script: string) => {
+    writeFileSync(inStack("editor"), `echo "$1" >${inStack("opened")}; ${script}`);
+    process.env.VISUAL = `sh ${inStack("editor")}`;
+    return editValues(
+      stackWith(
+        { web: LISTED, worker: {} },
+        { "app.env": "KEY=old\nURL=db://${KEY}\nGONE=1\nODD='a$b #'\n" },
+      ),
+      () => undefined,
+    );
+  };
+  const isLeft = () => existsSync(readFileSync(inStack("opened"), "utf8").trim());
+
+  test("sets, adds and removes, and leaves references alone", async () => {
+    const values = await edited(`sed -i.bak 's/^KEY=.*/KEY=new/; /^GONE/d' "$1"; echo NEW=1 >>"$1"`);
+    expect(deployedWith(values)).toEqual({
+      web: { KEY: "new", URL: "db://new", ODD: "a$b #" },
+      worker: { NEW: "1" },
+    });
+    expect(isLeft()).toBe(false);
+  });
+
+  test.each([
+    [`echo NEW=1 >>"$1"; kill -KILL $$`, "nothing was changed"],
+    [`: >"$1"`, "is empty"],
+    [`echo 'NEW=pa$$word' >>"$1"`, "single quotes"],
+    [`printf 'A=1\\nA=2' >>"$1"`, "two lines"],
+  ])("after `%s`, nothing changes or stays", async (script, reason) => {
+    await expect(edited(script)).rejects.toThrow(reason);
+    expect(isLeft()).toBe(false);
+  });
+});
