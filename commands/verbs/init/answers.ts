@@ -12,12 +12,13 @@ import { askImages, type Images } from "./images";
 import { askAlerts, askBackups, askDeletionProtection, type Backups } from "./protection";
 import { type Questions, requirePassed, say } from "./questions";
 import { unkeptData } from "./review/data";
-import { commentedSecrets, unreadEnvFiles } from "./review/env-files";
+import { unreadEnvFiles } from "./review/env-files";
 import { printWarnings, type Review, review } from "./review/review";
 import { doubtfulValues } from "./review/values";
-import { addressesInCode, unknownAddress } from "./site/addresses";
+import { addressesInCode } from "./site/addresses";
 import { askSite, checkSiteFlags, type Site } from "./site/site";
 import { offerStartFirst } from "./start-first";
+import { emptyPasswords } from "./values/passwords";
 import { askValues } from "./values/settings";
 
 const DEFAULT_CLUSTER = "swarm";
@@ -76,11 +77,9 @@ export async function askAll(questions: Questions): Promise<Answers> {
 /** Warns of the values that are still doubtful once the domain is known, and offers to set them. */
 async function reviewValues(questions: Questions, site: Site, earlier: readonly Finding[]): Promise<Review> {
   const find = (draft: Draft) => [
-    ...doubtfulValues(draft, site.hosts),
+    ...doubtfulValues(draft, site),
     ...unreadEnvFiles(draft),
     ...addressesInCode(draft),
-    ...unknownAddress(draft),
-    ...commentedSecrets(draft),
   ];
   const found = find(site.draft);
   printWarnings(found);
@@ -93,7 +92,9 @@ async function reviewValues(questions: Questions, site: Site, earlier: readonly 
   if (earlier.length === 0) return { draft, open: later };
 
   // A value that was set meanwhile may have ended an earlier warning.
-  const remaining = [...review(draft, () => false).open, ...unkeptData(draft)].map(titleOf);
+  const remaining = [...review(draft, () => false).open, ...unkeptData(draft), ...emptyPasswords(draft)].map(
+    titleOf,
+  );
   const open = earlier.filter(finding => remaining.includes(titleOf(finding)));
   return { draft, open: [...open, ...later] };
 }

@@ -18,7 +18,7 @@ import { type Questions, refuse, say, warn } from "./questions";
 import { askStages } from "./review/builds";
 import { unkeptData } from "./review/data";
 import { askChanges, printWarnings, type Review } from "./review/review";
-import { askPasswords } from "./values/passwords";
+import { askPasswords, emptyPasswords } from "./values/passwords";
 import { askVariables } from "./values/variables";
 import { askVolumes } from "./volumes";
 
@@ -53,7 +53,7 @@ export async function askApplication(questions: Questions): Promise<Review> {
 
   const draft = await askPasswords(questions, complete);
   describe(draft);
-  return { draft, open: [...review.open, ...unkept] };
+  return { draft, open: [...review.open, ...unkept, ...emptyPasswords(draft)] };
 }
 
 /** `.env` gives values to `${NAME}` only if the compose files use any of them. Otherwise it is the application's own. */

@@ -91,7 +91,8 @@ function buildErrors({ view, sources, variables }: Draft): Fault[] {
 
 /** Returns the warnings of the first preview. @param open - The ports that the firewall opens. */
 export function previewWarnings(draft: Draft, open: readonly string[]): string[] {
-  const { compose, services } = draft.view;
+  const { compose } = draft.values;
+  const { services } = draft.view;
   // The review has named these folders, whose code belongs in an image and not in a volume.
   const code = services.flatMap(service => mountsWithoutImage(service, draft)).map(shownPath);
   const folders = Object.fromEntries(

@@ -135,14 +135,20 @@ function choose(questions: Questions, found: readonly string[], proposed: string
   say("Compose files:");
   for (const [i, file] of found.entries()) {
     const base = baseOf(file, found);
-    say(`  ${i + 1}. ${file}${base ? ` (an overlay of ${base})` : ""}`);
+    const isAutomatic = base && overridesBeside([base]).includes(file);
+    say(
+      `  ${i + 1}. ${file}${base ? ` (an overlay of ${base}${isAutomatic ? ", which `docker compose` would use" : ""})` : ""}`,
+    );
   }
 
   const files = withBase(proposed, found);
-  if (!servicesIn(...files).isWhole) files.push(...overridesBeside(files));
+  const { isWhole, hasPorts } = servicesIn(...files);
+  if (!isWhole) files.push(...overridesBeside(files));
+  // An override file that has all the ports may be for development, or a needed part.
+  const isUnclear = !hasPorts && overridesBeside(files).length > 0;
   return questions.ask({
     text: "Files to deploy, by name or number",
-    byDefault: files.join(", "),
+    byDefault: isUnclear ? undefined : files.join(", "),
     parse(typed) {
       const names = typed.split(/\s*,\s*/).flatMap(part => (isFile(part) ? part : itemsOf(part)));
       const named = names.map(

@@ -16,7 +16,7 @@ export const DEVELOPMENT_PROFILE = word("assets|tools|seed");
 export const COMPOSE_FOLDER = /^(\.?docker|compose|deploy\w*|infra\w*|ops|prod(uction)?)$/i;
 export const DEPENDENCY_FOLDER =
   /(^|\/)(node_modules|vendor|\.?venv|\.?bundle|\.next|\.nuxt|__pycache__|_build|deps|target|dist)\/?$/;
-export const DATA_FOLDER = /^(uploads?|media|mediafiles|storage|instance|data|attachments)$/;
+export const DATA_FOLDER = /^\.?(uploads?|media|mediafiles|storage|instance|data|attachments)$/;
 export const UPLOAD_FOLDER = /^(uploads?|media|mediafiles|storage|attachments)$/;
 export const ASSET_FOLDER = /\/(public|dist|build|assets|static\w*)\/?$/;
 /** The env files that libraries load in production. A later one outranks an earlier one. */
@@ -77,8 +77,6 @@ export const IN_SETTINGS: readonly (readonly [RegExp, string, RegExp])[] = [
   ],
   [/^SERVER_NAME\s*=[^=]*?["']localhost/m, "a local SERVER_NAME", /SERVER_NAME/],
 ];
-/** Laravel's middleware as it is generated, for `git grep`. */
-export const NO_TRUSTED_PROXY = String.raw`protected \$proxies;`;
 export const LOCAL_SERVER_NAME = /server_name\s+(\S+\.(lvh\.me|localhost|local|test))\s*;/;
 /** Python code for which each text, even `False`, turns debugging on. */
 export const UNPARSED_DEBUG =
@@ -96,15 +94,13 @@ export const DEBUG_SWITCHES = new Map([
 ]);
 /** The frameworks' own variables for their mode: a name, its value in development, and its value in production. */
 export const MODES: readonly (readonly [RegExp, RegExp, string])[] = [
-  [/^(NODE|RAILS|RACK|FLASK)_ENV$/, /^(dev|development|local)$/, "production"],
-  [/^APP_ENV$/, /^(development|local)$/, "production"],
-  [/^APP_ENV$/, /^dev$/, "prod"],
+  [/^(NODE|FLASK)_ENV$/, /^(dev|development|local)$/, "production"],
+
   [/^(ASPNETCORE|DOTNET)_ENVIRONMENT$/, /^Development$/, "Production"],
   [/^GIN_MODE$/, /^debug$/, "release"],
   [/^XDEBUG_MODE$/, /debug|develop/, "off"],
 ];
 export const OTHER_SWITCH = /(?<!(DISABLE|NO)_)DEBUG|_RELOAD$|^DISABLE_AUTH$/;
-export const ADDRESS_VARIABLE = /HOST|UR[LI]|DSN|ORIGIN|DOMAIN|SERVER|ENDPOINT/i;
 export const SETTINGS_VARIABLE = /SETTINGS(_MODULE)?$|^FLASK_CONFIG$/;
 export const NO_PASSWORD = /_AUTH_METHOD=trust$|ALLOW_EMPTY_(ROOT_)?PASSWORD=(yes|true|1)$/;
 export const SECRET = /(PASS(WORD|WD)?|PWD|SECRET|TOKEN|KEY|KEY_BASE|SALT)$/i;
@@ -118,17 +114,6 @@ export const SERVER_PASSWORD = /^(POSTGRES|MYSQL|MARIADB|MONGO|REDIS|RABBITMQ)\w
 export const PLACEHOLDER = /change|example|sample|replace|your|dummy|xxx|^<.*>$/i;
 export const SAMPLE_SECRET = /password|insecure|secret|laptop|12345|(\b|_)(dev|local|test)/i;
 export const LOCAL_ADDRESS = /\b(localhost|127\.0\.0\.1|host\.docker\.internal)\b|\w\.(test|local)(?![\w.-])/;
-/** Bundlers read these variables during the build. */
-export const BUILD_VARIABLE = /^((NEXT_|NUXT_)?PUBLIC|VITE|REACT_APP|VUE_APP|GATSBY)_/;
-
 /** Service keys that Swarm lacks, and without which an application usually runs. */
 export const DISPENSABLE_KEY =
   /^(pid|ipc|userns_mode|cpu_\w+|cpuset|mem_swappiness|memswap_limit|oom_kill_disable|domainname)$/;
-
-// Keys in source and configuration files
-const KEY_NAME = String.raw`[\w.]*(?:secret|secret_?key|hash_?key|(?:signing|security|encryption)_?key)`;
-/** Matches a name that is assigned a quoted text, or, in a configuration file, a bare one. */
-export const KEY_IN_CODE = new RegExp(
-  String.raw`\b(${KEY_NAME})["']?\s*(?:[=:(]\s*(?:[\w.]+\(\s*)?["']([^"'\s]*)["']|[=:] *([^\s"'(){}.]{23,}[^\s,;(){}"'])\s*$)`,
-  "gim",
-);

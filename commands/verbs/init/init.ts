@@ -3,6 +3,7 @@ import { writeFileSync } from "node:fs";
 import * as path from "node:path";
 
 import type { Source } from "../../pulumi/cli";
+import { leavesOf, storedFilesOf } from "../../values/layout";
 import { checkMachine } from "../doctor/machine";
 import { type Answers, askAll, configOf } from "./answers";
 import { stackName } from "./backend";
@@ -76,9 +77,7 @@ function projectOf(dir: string, answers: Answers): Project {
 function stackConfig(dir: string, { draft, images: { repository, logins } }: Answers): object {
   const [compose, ...overrides] = draft.application.files.map(file => path.relative(dir, file));
   if (draft.override) overrides.push(OVERRIDE_FILE);
-  const plain = [...draft.variables].flatMap(([name, { value, isSecret }]) =>
-    isSecret ? [] : [[name, value] as const],
-  );
+  const plain = draft.ownVariables(false);
 
   return {
     compose,
@@ -95,7 +94,7 @@ function stackConfig(dir: string, { draft, images: { repository, logins } }: Ans
 
 function* stackSecrets(dir: string, { draft, images }: Answers): Generator<[path: string, value: string]> {
   for (const [i, { password }] of images.logins.entries()) yield [`registries[${i}].password`, password];
-  for (const [name, { value, isSecret }] of draft.variables) if (isSecret) yield [`variables.${name}`, value];
-  for (const [file, text] of draft.storedFiles)
-    yield [`storedFiles[${JSON.stringify(path.relative(dir, file))}]`, text];
+  for (const [name, value] of draft.ownVariables(true)) yield [`variables.${name}`, value];
+  for (const [file, copy] of Object.entries(storedFilesOf(draft.values)))
+    yield* leavesOf(copy, `storedFiles[${JSON.stringify(path.relative(dir, file))}]`);
 }

@@ -6,6 +6,7 @@ import { stringify } from "yaml";
 
 import { MANIFEST, PACKAGE_ROOT } from "../../common/package";
 import { interruptible, run } from "../../common/process";
+import { configInput } from "../../pulumi/config-file";
 import { refuse, say } from "./questions";
 
 /** The time limit of each step, in seconds. */
@@ -57,10 +58,14 @@ export function createProject(project: Project, finish: () => void): Promise<voi
       writeFiles(project);
       mayHaveStack = true;
       await step("pulumi", ["stack", "init", stack, "--non-interactive"]);
-      // Pulumi removes one newline from its input, which must not be the value's own.
+      say("Encrypting the secrets with Pulumi.");
       for (const [key, value] of Object.entries(project.secrets))
         if (value)
-          await step("pulumi", ["config", "set", "--stack", stack, "--secret", "--path", key], `${value}\n`);
+          await step(
+            "pulumi",
+            ["config", "set", "--stack", stack, "--secret", "--path", key],
+            configInput(value),
+          );
       finish();
     } catch (error) {
       // Without --force, Pulumi removes only a stack that has no resources.

@@ -23,7 +23,7 @@ export function summary({ dir, name, stack }: Project, answers: Answers): string
 Wrote ${newFile ? `${newFile.name} and ` : ""}${folder}/. Commit it, unless a secret is listed as not encrypted.
 
   Cluster  one Debian 13 droplet, ${droplet.size} in ${droplet.region}${hasBalancer ? ", and a load balancer" : ""}
-  Cost     $${droplet.monthlyPrice + (hasBalancer ? BALANCER_PRICE : 0)} a month, from \`pulumi up\` until \`pulumi destroy\`
+  Cost     $${droplet.monthlyPrice + (hasBalancer ? BALANCER_PRICE : 0)} a month, from the first deployment until \`pulumi destroy\`
   Site     ${site.urls.join(", ") || "none"}
   Service  ${site.services.join(", ") || "none is public"}
   Open     ${ports.join(", ") || "no port"}
@@ -35,12 +35,11 @@ Wrote ${newFile ? `${newFile.name} and ` : ""}${folder}/. Commit it, unless a se
   State    ${backend.location}
 
 ${[...reminders(answers)].join("\n")}
-Next: cd ${/^[\w./-]+$/.test(folder) ? folder : quote(folder)} && pulumi up`;
+Next: cd ${/^[\w./-]+$/.test(folder) ? folder : quote(folder)} && digitalocean-swarm deploy`;
 }
 
 function valuesOf(draft: Draft): string[] {
-  const variables = (isSecret: boolean) =>
-    [...draft.variables].filter(([, variable]) => variable.isSecret === isSecret).map(([name]) => name);
+  const variables = (isSecret: boolean) => draft.ownVariables(isSecret).map(([name]) => name);
   const local = envFilesOf(draft).filter(file => !draft.isStored(file));
   const kinds = {
     encrypted: [...[...draft.storedFiles.keys()].map(file => `a copy of ${shown(file)}`), ...variables(true)],
@@ -53,15 +52,24 @@ function valuesOf(draft: Draft): string[] {
   );
 }
 
-function* reminders({ draft, open, droplet, backend, backups, isProtected }: Answers): Generator<string> {
+function* reminders({
+  draft,
+  open,
+  site,
+  droplet,
+  backend,
+  backups,
+  isProtected,
+}: Answers): Generator<string> {
   if (open.length > 0)
     yield `Left for you to check, as the warnings above describe:\n${open.map(finding => `  ${titleOf(finding)}\n`).join("")}`;
   yield `\`init\` cannot tell whether the application creates its database's schema, has a default key or login in its code, or needs more than ${droplet.memory / 1024} GB. Check its own guide to production.`;
 
-  if (draft.storedFiles.size > 0)
-    yield "Production does not see later edits of the env files of which it has a copy.";
-  if (draft.storedFiles.size + draft.variables.size + open.length > 0)
-    yield 'To change a value in production, see "Values" in docs/production.md.';
+  if (site.ingress)
+    yield "The application runs behind a proxy. Set it to trust X-Forwarded-Proto, or its links and logins may use http://.";
+  for (const target of new Set(draft.changes("mount-file").map(change => change.target)))
+    yield `${target} is read-only, so an installer cannot save settings in it. Set them with \`env\`.`;
+  yield `\`digitalocean-swarm env\` shows and changes production's values${draft.storedFiles.size > 0 ? "; edits of your local env files do not reach its copies" : ""}.`;
   if (backend.url.startsWith("file:"))
     yield "The state is lost with this machine. Pulumi Cloud or a bucket of its own is safer: see docs/production.md.";
   if (backend.hasPassphrase)

@@ -6,7 +6,7 @@ import { DATABASE_FILE, isNamedLikeData } from "../../../components/stack/compos
 import { hasCode, isInside } from "../../../components/stack/compose/translate/folders";
 import { sourceMountsOf } from "../../../components/stack/compose/translate/source-mounts";
 import type { Draft } from "./draft/draft";
-import { type Change, type Finding, namesOf } from "./draft/finding";
+import { type Change, type Finding, namesOf, titleOf } from "./draft/finding";
 import { apply } from "./draft/verify";
 import { volumeKeys } from "./draft/volume-keys";
 import { DATA_FOLDER } from "./guesses";
@@ -21,32 +21,45 @@ import {
   hasShippedFiles,
   inContainer,
   trackedFilesIn,
+  unkeptFolders,
+  unkeptSqlite,
 } from "./review/data";
 import { pathInImage } from "./review/mounts";
 import { announce } from "./review/review";
 
 export async function askVolumes(questions: Questions, start: Draft): Promise<Draft> {
   const isNew = start.application.newFile !== undefined;
-  const folders = isNew
-    ? start.view.services.flatMap(service => codeFolderOf(service) ?? [])
-    : unmounted(start);
+  const removed = unmounted(start);
+  const lacksVolume = (code: CodeFolder) =>
+    unkeptFolders(code.service, start).length > 0 || databaseFolderOf(code, start) !== undefined;
+  const mayAdd = questions.mayChange || Boolean(questions.flags.volumes ?? questions.flags.applyChanges);
+  const built = start.view.services
+    .filter(service => service.keys[0] !== "jobs" && !removed.some(code => code.service === service))
+    .flatMap(service => codeFolderOf(service) ?? [])
+    .filter(code => isNew || (mayAdd && lacksVolume(code)));
+  const folders = [...removed, ...built];
   const [first] = folders;
   if (!first) {
     if (questions.flags.volumes)
-      warn("--volumes is ignored, because no source mount is removed. Add volumes to the compose file");
+      warn(
+        "--volumes is ignored, because no service seems to lack a volume. Add volumes to the compose file",
+      );
     return start;
   }
 
-  const draft = isNew ? start : await askRemaining(questions, folders, start);
+  const draft = await askRemaining(questions, removed, start);
   const isShared = new Set(folders.map(({ folder }) => folder)).size === 1;
   const proposed = folders.flatMap(code =>
-    (isNew && !hasSameLayout(code) ? [] : dataFoldersIn(code))
+    (built.includes(code) && !hasSameLayout(code) ? [] : dataFoldersIn(code, draft))
       .filter(
         local => !hasShippedFiles(local) && !isCode(local) && !/[\s,;"']/.test(inContainer(local, code)),
       )
       .map(local => `${isShared ? "" : `${code.service.name}:`}${inContainer(local, code)}`),
   );
   const databases = folders.flatMap(code => databaseFolderOf(code, draft) ?? []);
+
+  for (const { service } of questions.isInteractive ? folders : [])
+    for (const finding of unkeptSqlite(service, draft)) say(`${titleOf(finding)}.`);
 
   const changed = await questions.ask({
     text: `Which folders need a volume, such as ${path.join(first.target, "uploads")}`,
@@ -165,7 +178,7 @@ function foldersAt(typed: string, folders: readonly CodeFolder[]): CodeFolder[] 
 
   if (found.length === 0)
     refuse(
-      `${typed} is not below a removed mount. Write SERVICE:PATH, such as ${folders[0]?.service.name}:/data`,
+      `${typed} is not below a service's code. Write SERVICE:PATH, such as ${folders[0]?.service.name}:/data`,
     );
   return [...new Map(found.map(data => [data.service, data])).values()].filter(
     ({ service, target }) =>

@@ -10,6 +10,7 @@ import { init } from "../../../commands/verbs/init/init";
 import type { Flags } from "../../../commands/verbs/init/questions";
 import { type Compose, readCompose } from "../../../components/stack/compose/compose";
 import type { Service } from "../../../components/stack/compose/table";
+import { joinLines } from "../../../components/stack/stored-by-name";
 import { type Api, createApi } from "../../../lab/api/server";
 import { NoHosts } from "../../../lab/hosts/none";
 import { Lab, TOKEN } from "../../../lab/tests/api/helpers";
@@ -246,7 +247,19 @@ export function readBack(laterVariables: Record<string, string> = {}): Written {
     });
 
   const files = [compose, ...overrides].map(inProject);
-  const stored = encrypted(/^stacks\["shop"]\.storedFiles\["(.+)"]$/);
+  const lines = encrypted(/^stacks\["shop"]\.storedFiles\["([^"]+)"].+$/);
+  const textOf = (file: string) =>
+    joinLines(
+      Object.fromEntries(
+        lines
+          .filter(([other]) => other === file)
+          .map(([, line]) => [/(?:export )?([\w.-]+)/.exec(line)?.[1] ?? "", line]),
+      ),
+    );
+  const stored = [
+    ...encrypted(/^stacks\["shop"]\.storedFiles\["([^"]+)"]$/),
+    ...lines.map(([file]) => [file, textOf(file)] as const),
+  ];
   const secretVariables = Object.fromEntries(encrypted(/^stacks\["shop"]\.variables\.(\w+)$/));
   const stack = readCompose({
     name: "shop",

@@ -12,6 +12,9 @@ export interface Value {
   readonly isSecret: boolean;
 }
 
+export const QUOTE_IN_FILE =
+  "libraries disagree on a quote in an env file. Write this value into your own file instead";
+
 export const reference = (variable: string): string => `\${${variable}}`;
 
 /** Returns a setting that a service does not have yet. */

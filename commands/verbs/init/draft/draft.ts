@@ -4,6 +4,8 @@ import * as path from "node:path";
 import type { Sources } from "../../../../components/stack/compose/compose";
 import { replaceLines } from "../../../../components/stack/compose/load/env-lines";
 import { folderOf, isFile } from "../../../../components/stack/compose/load/files";
+import { withSingleDefinitions } from "../../../values/layout";
+import { Values } from "../../../values/values";
 import { exactTextOf, textOf } from "../local-files";
 import type { Flags } from "../questions";
 import type { Change, Finding } from "./finding";
@@ -26,6 +28,7 @@ export interface Application extends ComposeFiles {
 
 export class Draft {
   private cachedView?: View;
+  private cachedValues?: Values;
 
   public constructor(
     public readonly application: Application,
@@ -105,6 +108,23 @@ export class Draft {
 
   public get view(): View {
     return (this.cachedView ??= readView(this.sources));
+  }
+
+  /** The names that occur in the messages of a release. */
+  public get names(): string[] {
+    return [this.application.name, ...this.view.services.flatMap(({ name, software }) => [name, software])];
+  }
+
+  /** The values as the configuration gets them, each in one place. */
+  public get values(): Values {
+    return (this.cachedValues ??= withSingleDefinitions(new Values(this.sources)));
+  }
+
+  /** Returns the variables that no stored file takes. */
+  public ownVariables(areSecret: boolean): [name: string, value: string][] {
+    return Object.entries(this.values.sources.variables).filter(
+      ([name]) => this.variables.get(name)?.isSecret === areSecret,
+    );
   }
 
   public isStored(file?: string): boolean {

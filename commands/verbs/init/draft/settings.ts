@@ -3,7 +3,7 @@ import * as path from "node:path";
 
 import { hasErrorMarker } from "../../../../components/stack/compose/error-markers";
 import { linesIn, unquoted } from "../../../../components/stack/compose/load/env-lines";
-import { referencedNames } from "../../../../components/stack/compose/load/variables";
+import { onlyVariable, referencedNames } from "../../../../components/stack/compose/load/variables";
 import { own, treeOf } from "../../../../components/stack/compose/tree";
 import { LOADED_FILES } from "../guesses";
 import type { Draft } from "./draft";
@@ -33,8 +33,6 @@ interface Line {
 }
 
 type Lines = ReadonlyMap<string, Line>;
-
-const ONE_VARIABLE = /^\$(?:(\w+)|\{(\w+)(?::?[-?][^{}]*)?\})$/;
 
 export const argumentLabel = (name: string): string => `the build argument ${name}`;
 
@@ -86,7 +84,7 @@ function* fromCompose(service: ServiceView, draft: Draft): Generator<Setting> {
 
   const inComposeFile = (name: string, written: unknown) => {
     const template = typeof written === "string" ? written : `\${${name}}`;
-    const variable = ONE_VARIABLE.exec(template)?.slice(1).join("");
+    const variable = onlyVariable(template);
     const line = variable && !variables.has(variable) ? interpolated.get(variable) : undefined;
     return { template, variable, line, references: referencesIn(template, definitions) };
   };

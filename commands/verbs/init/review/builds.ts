@@ -1,5 +1,5 @@
 /** Finds Dockerfiles and build stages for development, and their counterparts for production. */
-import { imageOf, stagesOf } from "../../../../components/stack/build/dockerfile";
+import { imageOf, stagesOf, type Stage } from "../../../../components/stack/build/dockerfile";
 import type { Build } from "../../../../components/stack/compose/translate/builds";
 import type { Draft } from "../draft/draft";
 import type { Change, Finding } from "../draft/finding";
@@ -50,6 +50,9 @@ export async function askStages(questions: Questions, start: Draft): Promise<Dra
   return draft;
 }
 
+const commandOf = (stage?: Stage): string =>
+  [stage?.entrypoint, stage?.command].filter(Boolean).join(" ") || `(that of ${stage?.base})`;
+
 /** @param isChosen - Whether the user has named the stage as this service's own. */
 function rebuild(service: ServiceView, file: string, target?: string, isChosen = false): Finding {
   const { name, keys, build, stage, declared, written } = service;
@@ -63,11 +66,15 @@ function rebuild(service: ServiceView, file: string, target?: string, isChosen =
     value: literal(value),
   }));
 
+  const next = build && imageOf({ ...build, dockerfile: { path: file }, target });
+  // A stage's command may also choose a profile or a database.
+  const commands =
+    !declared.command && !declared.entrypoint && commandOf(next) !== commandOf(stage)
+      ? `. Its command changes, so check that it keeps the settings that production needs:\n       from \`${commandOf(stage)}\`\n       to   \`${commandOf(next)}\``
+      : "";
+
   // A worker would be killed for failing the health check of the image's own command.
-  const gainsCheck =
-    build &&
-    !stage?.hasHealthCheck &&
-    imageOf({ ...build, dockerfile: { path: file }, target }).hasHealthCheck;
+  const gainsCheck = !stage?.hasHealthCheck && next?.hasHealthCheck;
   const isWorker = declared.command && !(written.ports ?? written.expose ?? written["x-ports"]);
   const dropsCheck = gainsCheck && isWorker && !declared.healthcheck && !isChosen;
   if (dropsCheck) changes.push({ kind: "set", keys: [...keys, "healthcheck", "disable"], value: true });
@@ -75,7 +82,7 @@ function rebuild(service: ServiceView, file: string, target?: string, isChosen =
   return {
     where: name,
     what: `is built from ${developmentBuildOf(service) ?? `the file ${fileOf(build)}`}`,
-    todo: `Build it from ${wanted.map(([, value]) => value).join(", ")}${dropsCheck ? ", without that image's health check" : ""}`,
+    todo: `Build it from ${wanted.map(([, value]) => value).join(", ")}${dropsCheck ? ", without that image's health check" : ""}${commands}`,
     changes,
   };
 }

@@ -3,8 +3,10 @@ import * as path from "node:path";
 
 import { gitFiles } from "../../../../components/common/git";
 import { destinationsOf } from "../../../../components/stack/build/dockerfile";
+import { within } from "../../../../components/stack/compose/load/disk";
 import { isFile } from "../../../../components/stack/compose/load/files";
-import { DATABASE_FILE } from "../../../../components/stack/compose/translate/folder-kinds";
+import { type Service } from "../../../../components/stack/compose/table";
+import { DATABASE_FILE, isLocal } from "../../../../components/stack/compose/translate/folder-kinds";
 import {
   hasCode,
   isFolder,
@@ -66,12 +68,12 @@ const databasesIn = (folder: string): string[] =>
   );
 
 /** Returns the local folders that look like data, and have no volume. A fresh clone has some only in .gitignore. */
-export function dataFoldersIn(code: CodeFolder): string[] {
+export function dataFoldersIn(code: CodeFolder, draft: Draft): string[] {
   const { folder, service } = code;
   const ignored = codeOf(path.join(folder, ".gitignore"))
     .split("\n")
     .map(line => line.trim().replaceAll(/^\/|\/\**$/g, ""))
-    .filter(line => /^[\w/-]+$/.test(line) && line !== "instance")
+    .filter(line => /^\.?[\w/-]+$/.test(line) && line !== "instance")
     .map(line => path.join(folder, line));
   const named = [...pathsIn(folder, 3), ...ignored].filter(local => {
     const name = path.relative(folder, local).replace(/^.*\/(?=uploads?$)/, "");
@@ -82,8 +84,13 @@ export function dataFoldersIn(code: CodeFolder): string[] {
     );
   });
 
+  const ofOthers = draft.view.services
+    .filter(other => other.build?.context !== folder && !PROXY.test(other.software))
+    .flatMap(({ declared }) => declared.volumes ?? [])
+    .filter(isLocal)
+    .map(({ source = "" }) => within(draft.folder, source));
   const found = [...new Set([...named, ...databasesIn(folder).map(file => path.dirname(file))])].filter(
-    local => local !== folder,
+    local => local !== folder && !ofOthers.some(source => isInside(source, local)),
   );
   return found
     .filter(
@@ -99,7 +106,9 @@ export function* unkeptData(draft: Draft): Generator<Finding> {
       DATABASE.test(service.software) &&
       !entrypoint &&
       /^(-|postgres|mysqld|mariadbd|mongod\b|$)/.test(String(command));
-    if (isServer && writableTargetsOf(service).length === 0)
+    // A mounted file, such as a dump, becomes a config.
+    const mounts = (draft.view.compose.file.services[service.name] as Service | undefined)?.volumes;
+    if (isServer && writableTargetsOf({ ...service, declared: { volumes: mounts } }).length === 0)
       yield {
         where: service.name,
         what: "is a database without a volume, so its DATA IS LOST at each restart",
@@ -107,7 +116,7 @@ export function* unkeptData(draft: Draft): Generator<Finding> {
       };
     if (!isDataStore(service) && !PROXY.test(service.software)) yield* unkeptSqlite(service, draft);
 
-    const folders = unkeptFolders(service);
+    const folders = unkeptFolders(service, draft);
     if (folders.length > 0)
       yield {
         where: service.name,
@@ -130,16 +139,16 @@ export function databaseFolderOf({ service, target }: CodeFolder, draft: Draft):
   return isApart && !isKept(folder, service) ? `${service.name}:${folder}` : undefined;
 }
 
-function unkeptFolders(service: ServiceView): string[] {
+export function unkeptFolders(service: ServiceView, draft: Draft): string[] {
   const code = codeFolderOf(service);
   if (!code || !hasSameLayout(code)) return [];
-  return dataFoldersIn(code)
+  return dataFoldersIn(code, draft)
     .filter(local => DATA_FOLDER.test(path.basename(local)))
     .map(local => inContainer(local, code))
     .filter(folder => !writableTargetsOf(service).some(target => isInside(target, folder)));
 }
 
-function* unkeptSqlite(service: ServiceView, draft: Draft): Generator<Finding> {
+export function* unkeptSqlite(service: ServiceView, draft: Draft): Generator<Finding> {
   const { source, file } = sqliteOf(service, draft) ?? {};
   if (!source || (file && isKept(file, service))) return;
 

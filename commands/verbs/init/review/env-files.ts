@@ -14,7 +14,7 @@ import { envFilesOf, listedFilesOf, openedFilesOf } from "../draft/env-files";
 import { type Change, type Finding, namesOf } from "../draft/finding";
 import { isUnset, settingsOf } from "../draft/settings";
 import type { ServiceView } from "../draft/view";
-import { DEVELOPMENT, LOCAL_ADDRESS, PRODUCTION, PROXY, SECRET } from "../guesses";
+import { DEVELOPMENT, PRODUCTION, PROXY } from "../guesses";
 import { exactTextOf, samplesIn, shown, textOf } from "../local-files";
 import { isDataStore } from "../site/fronts";
 
@@ -189,33 +189,10 @@ export function* unreadEnvFiles(draft: Draft): Generator<Finding> {
     const file = unreadFileOf(service, draft);
     if (!file) continue;
 
-    const likely = [...lenientEntries(textOf(file))]
-      .filter(
-        ([name, value]) => !(name in service.environment) && (SECRET.test(name) || LOCAL_ADDRESS.test(value)),
-      )
-      .map(([name]) => name);
     yield {
       where: service.name,
       what: `does not get the settings of ${shown(file)}`,
-      todo: `Give it production's values of those that it needs${likely.length > 0 ? `. Its secrets and addresses are ${likely.join(", ")}` : ""}`,
+      todo: "Give it production's values of those that it needs",
     };
-  }
-}
-
-/** A sample often has a required secret only as a comment. */
-export function* commentedSecrets(draft: Draft): Generator<Finding> {
-  const given = settingsOf(draft).map(({ name }) => name);
-
-  for (const file of envFilesOf(draft)) {
-    const commented = [...draft.textOf(file).matchAll(/^#\s*(?:export )?(\w+)=/gm)].map(
-      ([, name = ""]) => name,
-    );
-    const names = [...new Set(commented)].filter(name => SECRET.test(name) && !given.includes(name));
-    if (names.length > 0)
-      yield {
-        where: shown(file),
-        what: `has ${names.join(", ")} only as a comment`,
-        todo: "Set those that the application needs, or for which it would use a public default",
-      };
   }
 }

@@ -6,8 +6,10 @@ export const WORD_BREAK = "\f";
 
 const BEFORE = anyOf(
   /(password|passwd|pwd|pass|auth)["']?\s*[=:]\s*["']?/,
-  /(requirepass|masterauth|password|--pass|\s-[ap]|identified by)\s+["']?/,
-  /\s-p["']?/,
+  /(requirepass|masterauth|password|--pass|identified by)\s+["']?/,
+  // In other programs, these letters mean something else, as in `celery -A shop`.
+  /(redis|valkey)-cli(\s[^;&|]*)?\s-a\s+["']?/,
+  /(mysql|mariadb-?|mongo)(admin|dump|sh)?(\s[^;&|]*)?\s-p\s*["']?/,
 );
 const AFTER = /$|[\s;&,"'})]/;
 

@@ -36,7 +36,11 @@ export interface Password {
 }
 
 export function* sharedPasswords(draft: Draft): Generator<Finding> {
-  for (const password of weakPasswords(draft)) if (password.isVisible) yield replacementOf(password, draft);
+  for (const password of weakPasswords(draft).filter(({ isVisible }) => isVisible)) {
+    const finding = replacementOf(password, draft);
+    // A sample password may stay, because only the stack's services reach the database.
+    if (finding.changes ?? !password.server.value) yield finding;
+  }
 }
 
 export function weakPasswords(draft: Draft): Password[] {
@@ -149,7 +153,7 @@ export function replacementOf({ server, uses }: Password, draft: Draft): Finding
     what: `${server.name} is ${server.value ? "a sample or committed password" : "empty"}`,
   };
   const places = `${namesOf(uses)}${commands.length > 0 ? `, and in the commands of ${namesOf(commanded)}` : ""}`;
-  const finding = { ...title, todo: `Generate the variable ${variable}, and use it in ${places}`, ...edit };
+  const finding = { ...title, todo: `Generate a random one, and use it in ${places}`, ...edit };
 
   const obstacle = obstacleTo(server, uses, draft.with(finding));
   if (!obstacle) return finding;

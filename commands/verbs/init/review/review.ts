@@ -5,7 +5,7 @@ import { OVERRIDE_FILE } from "../draft/override";
 import { tryToApply } from "../draft/verify";
 import { isYes, itemsOf, type Questions, refuse, say, warn } from "../questions";
 import { developmentBuilds } from "./builds";
-import { codeSettings, keysInCode } from "./code";
+import { codeSettings } from "./code";
 import { developmentCommands, developmentMode, harmfulCommands, movedPorts } from "./commands";
 import { missingEnvFiles, uncommittedEnvFiles } from "./env-files";
 import { frozenAssets, missingCode, sourceMounts, unusedSamples } from "./mounts";
@@ -38,7 +38,6 @@ const FINDERS: readonly ((draft: Draft) => Iterable<Finding>)[] = [
   frozenAssets,
   localServerNames,
   codeSettings,
-  keysInCode,
 ];
 
 export interface Review {

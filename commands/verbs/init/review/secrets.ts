@@ -14,6 +14,10 @@ import { samplesIn, textOf } from "../local-files";
 
 export const randomSecret = (bytes = 32): string => randomBytes(bytes).toString("hex");
 
+/** Some applications accept only a key of exactly 32 characters, as Laravel does. */
+export const randomFor = (name: string, old = ""): string =>
+  randomSecret(name === "APP_KEY" || old.length === 32 ? 16 : 32);
+
 /** A random key may contain a short word by chance. */
 const GENERATED = /^(?!.*insecure)(?=(.*\d[a-z]){3}).{20}|^[\da-f]{32,}$/i;
 const MIN_LENGTH = 12;

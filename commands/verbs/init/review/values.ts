@@ -4,24 +4,25 @@ import * as path from "node:path";
 import { isCommitted } from "../../../../components/common/git";
 import { quote } from "../../../../components/common/quote";
 import { isFile } from "../../../../components/stack/compose/load/files";
+import { ADDRESS_VARIABLE, BUILD_VARIABLE } from "../../../values/secrecy";
 import type { Draft } from "../draft/draft";
 import { type Finding, namesOf } from "../draft/finding";
-import { isUnset, servicesOf, type Setting, settingsOf } from "../draft/settings";
+import { servicesOf, type Setting, settingsOf } from "../draft/settings";
 import { hostNamesOf } from "../draft/view";
 import {
-  ADDRESS_VARIABLE,
-  BUILD_VARIABLE,
   LOCAL_ADDRESS,
-  NO_PASSWORD,
   ON,
   OTHER_SWITCH,
   PLACEHOLDER,
+  PROXY,
   SECRET,
+  SERVER_PASSWORD,
   SETTINGS_VARIABLE,
 } from "../guesses";
 import { shown, textOf } from "../local-files";
 import { isDataStore } from "../site/fronts";
-import { startScriptOf } from "./commands";
+import { type Site } from "../site/site";
+import { startScriptOf, whyDevelopment } from "./commands";
 import { passwordIn } from "./password-text";
 import { weakPasswords } from "./passwords";
 import { knownSecretTest, looksMadeUp } from "./secrets";
@@ -38,16 +39,14 @@ const RULES: readonly Rule[] = [
     todo: "Generate one with your framework",
     test: ({ name, value }) => name === "APP_KEY" && !value,
   },
+
   {
-    what: "logins without a password",
-    todo: "Only the stack's services can connect. To require a password, set it for the database and its clients",
-    test: ({ name, value }) => NO_PASSWORD.test(`${name}=${value}`),
-  },
-  {
-    what: "settings for development",
-    todo: "Set those for production",
-    test: ({ name, value }) =>
-      (/ENV|MODE|STAGE|PROFILES/i.test(name) && /^(dev|development|local)$/i.test(value)) ||
+    what: "NO PRODUCTION MODE, but settings for development",
+    todo: "Set those for production, as the application's guide to deployment describes",
+    test: ({ name, value, service }) =>
+      (/ENV|MODE|STAGE|PROFILES/i.test(name) &&
+        !whyDevelopment(service) &&
+        /^(dev|development|local)$/i.test(value)) ||
       (SETTINGS_VARIABLE.test(name) && /dev|local/i.test(value)) ||
       (OTHER_SWITCH.test(name) && ON.test(value)),
   },
@@ -63,21 +62,41 @@ export const isLocalAddress = ({ name, value }: Setting): boolean =>
   (ADDRESS_VARIABLE.test(name) || value.includes("://")) &&
   (LOCAL_ADDRESS.test(value) || value.includes("://0.0.0.0"));
 
-/** @param hosts - The site's host names. */
-function rulesFor(draft: Draft, hosts: readonly string[]): Rule[] {
+/** A secret between services that nobody outside can reach may stay, and its clients may have it built in. */
+function internalSecrets(draft: Draft, site: Site): string[] {
+  const fronts = draft.view.services.filter(({ name }) =>
+    site.services.some(front => front.split(":")[0] === name),
+  );
+  const hasProxy = fronts.some(({ name, software }) => PROXY.test(`${name} ${software}`));
+  const isReachable = ({ service }: Setting) =>
+    fronts.includes(service) || (hasProxy && !isDataStore(service));
+
+  const settings = settingsOf(draft);
+  const ofServers = settings.filter(
+    ({ service, name }) => isDataStore(service) && SERVER_PASSWORD.test(name),
+  );
+  const unreached = settings.filter(
+    ({ value }) => !settings.some(other => other.value === value && isReachable(other)),
+  );
+  return [...ofServers, ...unreached, ...weakPasswords(draft).map(({ server }) => server)].map(
+    ({ value }) => value,
+  );
+}
+
+function rulesFor(draft: Draft, site: Site): Rule[] {
   const isKnown = knownSecretTest(draft);
-  const between = weakPasswords(draft).map(({ server }) => server.value);
+  const between = internalSecrets(draft, site);
   const secretOf = ({ name, value }: Setting) => (SECRET.test(name) ? value : (passwordIn(value) ?? ""));
   const removed = draft
     .original()
     .view.services.map(({ name }) => name)
     .filter(name => !(name in draft.view.compose.file.services));
-  const namesSite = ({ value }: Setting) => hosts.some(host => value.includes(host));
+  const namesSite = ({ value }: Setting) => site.hosts.some(host => value.includes(host));
 
   return [
     {
       what: "sample or committed secrets",
-      todo: "Replace them before the first `pulumi up`. Where two services share one, give both the new value",
+      todo: "Replace them before the first deployment. Where two services share one, give both the new value",
       test: setting =>
         !BUILD_VARIABLE.test(setting.name) &&
         isKnown(secretOf(setting)) &&
@@ -85,10 +104,11 @@ function rulesFor(draft: Draft, hosts: readonly string[]): Rule[] {
     },
     ...RULES,
     {
-      what: "addresses of this machine or of a development tool",
+      what: "local addresses",
       todo: "Unless the service listens there, set your domain, or the address of a real service",
       test: setting =>
         !namesSite(setting) &&
+        !isDataStore(setting.service) &&
         (isLocalAddress(setting) ||
           (ADDRESS_VARIABLE.test(setting.name) &&
             setting.value.split(/[/:@]/).some(host => removed.includes(host)))),
@@ -105,29 +125,27 @@ function rulesFor(draft: Draft, hosts: readonly string[]): Rule[] {
     {
       what: "empty values",
       todo: "Fill in those that the application needs",
-      test: setting => {
-        const { name, value, template, line } = setting;
-        if (isUnset(setting, draft)) return true;
-
+      test: ({ name, value, template, line }) => {
         const isFromSample = line !== undefined && !isFile(line.file);
-        return (
-          value === "" &&
-          (isFromSample
-            ? template !== undefined || SECRET.test(name)
-            : template === "" && name.endsWith("PASSWORD"))
-        );
+        const isRequired =
+          template === "" ? name.endsWith("PASSWORD") : isFromSample && template?.includes("-") === false;
+        return value === "" && isRequired;
       },
     },
     {
       what: "placeholders",
       todo: "Set the real values, if you use these features",
-      test: setting => PLACEHOLDER.test(setting.value) && !secretOf(setting) && !namesSite(setting),
+      test: setting =>
+        PLACEHOLDER.test(setting.value) &&
+        !setting.value.includes("@") &&
+        !secretOf(setting) &&
+        !namesSite(setting),
     },
   ];
 }
 
-export function* doubtfulValues(draft: Draft, hosts: readonly string[]): Generator<Finding> {
-  const rules = rulesFor(draft, hosts);
+export function* doubtfulValues(draft: Draft, site: Site): Generator<Finding> {
+  const rules = rulesFor(draft, site);
   const settings = settingsOf(draft);
   for (const rule of rules) {
     const found = settings.filter(setting => rules.find(({ test }) => test(setting)) === rule);
@@ -159,7 +177,11 @@ function* railsSettings({ view }: Draft, settings: readonly Setting[]): Generato
         todo: "Set RAILS_MASTER_KEY or SECRET_KEY_BASE",
       };
 
-    if (!isProduction && service.build && /\brails s(erver)?\b(?!.*production)/.test(startScriptOf(service)))
+    if (
+      !has(/^RAILS_ENV=/) &&
+      service.build &&
+      /\brails s(erver)?\b(?!.*production)/.test(startScriptOf(service))
+    )
       yield {
         where: service.name,
         what: "has NO PRODUCTION MODE in these files: Rails starts in development mode",

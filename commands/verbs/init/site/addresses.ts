@@ -1,4 +1,5 @@
 /** Offers the site's domain for the values in which an application expects its own address. */
+import { ADDRESS_VARIABLE } from "../../../values/secrecy";
 import { replacePart } from "../draft/assign";
 import type { Draft } from "../draft/draft";
 import { envFilesOf } from "../draft/env-files";
@@ -6,14 +7,7 @@ import { combine, type Finding, namesOf } from "../draft/finding";
 import { grouped, servicesOf, type Setting, settingsOf } from "../draft/settings";
 import { apply, tryToApply } from "../draft/verify";
 import { hostNamesOf } from "../draft/view";
-import {
-  ADDRESS_VARIABLE,
-  DATA_STORE,
-  LOCAL_ADDRESS,
-  NO_TRUSTED_PROXY,
-  PLACEHOLDER,
-  SECRET,
-} from "../guesses";
+import { DATA_STORE, LOCAL_ADDRESS, PLACEHOLDER, SECRET } from "../guesses";
 import { codeWith, shown } from "../local-files";
 import { isNone, itemsOf, type Questions, refuse, say } from "../questions";
 import { announce } from "../review/review";
@@ -30,6 +24,8 @@ interface Candidate {
   /** The part of the value that is replaced. The rest may be secret. */
   readonly from: string;
   readonly to: string;
+  /** Whether it is the address at which a developer opens the site. */
+  readonly isLocalSite?: boolean;
 }
 
 /** @param routes - The first is the site's main one. */
@@ -69,11 +65,14 @@ export async function askAddresses(
     const group = settingsNamed(item, draft);
     return apply(draft, findingOf({ group, from: group[0].value, to: addressFor(group[0], host) }, draft));
   };
+  const proposed = candidates.flatMap(({ isLocalSite }, i) => (isLocalSite ? i + 1 : [])).join(", ");
   const changed = await questions.ask({
     text: `Which variables get the site's address? Answer ${candidates.length > 0 ? "numbers, " : ""}names from the application's manual, or none`,
-    // An application may also listen at a local address, or call itself there.
-    byDefault: "none",
-    parse: typed => (isNone(typed) ? start : itemsOf(typed).reduce(choose, start)),
+    byDefault: proposed || "none",
+    parse: typed =>
+      isNone(typed)
+        ? start
+        : itemsOf(/^y(es)?$/i.test(typed) && proposed ? proposed : typed).reduce(choose, start),
   });
   return announce(start, changed);
 }
@@ -85,18 +84,6 @@ function documentedAddresses(draft: Draft): string[] {
     .filter(line => /https?:\/\/[\w.-]*(localhost|example|your)/.test(line))
     .flatMap(line => line.match(/\b[A-Z][A-Z\d]*_[A-Z\d_]+\b/g) ?? []);
   return [...new Set(names)].filter(name => ADDRESS_VARIABLE.test(name)).slice(0, 10);
-}
-
-/** Finds a site that `init` has put behind the HTTPS proxy, and whose settings do not say so. */
-export function* unknownAddress(draft: Draft): Generator<Finding> {
-  const routed = Object.values(draft.view.compose.urls);
-  for (const { build } of draft.view.services.filter(({ name }) => routed.includes(name)))
-    for (const file of build ? codeWith(build.context, NO_TRUSTED_PROXY) : [])
-      yield {
-        where: shown(file),
-        what: "trusts no proxy, so links and assets get http:// on an HTTPS page",
-        todo: "Set `$proxies = '*'` there",
-      };
 }
 
 function isReplaceable(candidate: Candidate, draft: Draft): boolean {
@@ -134,7 +121,8 @@ function candidateOf(group: Group, routes: readonly Route[], draft: Draft): Cand
     const route = port ? routes.find(other => portsOf(other, draft).includes(Number(port))) : routes[0];
     const to = `${scheme}s://${hostOf(route?.url ?? main)}`;
     // Any host but a service may be the site's former one.
-    if (!draft.view.services.flatMap(hostNamesOf).includes(host)) return { group, from, to };
+    if (!draft.view.services.flatMap(hostNamesOf).includes(host))
+      return { group, from, to, isLocalSite: route && host === "localhost" };
   }
 
   const [from] = /^\.?[\w.<>-]+(:\d+)?(?=$|[, ])/.exec(value) ?? [];
@@ -143,7 +131,12 @@ function candidateOf(group: Group, routes: readonly Route[], draft: Draft): Cand
   // A list of allowed hosts keeps the local ones, which a health check needs.
   const separator = /[, ]/.exec(value)?.[0];
   const address = addressFor(group[0], main);
-  return { group, from, to: separator ? `${address}${separator}${from}` : address };
+  return {
+    group,
+    from,
+    to: separator ? `${address}${separator}${from}` : address,
+    isLocalSite: separator !== undefined && from === "localhost",
+  };
 }
 
 /** Returns the ports at which a developer's machine reaches a routed service. */

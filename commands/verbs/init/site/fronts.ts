@@ -80,8 +80,15 @@ export function frontsOf({ services }: View): Front[] {
     );
 }
 
-/** Returns the likeliest front, unless its service has several ports, and nothing shows on which it serves. */
+/** Returns the likeliest front, unless several applications publish a port, or nothing shows on which port it serves. */
 export function likelyFront(view: View): string | undefined {
+  const published = frontsOf(view)
+    .map(({ service }) => service)
+    .filter(
+      ({ name, declared }) => portsOf(declared).length > 0 && !DASHBOARD.test(`${name} ${declared.image}`),
+    );
+  if (new Set(published).size > 1) return undefined;
+
   const fronts = frontsOf(view).filter(({ service }, _, [first]) => service === first?.service);
   const isConfirmed = ({ service, target }: Front) =>
     imagePorts(service).includes(target) ||

@@ -1,28 +1,32 @@
-/** Asks how the clients get a data store's password, if that cannot be seen. */
+/** Asks how the clients get a database's password, if it is empty. */
 import { isOptional } from "../../../../components/stack/compose/load/variables";
+import { ADDRESS_VARIABLE } from "../../../values/secrecy";
 import type { Draft } from "../draft/draft";
+import { type Finding } from "../draft/finding";
 import type { Setting } from "../draft/settings";
 import { apply } from "../draft/verify";
-import { ADDRESS_VARIABLE } from "../guesses";
-import { isNone, itemsOf, type Questions, refuse, warn } from "../questions";
+import { isNone, itemsOf, type Questions, refuse } from "../questions";
 import { type Password, replacementOf, weakPasswords } from "../review/passwords";
-import { announce } from "../review/review";
+import { announce, printWarnings } from "../review/review";
 import { isDataStore } from "../site/fronts";
 import { settingsNamed } from "./settings";
 
-export async function askPasswords(questions: Questions, start: Draft): Promise<Draft> {
-  let draft = start;
-  for (const { server } of weakPasswords(start)) {
-    const password = weakPasswords(draft).find(
-      other => other.server.name === server.name && other.server.value === server.value,
-    );
-    if (!password || password.isVisible) continue;
+const emptyIn = (draft: Draft): Password[] =>
+  weakPasswords(draft).filter(({ server, isVisible }) => !server.value && !isVisible);
 
-    const problem = server.value
-      ? "is a sample or committed password, which its clients may have built in. It can stay while only the stack's services reach the database"
-      : "is empty, so the database will not start. Give it and its clients a password";
-    warn(`${server.service.name}: ${server.name} ${problem}.`);
-    if (questions.mayChange) draft = announce(draft, await askClients(questions, password, draft));
+export const emptyPasswords = (draft: Draft): Finding[] =>
+  emptyIn(draft).map(({ server }) => ({
+    where: server.service.name,
+    what: `${server.name} is empty, so the database will not start`,
+    todo: "Give it and its clients a password",
+  }));
+
+export async function askPasswords(questions: Questions, start: Draft): Promise<Draft> {
+  printWarnings(emptyPasswords(start));
+  let draft = start;
+  for (const { server } of questions.mayChange ? emptyIn(start) : []) {
+    const password = emptyIn(draft).find(other => other.server.name === server.name);
+    if (password) draft = announce(draft, await askClients(questions, password, draft));
   }
   return draft;
 }
@@ -38,7 +42,7 @@ function askClients(questions: Questions, password: Password, draft: Draft): Pro
   };
 
   return questions.ask({
-    text: "To generate one, name the variable from which the application reads only this password (Enter leaves it)",
+    text: `To generate ${password.server.name}, name the variable from which the application reads only this password (Enter leaves it)`,
     byDefault: "",
     parse(typed) {
       if (isNone(typed)) return draft;

@@ -1,15 +1,16 @@
 /** Lets the user give production its own value of any variable. */
 import { isOptional } from "../../../../components/stack/compose/load/variables";
-import { assign, newSetting } from "../draft/assign";
+import { isSecret, mayBePublic } from "../../../values/secrecy";
+import { assign, newSetting, QUOTE_IN_FILE } from "../draft/assign";
 import type { Draft } from "../draft/draft";
 import { type Finding, namesOf } from "../draft/finding";
-import { servicesOf, type Setting, settingsOf } from "../draft/settings";
+import { grouped, servicesOf, type Setting, settingsOf } from "../draft/settings";
 import { apply } from "../draft/verify";
 import { PROXY } from "../guesses";
 import { isNone, itemsOf, type Questions, refuse, say } from "../questions";
 import { announce } from "../review/review";
+import { randomFor } from "../review/secrets";
 import { isDataStore } from "../site/fronts";
-import { isSecret, mayBePublic, QUOTE_IN_FILE, randomFor } from "./secrecy";
 
 export async function askValues(questions: Questions, start: Draft): Promise<Draft> {
   const names = await questions.ask({
@@ -37,13 +38,13 @@ export async function askValues(questions: Questions, start: Draft): Promise<Dra
 
 function typedValue(typedName: string, typed: string, draft: Draft): Finding {
   const settings = settingsNamed(typedName, draft);
-  const [{ name }] = settings;
-  const value = typed === "random" ? randomFor(name) : typed;
+  const [{ name, value: old }] = settings;
+  const value = typed === "random" ? randomFor(name, old) : typed;
   const isInBuild = settings.some(({ place }) => place === "argument");
   if (isInBuild && !mayBePublic(name))
     refuse("a build argument cannot be secret. Leave it, and pass the value with `build.secrets`");
 
-  const edit = assign(settings, { value, isSecret: !isInBuild && isSecret(name, value, draft) }, draft);
+  const edit = assign(settings, { value, isSecret: !isInBuild && isSecret(name, value, draft.names) }, draft);
   if (value.includes("'") && edit.changes.some(({ kind }) => kind === "edit-line")) refuse(QUOTE_IN_FILE);
   return {
     where: namesOf(servicesOf(settings)),
@@ -66,6 +67,13 @@ export function settingsNamed(typed: string, draft: Draft): [Setting, ...Setting
   const existing = settingsOf(draft).filter(
     setting => setting.name === name && (!service || setting.service.name === service),
   );
+  if (!service && grouped(existing).length > 1)
+    refuse(
+      `${name} has different values for ${grouped(existing)
+        .map(group => `(${namesOf(servicesOf(group))})`)
+        .join(" and ")}. Write SERVICE:${name}`,
+    );
+
   const applications = services.filter(other => !isDataStore(other) && !PROXY.test(other.software));
   const configured = applications.filter(({ build, declared }) => build ?? declared.env_file);
   const likely = configured.length > 0 ? configured : applications;

@@ -1,14 +1,15 @@
 /** Asks for the variables that the compose files need, and that have no value. */
 import { quoted } from "../../../../components/stack/compose/load/env-lines";
 import { isOptional } from "../../../../components/stack/compose/load/variables";
-import { openedCopies, type Value } from "../draft/assign";
+import { isSecret, mayBePublic } from "../../../values/secrecy";
+import { openedCopies, QUOTE_IN_FILE, type Value } from "../draft/assign";
 import type { Draft } from "../draft/draft";
 import { type Change, namesOf } from "../draft/finding";
 import { allSettingsOf, servicesOf } from "../draft/settings";
 import { OWN_SECRET, SIGNING_KEY } from "../guesses";
 import { type Questions, refuse, say } from "../questions";
+import { randomFor } from "../review/secrets";
 import { isDataStore } from "../site/fronts";
-import { isSecret, mayBePublic, QUOTE_IN_FILE, randomFor } from "./secrecy";
 
 export async function askVariables(questions: Questions, draft: Draft): Promise<Draft> {
   const [name] = draft.view.compose.faults.flatMap(({ variable }) => variable ?? []);
@@ -47,7 +48,7 @@ export async function askVariables(questions: Questions, draft: Draft): Promise<
   const isInBuild = uses.some(({ place }) => place === "argument") && mayBePublic(name);
   return askVariables(
     questions,
-    withVariable(name, { value, isSecret: !isInBuild && isSecret(name, value, draft) }, draft),
+    withVariable(name, { value, isSecret: !isInBuild && isSecret(name, value, draft.names) }, draft),
   );
 }
 
