@@ -64,10 +64,12 @@ export interface DataView {
   readonly services: readonly CheckedService[];
 }
 
-/** A container whose files matter. Its other fields are in components/scripts/files/subjects.py. */
-export interface Subject {
-  readonly node_id: string;
-  readonly node: string;
+/** What a manager wants to know of another node's containers. */
+export interface OtherNode {
+  readonly id: string;
+  readonly name: string;
+  readonly subjects: readonly object[];
+  readonly probes: readonly object[];
 }
 
 /** What containers have written outside their named volumes. */

@@ -5,6 +5,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { eachOf } from "../common/process";
 import type { Cluster } from "../pulumi/cluster";
 import { type Ssh, TOO_SLOW } from "../remote/ssh";
+import { withOtherNodes } from "./containers";
 import { type HostView, inspectHost } from "./host";
 import { type Inspected, inspected, querySwarm, type SwarmView } from "./swarm";
 
@@ -39,6 +40,10 @@ export async function inspectCluster(
   const hasSwarm = first.then(result =>
     "view" in result ? onSwarm?.(result.view) : new Promise(() => undefined),
   );
+  const session = { cluster, ssh, report: () => undefined };
+  const complete = first.then(async result =>
+    "view" in result ? { view: await withOtherNodes(session, result.view) } : result,
+  );
   let onHost: (ms: number) => void;
   const firstHostMs = new Promise<number>(resolve => (onHost = resolve));
   const overdue = async (since: number, error: string) => {
@@ -57,7 +62,7 @@ export async function inspectCluster(
     // If no host responds, do not wait for the longer timeout of the managers' connections.
     const outage = failed.length === hosts.length ? failed.map(host => Promise.resolve(host)) : [];
     const [swarm, through] = await Promise.all([
-      Promise.race([first, ...outage]),
+      Promise.race([complete, ...outage]),
       Promise.race([endpoint, ...outage]),
     ]);
     return { swarm, hosts: new Map(hosts), ...("error" in through && { controlError: through.error }) };

@@ -8,7 +8,7 @@ import { Manager } from "../remote/manager";
 import { inSession, type Session } from "../remote/session";
 import type { Ssh } from "../remote/ssh";
 import { CONTROL } from "../remote/ssh-files";
-import type { DataView, FilesView, Subject } from "./data";
+import type { DataView, FilesView, OtherNode } from "./data";
 import type { EngineNode, EngineService, EngineTask } from "./engine-objects";
 import type { Finding } from "./finding";
 import type { Release } from "./releases";
@@ -71,7 +71,7 @@ export interface SwarmView extends ServiceList, JobList {
   readonly data: DataView;
   /** The manager checks the files of its own containers, and lists those of the other nodes. */
   readonly files?: FilesView;
-  readonly otherContainers?: readonly Subject[];
+  readonly otherNodes?: readonly OtherNode[];
   /** The URLs of the services that should have a task. */
   readonly routes: readonly Route[];
   /** Their published ports, if the swarm has no ingress. */

@@ -16,6 +16,7 @@ sources = json.loads(zlib.decompress(binascii.a2b_base64(sys.stdin.readline())))
 class Importer:
     def find_spec(self, name, *_):
         return ModuleSpec(name, self, is_package=True) if name in sources else None
+    def get_source(self, name): return sources[name]
     def create_module(self, _):
         return None
     def exec_module(self, module):

@@ -34,6 +34,7 @@ export type Request =
   | { readonly action: "run"; readonly name: string; readonly force?: boolean }
   | {
       readonly action: "restart";
+      readonly force: boolean;
       readonly name: string;
       readonly address: string;
       readonly http_ranges: readonly (readonly number[])[];
@@ -50,7 +51,12 @@ export type Request =
   | { readonly action: "move"; readonly name: string; readonly to: string; readonly source: string }
   | { readonly action: "export"; readonly name: string; readonly source: string; readonly stop: boolean }
   | { readonly action: "import"; readonly name: string; readonly to: string; readonly is_upload?: boolean }
-  | { readonly action: "files"; readonly subjects: readonly object[]; readonly is_thorough: boolean }
+  | {
+      readonly action: "containers";
+      readonly subjects: readonly object[];
+      readonly probes: readonly object[];
+    }
+  | { readonly action: "check-tasks"; readonly reports: Readonly<Record<string, string>> }
   | { readonly action: "forget"; readonly name: string; readonly hostname: string };
 
 /** The module below components/scripts, and the function in it. */
@@ -63,7 +69,8 @@ const HANDLERS: Readonly<Record<Request["action"], readonly [string, string]>> =
   restart: ["cli.restart", "restart"],
   releases: ["cli.releases", "releases"],
   rollback: ["cli.rollback", "rollback"],
-  files: ["cli.files", "files"],
+  containers: ["cli.containers", "containers"],
+  "check-tasks": ["cli.status", "check_tasks"],
   look: ["volumes.look", "look"],
   move: ["volumes.move", "move"],
   forget: ["volumes.move", "forget"],

@@ -100,6 +100,7 @@ program
     "replaces the containers of a service in its update order, and waits until they are healthy; only files in named volumes and host paths are kept",
   )
   .argument("<service>", SERVICE)
+  .option("--force", "restart although that drops files outside volumes")
   .action(verb("restart"));
 program
   .command("releases")

@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# Turns alerts on or off. Every node reports on its disks through a port of its address in the swarm, and reads nothing from it.
+# Turns alerts on or off. Every node reports on its disks and sockets through a port of its address in the swarm, and reads nothing from it.
 # In: PORT (0 turns alerts off), URL (secret; empty for a worker),
 #     SET_UP (JSON for alerts/set_up.py; secret; empty except on the first manager).
 . shared/lib.sh
@@ -22,7 +22,7 @@ main() {
   root=$(swarm_field .DockerRootDir)
   printf '%s\n' '[Socket]' "ListenStream=$address:$PORT" FreeBind=yes Accept=yes MaxConnections=8 TriggerLimitBurst=0 >"$UNITS/$UNIT.socket"
   printf '%s\n' '[Unit]' CollectMode=inactive-or-failed '[Service]' "WorkingDirectory=$PWD" StandardOutput=socket StandardError=journal \
-    "ExecStart=bash -c '. shared/disk-problems.sh && disk_problems $NODE \"$root\" && echo end'" RuntimeMaxSec=20 >"$UNITS/$UNIT@.service"
+    "ExecStart=bash -c '. shared/disk-problems.sh && disk_problems $NODE \"$root\" && echo end && python3 -ES report-containers.py'" RuntimeMaxSec=20 >"$UNITS/$UNIT@.service"
   systemctl daemon-reload
   enable_unit "$UNIT.socket" sockets
   systemctl restart "$UNIT.socket" || fail "alerts need the port $PORT/tcp of this node: stop what listens there ('ss -ltnp')"

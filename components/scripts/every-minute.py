@@ -9,7 +9,7 @@ from alerts import URL_FILE
 from shared.engine import EngineError, ask
 from shared.progress import fail
 from shared.reserve import keep_reserve
-from shared.service_labels import INGRESS_LABEL, JOB_LABEL, OWNER_LABEL, RUN_LABEL
+from shared.service_labels import ASKED_BY_LABEL, INGRESS_LABEL, JOB_LABEL, OWNER_LABEL, RUN_LABEL
 
 
 def has_service(label: str) -> bool:
@@ -20,9 +20,13 @@ def main(node: str) -> None:
     info = ask("GET", "/info")
     keep_reserve(info["DockerRootDir"])
     here = info["Swarm"]
-    if not here["ControlAvailable"] or not ask("GET", f"/nodes/{here['NodeID']}")["ManagerStatus"].get(
-        "Leader"
-    ):
+    if not here["ControlAvailable"]:
+        return
+    if has_service(ASKED_BY_LABEL):
+        from nodes.temporary import remove_leftovers
+
+        remove_leftovers()
+    if not ask("GET", f"/nodes/{here['NodeID']}")["ManagerStatus"].get("Leader"):
         return
     # Most runs have nothing to do, and the imports would take most of their time.
     try:
@@ -37,6 +41,11 @@ def main(node: str) -> None:
         if has_service(OWNER_LABEL):
             from client.listening import record_all
 
+            if URL_FILE.exists():
+                from checks.hosts import host_problems
+
+                # The same reports have the sockets of the other nodes.
+                host_problems(node)
             record_all(node)
     finally:
         if URL_FILE.exists():

@@ -2,6 +2,7 @@
 # Turns the image store on or off on a running node. On a new node, join.sh turns it on first.
 # In: ROLE (manager or worker), ADDRESS (the node's private address), STORE_PORT (0 turns the store off).
 . shared/lib.sh
+. shared/host-image.sh
 . shared/image-store.sh
 
 main() {
@@ -12,6 +13,8 @@ main() {
     return
   fi
   install_store "$ROLE" "$ADDRESS" "$STORE_PORT"
+  # A node that an earlier version has joined lacks it.
+  create_host_image
   # The timer may run an earlier version's script, which would keep the store's images forever.
   if [[ -e $TIMER_INPUTS/images.json ]] && ! grep -qF "$PWD/" "$UNITS/digitalocean-swarm-images.service"; then
     schedule_cleanup "$(tr -cd 0-9 <"$TIMER_INPUTS/images.json")"

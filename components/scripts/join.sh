@@ -17,6 +17,7 @@
 . shared/api-server.sh
 . shared/units.sh
 . shared/image-store.sh
+. shared/host-image.sh
 
 main() {
   # shellcheck disable=SC2153 # from stdin
@@ -63,6 +64,7 @@ main() {
   # checks the workers.
   [[ $SWARM_CLUSTER == - || $SWARM_CLUSTER == "$CLUSTER" ]] ||
     fail "this host is in swarm $SWARM_CLUSTER, not in $CLUSTER. If nothing of that swarm is needed any more, run 'docker swarm leave --force' on the host, then run 'pulumi up' again"
+  create_host_image
   [[ ! ${IMAGE_DAYS-} ]] || schedule_cleanup "$IMAGE_DAYS"
   [[ $ROLE != manager ]] || schedule_minute
   report_data "${PATHS-}"

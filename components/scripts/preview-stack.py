@@ -1,5 +1,5 @@
 """Prints the warnings that a preview shows for a deployment, as JSON. It takes the input of deploy-stack.py,
-also from a later version, and changes nothing."""
+also from a later version, and changes nothing in the stack."""
 
 import json
 import sys
@@ -18,13 +18,22 @@ from deploy.plan.operations import Plan
 from deploy.plan.outages import outage_warnings
 from deploy.plan.planner import plan_deployment
 from deploy.plan.readiness import with_readiness_checks
+from files.across_nodes import scan_nodes
+from files.advice import warnings_of
+from files.archives import ARCHIVES
+from files.scan import scan
+from files.subjects import subjects_of
+from model.mounts import covers, has_disposable_label
 from model.swarm import Swarm
 from release.attempt import AttemptStore
 from release.history import read_releases
 from shared.service_labels import IMAGE_CHECK_LABEL, NO_SHELL_LABEL
 
+# For a task to start, and again for its scan. The preview waits ten seconds for this script.
+SCAN_SECONDS = 3
 
-def warnings_of(who: str, request: Request) -> Iterator[str]:
+
+def planned_warnings(who: str, request: Request) -> Iterator[str]:
     swarm = inspect_for_plan(who, take_inventory(who, request.name).swarm, request)
     live = next(reversed(read_releases(who, request.name)), None)
     record = read_record()
@@ -39,6 +48,29 @@ def warnings_of(who: str, request: Request) -> Iterator[str]:
         *outage_warnings(request, plan, swarm),
     ):
         yield warning.text
+    yield from dropped_files(swarm, plan)
+
+
+def dropped_files(swarm: Swarm, plan: Plan) -> Iterator[str]:
+    """Names the files that the replaced containers have, as far as their nodes tell in time."""
+    replaced = {name: own.spec for name, own in plan.services.items() if own.action.changes_tasks}
+    services = [swarm.services[name] for name in (*replaced, *plan.removals) if name in swarm.services]
+    subjects = [subject for subject in subjects_of(swarm, services) if subject.is_live]
+    scans, _ = scan_nodes(subjects, scan, SCAN_SECONDS, start_seconds=SCAN_SECONDS)
+
+    for found in scans:
+        name = found.subject.service
+        handled = [source.path for source in plan.sources_to_read if source.service == name]
+        if name in replaced:
+            handled += ["/"] if has_disposable_label(replaced[name].body) else replaced[name].ignored_paths
+        found.findings = [
+            own for own in found.findings if not any(covers(path, own.path) for path in handled)
+        ]
+    for subject, what, todo in warnings_of(scans):
+        if subject.service in replaced:
+            yield f"this release drops files: {what}. {todo}"
+        else:
+            yield f"this release removes {subject.service}, and saves its files outside volumes in {ARCHIVES}"
 
 
 def with_running_checks(request: Request, swarm: Swarm, plan: Plan) -> Plan:
@@ -60,7 +92,7 @@ def main() -> None:
     given = {**json.load(sys.stdin), "name": sys.argv[1]}
     request = Request(**{field.name: given[field.name] for field in fields(Request) if field.name in given})
     console = Console(request)
-    print(json.dumps({"warnings": [console.mask(text) for text in warnings_of(console.who, request)]}))
+    print(json.dumps({"warnings": [console.mask(text) for text in planned_warnings(console.who, request)]}))
 
 
 main()

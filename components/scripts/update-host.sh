@@ -25,6 +25,7 @@ export DEBIAN_FRONTEND=noninteractive
 main() {
   # If the host's first boot was interrupted, wait until the host is fully provisioned before changing anything.
   [[ ! $(what_is_lacking) ]] || wait_for_host "$PATIENCE"
+  save_files
   # The functions that this script shares with prepare-host.sh rely on the ERR trap to stop at their first failure.
   set -E
   trap give_up ERR

@@ -4,7 +4,6 @@ import type { NodeOutput } from "../../../components/nodes/node";
 import { bytesText, table } from "../../common/table";
 import type { Copy, FilesView } from "../../inspect/data";
 import { backupOf, liveTasks, percentUsed, span, stackOf, taskCounts } from "../../inspect/facts";
-import { mergeFiles } from "../../inspect/files";
 import type { Finding } from "../../inspect/finding";
 import type { ClusterView } from "../../inspect/inspect";
 import { type Release, releaseLines } from "../../inspect/releases";
@@ -85,7 +84,6 @@ export function reportOn(
   account?: AccountView,
   ports: readonly PortStatus[] = [],
   urls: readonly UrlStatus[] = [],
-  filesElsewhere?: FilesView,
 ): StatusReport {
   const swarm = "view" in inspection.swarm ? inspection.swarm.view : undefined;
   const nodes = cluster.nodes.map(node => statusOf(node, swarm, inspection));
@@ -106,7 +104,7 @@ export function reportOn(
       disk: diskUsageOf(copy, nodes.find(({ nodeId }) => nodeId === copy.nodeId)?.name, inspection),
     })),
     anonymous: anonymousOf(cluster, inspection),
-    files: mergeFiles([swarm?.files, filesElsewhere]),
+    files: swarm?.files ?? { warnings: [], unchecked: [] },
     ...(swarm
       ? {
           releases: swarm.releases,

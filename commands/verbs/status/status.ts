@@ -2,8 +2,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 
 import { EXIT_ERROR, EXIT_PROBLEM, type Json, print, show } from "../../common/print";
-import type { FilesView } from "../../inspect/data";
-import { inspectFiles } from "../../inspect/files";
 import { inspectCluster } from "../../inspect/inspect";
 import type { Source } from "../../pulumi/cli";
 import { readConfig } from "../../pulumi/config";
@@ -26,16 +24,15 @@ export async function main(source: Source, options: Json & { readonly watch?: bo
     ssh.advisesAccess = false;
     do {
       let urls: ReturnType<typeof checkUrls> | undefined;
-      let files: Promise<FilesView> | undefined;
+
       const [inspection, account] = await Promise.all([
         inspectCluster(cluster, ssh, swarm => {
           urls = checkUrls(cluster, swarm);
-          files = inspectFiles({ cluster, ssh, report: () => undefined }, swarm.otherContainers ?? []);
         }),
         inspectAccount(),
       ]);
       const ports = await checkPorts(cluster, inspection);
-      const report = reportOn(cluster, inspection, new Date(), account, ports, await urls, await files);
+      const report = reportOn(cluster, inspection, new Date(), account, ports, await urls);
       // Clear the screen only once the new report is ready, so that the previous report stays visible until then.
       if (options.watch && !options.json) print("\u001b[2J\u001b[H");
       show(options, report, textOf);

@@ -8,7 +8,7 @@ from urllib.parse import urlsplit
 from urllib.request import Request, urlopen
 
 from alerts import URL_FILE, URLS_CONFIG
-from alerts.problems import advance, alerted, at_once, failing_urls
+from alerts.problems import Problems, advance, alerted, at_once, failing_urls
 from alerts.stacks import (
     EMPTY_TAKEOVER,
     awaited_stacks,
@@ -22,7 +22,10 @@ from checks.hosts import host_problems
 from checks.swarm import check_swarm
 from checks.tasks import task_problems
 from checks.urls import UrlCheck, serving
+from checks.violation import Rule, Violation
 from client.inspect import inspect_networks, inspect_quorum
+from client.listening import may_listen
+from client.observed import observed
 from client.parse import parse_time
 from client.state import State, find_config
 from data.inventory import take_inventory
@@ -53,15 +56,16 @@ def report(node: str) -> None:
         {*settings.get("http_ports", [])},
         pages=required_pages(node),
     )
+    of_hosts = host_problems(node)
     of_swarm = [*check_swarm(swarm, inspect_quorum(swarm.nodes), backups), *task_problems(swarm)]
     found = [
         *missing_stacks(swarm, records),
         *(problem for problem in of_swarm if problem.about not in starting),
-        *host_problems(swarm),
+        *of_hosts,
         *urls.run(swarm, starting),
     ]
     awaited = at_once(swarm, awaited_stacks(swarm, records))
-    problems = {**advance(state.value, swarm, found), **awaited}
+    problems = {**advance(state.value, swarm, found), **undecided(state.value, swarm, found), **awaited}
     is_empty = is_empty_takeover(swarm, records)
     before, now = alerted(state.value), alerted(problems)
     if before and now.keys() - before.keys() - awaited.keys() and not is_empty:
@@ -78,6 +82,19 @@ def report(node: str) -> None:
     if not now and not is_empty:
         verdict = "No problem has lasted for three minutes yet." if problems else "Nothing is wrong."
         post(node, url, f"{verdict}\n{coverage(swarm, urls.checked, starting, backups)}")
+
+
+def undecided(known: Problems, swarm: Swarm, found: Sequence[Violation]) -> Problems:
+    """Keeps the alert for a silent server whose node no longer reports its sockets."""
+    seen = {violation.about for violation in found if violation.rule is Rule.LISTENING}
+    return {
+        key: known[key]
+        for name, service in swarm.services.items()
+        if (key := f"{Rule.LISTENING.value} {name}") in alerted(known)
+        and name not in seen
+        and may_listen(service)
+        if any(task.is_running and not observed(task) for task in service.tasks)
+    }
 
 
 def coverage(swarm: Swarm, urls: Sequence[str], starting: set[str], backups: Sequence[BackupState]) -> str:

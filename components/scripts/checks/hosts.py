@@ -1,18 +1,31 @@
 """Fetches each node's own findings from the port that alerts.sh opens. `status` gets them over SSH."""
 
 import socket
+import time
 from concurrent.futures import ThreadPoolExecutor
+from contextlib import suppress
+from functools import cache
+
+from nodes import NodeError
+from nodes.messages import MOST_BYTES, result_in
 
 from checks.violation import Rule, Violation
-from model.swarm import Node, Swarm
+from client.containers import Containers
+from client.inspect import inspect_nodes
+from client.observed import use_report
+from model.swarm import Node
+from shared.words import printable
 
 # components/network/ports.ts has the same number.
 REPORT_PORT = 7947
-SECONDS, LONGEST_REPORT = 10, 8192
+SECONDS = 10
+MOST_ROWS = 20
 
 
-def host_problems(swarm: Swarm) -> list[Violation]:
-    nodes = [node for node in swarm.nodes if node.is_ready and node.name and not node.is_retiring]
+@cache
+def host_problems(who: str) -> list[Violation]:
+    """Also passes each node's containers to client/observed.py."""
+    nodes = [node for node in inspect_nodes(who) if node.is_ready and node.name and not node.is_retiring]
     with ThreadPoolExecutor(32) as pool:
         return [problem for found in pool.map(problems_of, nodes) for problem in found]
 
@@ -20,12 +33,26 @@ def host_problems(swarm: Swarm) -> list[Violation]:
 def problems_of(node: Node) -> list[Violation]:
     try:
         with socket.create_connection((node.address, REPORT_PORT), SECONDS) as connection:
-            lines = connection.makefile(errors="replace").read(LONGEST_REPORT).splitlines()
+            lines = read_report(connection)
         if "end" not in lines:
             raise ConnectionError("its report is incomplete")
     except OSError as error:
         todo = f"Run `pulumi up`, and check that no firewall on that node closes {REPORT_PORT}/tcp"
         what = f"{node.name} does not report on its disks ({error})"
         return [Violation(Rule.NODE, node.name, what, todo, node_id=node.id)]
-    rows = (line.split("\t") for line in lines)
+
+    # A node with older scripts, or without Python, reports only on its disks.
+    with suppress(NodeError):
+        use_report(node.id, result_in(lines[-1], Containers))
+    rows = ([printable(cell[:1000]) for cell in line.split("\t")] for line in lines[:MOST_ROWS])
     return [Violation(Rule.DISK, f"{node.name} {row[1]}", row[2], row[3]) for row in rows if len(row) == 4]
+
+
+def read_report(connection: socket.socket) -> list[str]:
+    """Returns what has arrived in time. If Docker hangs, that is the part about the disks."""
+    deadline = time.monotonic() + SECONDS
+    report = b""
+    with suppress(socket.timeout):
+        while len(report) < MOST_BYTES and time.monotonic() < deadline and (part := connection.recv(2**16)):
+            report += part
+    return report.decode(errors="replace").splitlines()

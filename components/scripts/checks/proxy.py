@@ -122,7 +122,7 @@ class Proxy:
 
 @cache
 def unverified_tls() -> ssl.SSLContext:
-    """Traefik may still serve its default certificate, and no secret leaves this host."""
+    """Traefik may still serve its default certificate, and requests go only to the cluster itself."""
     context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
     context.check_hostname, context.verify_mode = False, ssl.CERT_NONE
     return context

@@ -1,14 +1,14 @@
-"""Finds tasks on this manager that run, but do not work."""
+"""Finds tasks that run, but do not work."""
 
-from collections.abc import Iterable, Iterator
-from concurrent.futures import ThreadPoolExecutor
-from functools import partial
+from collections.abc import Iterable, Iterator, Mapping
+from typing import Optional
 
+from checks.replicas import Probe, statuses_of
 from checks.services import title_of
-from checks.urls import task_status
 from checks.violation import Rule, Violation, logs_or_restart
-from client.containers import container_of, gateway_addresses, local_node_id
+from client.inspect import local_node_id
 from client.listening import may_listen, read_record
+from client.observed import container_of
 from model.service import Service, Task
 from model.sockets import open_ports
 from model.swarm import Swarm
@@ -17,15 +17,20 @@ from shared.service_labels import LISTENS_LABEL
 
 # How long a new task may take to listen before it is reported.
 WARM_UP_SECONDS = 60
-AT_A_TIME = 8
 IF_ON_PURPOSE = (
     f'If it is no longer meant to listen, add `{LISTENS_LABEL}: "false"` to its `deploy.labels`, or give it'
     " a `healthcheck`"
 )
 
 
-def task_problems(swarm: Swarm) -> list[Violation]:
-    return [*silent_servers(swarm, swarm.services.values()), *broken_replicas(swarm)]
+# The results of `statuses_of`, by node ID.
+Statuses = Mapping[str, Mapping[str, int]]
+
+
+def task_problems(swarm: Swarm, of_others: Optional[Statuses] = None) -> list[Violation]:
+    statuses = {**(of_others or {}), local_node_id(): statuses_of(probes_on(swarm, local_node_id()))}
+    broken = (problem for service in swarm.services.values() for problem in broken_tasks(service, statuses))
+    return [*silent_servers(swarm, swarm.services.values()), *broken]
 
 
 def silent_servers(swarm: Swarm, services: Iterable[Service]) -> Iterator[Violation]:
@@ -47,35 +52,36 @@ def silent_servers(swarm: Swarm, services: Iterable[Service]) -> Iterator[Violat
 
 def is_silent(task: Task) -> bool:
     container = container_of(task)
-    sockets = container.sockets() if container and not container.has_health_check else None
+    sockets = container.sockets if container and not container.has_health_check else None
     return sockets is not None and not open_ports(sockets)
 
 
-def broken_replicas(swarm: Swarm) -> list[Violation]:
-    """Requests the URL of each service with several tasks from each task, which the proxy cannot do."""
-    replicated = [
-        service
+def probes_on(swarm: Swarm, node_id: str) -> list[Probe]:
+    return [
+        probe_for(service, route, task)
         for service in swarm.services.values()
-        if len(service.live_tasks) > 1 and routes_of(service.spec) and service.runs_on(local_node_id())
+        for route in compared_routes(service)
+        for task in service.tasks
+        if task.is_running and task.node_id == node_id
     ]
-    with ThreadPoolExecutor(AT_A_TIME) as pool:
-        return [problem for found in pool.map(broken_tasks, replicated) for problem in found]
 
 
-def broken_tasks(service: Service) -> list[Violation]:
-    addresses = gateway_addresses()
+def compared_routes(service: Service) -> list[Route]:
+    routes = routes_of(service.spec) if len(service.live_tasks) > 1 else []
+    return [route for route in routes if not route.allows_5xx and port_of(service.spec, route.url) > 0]
+
+
+def probe_for(service: Service, route: Route, task: Task) -> Probe:
+    return Probe(task.container_id, port_of(service.spec, route.url), route.url)
+
+
+def broken_tasks(service: Service, statuses: Statuses) -> list[Violation]:
     running = [task for task in service.tasks if task.is_running]
-    local = [task for task in running if task.container_id in addresses]
-
-    def fails(route: Route, task: Task) -> bool:
-        address, port = addresses[task.container_id], port_of(service.spec, route.url)
-        return port > 0 and all(task_status(address, port, route) >= 500 for _ in range(2))
-
-    for route in (route for route in routes_of(service.spec) if not route.allows_5xx):
-        with ThreadPoolExecutor(AT_A_TIME) as pool:
-            broken = [task for task, failed in zip(local, pool.map(partial(fails, route), local)) if failed]
+    for route in compared_routes(service):
+        found = [statuses.get(task.node_id, {}).get(probe_for(service, route, task).key) for task in running]
+        broken = [task for task, status in zip(running, found) if status and status >= 500]
         # If all fail, the check of the URL says enough, or they need a middleware of the proxy.
-        if 0 < len(broken) < len(local):
+        if 0 < len(broken) < len(found) - found.count(None):
             tasks = " and ".join(name_of(service, task) for task in broken)
             what = f"https://{route.url} gets a server error from {tasks}, of {len(running)} tasks"
             return [Violation(Rule.REPLICA, service.name, what, logs_or_restart(service.name))]

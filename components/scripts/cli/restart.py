@@ -4,9 +4,8 @@ A restart changes only the spec's ForceUpdate counter, which deployments keep an
 """
 
 from collections.abc import Iterator, Sequence
-from dataclasses import asdict
 
-from cli.dialog import COMMAND, Refusal, read_line, reply
+from cli.dialog import COMMAND, Refusal, reply
 from cli.stack import LiveStack, being_changed, in_folder_of, inspect_stack, is_locked, relaying_progress
 from client.inspect import inspect_swarm
 from client.update import restore_service
@@ -14,6 +13,9 @@ from deploy.apply.locks import DeploymentLock
 from deploy.apply.monitor import Monitor
 from deploy.plan.describe import is_one_off
 from deploy.plan.partial import plan_restart
+from files.across_nodes import scan_nodes
+from files.advice import unchecked, warnings_of
+from files.scan import scan_thoroughly
 from files.subjects import subjects_of
 from model.service import Service
 from model.swarm import Swarm
@@ -25,7 +27,7 @@ from shared.progress import wait_until
 DEFAULT_SECONDS = 600
 
 
-def restart(name: str, address: str, http_ranges: Sequence[Sequence[int]]) -> None:
+def restart(name: str, address: str, http_ranges: Sequence[Sequence[int]], force: bool) -> None:
     """address, http_ranges: as in a deployment's request. A release record has its own."""
     defaults = Settings(COMMAND, DEFAULT_SECONDS, address, http_ranges, setting_prefix="")
     stack_name = restartable(inspect_swarm(COMMAND), name).spec.stack
@@ -37,11 +39,23 @@ def restart(name: str, address: str, http_ranges: Sequence[Sequence[int]]) -> No
         stack = inspect_stack(stack_name, defaults)
         service = restartable(stack.swarm, name)
 
-        subjects = subjects_of(stack.swarm, [service])
-        reply({"containers": [asdict(subject) for subject in subjects if subject.is_live]})
-        if read_line() == "go":
-            error = replace_tasks(stack, lock, service)
-            reply({"error": error, "hasHealthCheck": service.spec.waits_until_ready})
+        if not force:
+            refuse_to_drop_files(stack.swarm, service)
+        error = replace_tasks(stack, lock, service)
+        reply({"error": error, "hasHealthCheck": service.spec.waits_until_ready})
+
+
+def refuse_to_drop_files(swarm: Swarm, service: Service) -> None:
+    """Unlike `docker compose restart`, a swarm replaces the containers and their anonymous volumes."""
+    subjects = [subject for subject in subjects_of(swarm, [service]) if subject.is_live]
+    scans, unanswered = scan_nodes(subjects, scan_thoroughly)
+    lines = [f"  {what}.\n    {todo}." for _, what, todo in warnings_of(scans)]
+    if lines or unanswered:
+        heading = f"{service.name} was not restarted, because it {'would' if lines else 'might'} lose files."
+        way_on = f"To restart it now without them, run `digitalocean-swarm restart --force {service.name}`"
+        raise Refusal("\n".join([heading, *lines, *(f"  {line}." for line in unchecked(unanswered)), way_on]))
+    for line in unchecked(scans):
+        reply({"progress": f"note: {line}"})
 
 
 def restartable(swarm: Swarm, name: str) -> Service:

@@ -13,6 +13,7 @@ from typing import Optional
 from cli.dialog import COMMAND, Refusal, keep_waiting, reply
 from client.inspect import inspect_networks, inspect_swarm, list_objects
 from client.listening import record_listening
+from client.observed import watch_nodes
 from deploy.apply.client import StackClient
 from deploy.apply.covered import COPY_SECONDS
 from deploy.apply.locks import DeploymentLock, SwarmLock, return_to_user
@@ -87,6 +88,7 @@ def inspect_stack(stack: str, defaults: Optional[Settings] = None) -> LiveStack:
         networks=inspect_networks(COMMAND),
         external_contents={"configs": configs, "secrets": {}},
     )
+    watch_nodes(swarm, stack)
     facts = Facts(
         **vars(AttemptStore(COMMAND, stack).read()),
         live=live,

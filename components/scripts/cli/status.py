@@ -1,24 +1,39 @@
 """Reads the swarm once for the commands `status` and `topology`, and checks it. Changes nothing."""
 
+from collections.abc import Mapping, Sequence
 from dataclasses import asdict, replace
+
+from nodes import NodeError
+from nodes.messages import result_in
 
 from alerts import URLS_CONFIG
 from alerts.stacks import has_alerts, missing_stacks, stack_records
 from checks.backups import volume_backups
 from checks.swarm import check_swarm
-from checks.tasks import task_problems
+from checks.tasks import probes_on, task_problems
 from checks.urls import served_ports, served_routes
+from checks.violation import Violation
+from cli.containers import NodeReport, describe_files
 from cli.dialog import COMMAND, reply
-from cli.files import describe_files
 from cli.jobs import describe_jobs
 from cli.services import on_a_manager
-from client.containers import local_node_id
-from client.inspect import inspect_networks, inspect_quorum, list_objects, without_runs
+from client.inspect import (
+    inspect_networks,
+    inspect_quorum,
+    inspect_swarm,
+    list_objects,
+    local_node_id,
+    without_runs,
+)
+from client.listening import may_listen
+from client.observed import use_report
 from client.parse import parse_swarm
 from client.state import State, find_config
 from data.inventory import Inventory
-from files.subjects import subjects_of
+from files.subjects import Subject, subjects_of
+from model.swarm import Swarm
 from release.index import list_releases
+from shared.engine import Json
 from shared.progress import retry
 from shared.swarm import look_at_swarm
 from shared.timers import has_volume_backups, timer_of
@@ -36,7 +51,8 @@ def status() -> None:
     stacks = list(missing_stacks(swarm, stack_records(COMMAND))) if has_alerts() else []
     http_ports = State("", find_config(URLS_CONFIG)).value.get("http_ports", []) if has_alerts() else []
     subjects = subjects_of(swarm, swarm.services.values())
-    elsewhere = [subject for subject in subjects if subject.node_id != local_node_id()]
+    others = other_nodes(swarm, subjects)
+    problems = [*check_swarm(swarm, quorum, backups), *([] if others else task_problems(swarm)), *stacks]
     reply(
         {
             "clusterId": settings["ID"],
@@ -49,18 +65,54 @@ def status() -> None:
             "tasks": [task for task in tasks if task["DesiredState"] == "running"],
             "data": describe_data(swarm, backups),
             "files": describe_files([subject for subject in subjects if subject.node_id == local_node_id()]),
-            "otherContainers": [asdict(subject) for subject in elsewhere if swarm.is_up(subject.node_id)],
+            "otherNodes": others,
             "routes": [route.as_json for route in served_routes(swarm)],
             "raft": {"voters": quorum.voters, "reachable": quorum.reachable, "mayFail": quorum.may_fail},
-            "violations": [
-                {
-                    "about": found.about,
-                    "what": found.what,
-                    "todo": found.todo,
-                    "containers": found.containers,
-                    "nodeId": found.node_id,
-                }
-                for found in (*check_swarm(swarm, quorum, backups), *task_problems(swarm), *stacks)
-            ],
+            "violations": list(map(describe_violation, problems)),
         }
     )
+
+
+def other_nodes(swarm: Swarm, subjects: Sequence[Subject]) -> list[Json]:
+    """Returns what the CLI asks each other node that runs a stack. It then calls `check_tasks`."""
+    tasks = (
+        task for service in swarm.services.values() if may_listen(service) for task in service.live_tasks
+    )
+    used = {subject.node_id for subject in subjects} | {task.node_id for task in tasks}
+    return [
+        {
+            "id": node.id,
+            "name": node.name or node.hostname,
+            "subjects": [asdict(subject) for subject in subjects if subject.node_id == node.id],
+            "probes": [asdict(probe) for probe in probes_on(swarm, node.id)],
+        }
+        for node in swarm.nodes
+        if node.id in used and node.is_ready and node.id != local_node_id()
+    ]
+
+
+def check_tasks(reports: Mapping[str, str]) -> None:
+    """reports: by node ID."""
+    swarm = inspect_swarm(COMMAND)
+    statuses = {}
+    unchecked = []
+    for node in (node for node in swarm.nodes if node.id in reports):
+        try:
+            report: NodeReport = result_in(reports[node.id], NodeReport)
+            use_report(node.id, report.containers)
+            statuses[node.id] = report.statuses
+        except NodeError as error:
+            unchecked.append(f"the tasks on {node.name or node.hostname} were not checked: {error}")
+    reply(
+        {"violations": list(map(describe_violation, task_problems(swarm, statuses))), "unchecked": unchecked}
+    )
+
+
+def describe_violation(found: Violation) -> Json:
+    return {
+        "about": found.about,
+        "what": found.what,
+        "todo": found.todo,
+        "containers": found.containers,
+        "nodeId": found.node_id,
+    }

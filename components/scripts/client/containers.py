@@ -1,96 +1,144 @@
-"""Observes the containers of the tasks on this node. A manager cannot see those of other nodes."""
+"""Reads the containers of this node. client/observed.py has those of all nodes."""
 
+import json
 import os
-from collections.abc import Mapping, Sequence
-from dataclasses import dataclass
+import time
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import dataclass, field
 from functools import cache
 from itertools import islice
 from pathlib import Path
 from typing import Optional
 
-from model.service import Task
+from client.parse import parse_time
 from model.sockets import Socket, open_ports, parse_sockets
 from shared.engine import EngineError, Json, ask
-from shared.progress import retry
+from shared.service_labels import STACK_LABEL
 
 PROC = Path(os.environ.get("PROC", "/proc"))
 NOT_FOUND = 404
+DEFAULT_RETRIES = 3
+WATCH_PAUSE = 0.3
+REPEAT_SECONDS = 1
+
+
+@dataclass(frozen=True)
+class Ending:
+    """How a container has ended. The swarm reports only its exit status."""
+
+    # Whether its health check was failing. A server that Docker stops for that may exit with 0.
+    was_unhealthy: bool = False
+    ran_out_of_memory: bool = False
+    # How long it ran, if that is known.
+    seconds: Optional[float] = None
 
 
 @dataclass(frozen=True)
 class Container:
-    id: str
-    # The folder of its first process in /proc.
-    process: Path
+    is_running: bool = False
     # Unlike the task's spec, this includes the settings of the image.
-    has_health_check: bool
+    has_health_check: bool = False
     # Its address on each network, by the network's name.
-    addresses: Mapping[str, str]
-
-    def sockets(self) -> Optional[Sequence[Socket]]:
-        """Returns its listening sockets, or None if they are unknown."""
-        if "host" in self.addresses:
-            # They cannot be told from those of the node.
-            return None
-        ipv4, ipv6 = self.process / "net/tcp", self.process / "net/tcp6"
-        sockets: list[Socket] = []
-        try:
-            for table in (ipv4, ipv6) if ipv6.exists() else (ipv4,):
-                with table.open() as lines:
-                    sockets += parse_sockets(islice(lines, 1, None))
-        except OSError:
-            # It has just exited, or /proc hides the processes of other users.
-            return None
-        return sockets
+    addresses: Mapping[str, str] = field(default_factory=dict)
+    # Its listening sockets, or None if they are unknown.
+    sockets: Optional[Sequence[Socket]] = None
+    # Whether a database still runs the scripts in /docker-entrypoint-initdb.d. The official images meanwhile
+    # have a temporary server, which passes a health check but accepts no client.
+    runs_init_scripts: bool = False
+    ending: Ending = Ending()
 
 
-@cache
-def local_node_id() -> str:
-    return str(retry("swarm", lambda: ask("GET", "/info"))["Swarm"]["NodeID"])
+# By container ID.
+Containers = Mapping[str, Container]
 
 
-def container_of(task: Task) -> Optional[Container]:
-    """Returns a task's container if it runs on this node."""
-    if not task.has_container or task.node_id != local_node_id():
-        return None
+def inspect_container(container_id: str) -> Optional[Json]:
     try:
-        found = ask("GET", f"/containers/{task.container_id}/json")
+        return dict(ask("GET", f"/containers/{container_id}/json"))
     except EngineError as error:
         if error.status != NOT_FOUND:
             raise
         return None
-    if not found["State"].get("Pid"):
-        return None
-
-    config, networks = found["Config"], found["NetworkSettings"]["Networks"]
-    return Container(
-        task.container_id,
-        PROC / str(found["State"]["Pid"]),
-        has_health_check=defines_health_check(config) and not task.template.readiness_ports,
-        addresses={name: network["IPAddress"] for name, network in networks.items()},
-    )
 
 
 def is_deleted(container_id: str) -> bool:
+    return inspect_container(container_id) is None
+
+
+def describe_container(details: Json) -> Container:
+    if not details["State"].get("Pid"):
+        return Container(ending=read_ending(details))
+
+    process = PROC / str(details["State"]["Pid"])
+    addresses = {name: own["IPAddress"] for name, own in details["NetworkSettings"]["Networks"].items()}
+    # In the host's network, its sockets cannot be told from those of the node.
+    sockets = None if "host" in addresses else read_sockets(process)
+    is_initializing = sockets is not None and not open_ports(sockets) and has_init_scripts(process)
+    return Container(True, defines_health_check(details["Config"]), addresses, sockets, is_initializing)
+
+
+def read_ending(details: Json) -> Ending:
+    state = details["State"]
+    retries = (details["Config"].get("Healthcheck") or {}).get("Retries") or DEFAULT_RETRIES
+    if state.get("Status") == "created":
+        return Ending()
+    return Ending(
+        was_unhealthy=(state.get("Health") or {}).get("FailingStreak", 0) >= retries,
+        ran_out_of_memory=bool(state.get("OOMKilled")),
+        seconds=parse_time(state["FinishedAt"]) - parse_time(state["StartedAt"]),
+    )
+
+
+def read_sockets(process: Path) -> Optional[list[Socket]]:
+    ipv4, ipv6 = process / "net/tcp", process / "net/tcp6"
+    sockets: list[Socket] = []
     try:
-        ask("GET", f"/containers/{container_id}/json")
-    except EngineError as error:
-        if error.status != NOT_FOUND:
-            raise
-        return True
-    return False
+        for table in (ipv4, ipv6) if ipv6.exists() else (ipv4,):
+            with table.open() as lines:
+                sockets += parse_sockets(islice(lines, 1, None))
+    except OSError:
+        # It has just exited, or /proc hides the processes of other users.
+        return None
+    return sockets
+
+
+def has_init_scripts(process: Path) -> bool:
+    try:
+        has_scripts = any((process / "root/docker-entrypoint-initdb.d").iterdir())
+        return has_scripts and b"entrypoint" in (process / "cmdline").read_bytes()
+    except OSError:
+        # It has exited, or has no such folder.
+        return False
+
+
+def list_containers(label: str = STACK_LABEL, with_stopped: bool = False) -> list[Json]:
+    return list(ask("GET", "/containers/json", all=int(with_stopped), filters=json.dumps({"label": [label]})))
+
+
+def running_containers() -> Containers:
+    found = filter(None, (inspect_container(entry["Id"]) for entry in list_containers()))
+    return {details["Id"]: describe_container(details) for details in found}
+
+
+def watch_containers(stack: str) -> Iterator[Containers]:
+    """Yields a stack's containers after each change, and at least once a second."""
+    inspect_once = cache(lambda container_id, _state: inspect_container(container_id))
+    last: Optional[Containers] = None
+    repeat_at = 0.0
+    while True:
+        listed = list_containers(f"{STACK_LABEL}={stack}", with_stopped=True)
+        found = filter(None, (inspect_once(entry["Id"], entry["State"]) for entry in listed))
+        containers = {details["Id"]: describe_container(details) for details in found}
+        if containers != last or time.monotonic() >= repeat_at:
+            yield containers
+            last = containers
+            repeat_at = time.monotonic() + REPEAT_SECONDS
+        time.sleep(WATCH_PAUSE)
 
 
 def defines_health_check(config: Json) -> bool:
     """Returns whether the config of a container or an image has a health check."""
     return ((config.get("Healthcheck") or {}).get("Test") or ["NONE"]) != ["NONE"]
-
-
-def ports_of(task: Task) -> Optional[list[int]]:
-    """Returns the ports on which a task listens for other containers, or None if they are unknown."""
-    container = container_of(task)
-    sockets = container.sockets() if container else None
-    return None if sockets is None else open_ports(sockets)
 
 
 def gateway_addresses() -> Mapping[str, str]:

@@ -3,6 +3,7 @@
 import json
 import time
 from collections.abc import Mapping, Sequence
+from functools import cache
 
 from client.parse import parse_network, parse_node, parse_services, parse_swarm, parse_task
 from model.quorum import Quorum
@@ -11,17 +12,24 @@ from model.spec import ServiceSpec
 from model.swarm import Network, Node, Swarm
 from shared.engine import EngineError, Json, ask
 from shared.progress import retry
-from shared.service_labels import RUN_LABEL, STACK_LABEL, UNAVAILABLE_LABEL
+from shared.service_labels import ASKED_BY_LABEL, RUN_LABEL, STACK_LABEL, UNAVAILABLE_LABEL
 from shared.swarm import labels_of, look_at_swarm
 
 NOT_FOUND = 404
 
 
+@cache
+def local_node_id() -> str:
+    return str(retry("swarm", lambda: ask("GET", "/info"))["Swarm"]["NodeID"])
+
+
 def list_objects(who: str, kind: str, **filters: Sequence[str]) -> list[Json]:
     listed = retry(who, lambda: ask("GET", f"/{kind}", filters=json.dumps(filters))) or []
-    return [
-        entry for entry in listed if kind != "services" or UNAVAILABLE_LABEL not in labels_of(entry["Spec"])
-    ]
+    return [entry for entry in listed if kind not in ("services", "tasks") or not is_internal(entry["Spec"])]
+
+
+def is_internal(spec: Json) -> bool:
+    return bool({UNAVAILABLE_LABEL, ASKED_BY_LABEL} & labels_of(spec.get("ContainerSpec") or spec).keys())
 
 
 def list_of_stack(who: str, kind: str, stack: str) -> list[Json]:

@@ -8,8 +8,8 @@ import time
 from collections.abc import Collection, Mapping, Sequence
 from dataclasses import replace
 
-from client.containers import local_node_id, ports_of
 from client.inspect import list_objects
+from client.observed import ports_of
 from client.parse import parse_services
 from client.state import State, create_or_update, find_config
 from model.health import STARTING_SECONDS
@@ -33,7 +33,7 @@ def may_listen(service: Service) -> bool:
 
 def record_all(who: str) -> None:
     """Observes all stacks, which catches servers that start listening only after their first deployment."""
-    tasks = list_objects(who, "tasks", node=[local_node_id()])
+    tasks = list_objects(who, "tasks", **{"desired-state": ["running"]})
     record = read_record()
     # A port that an older task opens for the first time may belong to one of its jobs.
     services = [
@@ -68,7 +68,7 @@ def record_listening(who: str, services: Collection[Service], is_complete: bool 
 
 
 def observe(service: Service) -> Mapping[str, bool]:
-    """Returns whether each task on this node listens, by its ID."""
+    """Returns whether each observed task listens, by its ID."""
     ports = {task.id: ports_of(task) for task in service.tasks if task.is_running and may_listen(service)}
     return {key: bool(found) for key, found in ports.items() if found is not None}
 

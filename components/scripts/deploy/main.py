@@ -9,11 +9,14 @@ import sys
 from collections.abc import Mapping
 from dataclasses import replace
 
+from nodes.temporary import remove_leftovers
+
 from alerts.stacks import deploying, expect_stack, has_alerts
 from backups.history import record_deletions
 from checks.proxy import Proxy
 from client.inspect import poll_stack
 from client.listening import record_listening
+from client.observed import watch_nodes
 from data.contents import record_use
 from data.history import record_deployment, record_new_data
 from data.inventory import Inventory, take_inventory
@@ -30,7 +33,7 @@ from deploy.console import Console
 from deploy.deployment import Deployment, specs_of
 from deploy.inspect.backups import with_bucket_facts
 from deploy.inspect.covered import read_covered
-from deploy.inspect.images import look_up_tags, read_images
+from deploy.inspect.images import look_up_tags, read_images, with_images_of_nodes
 from deploy.inspect.swarm import inspect_for_plan
 from deploy.inspect.volumes import search_paths, search_volumes
 from deploy.model.facts import Facts, ImageConfig
@@ -74,6 +77,7 @@ def main() -> None:
         swarm, facts, plan = Preparation(client, lock).run()
         specs = [*specs_to_check(plan), *(own.spec for own in plan.services.values() if own.is_new_version)]
         images = read_images((spec.template.image for spec in specs), request.registries)
+        images = with_images_of_nodes(images, swarm, specs)
         plan = with_health_checks(plan, swarm, images)
         fallback = lock.inherited or specs_of(swarm.services_of(request.name))
         plan = add_readiness_checks(client, swarm, plan, lambda: lock.hand_over_if_asked(fallback))
@@ -117,10 +121,13 @@ class Preparation:
         self.before_recovery = track_mounts(client.who, request)
         self.swarm_lock = SwarmLock(client.console, 2 * request.seconds)
         stack = poll_stack(client.who, request.name)[0]
+        remove_leftovers()
+        watch_nodes(stack, request.name)
         resume_copies(client, stack)
+
         running = stack.services
-        self.listening = record_listening(client.who, running.values())
         self.lookups = look_up_tags(tags_to_look_up(request, running), request.registries)
+        self.listening = record_listening(client.who, running.values())
 
     def run(self) -> tuple[Swarm, Facts, Plan]:
         with placement_lock(self.client.console, self.request.seconds):
@@ -161,7 +168,7 @@ class Preparation:
         if plan.paths_to_search and not plan.refusals:
             facts = replace(facts, paths=search_paths(who, request, swarm, plan.paths_to_search))
             plan = plan_deployment(request, swarm, facts, fallback)
-        if not plan.refusals and (covered := read_covered(who, request, swarm, plan)):
+        if not plan.refusals and (covered := read_covered(swarm, plan)):
             facts = replace(facts, covered=covered)
             plan = plan_deployment(request, swarm, facts, fallback)
         if plan.waits_for_data and has_alerts():

@@ -9,6 +9,7 @@ from collections.abc import Iterable, Iterator, Sequence
 from files.kinds import Kind
 from files.scan import Finding, Scan
 from files.subjects import Subject
+from model.mounts import covers
 from shared.service_labels import IGNORE_FILES_LABEL, MOVE_FILES_LABEL
 from shared.words import on_node, printable
 
@@ -20,7 +21,10 @@ def warnings_of(scans: Sequence[Scan]) -> Iterator[tuple[Subject, str, str]]:
         for finding in scan.findings:
             places[scan.subject.service, scan.subject.is_live, finding.place].append((scan.subject, finding))
 
-    for found in places.values():
+    for (service, is_live, place), found in places.items():
+        # The message about the stopped container names the volume too.
+        if is_live and (service, False, place) in places:
+            continue
         subject, finding = found[0]
         subjects = list({subject.container: subject for subject, _ in found}.values())
         what, todo = at_risk(subject, finding) if subject.is_live else left_behind(subjects, finding)
@@ -56,25 +60,57 @@ def how_to_keep(subject: Subject, finding: Finding) -> str:
     )
 
 
-def add_mount(key: str, folder: str, is_anonymous: bool = False) -> str:
+def volume_key(key: str, folder: str, is_anonymous: bool = False) -> str:
     """An anonymous volume gets the name that the other warnings about it propose."""
-    volume = slug(f"{key}-{posixpath.basename(folder)}" if is_anonymous else key + folder)
+    return slug(f"{key}-{posixpath.basename(folder)}" if is_anonymous else key + folder)
+
+
+def add_mount(key: str, folder: str, is_anonymous: bool = False) -> str:
+    volume = volume_key(key, folder, is_anonymous)
     return f"add `- {volume}:{folder}` to the `volumes` of {key} and `{volume}:` to the top-level `volumes`"
 
 
 def left_behind(subjects: Sequence[Subject], finding: Finding) -> tuple[str, str]:
-    newest, *older = subjects
+    newest = subjects[0]
     limits = [subject.tasks_left for subject in subjects if subject.tasks_left is not None]
-    until = "until containers are pruned or the service is removed"
+    until = "until Docker restarts, as in a reboot, containers are pruned or the service is removed"
     if limits:
         times = "once more" if min(limits) == 1 else f"{min(limits)} more times"
         until = f"until a release, restart or crash has replaced the task {times}, or {until}"
-    others = ", ".join(subject.container[:12] for subject in older)
+    downloads = " and ".join(download(subject, finding.folder) for subject in subjects)
     return (
         f"a stopped container of {newest.service} has {finding.kind.value} ({finding.path}) that its"
         f" successor did not get. The files stay {until}",
-        f"This saves them: {download(newest, finding.folder)}"
-        + (f". These containers have such files too: {others}" if older else ""),
+        f"This saves them: {downloads}. {how_to_put_back(newest, finding, len(subjects) > 1)}",
+    )
+
+
+def how_to_put_back(subject: Subject, finding: Finding, has_others: bool) -> str:
+    folder = finding.folder
+    is_mounted = any(covers(path, folder) for path in subject.mounted)
+    ignore = f"If they do not matter, add `{IGNORE_FILES_LABEL}: {finding.place}` to its `deploy.labels`"
+    if finding.must_move:
+        return f"{how_to_keep(subject, finding)}. docs/files.md shows how to put saved files back. {ignore}"
+    if finding.kind is Kind.DATABASE and is_mounted:
+        return f"docs/files.md shows how to put them back. {ignore}"
+
+    mount = add_mount(subject.key, folder)
+    if finding.kind is Kind.DATABASE:
+        # A database must not be replaced while it is open.
+        volume = subject.service.removesuffix(subject.key) + volume_key(subject.key, folder)
+        send = on_node(
+            subject.node, shlex.join(["docker", "cp", f"{subject.container[:12]}:{folder}/.", "-"])
+        )
+        return (
+            f"To keep the database, {mount}. To get this one back in place of the running one, run `{send} |"
+            f" digitalocean-swarm volumes import {volume} {subject.node}` before you deploy that. {ignore}"
+        )
+
+    unpack = shlex.join(["exec", subject.service, "tar", "-xf", "-", "-C", posixpath.dirname(folder)])
+    first = "" if is_mounted else f"{mount}, deploy that, and "
+    return (
+        f"To put them back, over files of the same name, {first}run `digitalocean-swarm {unpack}"
+        f" <{archive_name(subject, folder)}`{' for each archive' * has_others}. {ignore}"
     )
 
 

@@ -11,6 +11,7 @@ DATABASE_HEADERS = (
     rb"\x37\x7f\x06[\x82\x83]",  # SQLite's write-ahead log
     rb".{8}DUCK",
     rb"H:2,",
+    rb"REDIS\d{4}|VALKEY\d{3}",
     rb".{16}\xed\xda\x0c\xed",  # bbolt
     rb".{16}\xde\xc0\xef\xbe",  # LMDB
 )
@@ -39,7 +40,7 @@ EXPENDABLE_NAMES = (
     r"(.*[._-])?(caches?|te?mp)",
     r"logs?|.*\.log(\.\d+)?(\.gz)?",
     r".*\.(pyc|pid|lock)",
-    r"__pycache__|node_modules|site-packages|\.npm|\.pki",
+    r"__pycache__|node_modules|site-packages|\.npm|\.pki|nssdb",
     r"celerybeat-schedule.*",
 )
 SYSTEM_FOLDERS = ("/dev", "/proc", "/run", "/sys", "/var/run", "/var/lib/apt", "/var/lib/rpm")

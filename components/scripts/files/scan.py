@@ -13,7 +13,7 @@ from posixpath import dirname
 from client.containers import NOT_FOUND
 from files import FilesError
 from files.kinds import CODE_EXTENSIONS, HEADER_BYTES, JOURNALS, SYSTEM_FOLDERS, Kind, is_expendable, kind_of
-from files.layers import BATCH, ContainerFiles
+from files.layers import BATCH, IGNORED, ContainerFiles
 from files.subjects import Subject
 from model.mounts import covers
 from shared.engine import EngineError
@@ -41,6 +41,8 @@ class Finding:
     has_image_files: bool = False
     # Whether the folder contains code, or the working directory.
     has_program: bool = False
+    # Why its folder could not be saved.
+    save_error: str = ""
 
     @property
     def must_move(self) -> bool:
@@ -78,6 +80,10 @@ def scan(subjects: Sequence[Subject], is_thorough: bool = False) -> list[Scan]:
     return [scanner.result for scanner in scanners]
 
 
+def scan_thoroughly(subjects: Sequence[Subject]) -> list[Scan]:
+    return scan(subjects, is_thorough=True)
+
+
 class Scanner:
     """Searches one container, one file for each item of `steps`."""
 
@@ -94,6 +100,9 @@ class Scanner:
     def search(self) -> Iterator[None]:
         try:
             self.files = ContainerFiles(self.result.subject.container)
+            # A full disk must not end the scan.
+            with suppress(OSError):
+                self.files.note(IGNORED).write_text("\n".join(self.result.subject.ignored))
             self.skipped = {*SYSTEM_FOLDERS, *self.result.subject.ignored, *self.files.copied()}
             self.skipped |= {path + suffix for path in self.skipped for suffix in JOURNALS}
             for folder in [*(self.files.anonymous_volumes if self.is_thorough else ()), "/"]:
@@ -166,7 +175,8 @@ class Scanner:
             folder = dirname(folder)
 
     def finding_for(self, kind: Kind, path: str) -> Finding:
-        folder = dirname(path)
+        # Redis keeps its log in a subfolder of its data.
+        folder = dirname(path).removesuffix("/appendonlydir") or "/"
         if folder == "/" or self.has_image_files(folder):
             has_code = any(
                 name.endswith(CODE_EXTENSIONS) for name in islice(self.files.image_files(folder), BATCH)

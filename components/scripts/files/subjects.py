@@ -25,6 +25,8 @@ class Subject:
     is_live: bool
     # After how many further tasks of its replica the swarm deletes it. None if the swarm keeps all tasks.
     tasks_left: Optional[int]
+    # The paths at which the service has volumes now.
+    mounted: Sequence[str] = ()
 
 
 def keeps_files(service: Service) -> bool:
@@ -43,6 +45,7 @@ def subjects_of(swarm: Swarm, services: Iterable[Service]) -> list[Subject]:
             service.spec.ignored_paths,
             is_live=task.has_process and task.is_wanted,
             tasks_left=tasks_left(swarm, service, task),
+            mounted=[mount.path for mount in service.spec.template.mounts if mount.source],
         )
         for service in services
         if service.spec.stack and not service.spec.is_run and keeps_files(service)

@@ -5,19 +5,23 @@ import shutil
 import stat
 import subprocess
 import time
-from collections.abc import Mapping, Sequence
-from contextlib import suppress
+from collections.abc import Iterator, Mapping, Sequence
+from contextlib import ExitStack, contextmanager, suppress
 from pathlib import Path
 from typing import Optional
 from urllib.parse import quote
 
 from client.containers import NOT_FOUND, is_deleted
 from files import FilesError
+from files.images import lacks_path, opened_image
 from files.kinds import JOURNALS, is_expendable
 from files.layers import COPIED, ContainerFiles
-from model.covered import Content, Source
+from files.rebase import rebase
+from model.covered import Content, Measurement, Source
 from model.mounts import covers, is_inside
 from shared.engine import EngineError, ask
+from shared.locks import try_lock
+from shared.progress import wait_until
 
 MEASURE_SECONDS = 60
 # What a copy leaves free on its disk.
@@ -71,44 +75,96 @@ def room_in(volume: str) -> Optional[int]:
     return shutil.disk_usage(folder).free - SPARE_BYTES
 
 
-def fill_volume(volume: str, labels: Mapping[str, str], sources: Sequence[Source], seconds: float) -> None:
-    """Gives an empty volume all files of a stopped container's paths, or none. It is safe to run twice."""
-    files = ContainerFiles(sources[0].container)
-    data = Path(ask("POST", "/volumes/create", {"Name": volume, "Labels": labels})["Mountpoint"])
-    if sources[0].path in files.copied() and os.listdir(data):
-        return
+def measure(source: Source, ignored: Sequence[str], is_mounted: bool) -> Measurement:
+    room = 0 if is_mounted else room_in(source.volume)
+    return Measurement(room, None if room is None else content_at(source.container, source.path, ignored))
 
-    incoming = data.with_name("_incoming")
-    if incoming.exists():
-        shutil.rmtree(incoming)
-    incoming.mkdir()
-    try:
+
+def fill_volume(
+    volume: str, labels: Mapping[str, str], sources: Sequence[Source], stop_seconds: float, seconds: float
+) -> bool:
+    """Gives an empty volume all files of a container's paths, or none, once that has stopped. Returns False
+    if the container is gone. It is safe to run twice, also at the same time."""
+    container = sources[0].container
+    data = Path(ask("POST", "/volumes/create", {"Name": volume, "Labels": labels})["Mountpoint"])
+    with ExitStack() as cleanup:
+        lock = os.open(data.parent, os.O_RDONLY)
+        cleanup.callback(os.close, lock)
+        if not wait_until(volume, seconds, "an earlier copy to end", lambda: try_lock(lock)):
+            raise FilesError("an earlier copy is still running")
+        if is_deleted(container):
+            return False
+        if not wait_until(
+            volume, stop_seconds, "its container to stop", lambda: not ContainerFiles(container).pid
+        ):
+            raise FilesError("its container has not stopped")
+
+        files = ContainerFiles(container)
+        if sources[0].path in files.copied() and os.listdir(data):
+            return True
+
+        incoming = cleanup.enter_context(scratch(data.with_name("_incoming")))
         for source in sources:
-            (copy_file if source.is_file else copy_folder)(files, source.path, incoming, seconds)
+            (copy_file if source.is_file else copy_folder)(files, source, incoming, seconds)
         with files.note(COPIED).open("a") as copied:
             copied.writelines(f"{source.path}\n" for source in sources)
         os.sync()
         # This fails unless the volume is empty.
         incoming.rename(data)
         os.sync()
+    return True
+
+
+@contextmanager
+def scratch(folder: Path) -> Iterator[Path]:
+    if folder.exists():
+        shutil.rmtree(folder)
+    folder.mkdir()
+    try:
+        yield folder
     finally:
-        if incoming.exists():
-            shutil.rmtree(incoming)
+        if folder.exists():
+            shutil.rmtree(folder)
 
 
-def copy_folder(files: ContainerFiles, folder: str, target: Path, seconds: float) -> None:
+def copy_folder(files: ContainerFiles, source: Source, target: Path, seconds: float) -> None:
+    folder = source.path
     inner = [
         f"--exclude=.{path.removeprefix(folder)}" for path in lasting_mounts(files) if covers(folder, path)
     ]
     extract(f"{files.id}:{folder}/.", target, seconds, "--anchored", "--no-wildcards", *inner)
+    if not source.image or any(covers(mount, folder) for mount in files.mounts):
+        return
+
+    mounts = [target / os.path.relpath(mount, folder) for mount in files.mounts if covers(folder, mount)]
+    with scratch(target.with_name("_old")) as old, scratch(target.with_name("_new")) as new:
+        try:
+            extract_from_image(files.details["Image"], folder, old, seconds)
+            extract_from_image(source.image, source.target, new, seconds)
+        except EngineError as error:
+            # The service is stopped, so the copy goes on. The deployment warns of the files that it hides.
+            if error.status != NOT_FOUND:
+                raise
+            return
+        rebase(target, old, new, mounts)
 
 
-def copy_file(files: ContainerFiles, path: str, target: Path, seconds: float) -> None:
+def extract_from_image(image: str, folder: str, target: Path, seconds: float) -> None:
+    with opened_image(image) as container:
+        try:
+            extract(f"{container}:{folder}/.", target, seconds)
+        except FilesError as error:
+            if not lacks_path(str(error)):
+                raise
+
+
+def copy_file(files: ContainerFiles, source: Source, target: Path, seconds: float) -> None:
     """Copies a database with its journal. It also needs to write to its folder."""
+    path = source.path
     journals = [path + suffix for suffix in JOURNALS]
     beside = files.written(os.path.dirname(path), lambda other: other not in journals)
-    for source in (path, *(journal for journal, _ in beside)):
-        extract(f"{files.id}:{source}", target, seconds)
+    for file in (path, *(journal for journal, _ in beside)):
+        extract(f"{files.id}:{file}", target, seconds)
     owner = (target / os.path.basename(path)).lstat()
     os.chown(target, owner.st_uid, owner.st_gid)
 
@@ -129,6 +185,11 @@ def save_archive(container: str, folder: str, archive: Path, seconds: float) -> 
         partial.rename(archive)
     finally:
         partial.unlink(missing_ok=True)
+
+
+def run_on_volume(volume: str, script: str, arguments: Sequence[str], seconds: float) -> None:
+    """The script gets the volume's folder as its first argument."""
+    run_script(script, seconds, ask("GET", f"/volumes/{quote(volume, safe='')}")["Mountpoint"], *arguments)
 
 
 def run_script(script: str, seconds: float, *arguments: str) -> None:

@@ -30,6 +30,15 @@ class Source:
     # Whether a label moves the files, so that the service's old version would not find them.
     is_moved: bool = False
     is_file: bool = False
+    # The new image, if its files replace those of the old one.
+    image: str = ""
+
+
+@dataclass(frozen=True)
+class Measurement:
+    # The bytes that are free for the volume. None if it has files.
+    room: Optional[int]
+    content: Optional[Content]
 
 
 @dataclass(frozen=True)

@@ -213,6 +213,11 @@ class Swarm:
         stopped = (task for task in service.stopped_replicas if task.has_container and not task.has_process)
         return [*self.active_tasks(service), *(task for task in stopped if self.is_up(task.node_id))]
 
+    def stranded_tasks(self, service: Service) -> Sequence[Task]:
+        """Returns the tasks that ran on a node when it went down."""
+        running = (task for task in service.tasks if task.has_process and task.has_container)
+        return [task for task in running if self.node(task.node_id) and not self.is_up(task.node_id)]
+
     def running_since(self, node_id: str) -> float:
         """Returns when the oldest running task of a node started, or the current time if it has none."""
         return self._running_since.get(node_id, self.now)

@@ -67,6 +67,7 @@ resume_preparation() {
 leave_swarm() {
   local answer
   save_mounts
+  save_files
   wait_until "$WAIT_SECONDS" "the engine to leave its swarm" has_left ||
     fail "the engine could not leave its swarm: $answer. Run 'systemctl restart docker' on the host, then run 'pulumi up' again"
   read_swarm_state

@@ -69,12 +69,26 @@ read_swarm_state() {
 # swarm_field FIELD: prints a field of `docker info` that read_swarm_state does not read.
 swarm_field() { docker info --format "{{$1}}" 2>/dev/null; }
 
-# Fails unless the host has Python 3.9 or newer, which the scripts on managers need. Some hosts have the interpreter without
+# Succeeds if the host has Python 3.9 or newer, which the scripts on managers need. Some hosts have the interpreter without
 # the standard library, so this also looks for the json module. It does not import the module, which is slow on a small host.
-# shellcheck disable=SC2120 # the argument is optional
-require_python() {
+has_python() {
   python3 -I -S -c 'import sys
 from importlib.machinery import PathFinder
-sys.exit(sys.version_info < (3, 9) or not PathFinder.find_spec("json"))' 2>/dev/null ||
+sys.exit(sys.version_info < (3, 9) or not PathFinder.find_spec("json"))' 2>/dev/null
+}
+
+# shellcheck disable=SC2120 # the argument is optional
+require_python() {
+  has_python ||
     fail "${1:-a manager} needs python3, 3.9 or newer, which this host ($(hostname)) does not have: install it, then run 'pulumi up' again"
+}
+
+# Runs save-files.py, unless no container of a stack can be listed.
+save_files() {
+  [[ $(timeout 30 docker ps --all --quiet --filter label=com.docker.stack.namespace 2>/dev/null) ]] || return 0
+  if has_python; then
+    python3 -ES save-files.py "$NODE" </dev/null || exit
+  else
+    say "warning: without Python 3.9, files outside volumes are unchecked, and may be deleted"
+  fi
 }

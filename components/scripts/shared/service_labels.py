@@ -82,3 +82,7 @@ RUN_LABEL = "digitalocean-swarm.run-of"
 def is_off(value: str) -> bool:
     """Returns whether a user has set a boolean label to false."""
     return value.strip().lower() in ("false", "no", "off", "0")
+
+
+# On the temporary objects of nodes/: the ID of the manager that asks, and that of its process.
+ASKED_BY_LABEL = "digitalocean-swarm.asked-by"

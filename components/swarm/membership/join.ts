@@ -3,7 +3,7 @@ import * as pulumi from "@pulumi/pulumi";
 
 import type { SwarmNode } from "../../nodes/node";
 import type { SwarmContext } from "../commands/context";
-import { resultOf } from "../commands/result";
+import { relayWarnings, resultOf } from "../commands/result";
 import { input, type Inputs, type ServerFiles } from "../commands/script";
 import { engineAddresses } from "./addresses";
 import type { Bootstrap } from "./bootstrap";
@@ -91,6 +91,10 @@ export function join(context: SwarmContext, node: SwarmNode, details: JoinDetail
     // A new token, address or script version does not make a host join again. If the host joins again for another reason, it
     // uses the current values.
     { ignoreChanges: ["connection", "create", "stdin"] },
+  );
+  relayWarnings(
+    joined,
+    context.last.then(last => last.triggersOf(`${node.name}-join`)),
   );
   return { node, joined, id: resultOf(joined, "node ID") };
 }

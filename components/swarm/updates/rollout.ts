@@ -123,8 +123,9 @@ function update(
   { node }: Member,
   drained: pulumi.Resource,
 ): remote.Command {
-  return updateCommand(context, rollout, [drained], {
-    name: `${node.name}-update`,
+  const name = `${node.name}-update`;
+  const made = updateCommand(context, rollout, [drained], {
+    name,
     script: "update-host",
     about: node.name,
     on: node,
@@ -134,6 +135,11 @@ function update(
     seconds: UPDATE_SECONDS,
     triggers: [node.identity],
   });
+  relayWarnings(
+    made,
+    context.last.then(last => last.triggersOf(name)),
+  );
+  return made;
 }
 
 function unlock(

@@ -11,20 +11,19 @@ from dataclasses import asdict
 from functools import partial
 from typing import Optional
 
-from client.containers import is_deleted, local_node_id
+from nodes import NodeError
+from nodes.ask import ask_node
+
 from client.update import update_service
 from deploy.apply.client import StackClient
 from deploy.plan.operations import Plan
-from files import FilesError
-from files.root import as_root
 from files.transfer import fill_volume
 from model.covered import Source
 from model.labels import IMPORTED_LABEL, INCOMING, key_of, pin_to_mark
 from model.service import Service
 from model.spec import NO_NODE, ServiceSpec, parse_mount
 from model.swarm import Swarm
-from shared.engine import EngineError, Json, ask
-from shared.progress import wait_until
+from shared.engine import EngineError, Json
 from shared.service_labels import COPYING_LABEL
 from shared.swarm import change_node, with_labels
 from shared.words import printable
@@ -101,7 +100,7 @@ def copy_into_volumes(client: StackClient, new: ServiceSpec, sources: Sequence[S
         label = {COPYING_LABEL: json.dumps([asdict(source) for source in sources])}
         return with_volumes(old, new, sources).changed(UpdateConfig=at_once).with_labels(label)
 
-    set_records(client.who, {source.volume: INCOMING for source in sources})
+    set_records(client.who, sources[0].node_id, {source.volume: INCOMING for source in sources})
     try:
         finish(client, update_service(client.who, new.name, stop), sources)
     except EngineError as error:
@@ -113,8 +112,8 @@ def resume_copies(client: StackClient, swarm: Swarm) -> None:
     """Finishes the copies of a deployment that was killed, or that ran out of disk space."""
     for service in swarm.services.values():
         listed = [Source(**fields) for fields in json.loads(service.spec.label(COPYING_LABEL) or "[]")]
-        here = swarm.node(local_node_id()) if listed else None
-        if sources := [source for source in listed if here and here.records.get(source.volume) == INCOMING]:
+        node = swarm.node(listed[0].node_id) if listed else None
+        if sources := [source for source in listed if node and node.records.get(source.volume) == INCOMING]:
             finish(client, service.spec, sources)
 
 
@@ -124,36 +123,30 @@ def finish(client: StackClient, spec: ServiceSpec, sources: Sequence[Source]) ->
         container = of_volume[0].container
         paths = printable(", ".join(source.path for source in of_volume))
         labels = next(mount.labels for mount in spec.template.mounts if mount.source == volume)
-        if is_deleted(container):
-            set_records(client.who, {volume: None})
+        node_id = of_volume[0].node_id
+        stop_seconds = client.request.seconds + spec.template.stop_seconds
+
+        client.console.say(f"copies {paths} of {spec.name} into {volume}")
+        try:
+            call = partial(fill_volume, volume, labels, of_volume, stop_seconds, COPY_SECONDS)
+            is_filled = ask_node(node_id, call, stop_seconds + COPY_SECONDS)
+        except NodeError as error:
+            client.console.fail(
+                f"{paths} could not be copied into {volume} on its node: {printable(str(error))}.\n"
+                f"{spec.name} stays stopped, and its files are in the container {container[:12]}, so do not"
+                " prune containers or restart Docker. Fix that cause, and run `pulumi up` again, which"
+                " repeats the copy. To give the copy up, save the files with `docker cp`, and run"
+                f" `docker rm {container[:12]}` before that"
+            )
+
+        set_records(client.who, node_id, {volume: spec.pins[volume] if is_filled else None})
+        if not is_filled:
             client.console.fail(
                 f"the container {container[:12]} was deleted before {paths} was copied into {volume}. Run"
                 " `pulumi up` again, which says how to import that volume or to start without it"
             )
 
-        client.console.say(f"copies {paths} of {spec.name} into {volume}")
-        try:
-            await_stop(client, spec, container)
-            as_root(partial(fill_volume, volume, labels, of_volume, COPY_SECONDS))
-        except FilesError as error:
-            client.console.fail(
-                f"{paths} could not be copied into {volume}: {printable(str(error))}.\n{spec.name} stays"
-                f" stopped, and its files are in the container {container[:12]}, so do not prune containers."
-                " Fix that cause, and run `pulumi up` again, which repeats the copy. To give the copy up,"
-                f" save the files with `docker cp`, and run `docker rm {container[:12]}` before that"
-            )
-        set_records(client.who, {volume: spec.pins[volume]})
 
-
-def await_stop(client: StackClient, spec: ServiceSpec, container: str) -> None:
-    def has_stopped() -> bool:
-        return not ask("GET", f"/containers/{container}/json")["State"]["Running"]
-
-    seconds = client.request.seconds + spec.template.stop_seconds
-    if not wait_until(client.who, seconds, f"{spec.name} to stop", has_stopped):
-        raise FilesError("its container has not stopped")
-
-
-def set_records(who: str, values: Mapping[str, Optional[str]]) -> None:
+def set_records(who: str, node_id: str, values: Mapping[str, Optional[str]]) -> None:
     labels = {key_of(volume): value for volume, value in values.items()}
-    change_node(who, local_node_id(), lambda spec: with_labels(spec, labels))
+    change_node(who, node_id, lambda spec: with_labels(spec, labels))

@@ -6,10 +6,11 @@ from dataclasses import dataclass, field
 from enum import Enum, auto
 from typing import Optional
 
+from client.containers import Ending
 from client.inspect import poll_stack
 from client.logs import task_log
+from client.observed import ending_of, runs_init_scripts, watch_nodes
 from deploy.apply.ports import PortMonitor, PortProblem
-from deploy.inspect.health import Ending, ending_of, runs_init_scripts
 from deploy.plan.operations import Action, Role, ServicePlan
 from model.health import OUTLIVE_FACTOR, RECOVERY_SECONDS, STEADY_SECONDS, is_failing
 from model.service import Lifecycle, Service, State, Task, UpdateState
@@ -120,6 +121,7 @@ class Monitor:
         self.poll()
 
     def observe(self) -> None:
+        watch_nodes(self.swarm, self.stack)
         now = time.monotonic()
         for task in self.stopping(self.tasks()):
             first, _ = self.seen_stopping.get(task.id, (now, now))
@@ -161,7 +163,7 @@ class Monitor:
     def observe_exits(self, service: Service, watched: Watched) -> None:
         for task in watched.exits.values():
             if task.id not in self.endings:
-                ending = self.endings[task.id] = ending_of(task) if task.has_container else Ending()
+                ending = self.endings[task.id] = ending_of(task)
                 seconds = self.lifetimes.get(task.id, 0) if ending.seconds is None else ending.seconds
                 if seconds >= IMMEDIATE_SECONDS and self.is_clean_exit_of_worker(service.name, task):
                     watched.restarts_itself = True
@@ -178,7 +180,7 @@ class Monitor:
         # The swarm would undo the update at each such exit.
         is_undone = watched.spec.update_config.get("FailureAction") == "rollback"
         is_server = watched.spec.has_clients or (plan.has_listened and watched.spec.may_listen)
-        # The results of a health check on another node cannot be seen.
+        # Its node has not told the results of its health check.
         is_unchecked = watched.spec.has_health_check and self.endings.get(task.id, Ending()).seconds is None
         if may_be_one_off or is_undone or is_server or is_unchecked:
             return False

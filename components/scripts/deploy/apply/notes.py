@@ -3,7 +3,7 @@
 import shlex
 from collections.abc import Collection, Iterator
 
-from client.containers import ports_of
+from client.observed import ports_of, why_unobserved
 from deploy.apply.monitor import Monitor
 from deploy.plan.operations import Action, Plan, Role
 from model.service import Lifecycle
@@ -73,12 +73,12 @@ def unchecked(monitor: Monitor, with_urls: Collection[str]) -> Iterator[str]:
             continue
 
         observed = [ports for ports in map(ports_of, tasks) if ports is not None]
-        if not observed:
-            node = monitor.swarm.node(tasks[0].node_id)
+        if silent := [task.node_id for task in tasks if why_unobserved(task.node_id)]:
+            node = monitor.swarm.node(silent[0])
             where = (node.name or node.hostname) if node else "its node"
-            names.append(f"{name} (its ports on {where} cannot be seen)")
+            names.append(f"{name} ({where} is unchecked: {why_unobserved(silent[0])})")
         # A worker that has never listened is named only when it is new.
-        elif not all(observed) and watched.plan.has_listened is not False:
+        elif not (observed and all(observed)) and watched.plan.has_listened is not False:
             names.append(name)
     if names:
         yield f'only "running" could be checked for {", ".join(names)}. A `healthcheck` would check more'

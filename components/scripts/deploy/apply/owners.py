@@ -6,14 +6,14 @@ from collections.abc import Callable, Collection, Sequence
 from functools import partial
 from pathlib import Path
 
-from client.containers import local_node_id
+from nodes import NodeError
+from nodes.ask import ask_node
+
 from deploy.apply.client import StackClient
 from deploy.apply.helpers import run_helpers
 from deploy.apply.monitor import Monitor
 from deploy.plan.owners import Owner
-from files import FilesError
-from files.root import as_root
-from files.transfer import run_script
+from files.transfer import run_on_volume
 from model.labels import IMPORTED_LABEL
 from model.service import State, Task
 from model.swarm import Swarm
@@ -49,25 +49,26 @@ def container_for(owner: Owner) -> Json:
     mount = next(mount for mount in mounts if mount["Target"] == owner.mount.target)
     covered = "" if mount["VolumeOptions"].get("NoCopy") else owner.mount.path
     return {
-        "Command": ["sh", "-c", read_script(), "sh", *arguments_of(owner, TARGET, covered)],
+        "Command": ["sh", "-c", read_script(), "sh", TARGET, *arguments_of(owner, covered)],
         "User": "0:0",
         "Healthcheck": {"Test": ["NONE"]},
         "Mounts": [{**mount, "Target": TARGET}],
     }
 
 
-def arguments_of(owner: Owner, folder: str, covered: str) -> list[str]:
-    return [folder, owner.user, covered, "imported" if owner.is_imported else "new"]
+def arguments_of(owner: Owner, covered: str) -> list[str]:
+    return [owner.user, covered, "imported" if owner.is_imported else "new"]
 
 
 def retry_on_host(client: StackClient, owner: Owner, task: Task) -> str:
-    """Uses this node's shell for an image that has none. Returns the error that remains."""
-    if task.node_id != local_node_id() or not re.fullmatch(r"\d+(:\d+)?", owner.user):
+    """Uses the node's shell for an image that has none. Returns the error that remains."""
+    if not re.fullmatch(r"\d+(:\d+)?", owner.user):
         return task.error
-    folder = client.call("GET", f"/volumes/{owner.mount.source}")["Mountpoint"]
+    seconds = client.request.seconds
     try:
-        as_root(partial(run_script, read_script(), client.request.seconds, *arguments_of(owner, folder, "")))
-    except FilesError as error:
+        call = partial(run_on_volume, owner.mount.source, read_script(), arguments_of(owner, ""), seconds)
+        ask_node(task.node_id, call, seconds)
+    except NodeError as error:
         return str(error)
     return ""
 

@@ -5,8 +5,7 @@ from collections.abc import Iterator
 from dataclasses import dataclass, replace
 from typing import Optional
 
-from client.containers import container_of
-from deploy.inspect.health import runs_init_scripts
+from client.observed import container_of, runs_init_scripts
 from deploy.plan.operations import ServicePlan
 from model.service import Service, Task
 from model.sockets import Socket, open_ports, wrongly_bound
@@ -73,7 +72,7 @@ class PortMonitor:
 
     def problem_in(self, task: Task, plan: ServicePlan, last: Optional[PortProblem]) -> Optional[PortProblem]:
         container = container_of(task)
-        sockets = container.sockets() if container else None
+        sockets = container.sockets if container else None
         if container is None or sockets is None:
             # It may have just crashed, which the swarm reports a moment later.
             return last and replace(last, task=task)

@@ -7,13 +7,14 @@ from itertools import groupby
 from typing import Optional
 
 from checks.tasks import IF_ON_PURPOSE
+from client.containers import Ending
 from client.logs import task_log, without_frames
 from deploy.apply.failures import MOST_EXITS, Failure, Reason
 from deploy.apply.monitor import Monitor
 from deploy.apply.ports import describe, how_to_bind
 from deploy.apply.slow_stops import KILLED
 from deploy.console import Console
-from deploy.inspect.health import Ending, health_check_of, pull_error
+from deploy.inspect.health import health_check_of, pull_error
 from deploy.plan.pre_start import has_run_other_steps
 from images import PREFIX
 from model.health import STEADY_SECONDS
@@ -181,7 +182,7 @@ def describe_health_check(console: Console, monitor: Monitor, task: Task) -> lis
     if not console.knows_secrets:
         return [f"  Its health check exits with {check.exit_code}."] if check.exit_code else []
     if check.exit_code is not None:
-        output = quoted(console, check.output.splitlines()[-LOG_LINES:])
+        output = quoted(console, check.output[-LOG_LINES:])
         return [
             f"  Its health check {command}, which exits with {check.exit_code}{':' * bool(output)}",
             *output,

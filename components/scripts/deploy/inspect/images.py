@@ -2,14 +2,22 @@
 
 from collections.abc import Iterable, Mapping, Sequence
 from concurrent.futures import ThreadPoolExecutor
+from contextlib import suppress
+from functools import partial
 from urllib.parse import quote
 
+from nodes import NodeError
+from nodes.ask import ask_nodes
+
 from client.containers import defines_health_check
+from client.inspect import local_node_id
 from deploy.inspect.registry import RegistryError, read_image_config
 from deploy.model.facts import ImageConfig, Lookup
 from deploy.model.logins import auth_header, credentials_for
 from deploy.model.request import Login
-from shared.engine import EngineError, ask
+from model.spec import ServiceSpec
+from model.swarm import Swarm
+from shared.engine import EngineError, Json, ask
 
 AT_A_TIME = 8
 
@@ -45,7 +53,38 @@ def config_of(image: str, registries: Sequence[Login]) -> ImageConfig:
             config = read_image_config(image, credentials_for(image, registries))
         except (RegistryError, EngineError) as remote:
             return ImageConfig(error=str(remote))
-    config = config or {}
+    return parse_config(config or {})
+
+
+def with_images_of_nodes(
+    images: Mapping[str, ImageConfig], swarm: Swarm, specs: Sequence[ServiceSpec]
+) -> Mapping[str, ImageConfig]:
+    """Asks the nodes that may run an image of which this manager could not read the config."""
+    unread: dict[str, set[str]] = {}
+    for template in (spec.template for spec in specs if images[spec.template.image].error):
+        for node in swarm.fitting(template.constraints):
+            if node.takes_tasks and node.id != local_node_id():
+                unread.setdefault(node.id, set()).add(template.image)
+
+    found = dict(images)
+    calls = {node_id: partial(local_configs, sorted(names)) for node_id, names in unread.items()}
+    for node_id, answer in ask_nodes(calls).items():
+        if not isinstance(answer, NodeError):
+            found.update({image: answer[image] for image in unread[node_id] & answer.keys()})
+    return found
+
+
+def local_configs(images: Sequence[str]) -> Mapping[str, ImageConfig]:
+    found = {}
+    for image in images:
+        with suppress(EngineError):
+            found[image] = parse_config(
+                ask("GET", f"/images/{quote(image, safe='/:@')}/json").get("Config") or {}
+            )
+    return found
+
+
+def parse_config(config: Json) -> ImageConfig:
     check = config.get("Healthcheck") or {}
     return ImageConfig(
         sorted(config.get("Volumes") or {}),

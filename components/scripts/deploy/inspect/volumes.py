@@ -1,14 +1,18 @@
 """Asks the nodes whether they have a volume or a host path.
 
-A manager cannot list the volumes of other nodes. But a node checks the bind mounts of a task before it looks
-for the task's image. So a global service that binds the volume's folder, with an image that does not exist,
-is rejected by every node with an error that reveals whether the folder exists. No container starts and
-nothing is pulled.
+Placement must also work on nodes without Python, so those get a probe. A node checks the bind mounts of a
+task before it looks for the task's image. So a service that binds the volume's folder, with an image that
+does not exist, is rejected with an error that reveals whether the folder exists.
 """
 
 from collections.abc import Iterable, Mapping, Sequence
+from functools import partial
 from urllib.parse import quote
 
+from nodes import NodeError
+from nodes.ask import ask_nodes
+
+from client.containers import NOT_FOUND
 from client.inspect import list_objects
 from client.parse import parse_task
 from deploy.model.facts import VolumeSearch
@@ -27,21 +31,34 @@ ANSWER_SECONDS = 60
 def search_volumes(
     who: str, request: Request, swarm: Swarm, names: Iterable[str]
 ) -> Mapping[str, VolumeSearch]:
-    return {name: search(who, request, swarm, name) for name in sorted(names)}
+    wanted = sorted(names)
+    remote = {name for name, is_remote in volumes_here(wanted).items() if is_remote}
+    others = [name for name in wanted if name not in remote]
+    active = [node.id for node in swarm.nodes if node.takes_tasks and others]
+    answers = ask_nodes({node_id: partial(volumes_here, others) for node_id in active})
+    known = {node_id: answer for node_id, answer in answers.items() if not isinstance(answer, NodeError)}
+
+    def result_for(name: str) -> VolumeSearch:
+        having = {node_id: volumes[name] for node_id, volumes in known.items() if name in volumes}
+        if name not in remote and len(known) < len(answers):
+            return probe_for_volume(who, request, swarm, name)
+        if name in remote or (having and all(having.values())):
+            return VolumeSearch(is_remote=True)
+        return VolumeSearch(frozenset(having), frozenset({node.id for node in swarm.nodes} - known.keys()))
+
+    return {name: result_for(name) for name in wanted}
 
 
 def search_paths(
     who: str, request: Request, swarm: Swarm, paths: Iterable[str]
 ) -> Mapping[str, frozenset[str]]:
     """Returns the IDs of the nodes that have each path."""
-    return {path: nodes_with(ask_nodes(who, request, swarm, path, [path])) for path in sorted(paths)}
+    return {path: nodes_with(probe_nodes(who, request, swarm, path, [path])) for path in sorted(paths)}
 
 
-def search(who: str, request: Request, swarm: Swarm, name: str) -> VolumeSearch:
-    if is_remote(name):
-        return VolumeSearch(is_remote=True)
+def probe_for_volume(who: str, request: Request, swarm: Swarm, name: str) -> VolumeSearch:
     folder = f"{ask('GET', '/info')['DockerRootDir']}/volumes"
-    answers = ask_nodes(who, request, swarm, name, [folder, f"{folder}/{name}"])
+    answers = probe_nodes(who, request, swarm, name, [folder, f"{folder}/{name}"])
     # The probe task mounts Docker's volumes folder, then the volume's own folder. A node lacks the volume
     # only if its error names the volume's folder. A node with a different data-root already fails on the
     # first mount, so whether it has the volume is unknown.
@@ -52,7 +69,7 @@ def search(who: str, request: Request, swarm: Swarm, name: str) -> VolumeSearch:
     return VolumeSearch(having, frozenset({node.id for node in swarm.nodes} - having - lacking))
 
 
-def ask_nodes(
+def probe_nodes(
     who: str, request: Request, swarm: Swarm, name: str, paths: Sequence[str]
 ) -> Mapping[str, Task]:
     """Runs the probe service for `paths`, and returns each active node's rejected task, keyed by node ID.
@@ -79,16 +96,19 @@ def nodes_with(answers: Mapping[str, Task]) -> frozenset[str]:
     return frozenset(node for node, task in answers.items() if NO_IMAGE in task.error)
 
 
-def is_remote(name: str) -> bool:
-    """Returns whether this volume exists on the manager and stores its files remotely, for example on NFS."""
-    try:
-        volume = ask("GET", f"/volumes/{quote(name, safe='')}")
-    except EngineError as error:
-        if error.status != 404:
-            raise
-        return False
-    driver = {"Name": volume["Driver"], "Options": volume.get("Options")}
-    return name_on_node({"Type": "volume", "Source": name, "VolumeOptions": {"DriverConfig": driver}}) is None
+def volumes_here(names: Sequence[str]) -> Mapping[str, bool]:
+    """Returns, for each volume that this node has, whether it stores its files remotely, as on NFS."""
+    found = {}
+    for name in names:
+        try:
+            volume = ask("GET", f"/volumes/{quote(name, safe='')}")
+        except EngineError as error:
+            if error.status != NOT_FOUND:
+                raise
+            continue
+        options = {"DriverConfig": {"Name": volume["Driver"], "Options": volume.get("Options")}}
+        found[name] = name_on_node({"Type": "volume", "Source": name, "VolumeOptions": options}) is None
+    return found
 
 
 def probe(request: Request, paths: Sequence[str]) -> Json:

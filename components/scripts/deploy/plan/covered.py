@@ -1,7 +1,7 @@
 """Keeps the files that a running service has written where it now gets an empty volume.
 
-They are copied if exactly one container has them, on the manager that deploys. Otherwise the deployment is
-refused, with the commands that copy them.
+They are copied if exactly one container has them. Otherwise the deployment is refused, with
+the commands that copy them.
 """
 
 import posixpath
@@ -19,6 +19,11 @@ from model.swarm import Node, Swarm
 from shared.service_labels import IGNORE_FILES_LABEL, MOVE_FILES_LABEL
 from shared.words import on_node
 
+WITHOUT_PAUSE = (
+    "For uploads, leave out `docker pause`, so that the site stays up. The deployment then prints the"
+    " commands that add the files of all containers."
+)
+
 
 def sources_to_read(swarm: Swarm, drafts: Sequence[Draft]) -> Iterator[Source]:
     """Yields the paths of containers at which their services get a volume, and those that a label moves."""
@@ -26,11 +31,14 @@ def sources_to_read(swarm: Swarm, drafts: Sequence[Draft]) -> Iterator[Source]:
         running, spec = draft.running, draft.spec
         if not running or Lifecycle.ONE_OFF in (draft.lifecycle, running.lifecycle):
             continue
-        for task in () if has_disposable_label(spec.body) else swarm.latest_containers(running):
+        tasks = [*swarm.latest_containers(running), *swarm.stranded_tasks(running)]
+        for task in () if has_disposable_label(spec.body) else tasks:
             for mount, path in paths_to_keep(task.template, spec):
                 if not any(covers(ignored, path) for ignored in spec.ignored_paths):
                     place = (task.node_id, task.container_id, path, mount.path)
-                    yield Source(mount.source, draft.name, *place, is_moved=path != mount.path)
+                    is_moved = path != mount.path
+                    image = "" if is_moved else spec.template.image
+                    yield Source(mount.source, draft.name, *place, is_moved=is_moved, image=image)
 
 
 def paths_to_keep(old: TaskTemplate, spec: ServiceSpec) -> Iterator[tuple[Mount, str]]:
@@ -139,7 +147,7 @@ def manual_copy(swarm: Swarm, covered: Sequence[Covered], obstacle: str, targets
         f"To keep them, run {'one of these commands' if covered[1:] else 'this command'}, and then `pulumi"
         " up`. So that no write is lost, the container stays paused until then, or until `docker unpause`:",
         *(f"  {import_command(swarm, found.source, targets)}" for found in covered),
-        *(["docs/files.md shows how to merge the files of several containers."] if covered[1:] else []),
+        *([WITHOUT_PAUSE] if covered[1:] else []),
     ]
     return "\n    ".join(lines)
 

@@ -1,41 +1,31 @@
 """Warns if a volume hides the changed files of a new image. Docker fills a volume from an image only once."""
 
-import hashlib
-import posixpath
-import subprocess
-import tarfile
 from collections.abc import Mapping, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from functools import partial
+from itertools import islice
 from typing import Optional
 from urllib.parse import quote, unquote
 
-from client.containers import container_of
+from nodes import NodeError
+from nodes.ask import ask_node
+
 from deploy.apply.monitor import Monitor
 from deploy.console import Console
 from deploy.model.facts import ImageConfig
 from deploy.plan.operations import Role, ServicePlan
+from files.images import MOST_FILES, Files, hidden_in
 from model.exposure import key_of
 from model.mounts import covers
 from model.spec import Mount, ServiceSpec
 from release.attempt import AttemptStore
-from shared.engine import EngineError, ask
 from shared.service_labels import PRE_START_LABEL
 
-COPY_SECONDS = 20
-# How many of the changed files are compared with the volume's.
-MOST_FILES = 5
+SECONDS = 180
 ADVICE = (
     "Mount the volume only where the program writes. If another service needs the image's files, keep them"
     " at another path in the image, and copy them in `pre_start`: see docs/data.md"
 )
-
-# The hash of each file's content, by its path in the container.
-Files = Mapping[str, str]
-
-
-class UnreadableError(Exception):
-    pass
 
 
 class HiddenFiles:
@@ -87,7 +77,7 @@ class HiddenFiles:
         at = f"services.{key_of(plan.name, plan.spec.stack)}"
         try:
             hidden = self.hidden_files(plan, mounts, earlier)
-        except (UnreadableError, EngineError) as error:
+        except NodeError as error:
             if plan.is_built and not self.warn_of_working_dir(at, plan, mounts):
                 self.console.say(f"note: {at}: could not check whether a volume hides changed files: {error}")
             return earlier
@@ -103,25 +93,18 @@ class HiddenFiles:
 
     def hidden_files(self, plan: ServicePlan, mounts: Sequence[Mount], earlier: Files) -> Files:
         service = self.monitor.services.get(plan.name)
-        container = next(filter(None, map(container_of, service.live_tasks if service else [])), None)
-        if container is None:
-            raise UnreadableError("it does not run on the first manager")
+        task = next((task for task in service.live_tasks if task.is_running), None) if service else None
+        if task is None:
+            raise NodeError("it does not run")
 
-        old_image, new_image = self.before[plan.name].template.image, plan.spec.template.image
-        changed = {path: digest for path, digest in earlier.items() if volume_at(mounts, path)}
-        if old_image != new_image:
-            folders = [mount.target for mount in mounts]
-            new = files_of_image(new_image, folders)
-            old = files_of_image(old_image, folders) if new else {}
-            changed = {
-                path: digest for path, digest in new.items() if old.get(path) != digest or path in changed
-            }
-
-        # A `pre_start` step or the image's entrypoint may have copied them.
-        paths = sorted(changed, key=lambda path: (path not in earlier, path))[:MOST_FILES]
-        return {
-            path: changed[path] for path in paths if files_at(container.id, path).get(path) != changed[path]
-        }
+        images = self.before[plan.name].template.image, plan.spec.template.image
+        folders = [mount.target for mount in mounts]
+        covered = {path: digest for path, digest in earlier.items() if volume_at(mounts, path)}
+        hidden = ask_node(
+            task.node_id, partial(hidden_in, task.container_id, *images, folders, covered), SECONDS
+        )
+        # These are stored in the swarm.
+        return {path: digest for path, digest in islice(hidden.items(), MOST_FILES) if digest.isalnum()}
 
     def warn_of_working_dir(self, at: str, plan: ServicePlan, mounts: Sequence[Mount]) -> bool:
         """An entrypoint such as that of WordPress fills an empty volume from another folder of the image."""
@@ -140,42 +123,3 @@ class HiddenFiles:
 def volume_at(mounts: Sequence[Mount], path: str) -> Optional[str]:
     covering = [mount for mount in mounts if covers(mount.path, path)]
     return max(covering, key=lambda mount: len(mount.target)).name if covering else None
-
-
-def files_of_image(image: str, folders: Sequence[str]) -> Files:
-    """Reads the files through a container that never starts."""
-    body = {"Image": image, "Entrypoint": ["/dev/null/read"], "HostConfig": {"NetworkMode": "none"}}
-    container = ask("POST", "/containers/create", body)["Id"]
-    try:
-        return {path: digest for folder in folders for path, digest in files_at(container, folder).items()}
-    finally:
-        ask("DELETE", f"/containers/{container}", v="true")
-
-
-def files_at(container: str, path: str) -> Files:
-    """Returns the file at a path, or those in the folder. Empty if the container has neither."""
-    path = posixpath.normpath(path)
-    command = ["timeout", str(COPY_SECONDS), "docker", "cp", f"{container}:{path}", "-"]
-    with subprocess.Popen(command, stdout=subprocess.PIPE, stderr=subprocess.PIPE) as process:
-        try:
-            with tarfile.open(fileobj=process.stdout, mode="r|") as archive:
-                files = {
-                    posixpath.join(posixpath.dirname(path), entry.name): hash_of_entry(archive, entry)
-                    for entry in archive
-                    if entry.isfile()
-                }
-        except tarfile.TarError:
-            files = {}
-        error = process.communicate()[1].decode(errors="replace").strip()
-    if process.returncode and not any(
-        text in error for text in ("Could not find the file", "No such container:path")
-    ):
-        raise UnreadableError(error or f"reading {path} took more than {COPY_SECONDS} s")
-    return files
-
-
-def hash_of_entry(archive: tarfile.TarFile, entry: tarfile.TarInfo) -> str:
-    digest, file = hashlib.sha256(), archive.extractfile(entry)
-    for part in iter(partial(file.read, 2**20), b"") if file else ():
-        digest.update(part)
-    return digest.hexdigest()

@@ -4,19 +4,20 @@ import posixpath
 import shlex
 import stat
 from collections.abc import Collection, Iterator, Mapping
+from concurrent.futures import ThreadPoolExecutor
 from functools import partial
 from typing import Optional
 
-from client.containers import local_node_id
+from nodes import NodeError
+from nodes.ask import ask_node
+
 from deploy.apply.monitor import Monitor
 from deploy.console import Console
 from deploy.model.facts import ImageConfig
 from deploy.plan.covered import writable_volumes
 from deploy.plan.owners import user_of
-from files import FilesError
 from files.access import Access, access_of
-from files.root import as_root
-from model.service import Service
+from model.service import Service, Task
 from model.spec import ServiceSpec
 from shared.words import on_node
 
@@ -24,21 +25,26 @@ from shared.words import on_node
 def report_permissions(
     console: Console, monitor: Monitor, images: Mapping[str, ImageConfig], failed: Collection[str]
 ) -> None:
-    for name, watched in sorted(monitor.watched.items()):
-        if not watched.plan.is_new_version or name not in monitor.services:
-            continue
-        spec = watched.spec
+    def report(name: str) -> None:
+        spec = monitor.watched[name].spec
         user = user_of(spec, images)
         private = private_files(spec, user)
-        access = observe(console, monitor.services[name], private)
-        if access:
-            node = next(node for node in monitor.swarm.nodes if node.id == local_node_id())
+        service = monitor.services[name]
+        task = next(
+            (own for own in service.tasks if own.is_running and own.pid and service.is_current(own)), None
+        )
+        node = monitor.swarm.node(task.node_id) if task else None
+        if task and node and (access := observe(console, service, task, private)):
             for warning in observed_warnings(name, access, node.name or node.hostname):
                 console.warn(warning)
         elif private and user:
             console.warn(unreadable(f"{name} runs as {user}, and", private, "UID:GID"))
         elif private and name in failed:
             console.warn(unreadable(f"if {name} switches from root to another user, it", private, "UID:GID"))
+
+    names = [name for name, own in sorted(monitor.watched.items()) if own.plan.is_new_version]
+    with ThreadPoolExecutor() as pool:
+        list(pool.map(report, (name for name in names if name in monitor.services)))
 
 
 def private_files(spec: ServiceSpec, user: str) -> list[str]:
@@ -54,15 +60,14 @@ def private_files(spec: ServiceSpec, user: str) -> list[str]:
     ]
 
 
-def observe(console: Console, service: Service, private: list[str]) -> Optional[Access]:
+def observe(console: Console, service: Service, task: Task, private: list[str]) -> Optional[Access]:
     volumes = [mount.path for mount in writable_volumes(service.spec) if not mount.subpath]
-    for task in service.tasks if private or volumes else []:
-        if task.is_running and task.pid and service.is_current(task) and task.node_id == local_node_id():
-            try:
-                return as_root(partial(access_of, task.container_id, private, volumes))
-            except FilesError as error:
-                console.say(f"note: could not check whether {service.name} can use its mounts: {error}")
-    return None
+    try:
+        call = partial(access_of, task.container_id, private, volumes)
+        return ask_node(task.node_id, call) if private or volumes else None
+    except NodeError as error:
+        console.say(f"note: could not check whether {service.name} can use its mounts: {error}")
+        return None
 
 
 def observed_warnings(name: str, access: Access, node: str) -> Iterator[str]:

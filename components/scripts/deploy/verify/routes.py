@@ -1,14 +1,16 @@
 """Verifies that the URLs of a stack reach its services, and that other stacks' URLs still work."""
 
+import socket
 import time
 from collections.abc import Callable, Mapping, Sequence
+from contextlib import suppress
 from dataclasses import replace
 from functools import partial
 from typing import Optional
 
 from checks.proxy import Problem, Proxy, addresses_of
-from client.containers import local_node_id
-from client.inspect import poll_stack
+from checks.visit import SHORT_SECONDS
+from client.inspect import local_node_id, poll_stack
 from deploy.apply.monitor import Monitor, Watched
 from deploy.apply.ports import describe, how_to_bind
 from deploy.console import Console
@@ -19,6 +21,7 @@ from deploy.verify.statuses import StatusCheck
 from deploy.verify.suspects import changed_servers, logs_of, may_be_behind, may_be_starting
 from deploy.verify.waiting import overdue_problems
 from model.exposure import key_of
+from model.spec import ServiceSpec
 from model.swarm import Availability, Swarm
 from model.traefik import Route, is_enabled, routes_of
 from shared.progress import WAIT_SECONDS, wait_until
@@ -55,16 +58,29 @@ class RouteCheck:
         self.neighbours: Sequence[Route] = []
         self.is_ingress = planned is not running
         self.own_ids = tuple(route_id(spec.name) for spec in specs if is_enabled(spec))
-        if running and planned and (self.is_ingress or self.own_ids) and self.has_local_proxy():
-            self.proxy = Proxy(planned)
-            self.neighbours = self.working_neighbours(Proxy(running))
+        if (
+            running
+            and planned
+            and (self.is_ingress or self.own_ids)
+            and (via := self.way_to(running)) is not None
+        ):
+            self.proxy = Proxy(planned, via)
+            self.neighbours = self.working_neighbours(Proxy(running, via))
 
-    def has_local_proxy(self) -> bool:
+    def way_to(self, running: ServiceSpec) -> Optional[str]:
+        """Returns `Proxy.via`. A drained manager has no proxy, so it takes the way of the alerts."""
         manager = self.swarm.node(local_node_id())
-        if manager and manager.availability is Availability.DRAIN:
-            self.console.warn("the routes were not tried, as the first manager is drained and has no proxy")
-            return False
-        return True
+        if not manager or manager.availability is not Availability.DRAIN:
+            return ""
+
+        local = Proxy(running)
+        node = self.swarm.data_node(self.swarm.services[running.name])
+        via = node.address if local.is_direct and node else local.address
+        if via and not self.is_ingress:
+            with suppress(OSError), socket.create_connection((via, 443), SHORT_SECONDS):
+                return via
+        self.console.warn("the routes were not tried, as the first manager is drained and reaches no proxy")
+        return None
 
     def working_neighbours(self, proxy: Proxy) -> Sequence[Route]:
         leaving = (self.request.name, *self.request.removed_stacks)

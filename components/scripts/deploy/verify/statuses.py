@@ -5,9 +5,12 @@ from collections.abc import Callable, Collection, Mapping, Sequence
 from functools import partial
 from typing import Optional
 
-from checks.urls import task_status
+from nodes import NodeError
+from nodes.ask import ask_node
+
+from checks.replicas import Probe, statuses_of
 from checks.visit import MORE_SAMPLES, NO_PAGE, NO_RESPONSE, SAMPLES, SHORT_SECONDS, Page, samples
-from client.containers import gateway_addresses, ports_of
+from client.observed import ports_of
 from deploy.apply.monitor import Monitor
 from deploy.console import Console
 from deploy.inspect.urls import Url, Urls, for_each
@@ -241,14 +244,22 @@ class StatusCheck:
             for url, page in self.failed.items()
             if url.service == front and page.status >= 500 and page.status not in STARTING_STATUSES
         }
-        addresses = gateway_addresses() if errors and name in monitor.services else {}
-        tasks = monitor.services[name].live_tasks if addresses else []
-        return any(
-            task_status(addresses[task.container_id], port, url.route) == status
-            for task in [task for task in tasks if task.container_id in addresses][:1]
+        tasks = monitor.services[name].live_tasks if errors and name in monitor.services else []
+        task = next((task for task in tasks if ports_of(task)), None)
+        if task is None:
+            return False
+
+        expected = {
+            Probe(task.container_id, port, url.route.url): status
             for port in ports_of(task) or []
             for url, status in errors.items()
-        )
+        }
+        try:
+            found = ask_node(task.node_id, partial(statuses_of, list(expected)))
+        except NodeError as error:
+            self.console.say(f"note: could not check whether {name} causes that error: {error}")
+            return False
+        return any(found.get(probe.key) == status for probe, status in expected.items())
 
 
 def is_pulled_database(service: ServicePlan) -> bool:

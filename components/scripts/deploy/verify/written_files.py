@@ -1,28 +1,23 @@
 """Warns of the databases and uploads that a deployment leaves outside volumes, or takes from a service."""
 
-import shlex
-from collections.abc import Sequence
 from dataclasses import replace
-from functools import partial
-from pathlib import Path
 
-from client.containers import local_node_id
+from client.inspect import local_node_id
 from deploy.apply.monitor import Monitor
 from deploy.console import Console
 from deploy.plan.operations import Plan
 from deploy.plan.order import may_overlap_new_task
-from files import FilesError
-from files.advice import archive_name, download, unchecked, warnings_of
-from files.root import as_root
-from files.scan import Finding, Scan, scan
+from files.across_nodes import scan_nodes
+from files.advice import unchecked, warnings_of
+from files.archives import describe_archive, scan_and_save
+from files.scan import Scan, scan
 from files.subjects import Subject, subjects_of
-from files.transfer import save_archive
 from model.service import Service
 from model.swarm import Swarm
-from shared.words import on_node, printable
+from shared.service_labels import IGNORE_FILES_LABEL
+from shared.words import on_node
 
-ARCHIVES = Path("/var/backups/digitalocean-swarm")
-ARCHIVE_SECONDS = 600
+SAVE_SECONDS = 3600
 
 
 class WrittenFiles:
@@ -34,7 +29,11 @@ class WrittenFiles:
         self.plan = plan
         self.monitor = monitor
         services = monitor.services.values()
-        latest = {task.container_id for service in services for task in swarm.latest_containers(service)}
+        latest = {
+            task.container_id
+            for service in services
+            for task in (*swarm.latest_containers(service), *swarm.stranded_tasks(service))
+        }
         self.at_start = [subject for subject in self.subjects() if subject.container in latest]
         # The containers that were replaced before this deployment. `status` reports those.
         self.earlier = {subject.container for subject in self.subjects()} - latest
@@ -51,12 +50,19 @@ class WrittenFiles:
             if service and self.loses_containers(service):
                 subjects.append(replace(subject, ignored=new.spec.ignored_paths) if new else subject)
 
-        errors = [
-            self.save(found.subject, finding)
-            for found in self.scan(subjects, is_thorough=True)
-            for finding in {finding.folder: finding for finding in found.findings}.values()
-        ]
-        return [printable(error) for error in errors if error]
+        scans, unanswered = scan_nodes(subjects, scan_and_save, SAVE_SECONDS)
+        if unanswered:
+            return list(dict.fromkeys(map(self.refusal, unanswered)))
+        for line in unchecked(scans):
+            self.console.warn(f"containers may be deleted, but {line}")
+
+        errors: list[str] = []
+        for found in scans:
+            for finding in found.findings:
+                (errors.append if finding.save_error else self.console.warn)(
+                    describe_archive(found.subject, finding)
+                )
+        return errors
 
     def loses_containers(self, service: Service) -> bool:
         """The swarm deletes the containers of a service that is removed or scaled down, as in handover.py."""
@@ -70,37 +76,22 @@ class WrittenFiles:
             or self.swarm.task_history in (0, 1)
         )
 
-    def save(self, subject: Subject, finding: Finding) -> str:
-        what = f"a container of {subject.service} may be deleted with {finding.kind.value} ({finding.path})"
-        archive = ARCHIVES / archive_name(subject, finding.folder)
-        try:
-            as_root(partial(save_archive, subject.container, finding.folder, archive, ARCHIVE_SECONDS))
-        except FilesError as error:
-            remove = on_node(subject.node, f"docker rm --force {subject.container[:12]}")
-            return (
-                f"{what}, which could not be saved: {error}. Run {download(subject, finding.folder)} if you"
-                f" need the files. Then delete them with `{remove}`, and run `pulumi up` again."
-            )
-        command = on_node(subject.node, shlex.join(["sudo", "cat", str(archive)]))
-        self.console.warn(printable(f"{what}. A copy stays until you delete it: `{command} >{archive.name}`"))
-        return ""
+    def refusal(self, found: Scan) -> str:
+        name = found.subject.service
+        manager = next(node.name or node.hostname for node in self.swarm.nodes if node.id == local_node_id())
+        without = f"add `{IGNORE_FILES_LABEL}: /` to its `deploy.labels` for one deployment"
+        if name not in self.plan.services:
+            without = f"run `{on_node(manager, f'docker service rm {name}')}`"
+        return (
+            f"containers of {name} would be deleted, but {found.error}. Fix that, and try again. Or, if"
+            f" `digitalocean-swarm status` shows no files of it that you need, {without}."
+        )
 
     def report(self) -> None:
         subjects = [subject for subject in self.subjects() if subject.container not in self.earlier]
-        for _, what, todo in warnings_of(self.scan(subjects)):
-            self.console.warn(f"{what}. {todo}")
-
-    def scan(self, subjects: Sequence[Subject], is_thorough: bool = False) -> list[Scan]:
-        here = [subject for subject in subjects if subject.node_id == local_node_id()]
-        try:
-            scans = as_root(partial(scan, here, is_thorough)) if here else []
-        except FilesError as error:
-            scans = [Scan(subject, error=str(error)) for subject in here]
-
-        reason = "a deployment reads only the first manager, and `digitalocean-swarm status` all nodes"
+        scans, _ = scan_nodes(subjects, scan)
         unchanged = {name for name, service in self.plan.services.items() if not service.has_changed}
-        elsewhere = [subject for subject in subjects if subject.node_id != local_node_id()]
-        scans += [Scan(subject, error=reason) for subject in elsewhere if subject.service not in unchanged]
-        for line in unchecked(scans):
+        for line in unchecked(found for found in scans if found.subject.service not in unchanged):
             self.console.say(f"note: {line}")
-        return scans
+        for _, what, todo in warnings_of(scans):
+            self.console.warn(f"{what}. {todo}")

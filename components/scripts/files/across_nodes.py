@@ -1,0 +1,44 @@
+"""Scans containers on their nodes, in one round."""
+
+from collections.abc import Callable, Sequence
+from functools import partial
+
+from nodes import CannotAnswerError, NodeError
+from nodes.ask import SECONDS, ask_nodes
+from nodes.task import START_SECONDS
+
+from files.scan import MOST_FINDINGS, Scan
+from files.subjects import Subject
+
+Search = Callable[[Sequence[Subject]], list[Scan]]
+
+
+def scan_nodes(
+    subjects: Sequence[Subject],
+    search: Search,
+    seconds: float = SECONDS,
+    start_seconds: float = START_SECONDS,
+) -> tuple[list[Scan], list[Scan]]:
+    """Returns a scan for each subject, and those of them whose node should have answered, but has not."""
+    by_node: dict[str, list[Subject]] = {}
+    for subject in subjects:
+        if "/" not in subject.ignored:
+            by_node.setdefault(subject.node_id, []).append(subject)
+    calls = {node_id: partial(search, asked) for node_id, asked in by_node.items()}
+
+    scans: list[Scan] = []
+    unanswered: list[Scan] = []
+    for node_id, answer in ask_nodes(calls, seconds, start_seconds).items():
+        asked = by_node[node_id]
+        if isinstance(answer, list) and len(answer) == len(asked):
+            # A node must not speak for another container.
+            scans += [
+                Scan(subject, own.findings[:MOST_FINDINGS], own.error) for subject, own in zip(asked, answer)
+            ]
+            continue
+
+        reason = answer if isinstance(answer, NodeError) else "its answer is malformed"
+        failed = [Scan(subject, error=f"{subject.node} is unchecked: {reason}") for subject in asked]
+        scans += failed
+        unanswered += [] if isinstance(answer, CannotAnswerError) else failed
+    return sorted(scans, key=lambda found: subjects.index(found.subject)), unanswered

@@ -1,0 +1,84 @@
+"""Reads the files of an image, and compares them with those of a container."""
+
+import hashlib
+import posixpath
+import subprocess
+import tarfile
+from collections.abc import Iterator, Mapping, Sequence
+from contextlib import contextmanager
+from functools import partial
+
+from files import FilesError
+from shared.engine import ask
+
+COPY_SECONDS = 20
+# How many of the changed files are compared with the volume's.
+MOST_FILES = 5
+
+# The hash of each file's content, by its path in the container.
+Files = Mapping[str, str]
+
+
+@contextmanager
+def opened_image(image: str) -> Iterator[str]:
+    """Yields the ID of a container that never starts."""
+    body = {"Image": image, "Entrypoint": ["/dev/null/read"], "HostConfig": {"NetworkMode": "none"}}
+    container = ask("POST", "/containers/create", body)["Id"]
+    try:
+        yield container
+    finally:
+        ask("DELETE", f"/containers/{container}", v="true")
+
+
+def hidden_in(
+    container: str, old_image: str, new_image: str, folders: Sequence[str], earlier: Files
+) -> Files:
+    """Returns changed files of the new image that the container does not see."""
+    changed = earlier
+    if old_image != new_image:
+        new = files_of_image(new_image, folders)
+        old = files_of_image(old_image, folders) if new else {}
+        changed = {path: digest for path, digest in new.items() if old.get(path) != digest or path in earlier}
+
+    # A `pre_start` step or the image's entrypoint may have copied them.
+    paths = sorted(changed, key=lambda path: (path not in earlier, path))[:MOST_FILES]
+    return {path: changed[path] for path in paths if files_at(container, path).get(path) != changed[path]}
+
+
+def files_of_image(image: str, folders: Sequence[str]) -> Files:
+    with opened_image(image) as container:
+        return {path: digest for folder in folders for path, digest in files_at(container, folder).items()}
+
+
+def lacks_path(error: str) -> bool:
+    """Recognizes that error of `docker cp`."""
+    return any(
+        text in error for text in ("Could not find the file", "No such container:path", "not a directory")
+    )
+
+
+def files_at(container: str, path: str) -> Files:
+    """Returns the file at a path, or those in the folder. Empty if the container has neither."""
+    path = posixpath.normpath(path)
+    command = ["timeout", str(COPY_SECONDS), "docker", "cp", f"{container}:{path}", "-"]
+    with subprocess.Popen(command, stdout=subprocess.PIPE, stderr=subprocess.PIPE) as process:
+        try:
+            with tarfile.open(fileobj=process.stdout, mode="r|") as archive:
+                files = {
+                    posixpath.join(posixpath.dirname(path), entry.name): hash_of_entry(archive, entry)
+                    for entry in archive
+                    if entry.isfile()
+                }
+        except tarfile.TarError:
+            files = {}
+        error = process.communicate()[1].decode(errors="replace").strip()
+    if process.returncode and not lacks_path(error):
+        raise FilesError(error or f"reading {path} took more than {COPY_SECONDS} s")
+    return files
+
+
+def hash_of_entry(archive: tarfile.TarFile, entry: tarfile.TarInfo) -> str:
+    digest, file = hashlib.sha256(), archive.extractfile(entry)
+    for part in iter(partial(file.read, 2**20), b"") if file else ():
+        digest.update(part)
+    return digest.hexdigest()

@@ -1,0 +1,50 @@
+"""Replaces the old image's files in a copy of a container's folder by those of the new image.
+
+It follows no link, and compares contents, because a program may give a file any modification time.
+"""
+
+import filecmp
+from collections.abc import Collection
+from pathlib import Path
+from typing import Optional
+
+from files.kinds import JOURNALS
+
+
+def rebase(copy: Path, old: Optional[Path], new: Optional[Path], whole: Collection[Path]) -> None:
+    """old, new: the same folder in each image, if that has it. whole: the paths in `copy` that stay."""
+    in_copy, in_old, in_new = entries_of(copy), entries_of(old), entries_of(new)
+    names = {*in_copy, *in_old}
+    changed = {database_of(name) for name in names if not is_same(in_copy.get(name), in_old.get(name))}
+
+    for name in {*in_old, *in_new}:
+        path = copy / name
+        if path in whole:
+            continue
+        if is_folder(path):
+            rebase(path, in_old.get(name), in_new.get(name), whole)
+        elif database_of(name) not in changed:
+            path.unlink(missing_ok=True)
+            if name in in_new:
+                in_new[name].rename(path)
+
+
+def database_of(name: str) -> str:
+    """A database and its journal must come from the same place."""
+    return next((name.removesuffix(end) for end in (*JOURNALS, "-shm") if name.endswith(end)), name)
+
+
+def is_folder(path: Path) -> bool:
+    return not path.is_symlink() and path.is_dir()
+
+
+def entries_of(folder: Optional[Path]) -> dict[str, Path]:
+    return {path.name: path for path in folder.iterdir()} if folder and is_folder(folder) else {}
+
+
+def is_same(first: Optional[Path], second: Optional[Path]) -> bool:
+    if not (first and second):
+        return False
+    if first.is_symlink() or second.is_symlink():
+        return first.is_symlink() and second.is_symlink() and first.readlink() == second.readlink()
+    return filecmp.cmp(first, second, shallow=False)

@@ -1,0 +1,17 @@
+"""Calls a function of these scripts as root on any node, without a port, a key or an installed agent.
+
+`ask` is the interface. For another node, `task` starts a temporary service with the modules that `code`
+packs. There, `answer` calls the function, and prints its result as `messages` encodes it.
+"""
+
+
+class NodeError(Exception):
+    """A node gave no usable answer. That never means that there is nothing to find."""
+
+
+class CannotAnswerError(NodeError):
+    """The node is down, or has no Python, so asking again would not help."""
+
+
+class CallFailedError(NodeError):
+    """The node has answered that the function failed."""

@@ -1,0 +1,38 @@
+"""Runs on the node that is asked: calls the function that its argument names, and prints each result."""
+
+import json
+import subprocess
+import sys
+from collections.abc import Iterator
+from importlib import import_module
+from inspect import signature
+
+from files import FilesError
+from nodes.messages import LAST_PART, PART, PART_LENGTH, decode, encode, hints_of
+from shared.engine import EngineError
+
+FAILURES = (FilesError, EngineError, OSError, subprocess.SubprocessError)
+
+
+def main() -> None:
+    module, name, values = json.loads(sys.argv[1])
+    function = getattr(import_module(module), name)
+    kinds = [hints_of(function)[parameter] for parameter in signature(function).parameters]
+
+    try:
+        results = function(*(decode(value, kind, is_trusted=True) for value, kind in zip(values, kinds)))
+        for result in results if isinstance(results, Iterator) else [results]:
+            send({"result": result})
+    except FAILURES as error:
+        send({"error": str(error)})
+
+
+def send(message: object) -> None:
+    text = encode(message)
+    for start in range(0, len(text), PART_LENGTH):
+        end = start + PART_LENGTH
+        print((PART if end < len(text) else LAST_PART) + text[start:end], flush=True)
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,88 @@
+"""Calls a function on a node. A call is a `partial` of a module's annotated function, without keywords.
+
+Neither its arguments nor its result may have a secret, because they are in a task's spec and log.
+"""
+
+import os
+import subprocess
+import sys
+from collections.abc import Iterator, Mapping
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import closing
+from functools import partial
+from pathlib import Path
+from typing import Any, TypeVar, Union, cast, get_args
+
+from client.inspect import local_node_id
+from nodes import CallFailedError, CannotAnswerError, NodeError
+from nodes.answer import FAILURES
+from nodes.messages import encode, hints_of, result_in
+from nodes.task import START_SECONDS, messages_from
+from nodes.task_log import Messages
+
+Result = TypeVar("Result")
+
+SECONDS = 45
+
+
+def ask_node(
+    node_id: str, call: "partial[Result]", seconds: float = SECONDS, start_seconds: float = START_SECONDS
+) -> Result:
+    """Raises NodeError unless the node returns a result. The time limits apply to other nodes only."""
+    if node_id != local_node_id():
+        with closing(
+            messages_from(node_id, call.func.__module__, question(call), seconds, start_seconds)
+        ) as messages:
+            message = next(messages)
+    elif os.geteuid() != 0:
+        message = with_sudo(question(call))
+    else:
+        try:
+            return call()
+        except FAILURES as error:
+            raise CallFailedError(str(error)) from error
+    return cast(Result, result_in(message, hints_of(call.func)["return"]))
+
+
+def ask_nodes(
+    calls: Mapping[str, "partial[Result]"], seconds: float = SECONDS, start_seconds: float = START_SECONDS
+) -> dict[str, Union[Result, NodeError]]:
+    """Asks all nodes at once. Both mappings are by node ID."""
+
+    def answer_of(node_id: str) -> Union[Result, NodeError]:
+        try:
+            return ask_node(node_id, calls[node_id], seconds, start_seconds)
+        except NodeError as error:
+            return error
+
+    with ThreadPoolExecutor(len(calls) or 1) as pool:
+        return dict(zip(calls, pool.map(answer_of, calls)))
+
+
+def follow_node(node_id: str, call: "partial[Iterator[Result]]", seconds: float) -> Iterator[Result]:
+    """Yields what a generator yields on another node, and ends with a NodeError."""
+    (kind,) = get_args(hints_of(call.func)["return"])
+    with closing(messages_from(node_id, call.func.__module__, question(call), seconds)) as messages:
+        for message in messages:
+            yield result_in(message, kind)
+
+
+def question(call: "partial[Any]") -> str:
+    return encode([call.func.__module__, call.func.__name__, call.args])
+
+
+def with_sudo(text: str) -> str:
+    """A deployment runs as the SSH user, who cannot read Docker's folders."""
+    command = ["sudo", "-n", sys.executable, "-BES", "-m", "nodes.answer", text]
+    try:
+        process = subprocess.run(
+            command, input="", capture_output=True, text=True, cwd=Path(__file__).parents[1]
+        )
+    except OSError as error:
+        raise CannotAnswerError(str(error)) from error
+
+    for message in filter(None, map(Messages().add, process.stdout.splitlines())):
+        return message
+    # A user of somebody's own swarm need not have `sudo`.
+    kind = NodeError if "Traceback" in process.stderr else CannotAnswerError
+    raise kind(process.stderr.strip().rpartition("\n")[2])

@@ -1,0 +1,23 @@
+"""Packs this manager's modules for another node, whose own scripts may be older, or missing."""
+
+import io
+import re
+import zipfile
+from importlib import import_module
+from typing import Any
+
+IMPORT = re.compile(r"^from ((?:checks|client|deploy|files|model|nodes|shared)\b[\w.]*) import", re.MULTILINE)
+
+
+def zip_of(*modules: str) -> bytes:
+    """Returns an archive with these modules, and all that they import."""
+    names = list(modules)
+    buffer = io.BytesIO()
+    with zipfile.ZipFile(buffer, "w", zipfile.ZIP_DEFLATED) as archive:
+        for name in names:
+            # The CLI's modules have no files, but their loader knows the source.
+            loader: Any = import_module(name).__loader__
+            source = loader.get_source(name) or ""
+            archive.writestr(f"{name.replace('.', '/')}/__init__.py", source)
+            names.extend({*IMPORT.findall(source), name.rpartition(".")[0]} - {*names, ""})
+    return buffer.getvalue()

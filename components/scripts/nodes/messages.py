@@ -1,0 +1,84 @@
+"""Converts arguments and results to JSON and back, by their type annotations.
+
+A worker may be compromised, so a result only becomes the type that its function declares, and printable text.
+"""
+
+# The types are known only at run time.
+# ruff: noqa: ANN401
+
+import json
+import math
+from collections import abc
+from dataclasses import fields, is_dataclass
+from enum import Enum
+from functools import cache
+from ipaddress import IPv4Address, IPv6Address, ip_address
+from typing import Any, Union, get_args, get_origin, get_type_hints
+
+from nodes import CallFailedError, NodeError
+from shared.words import printable
+
+MOST_BYTES = 2**20
+LONGEST_TEXT = 4096
+# Docker splits long lines of a log, so a message is printed in parts, each after one of these marks.
+PART = "+"
+LAST_PART = "="
+PART_LENGTH = 8000
+
+hints_of = cache(get_type_hints)
+
+
+def encode(value: object) -> str:
+    def plain(part: object) -> object:
+        if is_dataclass(part):
+            return {field.name: getattr(part, field.name) for field in fields(part)}
+        if isinstance(part, Enum):
+            return part.value
+        if isinstance(part, (IPv4Address, IPv6Address)):
+            return str(part)
+        raise TypeError(f"{type(part)} cannot be sent to or from a node")
+
+    return json.dumps(value, default=plain)
+
+
+def result_in(message: str, kind: Any) -> Any:
+    """Reads `{"result": ...}` or `{"error": ...}`."""
+    try:
+        parsed = checked(json.loads(message), dict)
+        if "error" in parsed:
+            raise CallFailedError(decode(parsed["error"], str))
+        return decode(parsed["result"], kind)
+    except (ValueError, TypeError, KeyError, RecursionError, OverflowError) as error:
+        raise NodeError("its answer is malformed") from error
+
+
+def decode(value: Any, kind: Any, is_trusted: bool = False) -> Any:
+    def part(item: Any, item_kind: Any) -> Any:
+        return decode(item, item_kind, is_trusted)
+
+    origin, inner = get_origin(kind), get_args(kind)
+    if IPv4Address in inner:
+        # An IPv6 address may end in any text.
+        return ip_address(part(value, str).partition("%")[0])
+    if origin is Union:
+        return None if value is None else part(value, inner[0])
+    if origin in (list, tuple, abc.Sequence):
+        return (tuple if origin is tuple else list)(part(item, inner[0]) for item in checked(value, list))
+    if origin in (dict, abc.Mapping):
+        return {part(key, str): part(item, inner[1]) for key, item in checked(value, dict).items()}
+
+    if issubclass(kind, Enum):
+        return kind(value)
+    if hasattr(kind, "__dataclass_fields__"):
+        # A node with newer scripts may report further fields.
+        known = checked(value, dict).keys() & hints_of(kind).keys()
+        return kind(**{name: part(value[name], hints_of(kind)[name]) for name in known})
+    if kind is str and not is_trusted:
+        return printable(checked(value, str)[:LONGEST_TEXT])
+    return checked(float(value) if kind is float and type(value) is int else value, kind)
+
+
+def checked(value: Any, kind: type) -> Any:
+    if type(value) is not kind or (isinstance(value, (int, float)) and not math.isfinite(value)):
+        raise ValueError(f"expected {kind}")
+    return value

@@ -1,0 +1,169 @@
+"""Runs `answer` on another node, in a task that mounts the host's root and starts the host's Python.
+
+Docker's default AppArmor profile permits that: it allows all files outside /proc and /sys, and reading the
+processes of other containers. Nothing here mounts anything, or reads a process of the host.
+"""
+
+import base64
+import json
+import threading
+import time
+from collections.abc import Generator, Iterator
+from functools import cache
+from typing import Optional
+
+from client.parse import parse_node, parse_task
+from model.service import State, Task
+from model.swarm import Availability, Node
+from nodes import CannotAnswerError, NodeError
+from nodes.task_log import Messages, follow
+from nodes.temporary import WHO, create, own_label, remove
+from shared.engine import EngineError, Json, ask
+from shared.progress import retry
+from shared.words import printable
+
+# shared/host-image.sh creates the first on each node. It has no program, and its registry refuses at once.
+HOST_IMAGE = "127.0.0.1:1/digitalocean-swarm-host:1"
+# For a node without that image. It is then tagged as the first, so each node pulls it only once.
+PUBLIC_IMAGE = "busybox:1.37"
+START_SECONDS = 45
+NO_PYTHON = 90
+
+PROGRAM = f"""import sys
+if sys.version_info < (3, 9): sys.exit({NO_PYTHON})
+try: import dataclasses, json
+except ImportError: sys.exit({NO_PYTHON})
+sys.path.insert(0, "/proc/self/fd/0")
+from nodes.answer import main
+main()"""
+# The task waits for its removal, because following the log of one that exits can lose the last lines.
+ON_HOST = f"""[ "$0" = {HOST_IMAGE} ] || docker tag "$0" {HOST_IMAGE}
+command -v python3 >/dev/null || exit {NO_PYTHON}
+timeout -s KILL "$1" python3 -ISB -c "$2" "$3" && sleep 5"""
+
+# The nodes on which no task has started in time. Asking them again would only repeat that wait.
+stalled: set[str] = set()
+packing = threading.Lock()
+
+
+class RejectedError(NodeError):
+    pass
+
+
+def messages_from(
+    node_id: str, module: str, question: str, seconds: float, start_seconds: float = START_SECONDS
+) -> Generator[str, None, None]:
+    """Yields messages until it is closed, or raises NodeError. seconds: the time limit of the function."""
+    try:
+        try:
+            yield from NodeTask(node_id, seconds, start_seconds).run(HOST_IMAGE, module, question)
+        except RejectedError:
+            yield from NodeTask(node_id, seconds, start_seconds).run(PUBLIC_IMAGE, module, question)
+    except (EngineError, OSError) as error:
+        raise NodeError(str(error)) from error
+
+
+class NodeTask:
+    def __init__(self, node_id: str, seconds: float, start_seconds: float) -> None:
+        self.node_id = node_id
+        self.seconds = seconds
+        self.start_seconds = start_seconds
+        self.began = time.monotonic()
+        self.service_id = ""
+
+    def run(self, image: str, module: str, question: str) -> Iterator[str]:
+        node = self.node()
+        if node.availability is not Availability.ACTIVE:
+            raise NodeError(f"its availability is `{node.availability.value}`, so it starts no task")
+        if self.node_id in stalled:
+            raise NodeError("it starts no task")
+
+        with packing:
+            config = config_for(module)
+        self.service_id, _ = create("services", self.spec(image, config, question))
+        try:
+            task = self.await_start()
+            # A new leader ends the stream, which then starts from the first line again.
+            while True:
+                yield from self.read(task)
+        finally:
+            remove("services", self.service_id)
+
+    def node(self) -> Node:
+        found = retry(WHO, lambda: ask("GET", f"/nodes/{self.node_id}"))
+        # After an election, all nodes are "unknown" for a moment.
+        if found["Status"]["State"] in ("down", "disconnected"):
+            raise CannotAnswerError("it is down")
+        return parse_node(found)
+
+    def poll(self) -> Optional[Task]:
+        self.node()
+        listed = retry(WHO, lambda: ask("GET", "/tasks", filters=json.dumps({"service": [self.service_id]})))
+        task = min(map(parse_task, listed), key=lambda task: task.created_at, default=None)
+        if task and task.exit_code == NO_PYTHON:
+            raise CannotAnswerError("it lacks Python 3.9 or newer")
+        if task and task.state is State.REJECTED:
+            raise RejectedError(f"it cannot run {task.template.image}: {printable(task.error[:200])}")
+        return task
+
+    def await_start(self) -> Task:
+        while (waited := time.monotonic() - self.began) < self.start_seconds:
+            task = self.poll()
+            if task and (task.state is State.RUNNING or task.has_exited):
+                return task
+            time.sleep(max(0.05, waited / 20))
+        stalled.add(self.node_id)
+        raise NodeError(f"it has started no task within {self.start_seconds:g} s")
+
+    def read(self, task: Task) -> Iterator[str]:
+        messages = Messages()
+        for line in follow(task.id):
+            if (message := messages.add(line)) is not None:
+                yield message
+            self.check_time()
+            if not line:
+                self.check_task(messages.noise)
+        self.check_task(messages.noise)
+        self.check_time()
+        time.sleep(1)
+
+    def check_task(self, noise: str) -> None:
+        task = self.poll()
+        # The answer of a completed task may still be on its way.
+        if task and task.has_exited and (task.has_failed or time.time() - task.state_since > START_SECONDS):
+            raise NodeError(f"it gave no answer ({noise or printable(task.error[:200]) or 'status 0'})")
+
+    def check_time(self) -> None:
+        if time.monotonic() - self.began > self.start_seconds + self.seconds:
+            raise NodeError(f"it gave no answer within {self.start_seconds + self.seconds:g} s")
+
+    def spec(self, image: str, config: tuple[str, str], question: str) -> Json:
+        file = {"Name": "/code", "UID": "0", "GID": "0", "Mode": 0o400}
+        container = {
+            "Image": image,
+            "Labels": own_label(),
+            "Command": ["/bin/sh", "-c", 'exec chroot /host /bin/sh -c "$0" "$@" </code', ON_HOST],
+            "Args": [image, str(self.seconds), PROGRAM, question],
+            "Init": False,
+            "StopSignal": "SIGKILL",
+            "CapabilityAdd": ["CAP_SYS_PTRACE"],
+            "Mounts": [{"Type": "bind", "Source": "/", "Target": "/host"}],
+            "Configs": [{"ConfigID": config[0], "ConfigName": config[1], "File": file}],
+        }
+        template = {
+            "ContainerSpec": container,
+            "Networks": [{"Target": "host"}],
+            "Placement": {"Constraints": [f"node.id=={self.node_id}"]},
+            "RestartPolicy": {"Condition": "none"},
+            "LogDriver": {"Name": "json-file", "Options": {"max-size": "10m", "max-file": "2"}},
+        }
+        # The mounts of a global service never count as data, and it holds up no drain.
+        return {"Mode": {"Global": {}}, "TaskTemplate": template}
+
+
+@cache
+def config_for(module: str) -> tuple[str, str]:
+    # A single droplet never needs these imports.
+    from nodes.code import zip_of
+
+    return create("configs", {"Data": base64.b64encode(zip_of("nodes.answer", module)).decode()})

@@ -1,0 +1,75 @@
+"""Creates the services and configs with which nodes are asked, and removes those that are left over."""
+
+import atexit
+import json
+import os
+import threading
+import time
+from contextlib import suppress
+from functools import cache
+
+from client.inspect import local_node_id
+from client.parse import parse_time
+from shared.engine import EngineError, Json, ask
+from shared.progress import retry, say
+from shared.service_labels import ASKED_BY_LABEL
+
+WHO = "swarm"
+IN_USE, NOT_FOUND = 400, 404
+# Only its own manager can tell whether a process has ended. Any other waits this long.
+ABANDONED_SECONDS = 24 * 3600
+
+creating = threading.Lock()
+
+
+def own_label() -> dict[str, str]:
+    return {ASKED_BY_LABEL: f"{local_node_id()} {os.getpid()}"}
+
+
+def create(kind: str, spec: Json) -> tuple[str, str]:
+    """Returns the object's ID and name."""
+    name = f"digitalocean-swarm-ask-{os.urandom(6).hex()}"
+    with creating:
+        remove_at_exit()
+        body = {**spec, "Name": name, "Labels": own_label()}
+        return retry(WHO, lambda: ask("POST", f"/{kind}/create", body))["ID"], name
+
+
+def remove(kind: str, object_id: str) -> None:
+    try:
+        retry(WHO, lambda: ask("DELETE", f"/{kind}/{object_id}"))
+    except EngineError as error:
+        if error.status not in (IN_USE, NOT_FOUND):
+            say(WHO, f"the next deployment removes the temporary {kind}/{object_id}: {error}")
+
+
+def remove_leftovers(is_exiting: bool = False) -> None:
+    for kind in ("services", "configs"):
+        listed = retry(WHO, lambda: ask("GET", f"/{kind}", filters=json.dumps({"label": [ASKED_BY_LABEL]})))
+        for found in listed or []:
+            node_id, _, pid = found["Spec"]["Labels"][ASKED_BY_LABEL].partition(" ")
+            is_own = is_exiting and int(pid) == os.getpid()
+            has_ended = node_id == local_node_id() and (is_own or not is_running(int(pid)))
+            if has_ended or time.time() - parse_time(found["CreatedAt"]) > ABANDONED_SECONDS:
+                remove(kind, found["ID"])
+
+
+def is_running(pid: int) -> bool:
+    try:
+        with suppress(PermissionError):
+            os.kill(pid, 0)
+    except ProcessLookupError:
+        return False
+    return True
+
+
+@cache
+def remove_at_exit() -> None:
+    @atexit.register
+    def remove_own() -> None:
+        # The lock is kept, so that no other thread creates anything afterwards.
+        creating.acquire()
+        try:
+            remove_leftovers(is_exiting=True)
+        except EngineError as error:
+            say(WHO, f"the next deployment removes this one's temporary services: {error}")

@@ -1,0 +1,7 @@
+"""Prints the sockets of this node's containers, at the end of its report for alerts: see checks/hosts.py."""
+
+from nodes.messages import encode
+
+from client.containers import running_containers
+
+print(encode({"result": running_containers()}))
