@@ -2,7 +2,13 @@
 import "./common/lazy-sdk";
 import "./common/runner";
 
-export type { DockerApiOptions, ImageCleanupOptions, RolloutOptions, SwarmClusterArgs } from "./args";
+export type {
+  DockerApiOptions,
+  ImageCleanupOptions,
+  LogRetentionOptions,
+  RolloutOptions,
+  SwarmClusterArgs,
+} from "./args";
 export { clusterFromStack, type ClusterOutputs } from "./cluster-from-stack";
 export { type Fault, InvalidArgsError, UserError } from "./common/errors";
 export { Dns, type LetsEncryptOptions, type ProxyImages, type SwarmIngressArgs } from "./ingress/args";

@@ -33,6 +33,18 @@ export interface RolloutOptions {
 }
 
 /**
+ * Keeping the logs of removed tasks, for `logs --since`.
+ * @change applied
+ */
+export interface LogRetentionOptions {
+  /**
+   * Each node keeps its stacks' logs for this many days, in at most 500 MiB or a tenth of its free disk space. 1 to 3650, or 0
+   * to keep none and delete those that are kept. A change restarts nothing. `init` sets 14.
+   */
+  readonly days: number;
+}
+
+/**
  * Removal of images that no container uses any more.
  * @change applied
  */
@@ -137,6 +149,8 @@ export interface SwarmClusterArgs {
   readonly imageStore?: boolean;
   /** Removal of old images from the nodes. @default after 14 days */
   readonly imageCleanup?: ImageCleanupOptions;
+  /** Keeping the logs of removed tasks. @default none: a log is deleted with its container */
+  readonly logRetention?: LogRetentionOptions;
   /**
    * Version of the Docker engine: `any` (the engine in the droplet's image, or else Docker's newest release),
    * `distribution` (the docker.io package of Debian or Ubuntu), or a version such as `28.5.1`. With `distribution` or a

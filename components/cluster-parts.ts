@@ -120,6 +120,7 @@ export function createSwarm(context: ClusterContext, network: Network, key: Logi
         onAssigned: assignment => void warnOfAddress(assignment, gates.last),
       },
       imageCleanup: settings.imageCleanup,
+      logDays: settings.logDays,
       settings: settings.swarm,
       rollout: settings.rollout,
     },

@@ -36,6 +36,7 @@ export interface ClusterSettings extends Wanted {
   /** The software of each pool's hosts, by the pool's name. The managers come first. */
   readonly software: Readonly<Record<string, HostSoftware>>;
   readonly imageCleanup: CleanupSettings;
+  readonly logDays: number;
   /** The settings for volume snapshots, or `undefined` if they are not configured. */
   readonly snapshots?: SnapshotSettings;
   readonly volumeBackups?: VolumeBackupSettings;
@@ -102,6 +103,8 @@ export function resolve(name: string, given: SwarmClusterArgs): ClusterSettings 
   );
   const { days } = args.imageCleanup ?? {};
   integer(days, [0, 3650], reader.at("imageCleanup.days"));
+  const logDays = args.logRetention?.days ?? 0;
+  integer(logDays, [0, 3650], reader.at("logRetention.days"));
   const snapshots = args.volumeSnapshots && resolveSnapshots(reader, args.volumeSnapshots);
   const volumeBackups =
     args.volumeBackups && resolveVolumeBackups(reader, name, args.volumeBackups, args.backup);
@@ -123,6 +126,7 @@ export function resolve(name: string, given: SwarmClusterArgs): ClusterSettings 
     ssh,
     software: Object.fromEntries(pools),
     imageCleanup: { days: days ?? 14, isDefault: days === undefined },
+    logDays,
     snapshots,
     volumeBackups,
     alertUrl,

@@ -3,7 +3,7 @@
  * the swarm are in the table.ts of their own folders. The ranges of valid values are checked by the code that uses each
  * argument.
  */
-import type { ImageCleanupOptions, RolloutOptions, SwarmClusterArgs } from "./args";
+import type { ImageCleanupOptions, LogRetentionOptions, RolloutOptions, SwarmClusterArgs } from "./args";
 import {
   all,
   type Argument,
@@ -97,6 +97,10 @@ export const CLUSTER = {
   imageCleanup: {
     ...keys({ days: plain(number) } satisfies Keys<ImageCleanupOptions>),
     hint: "set the number of days with `{ days: 14 }`, or turn image cleanup off with `{ days: 0 }`",
+  },
+  logRetention: {
+    ...keys({ days: required(plain(number), "set a number of days") } satisfies Keys<LogRetentionOptions>),
+    hint: "set the number of days with `{ days: 14 }`",
   },
   ...SOFTWARE,
   dockerMirror: { ...string, normalize: written => written.replace(/\/+$/, "") },

@@ -60,6 +60,9 @@ export class Manager {
     } finally {
       clearInterval(heartbeat);
       manager.child.stdin.end();
+      // ssh cannot exit before its output is read.
+      await manager.lines.return?.();
+      manager.child.stdout.resume();
       await manager.bounded(manager.exit);
     }
   }

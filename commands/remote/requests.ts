@@ -56,6 +56,21 @@ export type Request =
       readonly subjects: readonly object[];
       readonly probes: readonly object[];
     }
+  | {
+      readonly action: "logs";
+      readonly services: Readonly<Record<string, string>>;
+      readonly tail: string;
+      readonly since: number | null;
+      readonly follow: boolean;
+    }
+  | {
+      readonly action: "kept-logs";
+      readonly names: object;
+      readonly tail: string;
+      readonly since: number;
+      readonly until: string;
+      readonly sent: object;
+    }
   | { readonly action: "check-tasks"; readonly reports: Readonly<Record<string, string>> }
   | { readonly action: "forget"; readonly name: string; readonly hostname: string };
 
@@ -70,6 +85,8 @@ const HANDLERS: Readonly<Record<Request["action"], readonly [string, string]>> =
   releases: ["cli.releases", "releases"],
   rollback: ["cli.rollback", "rollback"],
   containers: ["cli.containers", "containers"],
+  logs: ["cli.logs", "logs"],
+  "kept-logs": ["cli.kept_logs", "kept_logs"],
   "check-tasks": ["cli.status", "check_tasks"],
   look: ["volumes.look", "look"],
   move: ["volumes.move", "move"],

@@ -69,8 +69,14 @@ program
   .description("prints the logs of services or of a stack, from all nodes")
   .argument("<service|stack...>", `${SERVICE}, or shop for all services of that stack`)
   .option("-f, --follow", "keep printing new lines until Ctrl-C")
-  .option("-n, --tail <count>", "the number of lines from the end of each task's log, or `all`", "100")
-  .option("--since <time>", "only lines newer than this, such as 10m, or 2026-01-02T13:00:00")
+  .option(
+    "-n, --tail <count>",
+    "the number of lines from the end of each task's log, or `all`; by default 100, or all with --since",
+  )
+  .option(
+    "--since <time>",
+    "only lines newer than this, such as 10m, 7d or 2026-01-02T13:00 (UTC); with `logRetention`, also those of removed tasks",
+  )
   .option("-t, --timestamps", "show the time of each line")
   .action(verb("logs"));
 addEnv(program);

@@ -19,11 +19,11 @@ remove_all() {
     said=$(xargs docker "$1" rm <<<"$left" 2>&1) || sleep 0.5
   done
 }
-# on_nodes JOB SCRIPT: runs a script on each active node, because only a node itself can list or remove its volumes.
+# on_nodes JOB SCRIPT [IMAGE]: runs a script on each active node, because only a node itself can list or remove its volumes.
 on_nodes() {
   timeout "$LIMIT" docker service create --quiet --name "$1" --mode global-job --log-driver json-file \
     --label "${OF_STACK#label=}" --label "digitalocean-swarm.owner=$OWNER" --label "digitalocean-swarm.removal=true" \
-    --mount type=bind,source=/,target=/host busybox:1.37 chroot /host sh -c "$2"
+    --mount type=bind,source=/,target=/host --init=false "${3:-busybox:1.37}" chroot /host sh -c "$2"
 }
 swarm_label() { docker info --format "{{index .Swarm.Cluster.Spec.Labels \"$1\"}}"; }
 # Prints the stack's volumes on all active nodes. Fails unless each node's list is complete.
@@ -92,6 +92,14 @@ pattern_of() {
   sed -E 's/\{\{-? *\.Task\.Slot *-?\}\}/#/g; s/\{\{[^}]*\}\}/*/g; s|[^[:alnum:]_.#*-]|/|g; s/\./\\./g; s/#/[0-9]+/g; s/\*/[^:]*/g' <<<"$name"
 }
 
+# Logs may have secrets. See logs/store.py and shared/host-image.sh.
+remove_logs() {
+  local -r script="find \"\$(docker info --format '{{.DockerRootDir}}')/digitalocean-swarm-logs\" -name '$STACK,*' -delete"
+  LIMIT=30 on_nodes "${STACK}_remove-logs" "$script" 127.0.0.1:1/digitalocean-swarm-host:1 2>/dev/null ||
+    echo "stack $STACK: warning: not all nodes have deleted its kept logs, which expire after \`logRetention.days\`" >&2
+  remove_jobs
+}
+
 main() {
   local kind others
   # A deployment goes on when its `up` is interrupted.
@@ -109,6 +117,7 @@ main() {
   while docker stack ps "$STACK" &>/dev/null && ((SECONDS < LIMIT / 2)); do sleep 0.3; done
   for kind in secret config network; do remove_all $kind; done
   [[ $VOLUMES == keep-volumes ]] || remove_volumes
+  [[ ! -e /etc/systemd/system/digitalocean-swarm-logs.service ]] || remove_logs
   rm -rf "swarm-stacks/$STACK"
 }
 main </dev/null >/dev/null

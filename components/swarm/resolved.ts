@@ -72,5 +72,7 @@ export interface ResolvedSwarmArgs extends SwarmHosts {
   readonly alertUrl?: pulumi.Output<string>;
   /** When hosts delete unused images. @default hosts keep all images */
   readonly imageCleanup?: CleanupSettings;
+  /** For how many days hosts keep the logs of removed tasks. @default 0 */
+  readonly logDays?: number;
   readonly cluster?: ClusterFacts;
 }

@@ -60,6 +60,7 @@ function projectOf(dir: string, answers: Answers): Project {
     config: {
       ...configOf(answers),
       stacks: { [name]: stackConfig(dir, answers) },
+      logRetention: { days: 14 },
       volumeBackups: backups && bucket,
       ...(answers.isProtected && { deletionProtection: true }),
     },

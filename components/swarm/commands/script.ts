@@ -90,6 +90,7 @@ export interface Inputs {
     readonly PATHS?: string;
   } & Partial<ServerFiles>;
   readonly "image-cleanup": { readonly IMAGE_DAYS: number };
+  readonly "log-retention": { readonly LOG_DAYS: number };
   readonly "image-store": { readonly ROLE: string; readonly ADDRESS: string; readonly STORE_PORT: number };
   readonly "sync-images": Readonly<Record<string, never>>;
   readonly "clean-images": { readonly DAYS: number };
@@ -241,6 +242,7 @@ const INTERPRETERS: Readonly<Record<ScriptName, "bash" | "python3">> = {
   "unlock-key": "python3",
   join: "bash",
   "image-cleanup": "bash",
+  "log-retention": "bash",
   "image-store": "bash",
   "sync-images": "python3",
   "clean-images": "python3",

@@ -25,6 +25,7 @@ export function timersOf(stem: string, args: ResolvedSwarmArgs, parent: pulumi.R
   return [
     ...imageCleanupOf(args),
     imageStoreOf(args),
+    logRetentionOf(args),
     {
       argument: "volumeBackups",
       script: "volume-backups",
@@ -80,6 +81,16 @@ function imageStoreOf({ settings }: ResolvedSwarmArgs): NodeSetting {
         input({ ROLE: role, ADDRESS: privateAddress, STORE_PORT } satisfies Inputs["image-store"]),
       ),
     version: STORE_PORT ? SCRIPTS_VERSION : OFF,
+    initial: () => OFF,
+  };
+}
+
+function logRetentionOf({ logDays = 0 }: ResolvedSwarmArgs): NodeSetting {
+  return {
+    argument: "logRetention",
+    script: "log-retention",
+    stdin: () => input({ LOG_DAYS: logDays } satisfies Inputs["log-retention"]),
+    version: logDays ? `${logDays} ${SCRIPTS_VERSION}` : OFF,
     initial: () => OFF,
   };
 }

@@ -1,0 +1,49 @@
+/** Reads the options of `logs`, which has those of `docker service logs`. */
+import { CommandFailed } from "../common/process";
+
+export interface LogOptions {
+  readonly follow?: boolean;
+  readonly tail?: string;
+  readonly since?: string;
+  readonly timestamps?: boolean;
+}
+
+const SECONDS: Readonly<Record<string, number>> = {
+  ns: 1e-9,
+  us: 1e-6,
+  ms: 1e-3,
+  s: 1,
+  m: 60,
+  h: 3600,
+  d: 86_400,
+  w: 604_800,
+};
+const DURATION = /(\d*\.?\d+)([num]?s|[mhdw])/g;
+const TIME = /^(\d{4}-\d\d-\d\d)(?:[T ](\d\d)(:\d\d(?::\d\d(?:\.\d+)?)?)?)?(Z|[+-]\d\d:\d\d)?$/;
+
+/** Returns a number of lines, or `all`. */
+export function tailOf({ since, tail = since === undefined ? "100" : "all" }: LogOptions): string {
+  if (/^(all|-\d+)$/.test(tail)) return "all";
+  if (/^\d+$/.test(tail)) return tail;
+  throw new CommandFailed(`--tail: "${tail}" is neither a number of lines nor \`all\``);
+}
+
+/** Returns a Unix time, or negative seconds, which count from the manager's clock. */
+export function sinceOf({ since }: LogOptions): number | null {
+  const text = since?.trim();
+  if (!text) return null;
+  if (text.replaceAll(DURATION, "") === "")
+    return -[...text.matchAll(DURATION)].reduce(
+      (sum, [, count, unit = ""]) => sum + Number(count) * (SECONDS[unit] ?? 0),
+      0,
+    );
+  if (/^\d+(\.\d+)?$/.test(text)) return Math.max(1, Number(text));
+
+  const [, day = "", hour = "00", rest = ":00", zone = "Z"] = TIME.exec(text) ?? [];
+  const time = Date.parse(`${day}T${hour}${rest}${zone}`);
+  if (Number.isNaN(time) || !new Date(day).toISOString().startsWith(day))
+    throw new CommandFailed(
+      `--since: "${text}" is neither a duration such as 10m or 7d, nor a time in UTC such as 2026-12-24T18:00`,
+    );
+  return Math.max(1, time / 1000);
+}

@@ -1,0 +1,101 @@
+"""Each node's part of `logs --since`: sends the lines that it has kept, and that Docker has not sent."""
+
+import gzip
+import io
+import json
+from collections import defaultdict, deque
+from collections.abc import Iterator, Mapping, Sequence
+from contextlib import suppress
+from itertools import islice
+from typing import BinaryIO, cast
+
+from logs.store import Origin, Store, files_in, origin_of
+
+from cli.dialog import Refusal
+from cli.log_entries import Entry, entry, exit_with_cli, send, time_text
+from shared.engine import ask
+
+BATCH = 200
+
+
+def kept_logs(
+    names: Mapping[str, Sequence[str]],
+    tail: str,
+    since: float,
+    until: str,
+    sent: Mapping[str, tuple[str, int]],
+) -> None:
+    """names: those of `services`, of `stacks`, and the `unknown` ones, which may be of a removed service.
+    sent: for each task, the time of the oldest line that Docker has sent, and their number."""
+    exit_with_cli()
+    info = ask("GET", "/info")
+    store = Store(info["DockerRootDir"])
+    if not store.root.exists():
+        raise Refusal("it does not keep logs yet. Run `pulumi up`")
+
+    def is_wanted(origin: Origin) -> bool:
+        is_named = origin.service in names["services"] or origin.stack in names["stacks"]
+        return is_named or not spellings(origin).isdisjoint(names["unknown"])
+
+    # A file moves through the folders in this order, so none is missed, and none counts twice.
+    files: dict[Origin, dict[tuple[int, str], str]] = defaultdict(dict)
+    for folder in (store.linked, store.plain, store.compressed):
+        for file, status in files_in(folder):
+            if is_wanted(origin := origin_of(file)):
+                files[origin][status.st_mtime_ns, file.name.split(",")[len(origin)]] = file.name
+
+    for origin, own in files.items():
+        before, count = sent.get(origin.task.rpartition(".")[2], (until, 0))
+        recent = [name for (written_at, _), name in sorted(own.items()) if written_at / 1e9 >= since - 1]
+        task = f"{origin.service}.{origin.task}@{info['Name']}"
+        entries = (
+            found for name in recent for found in entries_in(store, name, task, time_text(since), before)
+        )
+        send_all(entries if tail == "all" else iter(deque(entries, max(0, int(tail) - count))))
+
+    first: dict[str, int] = {}
+    for origin in sorted(files, key=lambda origin: int(origin.created)):
+        first.setdefault(origin.service, int(origin.created))
+    marks = {origin_of(file): status.st_mtime for file, status in files_in(store.trimmed)}
+    trimmed = {origin.service: moment for origin, moment in marks.items() if is_wanted(origin)}
+    known = {name for origin in (*files, *marks) for name in spellings(origin)}
+    send({"summary": {"first": first, "trimmed": trimmed, "known": sorted(known)}})
+
+
+def spellings(origin: Origin) -> set[str]:
+    return {origin.stack, origin.service, origin.service.removeprefix(f"{origin.stack}_")}
+
+
+def send_all(entries: Iterator[Entry]) -> None:
+    while batch := list(islice(entries, BATCH)):
+        send({"entries": batch})
+
+
+def open_moving(store: Store, name: str) -> BinaryIO:
+    """Finds a file in whichever folder it is by now. One that was trimmed meanwhile is empty."""
+    has_time = name.count(",") > len(Origin._fields)
+    with suppress(FileNotFoundError):
+        return (store.linked / name).open("rb")
+    for folder in (store.plain, store.compressed):
+        file = folder / name if has_time else max(folder.glob(f"{name},*"), default=folder / name)
+        with suppress(FileNotFoundError):
+            return cast(BinaryIO, gzip.open(file)) if folder == store.compressed else file.open("rb")
+    return io.BytesIO()
+
+
+def entries_in(store: Store, name: str, task: str, since: str, before: str) -> Iterator[Entry]:
+    with open_moving(store, name) as lines:
+        for line in lines:
+            try:
+                # A power cut leaves zeros, or half a line.
+                record = json.loads(line.rpartition(b"\0")[2])
+            except ValueError:
+                continue
+
+            seconds, _, decimals = record["time"].removesuffix("Z").partition(".")
+            moment = f"{seconds}.{decimals:0<9}Z"
+            # The two streams can be slightly out of order.
+            if seconds > before:
+                return
+            if since <= moment < before:
+                yield entry(moment, task, record["stream"], record.get("log", "").encode(errors="replace"))

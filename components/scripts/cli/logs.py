@@ -1,0 +1,204 @@
+"""The manager's part of `logs`: sends the old lines of each task, then a summary, and then follows."""
+
+import json
+import threading
+import time
+from collections.abc import Iterable, Iterator, Mapping
+from concurrent.futures import ThreadPoolExecutor
+from typing import Optional
+
+from logs.store import Store
+
+from cli.dialog import COMMAND
+from cli.log_entries import entry, exit_with_cli, seconds_of, send, time_text
+from shared.engine import EngineError, Json, ask
+from shared.progress import retry
+from shared.task_log import QUIET_SECONDS, STDERR, Frame, read_task_log
+
+AT_A_TIME = 16
+# Docker waits without limit for a node that has stopped responding.
+SILENT_SECONDS = 15
+# A busy node searches its whole log for the first line since a time.
+FIRST_LINE_SECONDS = 60
+# How many lines a task may write between two requests. Without a limit, Docker reads its whole log again.
+OVERLAP = 100_000
+# With the nodes' default settings, a log of this size may have been rotated. Docker adds to each line.
+ROTATED_BYTES = 19_000_000
+LINE_BYTES = 40
+# A service's first tasks are created within this time.
+FIRST_TASKS_SECONDS = 3
+NOT_FOUND = 404
+
+
+class TaskLog:
+    def __init__(self, task: Json, name: str) -> None:
+        self.task = task
+        self.name = name
+        self.has_tty = bool(task["Spec"].get("ContainerSpec", {}).get("TTY"))
+        self.is_running = has_process(task)
+        self.oldest = ""
+        # By stream.
+        self.newest: dict[int, str] = {}
+        self.count = self.size = 0
+        # The time before which Docker has deleted its lines.
+        self.lost_until = 0.0
+
+    def request(self, follow: bool = False, **query: object) -> Iterator[list[Frame]]:
+        patience = FIRST_LINE_SECONDS if query.get("since") else SILENT_SECONDS
+        for frames in read_task_log(self.task["ID"], self.has_tty, timestamps=1, follow=int(follow), **query):
+            patience = SILENT_SECONDS if frames else patience - QUIET_SECONDS
+            if frames:
+                yield frames
+            elif follow and not self.is_running:
+                return
+            elif not follow and patience <= 0:
+                raise EngineError(0, "its node does not respond")
+
+    def relay(self, batches: Iterable[list[Frame]]) -> None:
+        """Leaves out what an earlier request has sent."""
+        sent = dict(self.newest)
+        for frames in batches:
+            entries = []
+            for stream, data in frames:
+                stamp, _, text = data.partition(b" ")
+                moment = stamp.decode("latin1")
+                if moment > sent.get(stream, ""):
+                    entries.append(entry(moment, self.name, "stderr" if stream == STDERR else "stdout", text))
+                    self.newest[stream] = moment
+                    self.oldest = min(self.oldest or moment, moment)
+                    self.size += len(data) + LINE_BYTES
+            self.count += len(entries)
+            send({"entries": entries})
+
+    def read_backlog(self, tail: str, since: float) -> str:
+        """Returns a warning if it is incomplete."""
+        ended = seconds_of(self.task["Status"]["Timestamp"]) + 1
+        if not self.is_running and ended < since:
+            return ""
+        try:
+            self.relay(self.request(tail=tail, since=f"{since:.9f}" if since else 0))
+            if since and not (self.count or self.is_running or any(self.request(tail=1))):
+                self.lost_until = ended
+        except (EngineError, OSError) as error:
+            if getattr(error, "status", 0) != NOT_FOUND:
+                return f"the log of {self.name} is incomplete: {error}"
+        if self.size > ROTATED_BYTES:
+            self.lost_until = seconds_of(self.oldest)
+        return ""
+
+    def follow(self, since: float) -> None:
+        """A new leader ends a request. The last one does not follow, which can miss the lines at an exit."""
+        warned = False
+        while True:
+            is_last = not self.is_running
+            try:
+                self.relay(self.request(follow=not is_last, tail=OVERLAP, since=f"{since:.9f}"))
+            except (EngineError, OSError) as error:
+                if not warned and self.is_running:
+                    send({"progress": f"warning: the log of {self.name} is interrupted: {error}"})
+                    warned = True
+            if is_last:
+                return
+            since = max([since, *(seconds_of(moment) - 1 for moment in self.newest.values())])
+            time.sleep(QUIET_SECONDS)
+
+
+def has_process(task: Json) -> bool:
+    return task["Status"]["State"] in ("starting", "running")
+
+
+def has_started(task: Json) -> bool:
+    status = task["Status"]
+    has_container = bool((status.get("ContainerStatus") or {}).get("ContainerID"))
+    return has_container and (has_process(task) or status["State"] in ("complete", "failed", "shutdown"))
+
+
+class ServiceLogs:
+    def __init__(self, services: Mapping[str, str]) -> None:
+        self.services = services
+        # By task ID.
+        self.logs: dict[str, TaskLog] = {}
+        self.tasks: list[Json] = []
+        self.down: set[str] = set()
+
+    def poll(self) -> list[TaskLog]:
+        """Returns the logs of the tasks that have started since the last call."""
+        nodes = {node["ID"]: node for node in retry(COMMAND, lambda: ask("GET", "/nodes"))}
+        self.tasks = [task for service in self.services for task in tasks_of(service)]
+        running = {task["ID"] for task in self.tasks if has_process(task)}
+        for task_id, log in self.logs.items():
+            log.is_running = task_id in running
+
+        new = {}
+        for task in filter(has_started, self.tasks):
+            node = nodes.get(task["NodeID"])
+            if node and task["ID"] not in self.logs:
+                host = node["Description"]["Hostname"]
+                if node["Status"]["State"] == "down":
+                    self.down.add(host)
+                    continue
+                name = f"{self.services[task['ServiceID']]}.{task.get('Slot', 0)}.{task['ID'][:12]}@{host}"
+                new[task["ID"]] = TaskLog(task, name)
+        self.logs.update(new)
+        return list(new.values())
+
+    def reach_of(self, service: str, history: int) -> Json:
+        """Returns since when a service exists, and the time before which Docker may have deleted its logs."""
+        try:
+            created = seconds_of(retry(COMMAND, lambda: ask("GET", f"/services/{service}"))["CreatedAt"])
+        except EngineError as error:
+            if error.status != NOT_FOUND:
+                raise
+            created = 0
+
+        slots: dict[object, list[float]] = {}
+        for task in (task for task in self.tasks if task["ServiceID"] == service):
+            slots.setdefault(task.get("Slot") or task.get("NodeID"), []).append(seconds_of(task["CreatedAt"]))
+        firsts = [min(map(min, slots.values()), default=time.time())]
+        firsts += [min(times) for times in slots.values() if len(times) >= history >= 0]
+        lost = [log.lost_until for log in self.logs.values() if log.task["ServiceID"] == service]
+        removed = [first for first in firsts if first > created + FIRST_TASKS_SECONDS]
+        return {"created": created, "lostUntil": max([0, *lost, *removed])}
+
+    def follow(self, began: float) -> None:
+        new = [log for log in self.logs.values() if log.is_running]
+        while True:
+            for log in new:
+                threading.Thread(target=log.follow, args=(began,), daemon=True).start()
+            time.sleep(QUIET_SECONDS)
+            send({"entries": []})
+            new = self.poll()
+
+
+def tasks_of(service: str) -> list[Json]:
+    try:
+        return list(retry(COMMAND, lambda: ask("GET", "/tasks", filters=json.dumps({"service": [service]}))))
+    except EngineError as error:
+        if error.status != NOT_FOUND:
+            raise
+        return []
+
+
+def logs(services: Mapping[str, str], tail: str, since: Optional[float], follow: bool) -> None:
+    """services: names by ID. since: a Unix time, or, if it is not positive, seconds from now."""
+    exit_with_cli()
+    began = time.time()
+    start = 0 if since is None else since if since > 0 else max(1, began + since)
+    every = ServiceLogs(services)
+    with ThreadPoolExecutor(AT_A_TIME) as pool:
+        warnings = list(filter(None, pool.map(lambda log: log.read_backlog(tail, start), every.poll())))
+
+    summary: Json = {"warnings": warnings, "down": sorted(every.down)}
+    if start:
+        info = ask("GET", "/info")
+        history = info["Swarm"]["Cluster"]["Spec"]["Orchestration"].get("TaskHistoryRetentionLimit", 5)
+        summary["history"] = {
+            "since": start,
+            "until": time_text(began),
+            "isKept": Store(info["DockerRootDir"]).root.exists(),
+            "sent": {key[:12]: (log.oldest, log.count) for key, log in every.logs.items() if log.count},
+            "services": {name: every.reach_of(key, history) for key, name in services.items()},
+        }
+    send({"summary": summary})
+    if follow:
+        every.follow(max(began, start))

@@ -1,0 +1,102 @@
+"""Runs on each node as the unit digitalocean-swarm-logs. Arguments: Docker's data root, and the days."""
+
+import json
+import re
+import sys
+import time
+from collections.abc import Mapping
+from contextlib import suppress
+from pathlib import Path
+from typing import Optional
+from urllib.parse import urlencode
+
+from logs.store import Origin, Store
+from shared.engine import EngineError, Json, ask
+from shared.progress import say
+from shared.service_labels import RUN_LABEL, STACK_LABEL
+from shared.task_log import response_to
+
+TICK_SECONDS = 1
+TRIM_SECONDS = 60
+# It also trims as soon as it has taken over this share of the limit.
+TRIM_SHARE = 10
+LOG_FILE = re.compile(r".*-json\.log(\.\d+)?")
+NAME = re.compile(r"[\w.-]{1,70}", re.ASCII)
+TASK_LABEL = "com.docker.swarm.task.name"
+
+
+class Keeper:
+    def __init__(self, docker_root: str, days: int) -> None:
+        self.containers_folder = Path(docker_root, "containers")
+        self.store = Store(docker_root)
+        self.days = days
+        # By container ID.
+        self.running: dict[str, Origin] = {}
+        self.trim_at = 0.0
+        self.bytes_until_trim = 0
+        self.last_error = ""
+
+    def run(self) -> None:
+        """A container may live for less than a tick, so Docker's events end the pause."""
+        filters = {"type": ["container"], "event": ["start", "die"], "label": [TASK_LABEL]}
+        while True:
+            # Logs must also be trimmed while Docker is down, as on a full disk.
+            self.tick(has_changed=True)
+            with suppress(EngineError, OSError):
+                for i, event in enumerate(
+                    response_to(f"/events?{urlencode({'filters': json.dumps(filters)})}")
+                ):
+                    self.tick(has_changed=bool(event) or i == 0)
+            time.sleep(TICK_SECONDS)
+
+    def tick(self, has_changed: bool) -> None:
+        is_due = has_changed or time.monotonic() >= self.trim_at
+        for step in (self.link_all if is_due else self.link_running, self.clean_up):
+            try:
+                step()
+            except (EngineError, OSError) as error:
+                if str(error) != self.last_error:
+                    say("logs", f"error: {error}")
+                self.last_error = str(error)
+
+    def link_all(self) -> None:
+        self.store.create()
+        listed = ask(
+            "GET", "/containers/json", all=1, filters=json.dumps({"label": [TASK_LABEL, STACK_LABEL]})
+        )
+        origins = {entry["Id"]: origin for entry in listed if (origin := describe(entry))}
+        stopped = {entry["Id"] for entry in listed if entry["State"] == "exited"}
+        self.running = {container: origins[container] for container in origins.keys() - stopped}
+        self.link(origins)
+
+    def link_running(self) -> None:
+        self.link(self.running)
+
+    def link(self, origins: Mapping[str, Origin]) -> None:
+        for container, origin in origins.items():
+            # Docker has just deleted or rotated it.
+            with suppress(FileNotFoundError):
+                for file in (self.containers_folder / container).iterdir():
+                    if LOG_FILE.fullmatch(file.name):
+                        self.store.link(file, origin)
+
+    def clean_up(self) -> None:
+        self.bytes_until_trim -= self.store.take_over()
+        if self.bytes_until_trim < 0 or time.monotonic() >= self.trim_at:
+            self.bytes_until_trim = self.store.trim(self.days) // TRIM_SHARE
+            self.trim_at = time.monotonic() + TRIM_SECONDS
+        self.store.compress(TICK_SECONDS / 2)
+
+
+def describe(container: Json) -> Optional[Origin]:
+    labels = container["Labels"]
+    name, _, task_id = labels[TASK_LABEL].rpartition(".")
+    service, _, slot = name.rpartition(".")
+    # A global service has its node's ID in place of a slot.
+    task = f"{slot if slot.isdigit() else 0}.{task_id[:12]}"
+    origin = Origin(labels[STACK_LABEL], labels.get(RUN_LABEL) or service, task, str(container["Created"]))
+    return origin if all(map(NAME.fullmatch, origin)) else None
+
+
+if __name__ == "__main__":
+    Keeper(sys.argv[1], int(sys.argv[2])).run()
