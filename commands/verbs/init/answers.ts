@@ -92,10 +92,8 @@ async function reviewValues(questions: Questions, site: Site, earlier: readonly 
   if (earlier.length === 0) return { draft, open: later };
 
   // A value that was set meanwhile may have ended an earlier warning.
-  const remaining = [...review(draft, () => false).open, ...unkeptData(draft), ...emptyPasswords(draft)].map(
-    titleOf,
-  );
-  const open = earlier.filter(finding => remaining.includes(titleOf(finding)));
+  const remaining = [...review(draft, () => false).open, ...unkeptData(draft), ...emptyPasswords(draft)];
+  const open = earlier.filter(finding => remaining.map(titleOf).includes(titleOf(finding)));
   return { draft, open: [...open, ...later] };
 }
 

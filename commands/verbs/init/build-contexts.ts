@@ -3,7 +3,7 @@ import { appendFileSync, existsSync, readFileSync } from "node:fs";
 import * as path from "node:path";
 
 import { ignoreFileOf } from "../../../components/stack/build/context";
-import { buildNames } from "../../../components/stack/build/dockerfile";
+import { buildNames, type Stage } from "../../../components/stack/build/dockerfile";
 import { lineFor } from "../../../components/stack/build/dockerignore";
 import { isInside } from "../../../components/stack/compose/translate/folders";
 import type { Draft } from "./draft/draft";
@@ -22,7 +22,7 @@ export function excludeFromBuilds(dir: string, draft: Draft): void {
   const composeFiles = [
     ...draft.view.compose.composeFiles,
     ...draft.application.files.map(file => path.resolve(file)),
-  ].filter(file => !draft.view.services.some(({ stage }) => stage && buildNames(file, stage)));
+  ].filter(file => !draft.view.services.some(({ stage }) => stage && mayName(file, stage)));
   const unneeded = [...new Set(composeFiles), dir].map(file => ({ file, kept: undefined }));
 
   for (const [ignoreFile, context] of contexts)
@@ -35,6 +35,13 @@ export function excludeFromBuilds(dir: string, draft: Draft): void {
         kept ? [`${lineOf(file)}/*`, ...kept.map(local => `!${lineOf(local)}`)] : [lineOf(file)],
       );
     }
+}
+
+/** A `COPY` may also name a file with wildcards. */
+function mayName(file: string, stage: Stage): boolean {
+  const matches = (parts: string[]) => parts.length > 1 && parts.every(part => file.includes(part));
+  const sources = [...stage.copies, ...stage.inputs].map(({ from }) => from.split(/[*?]|\[.*?]/));
+  return buildNames(file, stage) || sources.some(matches);
 }
 
 function append(ignoreFile: string, lines: readonly string[]): void {

@@ -94,13 +94,8 @@ function servicesIn(...files: string[]) {
       Object.keys(treeOf(depends_on)).every(name => names.includes(name)) &&
       !listOf(volumes).map(treeOf).some(isUndeclared),
   );
-  return {
-    names,
-    isWhole,
-    hasPorts: services.some(
-      service => service.ports ?? service["x-ports"] ?? service.expose ?? service.labels,
-    ),
-  };
+  const withPorts = services.filter(keys => keys.ports ?? keys["x-ports"] ?? keys.expose ?? keys.labels);
+  return { names, isWhole, withPorts: withPorts.length };
 }
 
 /** Returns the file that an overlay adds to, or `undefined` for a whole file. */
@@ -120,7 +115,7 @@ function baseOf(file: string, found: readonly string[]): string | undefined {
   if (text.includes(path.basename(base))) return undefined;
   if (file.includes(".override.") || /\s!(reset|override)\b/.test(text)) return base;
   const changesBase = alone.names.every(name => below.names.includes(name));
-  return changesBase && (!below.isWhole || (below.hasPorts && !alone.hasPorts)) ? base : undefined;
+  return changesBase && (!below.isWhole || (below.withPorts && !alone.withPorts)) ? base : undefined;
 }
 
 const withBase = (file: string, found: readonly string[]): string[] =>
@@ -135,17 +130,15 @@ function choose(questions: Questions, found: readonly string[], proposed: string
   say("Compose files:");
   for (const [i, file] of found.entries()) {
     const base = baseOf(file, found);
-    const isAutomatic = base && overridesBeside([base]).includes(file);
-    say(
-      `  ${i + 1}. ${file}${base ? ` (an overlay of ${base}${isAutomatic ? ", which `docker compose` would use" : ""})` : ""}`,
-    );
+    const note = base && overridesBeside([base]).includes(file) ? ", which `docker compose` would use" : "";
+    say(`  ${i + 1}. ${file}${base ? ` (an overlay of ${base}${note})` : ""}`);
   }
 
   const files = withBase(proposed, found);
-  const { isWhole, hasPorts } = servicesIn(...files);
+  const { isWhole, withPorts } = servicesIn(...files);
   if (!isWhole) files.push(...overridesBeside(files));
-  // An override file that has all the ports may be for development, or a needed part.
-  const isUnclear = !hasPorts && overridesBeside(files).length > 0;
+  // An override file that gives a service its only ports may be for development, or a needed part.
+  const isUnclear = isWhole && servicesIn(...files, ...overridesBeside(files)).withPorts > withPorts;
   return questions.ask({
     text: "Files to deploy, by name or number",
     byDefault: isUnclear ? undefined : files.join(", "),

@@ -66,7 +66,8 @@ export const SETTINGS_FILE = /(^|\/)(settings|settings\/base|config)\.py$/;
 export const IN_SETTINGS: readonly (readonly [RegExp, string, RegExp])[] = [
   [/^DEBUG\s*=.*(?<!==\s?["'])\bTrue\b/m, "DEBUG on", /DEBUG/],
   [
-    /^\s*(\w+_)?SECRET(_KEY)?(: \w+)?\s*=\s*(.*(,|\bor|default=)\s*)?["'][^"']/m,
+    // A second assignment of a name is usually for tests.
+    /^\s*((\w+_)?SECRET(_KEY)?)(?<!^\s*\1\b[^]+)(: \w+)?\s*=\s*(.*(,|\bor|default=)\s*)?["'][^"']/m,
     "a secret key in the code",
     /SECRET/,
   ],
@@ -95,7 +96,6 @@ export const DEBUG_SWITCHES = new Map([
 /** The frameworks' own variables for their mode: a name, its value in development, and its value in production. */
 export const MODES: readonly (readonly [RegExp, RegExp, string])[] = [
   [/^(NODE|FLASK)_ENV$/, /^(dev|development|local)$/, "production"],
-
   [/^(ASPNETCORE|DOTNET)_ENVIRONMENT$/, /^Development$/, "Production"],
   [/^GIN_MODE$/, /^debug$/, "release"],
   [/^XDEBUG_MODE$/, /debug|develop/, "off"],
@@ -114,6 +114,7 @@ export const SERVER_PASSWORD = /^(POSTGRES|MYSQL|MARIADB|MONGO|REDIS|RABBITMQ)\w
 export const PLACEHOLDER = /change|example|sample|replace|your|dummy|xxx|^<.*>$/i;
 export const SAMPLE_SECRET = /password|insecure|secret|laptop|12345|(\b|_)(dev|local|test)/i;
 export const LOCAL_ADDRESS = /\b(localhost|127\.0\.0\.1|host\.docker\.internal)\b|\w\.(test|local)(?![\w.-])/;
+
 /** Service keys that Swarm lacks, and without which an application usually runs. */
 export const DISPENSABLE_KEY =
   /^(pid|ipc|userns_mode|cpu_\w+|cpuset|mem_swappiness|memswap_limit|oom_kill_disable|domainname)$/;

@@ -58,14 +58,10 @@ export function createProject(project: Project, finish: () => void): Promise<voi
       writeFiles(project);
       mayHaveStack = true;
       await step("pulumi", ["stack", "init", stack, "--non-interactive"]);
-      say("Encrypting the secrets with Pulumi.");
+      say("Encrypting the secrets with Pulumi, one at a time.");
+      const set = ["config", "set", "--stack", stack, "--secret", "--path"];
       for (const [key, value] of Object.entries(project.secrets))
-        if (value)
-          await step(
-            "pulumi",
-            ["config", "set", "--stack", stack, "--secret", "--path", key],
-            configInput(value),
-          );
+        if (value) await step("pulumi", [...set, key], configInput(value));
       finish();
     } catch (error) {
       // Without --force, Pulumi removes only a stack that has no resources.

@@ -52,15 +52,8 @@ function valuesOf(draft: Draft): string[] {
   );
 }
 
-function* reminders({
-  draft,
-  open,
-  site,
-  droplet,
-  backend,
-  backups,
-  isProtected,
-}: Answers): Generator<string> {
+function* reminders(answers: Answers): Generator<string> {
+  const { draft, open, site, droplet, backend, backups, isProtected } = answers;
   if (open.length > 0)
     yield `Left for you to check, as the warnings above describe:\n${open.map(finding => `  ${titleOf(finding)}\n`).join("")}`;
   yield `\`init\` cannot tell whether the application creates its database's schema, has a default key or login in its code, or needs more than ${droplet.memory / 1024} GB. Check its own guide to production.`;

@@ -17,7 +17,7 @@ import {
   codeFolderOf,
   databaseFolderOf,
   dataFoldersIn,
-  hasSameLayout,
+  hasSamePath,
   hasShippedFiles,
   inContainer,
   trackedFilesIn,
@@ -41,16 +41,15 @@ export async function askVolumes(questions: Questions, start: Draft): Promise<Dr
   const [first] = folders;
   if (!first) {
     if (questions.flags.volumes)
-      warn(
-        "--volumes is ignored, because no service seems to lack a volume. Add volumes to the compose file",
-      );
+      warn("--volumes is ignored, because no service seems to lack one. Add volumes to the compose file");
     return start;
   }
 
   const draft = await askRemaining(questions, removed, start);
   const isShared = new Set(folders.map(({ folder }) => folder)).size === 1;
   const proposed = folders.flatMap(code =>
-    (built.includes(code) && !hasSameLayout(code) ? [] : dataFoldersIn(code, draft))
+    dataFoldersIn(code, draft)
+      .filter(local => removed.includes(code) || hasSamePath(local, code))
       .filter(
         local => !hasShippedFiles(local) && !isCode(local) && !/[\s,;"']/.test(inContainer(local, code)),
       )

@@ -5,7 +5,7 @@ import { gitFiles } from "../../../../components/common/git";
 import { destinationsOf } from "../../../../components/stack/build/dockerfile";
 import { within } from "../../../../components/stack/compose/load/disk";
 import { isFile } from "../../../../components/stack/compose/load/files";
-import { type Service } from "../../../../components/stack/compose/table";
+import type { Service } from "../../../../components/stack/compose/table";
 import { DATABASE_FILE, isLocal } from "../../../../components/stack/compose/translate/folder-kinds";
 import {
   hasCode,
@@ -126,9 +126,12 @@ export function* unkeptData(draft: Draft): Generator<Finding> {
   }
 }
 
-/** Returns whether an image has the whole repository, and not only what was compiled from it. */
-export const hasSameLayout = ({ service, folder }: CodeFolder): boolean =>
-  service.stage?.copies.some(({ from }) => from === folder) ?? false;
+/** Returns whether a local folder's path applies in the image, which may have only what was compiled from the code. */
+export const hasSamePath = (local: string, code: CodeFolder): boolean =>
+  (code.service.stage?.copies ?? []).some(
+    ({ from, to }) =>
+      from === code.folder || (isFolder(from) && to === inContainer(from, code) && !hasShippedFiles(local)),
+  );
 
 /** Returns `SERVICE:FOLDER` for a SQLite database outside the code that has no volume. */
 export function databaseFolderOf({ service, target }: CodeFolder, draft: Draft): string | undefined {
@@ -141,9 +144,9 @@ export function databaseFolderOf({ service, target }: CodeFolder, draft: Draft):
 
 export function unkeptFolders(service: ServiceView, draft: Draft): string[] {
   const code = codeFolderOf(service);
-  if (!code || !hasSameLayout(code)) return [];
+  if (!code) return [];
   return dataFoldersIn(code, draft)
-    .filter(local => DATA_FOLDER.test(path.basename(local)))
+    .filter(local => DATA_FOLDER.test(path.basename(local)) && hasSamePath(local, code))
     .map(local => inContainer(local, code))
     .filter(folder => !writableTargetsOf(service).some(target => isInside(target, folder)));
 }

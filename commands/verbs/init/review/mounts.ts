@@ -193,22 +193,6 @@ export function* missingCode(draft: Draft): Generator<Finding> {
         };
 }
 
-/** Finds a mounted folder that has a file's sample, but not the file. */
-export function* unusedSamples({ view, folder }: Draft): Generator<Finding> {
-  for (const { name, declared } of view.services) {
-    const mounted = (declared.volumes ?? []).filter(isLocal).map(({ source = "" }) => within(folder, source));
-    for (const sample of mounted.filter(local => !isInside(folder, local)).flatMap(local => pathsIn(local))) {
-      const file = sample.slice(0, -path.extname(sample).length);
-      if (/\.(example|sample)$/.test(sample) && !isFile(file))
-        yield {
-          where: name,
-          what: `gets ${shown(sample)}, but no ${path.basename(file)}`,
-          todo: `If it needs that file, copy the sample to ${shown(file)}`,
-        };
-    }
-  }
-}
-
 export function* frozenAssets({ view }: Draft): Generator<Finding> {
   const built = view.services.filter(({ build, software }) => build && !PROXY.test(software));
   const refills = (service: ServiceView) =>

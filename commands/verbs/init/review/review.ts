@@ -8,7 +8,7 @@ import { developmentBuilds } from "./builds";
 import { codeSettings } from "./code";
 import { developmentCommands, developmentMode, harmfulCommands, movedPorts } from "./commands";
 import { missingEnvFiles, uncommittedEnvFiles } from "./env-files";
-import { frozenAssets, missingCode, sourceMounts, unusedSamples } from "./mounts";
+import { frozenAssets, missingCode, sourceMounts } from "./mounts";
 import { sharedPasswords } from "./passwords";
 import { signingKeys } from "./secrets";
 import { localServerNames, neverRestarted, privatePorts, profiles, tools, unsupportedKeys } from "./services";
@@ -34,7 +34,6 @@ const FINDERS: readonly ((draft: Draft) => Iterable<Finding>)[] = [
   developmentMode,
   harmfulCommands,
   missingCode,
-  unusedSamples,
   frozenAssets,
   localServerNames,
   codeSettings,

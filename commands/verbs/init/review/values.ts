@@ -8,7 +8,7 @@ import { ADDRESS_VARIABLE, BUILD_VARIABLE } from "../../../values/secrecy";
 import type { Draft } from "../draft/draft";
 import { type Finding, namesOf } from "../draft/finding";
 import { servicesOf, type Setting, settingsOf } from "../draft/settings";
-import { hostNamesOf } from "../draft/view";
+import { hostNamesOf, type ServiceView } from "../draft/view";
 import {
   LOCAL_ADDRESS,
   ON,
@@ -21,8 +21,9 @@ import {
 } from "../guesses";
 import { shown, textOf } from "../local-files";
 import { isDataStore } from "../site/fronts";
-import { type Site } from "../site/site";
-import { startScriptOf, whyDevelopment } from "./commands";
+import { firewallRule } from "../site/ports";
+import type { Site } from "../site/site";
+import { startScriptOf } from "./commands";
 import { passwordIn } from "./password-text";
 import { weakPasswords } from "./passwords";
 import { knownSecretTest, looksMadeUp } from "./secrets";
@@ -39,14 +40,11 @@ const RULES: readonly Rule[] = [
     todo: "Generate one with your framework",
     test: ({ name, value }) => name === "APP_KEY" && !value,
   },
-
   {
     what: "NO PRODUCTION MODE, but settings for development",
     todo: "Set those for production, as the application's guide to deployment describes",
-    test: ({ name, value, service }) =>
-      (/ENV|MODE|STAGE|PROFILES/i.test(name) &&
-        !whyDevelopment(service) &&
-        /^(dev|development|local)$/i.test(value)) ||
+    test: ({ name, value }) =>
+      (/ENV|MODE|STAGE|PROFILES/i.test(name) && /^(dev|development|local)$/i.test(value)) ||
       (SETTINGS_VARIABLE.test(name) && /dev|local/i.test(value)) ||
       (OTHER_SWITCH.test(name) && ON.test(value)),
   },
@@ -58,35 +56,31 @@ const RULES: readonly Rule[] = [
 ];
 
 /** Returns whether a value is an address at which visitors or other services would find nothing. */
-export const isLocalAddress = ({ name, value }: Setting): boolean =>
+const isLocalAddress = ({ name, value }: Setting): boolean =>
   (ADDRESS_VARIABLE.test(name) || value.includes("://")) &&
   (LOCAL_ADDRESS.test(value) || value.includes("://0.0.0.0"));
 
-/** A secret between services that nobody outside can reach may stay, and its clients may have it built in. */
-function internalSecrets(draft: Draft, site: Site): string[] {
-  const fronts = draft.view.services.filter(({ name }) =>
-    site.services.some(front => front.split(":")[0] === name),
+/** Returns the services that have a route or an open port. */
+const publicServices = ({ view }: Draft, { services, open }: Site): ServiceView[] =>
+  view.services.filter(
+    ({ name, declared: { ports = [] } }) =>
+      services.some(front => front.split(":")[0] === name) ||
+      ports.some(port => open.includes(firewallRule(port))),
   );
-  const hasProxy = fronts.some(({ name, software }) => PROXY.test(`${name} ${software}`));
-  const isReachable = ({ service }: Setting) =>
-    fronts.includes(service) || (hasProxy && !isDataStore(service));
-
-  const settings = settingsOf(draft);
-  const ofServers = settings.filter(
-    ({ service, name }) => isDataStore(service) && SERVER_PASSWORD.test(name),
-  );
-  const unreached = settings.filter(
-    ({ value }) => !settings.some(other => other.value === value && isReachable(other)),
-  );
-  return [...ofServers, ...unreached, ...weakPasswords(draft).map(({ server }) => server)].map(
-    ({ value }) => value,
-  );
-}
 
 function rulesFor(draft: Draft, site: Site): Rule[] {
   const isKnown = knownSecretTest(draft);
-  const between = internalSecrets(draft, site);
+  const fronts = publicServices(draft, site);
+  const hasProxy = fronts.some(({ name, software }) => PROXY.test(`${name} ${software}`));
+  // A password that nobody outside can use may stay, and its clients may have it built in.
+  const isReachable = ({ service }: Setting) =>
+    fronts.includes(service) || (!isDataStore(service) && (hasProxy || service.build !== undefined));
+  const internal = settingsOf(draft)
+    .filter(({ service, name }) => isDataStore(service) && SERVER_PASSWORD.test(name))
+    .concat(weakPasswords(draft).map(({ server }) => server))
+    .filter(server => !isReachable(server));
   const secretOf = ({ name, value }: Setting) => (SECRET.test(name) ? value : (passwordIn(value) ?? ""));
+  const exposed = settingsOf(draft).filter(isReachable).map(secretOf);
   const removed = draft
     .original()
     .view.services.map(({ name }) => name)
@@ -100,7 +94,8 @@ function rulesFor(draft: Draft, site: Site): Rule[] {
       test: setting =>
         !BUILD_VARIABLE.test(setting.name) &&
         isKnown(secretOf(setting)) &&
-        !between.includes(secretOf(setting)),
+        exposed.includes(secretOf(setting)) &&
+        !internal.some(({ value }) => value === secretOf(setting)),
     },
     ...RULES,
     {

@@ -2,7 +2,6 @@
 import { ADDRESS_VARIABLE } from "../../../values/secrecy";
 import { replacePart } from "../draft/assign";
 import type { Draft } from "../draft/draft";
-import { envFilesOf } from "../draft/env-files";
 import { combine, type Finding, namesOf } from "../draft/finding";
 import { grouped, servicesOf, type Setting, settingsOf } from "../draft/settings";
 import { apply, tryToApply } from "../draft/verify";
@@ -55,9 +54,6 @@ export async function askAddresses(
       `${String(i + 1).padStart(3)}. ${namesOf(servicesOf(group))}: ${group[0].name}, from ${from} to ${to}`,
     );
 
-  const documented = candidates.length > 0 ? [] : documentedAddresses(start);
-  if (documented.length > 0) say(`The README and the env files mention ${documented.join(", ")}.`);
-
   const choose = (draft: Draft, item: string): Draft => {
     const listed = candidates[Number(item) - 1] ?? candidates.find(({ group }) => group[0].name === item);
     if (listed) return replace(listed, draft);
@@ -75,15 +71,6 @@ export async function askAddresses(
         : itemsOf(/^y(es)?$/i.test(typed) && proposed ? proposed : typed).reduce(choose, start),
   });
   return announce(start, changed);
-}
-
-/** Returns the variables for which the application's own documentation shows a local or sample URL. */
-function documentedAddresses(draft: Draft): string[] {
-  const names = ["README.md", ...envFilesOf(draft)]
-    .flatMap(file => draft.textOf(file).split("\n"))
-    .filter(line => /https?:\/\/[\w.-]*(localhost|example|your)/.test(line))
-    .flatMap(line => line.match(/\b[A-Z][A-Z\d]*_[A-Z\d_]+\b/g) ?? []);
-  return [...new Set(names)].filter(name => ADDRESS_VARIABLE.test(name)).slice(0, 10);
 }
 
 function isReplaceable(candidate: Candidate, draft: Draft): boolean {

@@ -51,7 +51,7 @@ export function containerPorts(service: ServiceView): number[] {
 }
 
 /** Returns the ports that may serve the application over HTTP, the likeliest first. */
-export function frontsOf({ services }: View): Front[] {
+export function frontsOf({ services }: Pick<View, "services">): Front[] {
   const score = (service: ServiceView) => {
     const { name, software, declared, build } = service;
     const signs = [
@@ -81,15 +81,13 @@ export function frontsOf({ services }: View): Front[] {
 }
 
 /** Returns the likeliest front, unless several applications publish a port, or nothing shows on which port it serves. */
-export function likelyFront(view: View): string | undefined {
-  const published = frontsOf(view)
-    .map(({ service }) => service)
-    .filter(
-      ({ name, declared }) => portsOf(declared).length > 0 && !DASHBOARD.test(`${name} ${declared.image}`),
-    );
-  if (new Set(published).size > 1) return undefined;
+export function likelyFront(services: View["services"]): string | undefined {
+  const all = frontsOf({ services });
+  const fronts = all.filter(({ service }) => service === all[0]?.service);
+  const isRival = ({ service: { name, declared } }: Front) =>
+    portsOf(declared).length > 0 && !DASHBOARD.test(`${name} ${declared.image}`);
+  if (all.slice(fronts.length).some(isRival)) return undefined;
 
-  const fronts = frontsOf(view).filter(({ service }, _, [first]) => service === first?.service);
   const isConfirmed = ({ service, target }: Front) =>
     imagePorts(service).includes(target) ||
     target === 80 ||

@@ -4,7 +4,7 @@ import { domainToASCII } from "node:url";
 import { isHostName } from "../../../../components/network/ingress";
 import { mayBeHttp } from "../../../../components/network/ports";
 import { type Change, type Finding, namesOf, portText } from "../draft/finding";
-import type { View } from "../draft/view";
+import type { ServiceView, View } from "../draft/view";
 import { type Questions, refuse, say, warn } from "../questions";
 import {
   containerPorts,
@@ -63,7 +63,7 @@ export function routeFinding({ url, service, target }: Route, view: View): Findi
   };
 }
 
-export function askFront(questions: Questions, view: View): Promise<Front> {
+export function askFront(questions: Questions, view: View, proxy?: ServiceView): Promise<Front> {
   const fronts = frontsOf(view).map(frontText);
   const published = view.services.flatMap(service =>
     publishedPortsOf(service, view)
@@ -79,7 +79,7 @@ export function askFront(questions: Questions, view: View): Promise<Front> {
   return questions.ask({
     text: "The service and container port behind it, as SERVICE:PORT",
     flag: "service",
-    byDefault: questions.isInteractive ? likelyFront(view) : only,
+    byDefault: questions.isInteractive ? likelyFront(proxy ? [proxy] : view.services) : only,
     parse: typed => readFront(typed, view),
   });
 }

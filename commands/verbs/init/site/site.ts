@@ -60,7 +60,7 @@ export async function askSite(questions: Questions, api: GetApi, start: Draft): 
   const draft =
     proxy && answer === "drop" ? announce(start, apply(start, dropping(proxy, start.view))) : start;
 
-  const route = { url, ...(await askFront(questions, draft.view)) };
+  const route = { url, ...(await askFront(questions, draft.view, answer === "http" ? proxy : undefined)) };
   const routed = announce(draft, apply(draft, routeFinding(route, draft.view)));
   warnOfPlainHttp(route, draft.view);
   return throughIngress(questions, api, routed, { written, added: [route] });

@@ -67,12 +67,9 @@ export function settingsNamed(typed: string, draft: Draft): [Setting, ...Setting
   const existing = settingsOf(draft).filter(
     setting => setting.name === name && (!service || setting.service.name === service),
   );
-  if (!service && grouped(existing).length > 1)
-    refuse(
-      `${name} has different values for ${grouped(existing)
-        .map(group => `(${namesOf(servicesOf(group))})`)
-        .join(" and ")}. Write SERVICE:${name}`,
-    );
+  const groups = grouped(existing).map(group => `(${namesOf(servicesOf(group))})`);
+  if (!service && groups.length > 1)
+    refuse(`${name} has different values for ${groups.join(" and ")}. Write SERVICE:${name}`);
 
   const applications = services.filter(other => !isDataStore(other) && !PROXY.test(other.software));
   const configured = applications.filter(({ build, declared }) => build ?? declared.env_file);
