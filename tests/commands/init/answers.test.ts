@@ -9,7 +9,7 @@ const PROXIED = built("", 'edge: { image: nginx, ports: ["80:80"] },');
 const PLAIN = { "compose.yaml": built() };
 
 test.each([
-  [PROXIED, [], "edge:80"],
+  [PROXIED, ["", "edge"], "edge:80"],
   [PROXIED, ["web:3000"], "web:3000"],
   [built(), ["api", "web:8080"], "web:3000"],
   [built().replace("8080", "127.0.0.1:8080"), [], "web:3000"],

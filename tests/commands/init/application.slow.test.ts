@@ -28,6 +28,15 @@ describe("compose files", () => {
     expect(printed).toMatch(message);
   });
 
+  test("Enter does not leave out an override file that has the application's ports", async () => {
+    const files = {
+      "compose.yaml": 'services: { web: { build: . }, cache: { image: redis, ports: ["6379:6379"] } }',
+      "compose.override.yaml": 'services: { web: { ports: ["8080:3000"] } }',
+    };
+    expect((await interview(files, { "Files to deploy": ["", "2"] })).used).toEqual(Object.keys(files));
+    expect(printed).toContain("which `docker compose` would use");
+  });
+
   test("--env-file replaces .env, --profile adds a service, and a missing variable is asked for", async () => {
     const compose = built(
       'profiles: [site], environment: ["A=${A}", "B=${B:-default}", "API_KEY=${API_KEY}"]',
@@ -152,13 +161,10 @@ volumes: { modules: , logs: }`,
       /will refuse secrets.a/,
     ],
     [{ "compose.yaml": built('restart: "no"') }, /stays down after a crash or a reboot.\n +Restart it/],
+    [{ "compose.yaml": built("environment: [APP_ENV=local]") }, /NO PRODUCTION MODE.* in APP_ENV/],
     [
-      { "compose.yaml": built(), "app.js": 'const jwtSecret = "strongest-avenger";' },
-      /app.js: .* key in the code \(jwtSecret\)/,
-    ],
-    [
-      { "compose.yaml": built("env_file: a.env"), "a.env": "A=1\n#SECRET_KEY=x" },
-      /has SECRET_KEY only as a comment/,
+      { "compose.yaml": built(), "config.py": 'import os\n\nSECRET_KEY = "abc"' },
+      /has a secret key in the code/,
     ],
     [{ "compose.yaml": built("environment: [SMTP_HOST=mailhog]") }, /no service of this stack in SMTP_HOST/],
   ])("%j gets the warning %s", async (files, warning) => {
@@ -267,6 +273,24 @@ describe("builds", () => {
     );
     expect([builds.web?.dockerfile, builds.web?.target]).toEqual([{ path: file }, target]);
     expect(printed.includes("has several final stages")).toBe(!target);
+  });
+
+  test("the proposal of another stage shows both commands", async () => {
+    await interview({
+      "compose.yaml": built().replace("build: .", "build: { target: dev }"),
+      Dockerfile: "FROM java AS dev\nCMD run --profile mysql\nFROM java AS prod\nCMD java -jar app.jar",
+    });
+    expect(printed).toMatch(/from `run --profile mysql`\s+to +`java -jar app.jar`[^]*Apply these/);
+  });
+
+  test.each([
+    ["COPY . .", true],
+    ["COPY compose.yaml .", false],
+    ["COPY compose*.yaml ./", false],
+    ["COPY . .\nRUN cat compose.yaml", false],
+  ])("with %j, the compose file is added to .dockerignore: %s", async (lines, isIgnored) => {
+    await interview({ "compose.yaml": built(), Dockerfile: `FROM node\nWORKDIR /app\n${lines}` });
+    expect(programs.read(".dockerignore").includes("compose.yaml")).toBe(isIgnored);
   });
 
   test("a worker does not inherit the health check of the site's production image", async () => {

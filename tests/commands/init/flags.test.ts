@@ -162,9 +162,9 @@ test.each<[string, Partial<Flags>, true | undefined]>([
 });
 
 test.each([
-  [".dockerignore", undefined, ".dockerignore\ndeploy\n"],
-  [".dockerignore", "*\r\n!**/*.js", "*\r\n!**/*.js\r\ndeploy\r\n"],
-  ["Dockerfile.dockerignore", ".git\n", ".git\ndeploy\n"],
+  [".dockerignore", undefined, ".dockerignore\ndocker-compose.yml\ndeploy\n"],
+  [".dockerignore", "*\r\n!**/*.js", "*\r\n!**/*.js\r\ndocker-compose.yml\r\ndeploy\r\n"],
+  ["Dockerfile.dockerignore", ".git\n", ".git\ndocker-compose.yml\ndeploy\n"],
 ])("%s with %j keeps the project out of the build context", async (file, before, after) => {
   if (before) programs.write(file, before);
   await run(BUILT, PUSH);

@@ -45,9 +45,12 @@ describe("data", () => {
     ],
     ["beside a volume", { ...DJANGO, ...withVolume("files:/app/media") }, /settings.py/],
     [
-      "at a path outside the volume",
-      withVolume("files:/data", "environment: [DB=/database/app.db]"),
-      /\(DB\).*release\.$/,
+      "server that mounts only a dump",
+      {
+        "compose.yaml": built("", "db: { image: postgres, volumes: [./dump.sql:/dump.sql] },"),
+        "dump.sql": "select 1;",
+      },
+      /db: is a database without a volume/,
     ],
     [
       "server without a volume",
@@ -57,6 +60,60 @@ describe("data", () => {
   ])("a database %s gets the warning that DATA IS LOST", async (_name, files, cause) => {
     await interview({ ...MOUNTED, ...files });
     expect(/warning: .*DATA IS LOST.*/.exec(printed)?.[0]).toMatch(cause);
+  });
+
+  test.each([
+    ["", false],
+    ["none", true],
+  ])(
+    "after the answer %j for a database outside the volume, a warning remains: %s",
+    async (answer, warns) => {
+      const { containers } = await interview(
+        withVolume("files:/data", "environment: [DB=/database/app.db]"),
+        { "Which folders": [answer] },
+      );
+      expect(printed).toMatch(/SQLite \(DB\).*\nWhich folders/);
+      expect(/warning: .*DATA IS LOST/.test(printed)).toBe(warns);
+      expect(containers.web?.mounts).toHaveLength(warns ? 1 : 2);
+    },
+  );
+
+  const RAILS = {
+    "compose.yaml": built(),
+    Dockerfile: `ARG RUBY_VERSION=3.4
+FROM ruby:$RUBY_VERSION-slim AS base
+WORKDIR /rails
+ENV BUNDLE_PATH="/usr/local/bundle"
+FROM base AS build
+COPY . .
+FROM base
+COPY --from=build "\${BUNDLE_PATH}" "\${BUNDLE_PATH}"
+COPY --chown=rails:rails --from=build /rails /rails`,
+    ".dockerignore": "/storage/*\n!/storage/.keep\n",
+    "storage/.keep": "",
+    "tmp/storage/.keep": "",
+  };
+  const PARTLY_COPIED = {
+    Dockerfile: "FROM node\nWORKDIR /app\nCOPY src ./src\nCOPY app.js .\nEXPOSE 3000",
+    "src/db.js": 'import sqlite3 from "sqlite3";',
+    ".gitignore": ".data\n",
+  };
+
+  test.each<[string, Contents, string[]]>([
+    ["Rails's storage", RAILS, ["storage:/rails/storage"]],
+    ["an ignored folder beside partly copied code", PARTLY_COPIED, ["data:/app/.data"]],
+    [
+      "another service's folder",
+      {
+        "compose.yaml": built("", "db: { image: postgres, volumes: [./data:/var/lib/postgresql/data] },"),
+        ".gitignore": "data",
+      },
+      [],
+    ],
+  ])("without a source mount, Enter settles %s", async (_name, files, mounts) => {
+    commit(files);
+    expect((await interview(files)).containers.web?.mounts).toEqual(mounts);
+    expect(printed).not.toContain("has no volume");
   });
 
   test("a database in a volume gets no warning", async () => {
@@ -70,7 +127,7 @@ describe("data", () => {
   ])("an ignored data folder with %j gets a volume that starts empty", async (local, ignored) => {
     commit(IN_FOLDER);
     expect((await interview(local)).containers.web?.mounts).toEqual(["data:/app/data"]);
-    expect(programs.read(".dockerignore")).toBe(`.dockerignore\n${ignored}deploy\n`);
+    expect(programs.read(".dockerignore")).toBe(`.dockerignore\n${ignored}compose.yaml\ndeploy\n`);
   });
 
   describe.each([{}, { yes: true }])("with %j", flags => {
@@ -149,7 +206,7 @@ describe("after `init`", () => {
     expect(warnings).toContain("REQUIRE_LOGIN");
     expect(warnings).toContain("MAIL_API_KEY");
     expect(warnings).not.toContain("added-later");
-    expect(printed).toContain("Production does not see later edits");
+    expect(printed).toContain("edits of your local env files do not reach");
   });
 });
 

@@ -73,13 +73,13 @@ test("in a file that the application reads itself, only the password changes", a
   expect(stack.containers.web?.files).toEqual({ "/app/.env": text.replace("%", generated(stack)) });
 });
 
-test.each<[string, Contents, Partial<Flags>, string]>([
-  ["DB_HOST=db", {}, {}, "its clients may have built in"],
-  ["DB_HOST=db", {}, { yes: true, applyChanges: true }, "its clients may have built in"],
-  ["DB_URL=postgres://shop:shop@db.example.net/shop", {}, {}, "its clients may have built in"],
-  ["DB_PASSWORD=shop", {}, { yes: true }, "Not applied: Generate"],
-  ["DB_PASSWORD=shop", { "db/PG_VERSION": "17" }, {}, "the database in ./db has it too"],
-])("with %s, %j and %j, the password stays: %s", async (line, files, flags, reason) => {
+test.each<[string, Contents, Partial<Flags>, boolean]>([
+  ["DB_HOST=db", {}, {}, false],
+  ["DB_HOST=db", {}, { yes: true, applyChanges: true }, false],
+  ["DB_URL=postgres://shop:shop@db.example.net/shop", {}, {}, false],
+  ["DB_PASSWORD=shop", {}, { yes: true }, true],
+  ["DB_PASSWORD=shop", { "db/PG_VERSION": "17" }, {}, false],
+])("with %s, %j and %j, the password stays (with a warning: %s)", async (line, files, flags, warns) => {
   const { db, web } = (
     await interview({ ...files, "compose.yaml": built(`environment: ["${line}"]`, database()) }, {}, flags)
   ).containers;
@@ -87,25 +87,32 @@ test.each<[string, Contents, Partial<Flags>, string]>([
     "POSTGRES_PASSWORD=shop",
     line,
   ]);
-  expect(printed).toContain(reason);
+  expect(/warning: .*sample or committed/.test(printed)).toBe(warns);
 });
 
-test.each(["shop", ""])(
-  "the password %j is generated once the user names the client's variable",
-  async old => {
-    const compose = built("environment: [DB_HOST=db]", database(`environment: [POSTGRES_PASSWORD=${old}]`));
-    const stack = await interview(
-      { "compose.yaml": compose },
-      { "To generate one": ["yes", "db:PASS", "APP_DBPASS"] },
-    );
-    expect(stack.containers.web?.environment).toEqual({ DB_HOST: "db", APP_DBPASS: generated(stack) });
-  },
-);
+const EMPTY = database("environment: [POSTGRES_PASSWORD=]");
+
+test("an empty password is generated once the user names the client's variable", async () => {
+  const stack = await interview(
+    { "compose.yaml": built("environment: [DB_HOST=db]", EMPTY) },
+    { "To generate": ["yes", "db:PASS", "APP_DBPASS"] },
+  );
+  expect(stack.containers.web?.environment).toEqual({ DB_HOST: "db", APP_DBPASS: generated(stack) });
+  expect(printed).not.toContain("Left for you");
+});
+
+test("a password that stays empty is in the closing list", async () => {
+  await interview({
+    "compose.yaml": built("env_file: .env", database("env_file: .env")),
+    ".env": "POSTGRES_HOST=db\nPOSTGRES_PASSWORD=",
+  });
+  expect(printed).toMatch(/Left for you.*\n +db: POSTGRES_PASSWORD is empty/);
+});
 
 test("a URL that the user names is not replaced by the bare password", async () => {
   const { containers } = await interview(
-    { "compose.yaml": built('environment: ["DATABASE_URL=postgres://db/shop"]', database()) },
-    { "To generate one": ["DATABASE_URL"] },
+    { "compose.yaml": built('environment: ["DATABASE_URL=postgres://db/shop"]', EMPTY) },
+    { "To generate": ["DATABASE_URL"] },
   );
   expect(containers.web?.environment).toEqual({ DATABASE_URL: "postgres://db/shop" });
 });
@@ -118,3 +125,73 @@ test("a password stays if a backup tool has it under an unknown name", async () 
   });
   expect(containers.db?.environment.POSTGRES_PASSWORD).toBe("hunter2");
 });
+
+test.each([
+  "wait-for-it db:5432 && celery -A shop worker -p shop",
+  "migrate -database postgres://shop:%@db/shop up",
+  "PGPASSWORD=% psql -h db -U shop -d shop",
+  "mysqladmin -h db -u shop -p% ping && mkdir -p shop",
+])("only the password changes in the command %j", async line => {
+  const keys = `environment: [DB_PASSWORD=shop], command: [sh, -c, "${line.replace("%", "shop")}"]`;
+  const stack = await interview({ "compose.yaml": built(keys, database()) });
+  expect(stack.services.web?.command).toEqual(["sh", "-c", line.replace("%", generated(stack))]);
+});
+
+test.each([true, false])(
+  "a password that is also the user, database and host changes alone (in .env: %s)",
+  async isInFile => {
+    const having = (password: string) => ({
+      POSTGRES_USER: "db",
+      POSTGRES_HOST: "db",
+      POSTGRES_PASSWORD: password,
+      DATABASE_URL: `postgres://db:${password}@db:5432/db`,
+      JDBC_URL: `jdbc:postgresql://db/db?user=db&password=${password}`,
+      DSN: `host=db user=db password=${password} dbname=db`,
+    });
+    const lines = Object.entries(having("db")).map(([name, value], i) =>
+      i % 2 ? `${name}="${value}"` : `${name}='${value}'`,
+    );
+    const keys = isInFile ? "env_file: .env" : `environment: ${JSON.stringify(having("db"))}`;
+
+    const stack = await interview({
+      "compose.yaml": built(keys, database(keys)),
+      ".env": lines.join("\n"),
+      ".dockerignore": ".env",
+    });
+    expect(stack.containers.web?.environment).toEqual(having(generated(stack)));
+  },
+);
+
+test("two servers' different passwords under one name are set one by one", async () => {
+  const servers = ["queue", "cache"].map(
+    name => `${name}: { image: valkey, environment: [REDIS_PASSWORD=${name}] },`,
+  );
+  const { containers } = await interview(
+    {
+      "compose.yaml": built(
+        "environment: [APP_ENV=local, REDIS_PASSWORD=queue, REDIS_CACHE_PASSWORD=cache]",
+        servers.join(""),
+      ),
+    },
+    { "Variables to set": ["REDIS_PASSWORD", "cache:REDIS_PASSWORD"], "Production's value": ["typed"] },
+  );
+  expect([containers.queue, containers.cache].map(server => server?.environment.REDIS_PASSWORD)).toEqual([
+    "queue",
+    "typed",
+  ]);
+  expect(printed).toContain("Write SERVICE:REDIS_PASSWORD");
+  expect(printed).not.toMatch(/warning: .*sample or committed/);
+});
+
+test.each([
+  ["image: files", "close", false],
+  ["image: files", "open", true],
+  ["build: .", "close", true],
+])(
+  "for {%s} and the answer %s to its port, a sample password gets a warning: %s",
+  async (keys, answer, warns) => {
+    const other = `files: { ${keys}, ports: ["2222:22"], environment: [LOGIN_PASSWORD=changeme] },`;
+    await interview({ "compose.yaml": built("", other) }, { "Port 2222": [answer] });
+    expect(printed.includes("secrets in LOGIN_PASSWORD")).toBe(warns);
+  },
+);

@@ -15,7 +15,7 @@ describe("further ports", () => {
     [{ "Port 4001": ["route"] }, { "api.example.com": "api" }, []],
     [{ "Port 4001": ["route"], "Its address": ["example.com", "/api"] }, { "example.com/api": "api" }, []],
   ])("the answers %j route %j, open %j, and close the others", async (typed, routes, ports) => {
-    const { urls, open, containers } = await interview(FILES, typed);
+    const { urls, open, containers } = await interview(FILES, { "The service": ["web"], ...typed });
     expect(urls).toEqual({ "example.com": "web", ...routes });
     expect(Object.values(containers).flatMap(container => container.ports)).toEqual(ports);
     expect(open).toEqual(ports.map(port => port.replace(/:\d+/, "")));
@@ -52,7 +52,9 @@ describe("the site's address", () => {
   test.each<[object, string, object]>([
     [{ APP_URL: "http://localhost:8080/login" }, "1", { APP_URL: "https://example.com/login" }],
     [{ APP_URL: "http://shop.test" }, "1", { APP_URL: "https://example.com" }],
-    [{ APP_URL: "http://localhost:8080" }, "", {}],
+    [{ APP_URL: "http://localhost:8080" }, "", { APP_URL: "https://example.com" }],
+    [{ APP_URL: "http://localhost", NEWS_URL: "https://news.test" }, "", { APP_URL: "https://example.com" }],
+    [{ APP_URL: "http://localhost:8080" }, "none", {}],
     [{ SEARCH_URL: "http://localhost:9200", URLS: "http://0.0.0.0:3000", SELF: "http://web:3000" }, "", {}],
     [{ BASE_URL: "replace-me" }, "1", { BASE_URL: "https://example.com" }],
     [{ ALLOWED_HOSTS: "localhost,127.0.0.1" }, "1", { ALLOWED_HOSTS: "example.com,localhost,127.0.0.1" }],
@@ -63,6 +65,7 @@ describe("the site's address", () => {
       { "Which variables": [answer] },
     );
     expect(containers.web?.environment).toEqual({ ...before, ...changed });
+    expect(printed).toContain("trust X-Forwarded-Proto");
   });
 
   test("a build argument gets the address of the service that it calls", async () => {
@@ -72,7 +75,7 @@ describe("the site's address", () => {
     );
     const { builds } = await interview(
       { "compose.yaml": compose },
-      { "Port 4001": ["route"], "Which variables": ["1"] },
+      { "The service": ["web"], "Port 4001": ["route"], "Which variables": ["1"] },
     );
     expect(builds.web?.args).toEqual({ VITE_API: "https://api.example.com/v1" });
   });

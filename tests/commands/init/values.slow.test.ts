@@ -149,12 +149,25 @@ describe("env files", () => {
 
     expect(containers.web?.environment).toEqual({ ...values, A: "one", API_KEY: REAL });
     for (const value of [...Object.values(values), REAL]) expect(plainText()).not.toContain(value);
-    // Pulumi would mask a short value that is a secret of its own in every message.
-    expect(Object.keys(secrets())).toEqual([
-      "digitalocean:token",
-      'stacks["shop"].storedFiles["../.env"]',
-      'stacks["shop"].storedFiles["../.env.prod"]',
-    ]);
+    // Pulumi would mask a short value in every message, so each secret is a whole line.
+    expect(secrets()['stacks["shop"].storedFiles["../.env"].TABLE_PREFIX']).toBe("TABLE_PREFIX=wp_");
+    expect(Object.keys(secrets()).join()).not.toContain("common.env");
+  });
+
+  test("production's values are in the stored lines, and no variable outranks them", async () => {
+    const { config, containers, warnings } = await interview({
+      "compose.yaml": built("env_file: .env", "db: { image: postgres, env_file: .env },"),
+      ".dockerignore": ".env",
+      ".env":
+        "POSTGRES_PASSWORD=postgres\nDATABASE_URL=postgres://app:postgres@db\nSECRET_KEY=change-me\nDEBUG=true\nSITE_URL=http://localhost:8080",
+    });
+    expect(containers.web?.environment).toMatchObject({
+      SECRET_KEY: RANDOM,
+      DEBUG: "false",
+      SITE_URL: "https://example.com",
+    });
+    expect([config["shop:stacks"].shop.variables, warnings]).toEqual([undefined, []]);
+    expect(JSON.stringify(secrets())).not.toMatch(/variables|change-me|localhost|[=:]postgres["@]/);
   });
 
   test.each<[Contents, Partial<Flags>, string[], string]>([
@@ -207,6 +220,8 @@ describe("switches and keys", () => {
     ["DEBUG", "True", "", { "site/settings.py": 'import os\n\nDEBUG = bool(os.getenv("DEBUG"))\n' }],
     ["WORDPRESS_DEBUG", "true", "0", {}],
     ["NODE_ENV", "dev", "production", {}],
+    ["APP_ENV", "local", "local", {}],
+    ["RAILS_ENV", "development", "development", {}],
     ["DISABLE_DEBUG", "true", "true", {}],
     ["PLAID_ENV", "development", "development", {}],
     ["SECRET_KEY", "changeme", RANDOM, {}],
