@@ -20,6 +20,7 @@ import { isDataStore } from "../site/fronts";
 
 /** Pulumi passes the whole configuration in one environment variable, which Linux limits to 128 KiB. */
 const MAX_STORED_KIB = 64;
+const MAX_NAMES = 10;
 
 const namesIn = (file: string): string[] => [...linesIn(textOf(file)).keys()];
 
@@ -189,10 +190,14 @@ export function* unreadEnvFiles(draft: Draft): Generator<Finding> {
     const file = unreadFileOf(service, draft);
     if (!file) continue;
 
+    // A part of a long list would look complete.
+    const names = namesIn(file).filter(
+      name => !(name in { ...service.stage?.environment, ...service.environment }),
+    );
     yield {
       where: service.name,
       what: `does not get the settings of ${shown(file)}`,
-      todo: "Give it production's values of those that it needs",
+      todo: `Give it production's values of those that it needs${names.length <= MAX_NAMES ? `: ${names.join(", ")}` : ""}`,
     };
   }
 }

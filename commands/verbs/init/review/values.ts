@@ -44,7 +44,9 @@ const RULES: readonly Rule[] = [
     what: "NO PRODUCTION MODE, but settings for development",
     todo: "Set those for production, as the application's guide to deployment describes",
     test: ({ name, value }) =>
-      (/ENV|MODE|STAGE|PROFILES/i.test(name) && /^(dev|development|local)$/i.test(value)) ||
+      (/ENV|MODE|STAGE|PROFILES/i.test(name) &&
+        name !== "RAILS_ENV" &&
+        /^(dev|development|local)$/i.test(value)) ||
       (SETTINGS_VARIABLE.test(name) && /dev|local/i.test(value)) ||
       (OTHER_SWITCH.test(name) && ON.test(value)),
   },
@@ -172,15 +174,12 @@ function* railsSettings({ view }: Draft, settings: readonly Setting[]): Generato
         todo: "Set RAILS_MASTER_KEY or SECRET_KEY_BASE",
       };
 
-    if (
-      !has(/^RAILS_ENV=/) &&
-      service.build &&
-      /\brails s(erver)?\b(?!.*production)/.test(startScriptOf(service))
-    )
+    const startsServer = service.build && /\brails s(erver)?\b(?!.*production)/.test(startScriptOf(service));
+    if (has(/^RAILS_ENV=development$/) || (startsServer && !has(/^RAILS_ENV=/)))
       yield {
         where: service.name,
         what: "has NO PRODUCTION MODE in these files: Rails starts in development mode",
-        todo: "Use a Dockerfile that precompiles the assets, sets RAILS_ENV=production, and starts with `db:prepare`",
+        todo: "Set RAILS_ENV=production, SECRET_KEY_BASE and RAILS_SERVE_STATIC_FILES=true, and DATABASE_URL unless config/database.yml has the database for production. The image must precompile the assets, and start with `db:prepare`",
       };
   }
 }
