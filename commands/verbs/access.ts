@@ -29,6 +29,7 @@ interface Firewall {
   readonly name: string;
   readonly status: string;
   readonly tags?: readonly string[];
+  readonly droplet_ids?: readonly number[];
 }
 
 /** The start of each owner's firewall name. Up to version 0.7.0, everybody shared one firewall with this name. */
@@ -63,7 +64,11 @@ export async function allowAccess(source: Source, written: string): Promise<void
 }
 
 export async function revokeAccess(source: Source, options: RevokeOptions): Promise<void> {
-  const others = await revoke(await apiOf(source), tagsIn(await readState(source)), options);
+  const api = await apiOf(source);
+  const tags = tagsIn(await readState(source));
+  if (tags.length === 0) return removeLeftovers(api, wantedOf(await readConfig(source)).name);
+
+  const others = await revoke(api, tags, options);
   print(
     options.own
       ? "Your temporary SSH access is revoked.\n"
@@ -71,6 +76,25 @@ export async function revokeAccess(source: Source, options: RevokeOptions): Prom
   );
   if (others.length > 0)
     print(`SSH stays open through ${others.join(", ")}, until \`digitalocean-swarm access revoke\`.\n`);
+}
+
+/** After `pulumi destroy`, the state no longer has the tag, which was the cluster's name with a random suffix. */
+async function removeLeftovers(api: Api, cluster: string): Promise<void> {
+  const tags = (await api.list<{ name: string }>("tags", "tags")).map(({ name }) => name);
+  const leftovers = (await api.list<Firewall>("firewalls", "firewalls")).filter(firewall => {
+    const [, tag = "", name] = /^((.+)-[\da-f]{7})-access(?:-|$)/.exec(firewall.name) ?? [];
+    const isInUse =
+      [tag, ...(firewall.tags ?? [])].some(own => tags.includes(own)) ||
+      Boolean(firewall.droplet_ids?.length);
+    return name === cluster && !isInUse;
+  });
+
+  for (const { id } of leftovers) await api.remove(`firewalls/${id}`);
+  print(
+    leftovers.length > 0
+      ? `The stack has no cluster. Deleted the unused ${leftovers.map(({ name }) => name).join(", ")}.\n`
+      : `The stack has no cluster, and no firewall is left of one named ${cluster}.\n`,
+  );
 }
 
 async function apiOf(source: Source): Promise<Api> {

@@ -74,3 +74,18 @@ test("each person and CI have one address, and only a bare `revoke` removes thos
   await revokeAccess({}, {});
   expect(ids()).toBe("cluster neighbour");
 });
+
+test("after `destroy`, `revoke` deletes the firewalls whose cluster is gone", async () => {
+  fake.write("stack", JSON.stringify({ deployment: { resources: [] } }));
+  firewalls = ["swarm-0000000", "swarm-1111111", "other-2222222"].map(tag => ({
+    id: tag,
+    name: `${tag}-access-ci`,
+    tags: [],
+  }));
+  jest
+    .spyOn(Api.prototype, "list")
+    .mockImplementation(path => Promise.resolve(path === "tags" ? [{ name: "swarm-1111111" }] : firewalls));
+
+  await revokeAccess({}, {});
+  expect(firewalls.map(({ id }) => id)).toEqual(["swarm-1111111", "other-2222222"]);
+});
