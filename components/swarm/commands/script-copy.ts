@@ -9,6 +9,7 @@ import * as path from "node:path";
 
 import { remote } from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
+import { gzipSync } from "fflate";
 
 import { BYTES, COPY, SCRIPTS_VERSION } from "./script-archive";
 
@@ -53,7 +54,8 @@ export function scriptArchive(): pulumi.asset.FileAsset {
 function write(): string {
   const file = path.join(tmpdir(), `digitalocean-swarm-${process.getuid?.() ?? 0}-${SCRIPTS_VERSION}.tar`);
   const fresh = `${file}.${randomUUID()}`;
-  writeFileSync(fresh, BYTES, { flag: "wx", mode: 0o600 });
+  // `tar` recognizes the compression. Unlike zlib, fflate gives the same bytes on every machine.
+  writeFileSync(fresh, gzipSync(BYTES, { level: 1, mtime: 0 }), { flag: "wx", mode: 0o600 });
   renameSync(fresh, file);
   return file;
 }
