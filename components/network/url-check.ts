@@ -3,13 +3,13 @@
  * would. Both `pulumi up` and the `status` command use this check.
  */
 import * as assert from "node:assert/strict";
-import { type IncomingMessage, type OutgoingHttpHeaders, request as plainRequest } from "node:http";
+import { type OutgoingHttpHeaders, request as plainRequest } from "node:http";
 import { request } from "node:https";
 import { checkServerIdentity, TLSSocket } from "node:tls";
 
 import { lookUp } from "./name-lookup";
 import { urlAt } from "./ports";
-import { NO_PAGE, type Page, sample, SHORT_MS, type Visit } from "./visit";
+import { type Exchange, exchange, NO_PAGE, type Page, sample, SHORT_MS, type Visit } from "./visit";
 
 const TIMEOUT_MS = 15_000;
 const DAY_MS = 86_400_000;
@@ -72,8 +72,7 @@ export interface UrlStatus {
   readonly problems: readonly UrlProblem[];
 }
 
-interface HttpResult {
-  readonly response: IncomingMessage;
+interface HttpResult extends Exchange {
   readonly expires: Date;
   readonly isForHost: boolean;
   /** Why this machine does not trust the certificate. */
@@ -125,24 +124,22 @@ export async function checkPort(
   const { port, service } = route;
   const url = urlAt(address, port);
   let { isHttp } = route;
-  const send = (path: string, headers: OutgoingHttpHeaders) =>
-    new Promise<{ response: IncomingMessage }>((resolve, reject) => {
-      const signal = AbortSignal.timeout(isHttp ? TIMEOUT_MS : SHORT_MS);
-      // Browsers accept headers that Node.js refuses by default, such as those of a CGI script that ends its lines with LF.
-      const options = {
-        path,
-        headers,
-        rejectUnauthorized: false,
-        insecureHTTPParser: true,
-        agent: false,
-        signal,
-      };
-      const sent = (url.startsWith("https") ? request : plainRequest)(url, options, response => {
-        isHttp = true;
-        resolve({ response: response.destroy() });
-      });
-      sent.on("error", reject).end();
+  const send = (path: string, headers: OutgoingHttpHeaders) => {
+    const signal = AbortSignal.timeout(isHttp ? TIMEOUT_MS : SHORT_MS);
+    // Browsers accept headers that Node.js refuses by default, such as those of a CGI script that ends its lines with LF.
+    const options = {
+      path,
+      headers,
+      rejectUnauthorized: false,
+      insecureHTTPParser: true,
+      agent: false,
+      signal,
+    };
+    return exchange((url.startsWith("https") ? request : plainRequest)(url, options), () => {
+      isHttp = true;
+      return {};
     });
+  };
   try {
     const { response, responseMs, page } = await sample(new URL(url), requests, send);
     return {
@@ -188,22 +185,16 @@ function get(
   address = host,
   more: OutgoingHttpHeaders = {},
 ): Promise<HttpResult> {
-  return new Promise((resolve, reject) => {
-    const options = { servername: host, headers: { ...more, host }, rejectUnauthorized: false, agent: false };
-    const signal = AbortSignal.timeout(TIMEOUT_MS);
-    const sent = request(`https://${address}${path}`, { ...options, signal }, response => {
-      const { socket } = response;
-      assert.ok(socket instanceof TLSSocket);
-      const certificate = socket.getPeerCertificate();
-      resolve({
-        response,
-        expires: new Date(certificate.valid_to),
-        isForHost: checkServerIdentity(host, certificate) === undefined,
-        distrust: socket.authorized ? undefined : String(socket.authorizationError),
-      });
-      response.destroy();
-    });
-    sent.on("error", reject).end();
+  const options = { servername: host, headers: { ...more, host }, rejectUnauthorized: false, agent: false };
+  const signal = AbortSignal.timeout(TIMEOUT_MS);
+  return exchange(request(`https://${address}${path}`, { ...options, signal }), ({ socket }) => {
+    assert.ok(socket instanceof TLSSocket);
+    const certificate = socket.getPeerCertificate();
+    return {
+      expires: new Date(certificate.valid_to),
+      isForHost: checkServerIdentity(host, certificate) === undefined,
+      distrust: socket.authorized ? undefined : String(socket.authorizationError),
+    };
   });
 }
 

@@ -1,5 +1,5 @@
 /** Defines a working URL for `status`, as scripts/checks/visit.py does for releases and alerts. tests/url-cases.json has the cases of both. */
-import type { IncomingMessage, OutgoingHttpHeaders } from "node:http";
+import type { ClientRequest, IncomingMessage, OutgoingHttpHeaders } from "node:http";
 
 const REDIRECTS = [301, 302, 303, 307, 308];
 const MOST_REDIRECTS = 20;
@@ -8,8 +8,10 @@ export const NO_PAGE = [400, 403, 404];
 /** No further sample begins after this long. A port that is not known to speak HTTP gets no longer to respond. */
 export const SHORT_MS = 5000;
 
-interface Exchange {
+export interface Exchange {
   readonly response: IncomingMessage;
+  /** When the handshakes ended, by `performance.now()`. */
+  readonly connectedAt: number;
 }
 
 type Send<Result> = (path: string, headers: OutgoingHttpHeaders) => Promise<Result>;
@@ -41,10 +43,26 @@ export async function sample<Result extends Exchange>(
   }
 }
 
+/** Sends a request, and closes its connection after the response's headers. @param read - Gets it while it is open. */
+export function exchange<More>(
+  request: ClientRequest,
+  read: (response: IncomingMessage) => More,
+): Promise<Exchange & More> {
+  return new Promise((resolve, reject) => {
+    let connectedAt = performance.now();
+    const note = () => (connectedAt = performance.now());
+    request.on("socket", socket => socket.once("connect", note).once("secureConnect", note));
+    request.on("response", response =>
+      resolve({ ...read(response), response: response.destroy(), connectedAt }),
+    );
+    request.on("error", reject).end();
+  });
+}
+
 /** Follows the redirects on the URL's own host, with their cookies. */
 async function visit<Result extends Exchange>(start: URL, send: Send<Result>): Promise<Visit<Result>> {
-  const began = performance.now();
-  const first = { ...(await send(start.pathname, {})), responseMs: Math.round(performance.now() - began) };
+  const answer = await send(start.pathname, {});
+  const first = { ...answer, responseMs: Math.round(performance.now() - answer.connectedAt) };
 
   const cookies = new Map<string, string>();
   let response: IncomingMessage = first.response;
