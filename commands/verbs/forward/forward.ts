@@ -29,6 +29,7 @@ export async function main(source: Source, name: string, port: number): Promise<
     );
 
     const localPort = await listen(server, port);
+    target.keepLogin();
     if (localPort !== port)
       report(`Port ${port} of this machine is taken or reserved, so connect to port ${localPort}.`);
     print(`Forwarding ${LOOPBACK}:${localPort} to ${target.title}. Press Ctrl-C to stop.\n`);

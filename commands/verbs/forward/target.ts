@@ -1,3 +1,5 @@
+import type { ChildProcess } from "node:child_process";
+
 import { CommandFailed, messageOf } from "../../common/process";
 import { containerOf, serviceIn } from "../../inspect/services";
 import { inspectSwarm } from "../../inspect/swarm";
@@ -8,6 +10,7 @@ import { type Container, Relay } from "./relay";
 export class Target {
   /** Connections that fail together share one lookup. */
   private lookup?: Promise<void>;
+  private idle?: ChildProcess;
 
   public constructor(
     private readonly session: Session,
@@ -20,6 +23,12 @@ export class Target {
 
   public get title(): string {
     return `${this.service}:${this.port} on ${this.container.node}`;
+  }
+
+  /** A shared login ends soon after its last command, so one command stays open until this process exits. */
+  public keepLogin(): void {
+    this.idle?.kill();
+    if (!this.session.cluster.bastion) this.idle = this.session.ssh.start(this.container.node, ["cat"]);
   }
 
   /** Connects to the last known task, or else to the one that runs now. */
@@ -52,6 +61,7 @@ export class Target {
 
     this.container = container;
     ssh.share(container.node);
+    if (this.idle) this.keepLogin();
     report(`Now forwarding to another task: ${this.title}`);
   }
 }
