@@ -28,6 +28,10 @@ GOOD, INCOMPLETE = "good", "incomplete"
 DOUBT, SPARE = "doubt=", "spare"
 # restic's exit status for a snapshot that lacks some files.
 FILES_SKIPPED = 3
+WRONG_PASSWORD = (
+    "wrong password: these backups were made with another `volumeBackups.password`. To read them with"
+    " `--prefix`, first set that password and an unused `volumeBackups.prefix`, and run `pulumi up`"
+)
 
 
 @dataclass(frozen=True)
@@ -61,6 +65,8 @@ class Repository:
                         poll()
                         continue
                     status = process.returncode
+                    if status and "wrong password" in errors:
+                        raise BackupError(WRONG_PASSWORD)
                     if status and not (status == FILES_SKIPPED and only_lacks_deleted_files(errors)):
                         raise BackupError(f"`restic {args[0]}` exited with {status}: {cause_in(errors)}")
                     return output

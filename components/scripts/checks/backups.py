@@ -83,7 +83,7 @@ def volume_backups(swarm: Swarm, may_cache: bool = False) -> list[BackupState]:
             # Version 0.6.0 has recorded a time before the backup's, with which `--at` would miss it.
             good = result["time"]
         states.append(BackupState(target, state, iso_time(good), error, result.get("warning", ""), loss))
-    fine = [f"results/{found.target.key}" for found in states if found.state in ("good", "pending")]
+    fine = [f"results/{found.target.key}" for found in states if found.state == "good"]
     cache.keep([] if loss else ["owner", *fine] if overdue else ["owner", "plan", *fine])
     return states
 
