@@ -33,6 +33,9 @@ export class Target {
 
   /** Connects to the last known task, or else to the one that runs now. */
   public async connect(): Promise<Relay> {
+    // The login may have been lost, as while a laptop slept.
+    if (this.idle && this.idle.exitCode !== null) this.keepLogin();
+
     const tried = this.container.id;
     try {
       return await this.open();

@@ -175,7 +175,7 @@ function* railsSettings({ view }: Draft, settings: readonly Setting[]): Generato
       };
 
     const startsServer = service.build && /\brails s(erver)?\b(?!.*production)/.test(startScriptOf(service));
-    if (has(/^RAILS_ENV=development$/) || (startsServer && !has(/^RAILS_ENV=/)))
+    if (has(/^RAILS_ENV=(dev|development|local)$/) || (startsServer && !has(/^RAILS_ENV=/)))
       yield {
         where: service.name,
         what: "has NO PRODUCTION MODE in these files: Rails starts in development mode",
