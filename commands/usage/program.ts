@@ -120,7 +120,7 @@ program
   .description(
     "returns a stack's applications to an earlier release, without a build; databases, volumes and secrets stay as they are",
   )
-  .argument("[stack]", "a stack such as shop; needed only if there are several")
+  .argument("[app]", "a stack of the swarm, such as shop; needed only if there are several")
   .option("--to <number>", "a number from `releases`; by default the previous version", count)
   .option(
     "--include <service>",

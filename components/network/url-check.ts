@@ -65,7 +65,7 @@ export interface UrlStatus {
   readonly service: string;
   /** The HTTP status code before any redirect. Absent if there was no response. */
   readonly status?: number;
-  /** The median time from connecting to the response's headers. Absent if there was no response. */
+  /** The median time from the handshakes' end to the response's headers. Absent if there was no response. */
   readonly responseMs?: number;
   /** The certificate's expiry time in ISO format. Absent unless the certificate covers the URL's hostname. */
   readonly certificateExpires?: string;
