@@ -72,7 +72,7 @@ test.each(COMMANDS)(
       const files = [
         file ?? "",
         ...(script === "swarm"
-          ? ["program", "options", "init", "volumes"].map(name => `commands/usage/${name}.ts`)
+          ? ["program", "options", "init", "env", "volumes"].map(name => `commands/usage/${name}.ts`)
           : []),
       ];
       for (const word of own)

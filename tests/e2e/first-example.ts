@@ -57,7 +57,7 @@ export interface Choices {
   readonly storage?: Storage;
   /** The answers about backups and alerts. @default none of them */
   readonly protection?: Answers;
-  /** Replaces the README's first `pulumi up`. */
+  /** Replaces the README's first `deploy`. */
   readonly deploy?: (reader: Reader) => Promise<void>;
 }
 
@@ -121,7 +121,7 @@ async function followReadme(world: World, reader: Reader, outside: Outside, choi
   await reader.save("db.env", `POSTGRES_PASSWORD=${FIRST_PASSWORD}\n`);
   await reader.save("Dockerfile", DOCKERFILE);
   await reader.save("page.sh", PAGE);
-  const [install = "", init = "", up = ""] = blockOf("README.md", "digitalocean-swarm init").split("\n");
+  const [install = "", init = "", deploy = ""] = blockOf("README.md", "digitalocean-swarm init").split("\n");
   await reader.paste(
     install.replace(/[\d.]+(?=\.tgz)/, own => choices.version ?? own).replace("SOURCE", source),
   );
@@ -153,8 +153,8 @@ async function followReadme(world: World, reader: Reader, outside: Outside, choi
     "prod",
   );
   if (choices.deploy) return choices.deploy(reader);
-  const lastScreen = (await reader.paste(up)).split("\n").slice(-24).join("\n");
+  // Versions before 0.9.0 have no `deploy`.
+  const release = choices.version ? deploy.replace("digitalocean-swarm deploy", "pulumi up") : deploy;
+  const lastScreen = (await reader.paste(release)).split("\n").slice(-24).join("\n");
   assert.match(lastScreen, /https:\/\/shop\.example\.org/);
-  if (!choices.version)
-    assert.match(lastScreen, /Outputs:/, "the outputs leave no room for the messages above them");
 }

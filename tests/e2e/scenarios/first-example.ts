@@ -28,7 +28,7 @@ export const FIRST_EXAMPLE: readonly Scenario[] = [
       Storage.with(world, storage =>
         withFirstExample(world, { storage }, async example => {
           const { reader, site } = example;
-          assert.equal(await pageOf(site), "Dockerfile\ncgi-bin\ncompose.yaml\npage.sh\n");
+          assert.equal(await pageOf(site), "Dockerfile\ncgi-bin\npage.sh\n");
           assert.deepEqual(
             (await reader.run("cat Pulumi.prod.yaml")).match(/repository: \w+|registries|secure:/g)?.sort(),
             ["repository: cluster", "secure:", "secure:"],
@@ -72,8 +72,10 @@ async function tutorial({ world, reader, site, swarm, storage, url, pings }: Tut
     swarm("exec db psql --username postgres --command 'TABLE books'"),
   );
   assert.deepEqual([pings.length > 0, pings.filter(ping => ping.isFailure)], [true, []]);
+  const key = await reader.run("digitalocean-swarm exec web printenv SESSION_KEY");
+  assert.match(key, /^[\da-f]{32}$/);
   const saved = await reader.run("cat Pulumi.prod.yaml && pulumi stack export");
-  for (const secret of [storage.forVolumes.secretAccessKey, PASSPHRASE, FIRST_PASSWORD, url])
+  for (const secret of [storage.forVolumes.secretAccessKey, PASSPHRASE, FIRST_PASSWORD, url, key])
     assert.ok(!saved.includes(secret), secret);
 
   world.adopt(await reader.run("pulumi stack output --json --show-secrets"));

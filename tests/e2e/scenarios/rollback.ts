@@ -30,6 +30,7 @@ export const ROLLBACK: readonly Scenario[] = [
         await provideVirtualIps(world);
         await world.selection.once("git", () =>
           example.reader.run(`cd .. && git init --quiet && echo db.env >>.gitignore
+          sed -i /compose.yaml/d .dockerignore
           git config user.name Ada && git config user.email ada@example.org`),
         );
         const steps = { underLoad, afterMigration, routineWork, restore, afterReplacement, fromRegistry };
