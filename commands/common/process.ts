@@ -63,6 +63,8 @@ export interface RunOptions {
   readonly seconds?: number;
   /** @default this process's working directory */
   readonly cwd?: string;
+  /** Further environment variables. */
+  readonly env?: NodeJS.ProcessEnv;
   /** Kills the program. */
   readonly signal?: AbortSignal;
 }
@@ -74,10 +76,15 @@ export interface RunOptions {
 export function run(
   program: string,
   args: readonly string[],
-  { stdin = "", seconds = 60, signal, cwd }: RunOptions = {},
+  { stdin = "", seconds = 60, signal, cwd, env }: RunOptions = {},
 ): Promise<Result> {
   return new Promise((resolve, reject) => {
-    const child = start(program, args, { stdio: "pipe", signal, cwd });
+    const child = start(program, args, {
+      stdio: "pipe",
+      signal,
+      cwd,
+      env: env && { ...process.env, ...env },
+    });
     const output = { stdout: [] as Buffer[], stderr: [] as Buffer[] };
     child.stdout?.on("data", (chunk: Buffer) => output.stdout.push(chunk));
     child.stderr?.on("data", (chunk: Buffer) => output.stderr.push(chunk));

@@ -65,6 +65,7 @@ export async function askedForPassphrase(error: string): Promise<boolean> {
 function adviceFor({ code, stderr }: Result): string {
   if (code === null)
     return "it was killed before it finished. Run `pulumi stack` to check that this machine can read the stack, and then run this command again";
+  if (stderr.includes("incorrect passphrase")) return "try again with the passphrase of this Pulumi stack";
   return stderr.includes("PULUMI_CONFIG_PASSPHRASE")
     ? NO_PASSPHRASE
     : "run this in the directory of the Pulumi project, and select the stack with --stack";

@@ -5,8 +5,8 @@ import { isCollection, isMap, parseDocument, visit } from "yaml";
 import { stackFiles } from "../../components/common/pulumi-stacks";
 import { PrivateFolder } from "../../components/ssh/private-folder";
 import { report } from "../common/print";
-import { CommandFailed } from "../common/process";
-import { pulumi, type Source } from "./cli";
+import { CommandFailed, run } from "../common/process";
+import { parse, pulumi, type Source } from "./cli";
 import { readConfig, type Config } from "./config";
 
 /** Without a value, the key is removed. */
@@ -20,6 +20,10 @@ export interface ConfigChange {
 export const configInput = (value: string): string => `${value}\n`;
 
 const QUICK_CHANGES = 5;
+/** `encryptTogether` itself runs Pulumi twice. */
+const MIN_TOGETHER = 3;
+/** Linux limits an environment variable to 128 KiB. */
+const MAX_VARIABLE_BYTES = 127 * 1024;
 
 export class ConfigFile {
   private readonly text: string;
@@ -53,29 +57,60 @@ export class ConfigFile {
     );
   }
 
-  /** Pulumi edits a copy, which then replaces the file. Values reach it on stdin, because `ps` shows arguments. */
+  /** Pulumi edits a copy, which then replaces the file. No value is an argument, because `ps` shows those. */
   public async change(changes: readonly ConfigChange[]): Promise<void> {
     const folder = new PrivateFolder();
     try {
       const copy = path.join(folder.path, path.basename(this.file));
       writeFileSync(copy, this.text);
-      if (changes.length > QUICK_CHANGES) report(`Pulumi writes ${changes.length} keys, one at a time.`);
+      const edit = (verb: readonly string[], keys: readonly string[], stdin?: string) =>
+        pulumi({ stack: this.stack }, ["config", ...verb, "--config-file", copy, "--path", ...keys], stdin);
 
-      for (const { path: key, value, isPlain } of changes) {
-        const verb =
-          value === undefined
-            ? ["rm"]
-            : ["set", ...(isPlain ? ["--plaintext", "--type=string"] : ["--secret"])];
-        await pulumi(
-          { stack: this.stack },
-          ["config", ...verb, "--config-file", copy, "--path", key],
-          configInput(value ?? ""),
+      const removed = changes.filter(({ value }) => value === undefined).map(change => change.path);
+      if (removed.length > 0) await edit(["rm-all"], removed);
+
+      const done = await this.encryptTogether(copy, changes);
+      const left = changes.filter(change => change.value !== undefined && !done.includes(change));
+      if (left.length > QUICK_CHANGES) report(`Pulumi writes ${left.length} keys, one at a time.`);
+      for (const { path: key, value = "", isPlain } of left)
+        await edit(
+          ["set", ...(isPlain ? ["--plaintext", "--type=string"] : ["--secret"])],
+          [key],
+          configInput(value),
         );
-      }
+
       this.replace(withSortedSecrets(readFileSync(copy, "utf8")));
     } finally {
       folder.remove();
     }
+  }
+
+  /**
+   * Each run of Pulumi takes up to seconds. `set-all` reads no stdin, but takes its option from a variable, as CSV, which
+   * loses carriage returns. Returns the changes that it has made: none, unless Pulumi reads all of them back.
+   */
+  private async encryptTogether(copy: string, changes: readonly ConfigChange[]): Promise<ConfigChange[]> {
+    const secrets = changes.filter(({ value, isPlain }) => value && !isPlain && !value.includes("\r"));
+    const fields = secrets
+      .map(({ path: key, value }) => `"${`${key}=${value}`.replaceAll('"', '""')}"`)
+      .join();
+    if (secrets.length < MIN_TOGETHER || Buffer.byteLength(fields) > MAX_VARIABLE_BYTES) return [];
+
+    const before = readFileSync(copy);
+    const options = ["--config-file", copy, "--stack", this.stack, "--non-interactive"];
+    // Its error is not shown, because it may quote the values.
+    await run("pulumi", ["config", "set-all", "--path", ...options], {
+      env: { PULUMI_OPTION_SECRET: fields },
+    });
+    const { code, stdout } = await run("pulumi", ["config", "--json", "--show-secrets", ...options]);
+    const written =
+      code === 0 && !before.equals(readFileSync(copy))
+        ? JSON.stringify(parse(stdout, "`pulumi config`"))
+        : "";
+    if (secrets.every(({ value }) => written.includes(JSON.stringify(value)))) return secrets;
+
+    writeFileSync(copy, before);
+    return [];
   }
 
   private replace(text: string): void {

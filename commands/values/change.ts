@@ -60,7 +60,41 @@ export function setValue(start: Values, target: Target, value: string): Values {
     throw new CommandFailed(
       `\${${name}} cannot change without the ${name} of other services. Name those too`,
     );
-  return values;
+  refuseSharedVariable(start, values, target);
+  return receivers.length > 0 ? withoutOldCopies(values, name, entries, value) : values;
+}
+
+/** `${NAME}` has one value in all compose files, so it cannot change for only some of its services. */
+function refuseSharedVariable(start: Values, changed: Values, { name, services }: Target): void {
+  const variable = start.find({ name });
+  if (!variable || !services) return;
+
+  const users = start.servicesOf(variable);
+  const others = users.filter(user => !services.includes(user));
+  const isMeant = services.some(service => users.includes(service) && !start.find({ name, service }));
+  if (others.length > 0 && (isMeant || changed.merged.lookUp(name) !== start.merged.lookUp(name)))
+    throw new CommandFailed(
+      `\${${name}} is also used by ${others.join(", ")}, and has one value for all. Name those services too`,
+    );
+}
+
+/** A replaced value may have leaked, so it does not stay where it has no effect. Nor does a variable that nothing uses. */
+function withoutOldCopies(start: Values, name: string, replaced: readonly Entry[], value: string): Values {
+  const old = replaced.flatMap(entry => entry.value ?? []).filter(other => other !== value);
+  const places: Place[] = [
+    ...start.named(name).flatMap(entry => (start.isUnused(entry) && entry.source.place) || []),
+    ...storedEnvFiles(start)
+      .filter(
+        file =>
+          !isMounted(file, start) &&
+          old.some(text => text === start.merged.disk.storedEntries(file).get(name)),
+      )
+      .map(file => ({ kind: "line", file, name }) as const),
+  ];
+  return places.reduce((values, place) => {
+    const changed = withValueAt(values, place, undefined);
+    return values.isEquivalent(changed) ? changed : values;
+  }, start);
 }
 
 /** @throws CommandFailed if the stack's settings do not have the value. */
@@ -90,6 +124,7 @@ export function unsetValue(start: Values, target: Target): Values {
     throw new CommandFailed(
       `${name} is written in ${first.source.file ? first.source.name : "a compose file"}, which \`env\` does not edit. Remove it there`,
     );
+  refuseSharedVariable(start, values, target);
 
   for (const { service, value } of start.named(name).filter(entry => !entries.includes(entry)))
     if (service !== undefined && values.find({ name, service })?.value !== value)

@@ -1,7 +1,7 @@
 /** Decides how the configuration stores a stack's values. Nothing here changes what a service gets. */
 import { isTree, mapValues } from "../../components/stack/compose/tree";
 import { joinLines } from "../../components/stack/stored-by-name";
-import { isMounted, isParsed, parsedLines, whyUnfit, withLine, withValueAt } from "./places";
+import { isMounted, isParsed, isRaw, parsedLines, whyUnfit, withLine, withValueAt } from "./places";
 import { Values } from "./values";
 
 /** Moves each variable that outranks a stored line into that line. If a compose file needs the variable, the line refers to it. */
@@ -22,7 +22,9 @@ export function withSingleDefinitions(start: Values): Values {
 
     for (const line of Object.hasOwn(values.sources.variables, name) ? lines : [])
       values = ifEquivalent(
-        isMounted(line.file, values) ? written(line) : withLine(values, line, `\${${name}}`),
+        isMounted(line.file, values) || isRaw(line.file, values)
+          ? written(line)
+          : withLine(values, line, `\${${name}}`),
       );
   }
   return values;

@@ -45,7 +45,7 @@ export const isMounted = (file: string, { merged }: Values): boolean =>
 export const isParsed = (file: string, { merged }: Values): boolean =>
   merged.disk.formats.has(path.resolve(file));
 
-const isRaw = (file: string, { merged }: Values): boolean =>
+export const isRaw = (file: string, { merged }: Values): boolean =>
   merged.disk.formats.get(path.resolve(file)) === "raw";
 
 type Line = readonly [name: string, line: string];

@@ -37,6 +37,7 @@ export class Values {
   public readonly merged: Merged;
   public readonly entries: readonly Entry[];
   private readonly origins: VariableSources;
+  private readonly users = new Map<string, string[]>();
 
   public constructor(public readonly sources: Sources) {
     const { compose, merged } = inspectCompose(sources);
@@ -69,7 +70,19 @@ export class Values {
   public servicesOf({ name, service, value = "" }: Entry): string[] {
     if (service !== undefined) return [service];
     if (!this.merged.used.has(name)) return [];
-    return this.changedServices(this.with({ variables: { ...this.sources.variables, [name]: `${value}1` } }));
+
+    const users =
+      this.users.get(name) ??
+      this.changedServices(this.with({ variables: { ...this.sources.variables, [name]: `${value}1` } }));
+    this.users.set(name, users);
+    return users;
+  }
+
+  public isUnused(entry: Entry): boolean {
+    if (this.servicesOf(entry).length > 0) return false;
+    // A variable counts as used if it outranks a line of `.env`, even if services only mount that file.
+    const mounted = this.services.flatMap(service => this.mountedLines(service));
+    return !this.merged.used.has(entry.name) || mounted.some(({ name }) => name === entry.name);
   }
 
   /** Returns the lines of the stored env files that a service mounts. */
@@ -156,17 +169,13 @@ export class Values {
     return [...new Map(all.map(entry => [entry.name, entry])).values()];
   }
 
-  /** Returns the variables that no service gets under their own name. */
+  /** Returns the variables that no service gets under their own name, or that other settings use too. */
   private variablesBeside(entries: readonly Entry[]): Entry[] {
-    const { disk, lookUp, file } = this.merged;
+    const { disk, lookUp } = this.merged;
     // `merged.used` also has the text after each "$" in an env file, which may be part of a password.
     const { used, files } = loadSources(this.sources, new ErrorCollector());
-    const referenced = [
-      ...used,
-      ...[file.secrets, file.configs]
-        .flatMap(all => Object.values(all ?? {}))
-        .flatMap(({ environment }) => environment ?? []),
-    ];
+    const inSettings = this.origins.usedInSettings();
+    const referenced = [...used, ...inSettings];
     const written =
       files.composeFiles.map(name => disk.text(name, () => undefined)).join() + this.sources.files.join();
     const names = new Set([
@@ -182,7 +191,9 @@ export class Values {
           entry.name === name &&
           (entry.variable === name || (source.place && isDeepStrictEqual(entry.source, source))),
       );
-      return isListed ? [] : { name, value: known(lookUp(name)), source, variable: name };
+      return isListed && !inSettings.includes(name)
+        ? []
+        : { name, value: known(lookUp(name)), source, variable: name };
     });
   }
 }

@@ -9,7 +9,7 @@ import { loadSources, type Sources } from "./compose/load/sources";
 import { onlyVariable, referencedNames } from "./compose/load/variables";
 import { isLocal } from "./compose/translate/folder-kinds";
 import { deployedName } from "./compose/translate/service-names";
-import { listOf, own, treeOf } from "./compose/tree";
+import { listOf, own, type Tree, treeOf } from "./compose/tree";
 
 export interface Source {
   /** What messages call it. */
@@ -75,6 +75,31 @@ export class VariableSources {
   public ofVariable(name: string): Source | undefined {
     const files = this.loaded.files.variableFiles.map(file => ({ path: file }));
     return Object.hasOwn(this.sources.variables, name) ? inVariables(name) : this.lineOf(files, name)?.source;
+  }
+
+  /** Returns the variables that the compose files use anywhere but in a service's `environment`. */
+  public usedInSettings(): string[] {
+    const { services, jobs, secrets, configs } = this.loaded.tree;
+    const partsOf = (...trees: unknown[]) => trees.flatMap(tree => Object.values(treeOf(tree))).map(treeOf);
+    const settings = partsOf(services, jobs).map((service): Tree => ({ ...service, environment: undefined }));
+    const passedOn = settings
+      .flatMap(({ build, pre_start }) => [
+        treeOf(build).args,
+        ...listOf(pre_start).map(step => treeOf(step).environment),
+      ])
+      .flatMap(values =>
+        Array.isArray(values)
+          ? values.map(String).filter(item => !item.includes("="))
+          : Object.keys(treeOf(values)).filter(name => treeOf(values)[name] === null),
+      );
+
+    return [
+      ...referencedNames(JSON.stringify([settings, secrets, configs])),
+      ...partsOf(secrets, configs).flatMap(({ environment }) =>
+        typeof environment === "string" ? environment : [],
+      ),
+      ...passedOn,
+    ];
   }
 
   public ofStoredLine(file: string, name: string): Source {

@@ -5,6 +5,7 @@ import { type Contents, read, web } from "./folder";
 const COPY = "\ufeffPASSWORD=stored-password-1234\r\nURL=db://me:${PASSWORD}@db\r\n";
 const SECRET = "secrets: { env: { file: .env } }\n";
 const mounting = (keys = "") => web(`secrets: [{ source: env, target: /app/.env }], ${keys}`) + SECRET;
+const outranked = (names: string): unknown => expect.stringContaining(`the lines of ${names} have no effect`);
 
 const withCopy = (compose: string, more: Partial<Sources> = {}, local: Contents = {}) =>
   read(
@@ -57,7 +58,7 @@ test("a copy is secret whatever its name and text", () => {
 test("a variable replaces a line, and references follow", () => {
   const { file, warnings } = withCopy(web("env_file: .env"), { variables: { PASSWORD: "a$b", OTHER: "1" } });
   expect(file.services.web?.environment).toEqual({ PASSWORD: "a$b", URL: "db://me:a$b@db" });
-  expect(warnings).toEqual([]);
+  expect(warnings).toEqual([outranked("PASSWORD")]);
 });
 
 test("a replaced value in another line gives a warning, until that line is replaced too", () => {
@@ -65,17 +66,16 @@ test("a replaced value in another line gives a warning, until that line is repla
   const warnings = (variables: Sources["variables"]) =>
     withCopy(web("env_file: .env"), { storedFiles, variables }).warnings;
   expect(warnings({ PASSWORD: "new" })).toEqual([
-    expect.stringContaining("--path stacks.shop.variables.URL`"),
+    expect.stringContaining("env set URL`"),
+    outranked("PASSWORD"),
   ]);
-  expect(warnings({ PASSWORD: "new", URL: "new" })).toEqual([]);
+  expect(warnings({ PASSWORD: "new", URL: "new" })).toEqual([outranked("PASSWORD, URL")]);
 });
 
 test("a variable that a mounted copy contradicts gives a warning, until the service gets it", () => {
   const warnings = (keys: string) => withCopy(mounting(keys), { variables: { PASSWORD: "new" } }).warnings;
-  expect(warnings("")).toEqual([
-    expect.stringContaining("add `PASSWORD: ${PASSWORD}` to the `environment` of web"),
-  ]);
-  expect(warnings('environment: { PASSWORD: "${PASSWORD}" }')).toEqual([]);
+  expect(warnings("")).toEqual([expect.stringContaining("env set PASSWORD --service web`")]);
+  expect(warnings('environment: { PASSWORD: "${PASSWORD}" }')).toEqual([outranked("PASSWORD")]);
 });
 
 test("an unused copy gives a warning, and an error names the copy", () => {

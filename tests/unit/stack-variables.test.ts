@@ -54,3 +54,13 @@ test.each([
 ])("a program's variable %j is refused", (PASSWORD, reason) => {
   expect(() => variablesAsText("shop", { PASSWORD, PORT: 80 })).toThrow(`variables.PASSWORD: ${reason}`);
 });
+
+test("the program reads files that are stored by name, and the stack's `environment`", async () => {
+  const storedFiles = { "a.env": { A_URL: "A_URL=db://${KEY}", KEY: "KEY=012" }, "b.env": "B=1\n" };
+  const environment = { web: { PIN: "PIN=PIN= 012\n", EMPTY: "EMPTY=", BY_HAND: "plain" } };
+  await configure({ ...GOOD, stacks: { shop: { compose: "compose.yaml", storedFiles, environment } } });
+  expect(readConfig().stacks?.shop).toMatchObject({
+    storedFiles: { "a.env": "KEY=012\nA_URL=db://${KEY}\n", "b.env": "B=1\n" },
+    environment: { web: { PIN: "PIN= 012\n", EMPTY: "", BY_HAND: "plain" } },
+  });
+});

@@ -147,13 +147,15 @@ test.each([(text: string) => text, (text: string) => pulumi.secret(text)])(
       }),
       variables: { SIZE: "2" },
       storedFiles: { "a.env": wrap(text) },
+      environment: { web: { MAIL_KEY: wrap("hunter3") } },
     }));
     const { inputs, secrets } = world.get("shop-stack-deploy");
     const { hidden, plain } = JSON.parse(inputs.stdin as string) as Record<"hidden" | "plain", string[]>;
 
     expect([...secrets].sort()).toEqual(["connection", "stdin"]);
     expect(JSON.stringify(inputs.triggers)).toContain('"PSW":"[secret]"');
-    expect(hidden.filter(value => !plain.includes(value))).toEqual(["hunter2"]);
+    expect(hidden.filter(value => !plain.includes(value))).toEqual(["hunter2", "hunter3"]);
+    expect(JSON.stringify(inputs.triggers)).toContain('"MAIL_KEY":"[secret]"');
     expect(world.warnings).toEqual([]);
   },
 );

@@ -8,7 +8,7 @@ import { interpolate } from "../../../components/stack/compose/load/variables";
 import { report } from "../../common/print";
 import { CommandFailed, runInTerminal } from "../../common/process";
 import { prompt } from "../../common/prompt";
-import { setValue, unsetValue } from "../../values/change";
+import { entriesOf, setValue, unsetValue } from "../../values/change";
 import { Values } from "../../values/values";
 import { groupsOf } from "./groups";
 import { checkName, servicesNamed } from "./input";
@@ -117,7 +117,11 @@ function apply(start: Values, before: readonly Line[], after: readonly Line[]): 
       )
     )
       throw new CommandFailed(`a service has two lines for ${name}; delete one`);
-    values = setValue(values, line, value);
+
+    // If only the heading has changed, the other services keep their references.
+    const same = before.find(old => old.name === name && old.value === value);
+    const added = services.filter(service => !same?.services.includes(service));
+    if (!same || added.length > 0) values = setValue(values, { name, services: added }, value);
   }
 
   for (const { name, services } of before) {
@@ -126,8 +130,11 @@ function apply(start: Values, before: readonly Line[], after: readonly Line[]): 
       name,
       services: services.filter(service => !kept.some(line => line.services.includes(service))),
     };
+    const isUnusedDeleted =
+      kept.every(line => line.services.length > 0) && entriesOf(values, target).length > 0;
     if (kept.length === 0 && values.named(name).length > 0) values = unsetValue(values, { name });
-    else if (kept.length > 0 && target.services.length > 0) values = unsetValue(values, target);
+    else if (services.length > 0 ? kept.length > 0 && target.services.length > 0 : isUnusedDeleted)
+      values = unsetValue(values, target);
   }
   return values;
 }

@@ -6,11 +6,12 @@ import { table } from "../../common/table";
 import type { Source } from "../../pulumi/cli";
 import { setValue, type Target, unsetValue } from "../../values/change";
 import { withSingleDefinitions } from "../../values/layout";
-import { Values } from "../../values/values";
+import { type Entry, Values } from "../../values/values";
 import { editValues } from "./edit";
 import { groupsOf } from "./groups";
 import { checkName, readValue, targetOf } from "./input";
 import { ConfiguredStack, configuredStacks, errorLines } from "./stacks";
+import { warningsOf } from "./warnings";
 
 interface InStack {
   readonly in?: string;
@@ -19,9 +20,6 @@ interface InStack {
 interface ForServices extends InStack {
   readonly service?: readonly string[];
 }
-
-/** A shorter value may occur in another one by chance. */
-const MIN_REPEATED_LENGTH = 12;
 
 export async function list(source: Source, options: InStack & Json): Promise<void> {
   const stacks = options.in === undefined ? await configuredStacks(source) : [await stackOf(source, options)];
@@ -125,13 +123,13 @@ async function change(stack: ConfiguredStack, act: (values: Values) => Promise<V
   print(
     `${lines.join("\n")}\nCommit ${path.basename(stack.config.file)}, and release it with \`digitalocean-swarm deploy\`.\n`,
   );
-  warnOfOldValues(before, after);
+  for (const warning of warningsOf(before, after)) report(`warning: ${warning}`);
 }
 
 function* describe(before: Values, after: Values): Generator<string> {
-  const changed = after.entries.filter(
-    entry => entry.value !== undefined && before.find(entry)?.value !== entry.value,
-  );
+  const oldValue = (entry: Entry) =>
+    entry.service === undefined ? before.merged.lookUp(entry.name) : before.find(entry)?.value;
+  const changed = after.entries.filter(entry => entry.value !== undefined && oldValue(entry) !== entry.value);
   for (const { name, services, sources } of groupsOf(after, changed))
     yield `${name} has a new value for ${services.join(", ") || "no service"} (${sources.join("; ")}).`;
 
@@ -142,21 +140,7 @@ function* describe(before: Values, after: Values): Generator<string> {
       (entry.service ?? after.merged.lookUp(entry.name) === undefined),
   );
   for (const { name, services } of groupsOf(before, removed))
-    yield `${name} is removed from ${services.join(", ") || "the stack"}.`;
-}
-
-/** A password that changes in its own line, but not in a URL, would lock the application out. */
-function warnOfOldValues(before: Values, after: Values): void {
-  const replaced = before.entries.filter(entry => (after.find(entry)?.value ?? entry.value) !== entry.value);
-  for (const { name, value = "" } of groupsOf(before, replaced)) {
-    const others = new Set(
-      after.entries
-        .filter(entry => entry.name !== name && entry.value?.includes(value))
-        .map(entry => entry.name),
-    );
-    if (value.length >= MIN_REPEATED_LENGTH && others.size > 0)
-      report(
-        `warning: the old value of ${name} is still in ${[...others].join(", ")}. If they belong together, change that too`,
-      );
-  }
+    yield services.length > 0
+      ? `${name} is removed from ${services.join(", ")}.`
+      : `An unused value of ${name} is removed.`;
 }

@@ -33,7 +33,7 @@ export function servicesNamed(typed: string, { services, sources }: Values): str
 export async function targetOf(values: Values, name: string, given?: readonly string[]): Promise<Target> {
   const groups = groupsOf(
     values,
-    values.named(name).filter(({ value }) => value !== undefined),
+    values.named(name).filter(entry => entry.value !== undefined && !values.isUnused(entry)),
   );
   const isNew = values.named(name).length === 0;
   if (!given && !isNew && groups.length <= 1) return { name };
@@ -54,12 +54,13 @@ export async function targetOf(values: Values, name: string, given?: readonly st
 export async function readValue(name: string, isRaw: boolean): Promise<string> {
   const text = process.stdin.isTTY ? await askValue(name) : (await buffer(process.stdin)).toString();
   if (isRaw) return text;
-  // The command before a pipe may have failed.
-  if (text === "")
-    throw new CommandFailed("got no value, so nothing was changed. For an empty value, add --raw");
 
   // A key with several lines needs its last line break, but that of `echo` is no part of the value.
-  return text.replace(/^\ufeff/, "").replace(/^([^\r\n]*)\r?\n$/, "$1");
+  const value = text.replace(/^\ufeff/, "").replace(/^([^\r\n]*)\r?\n$/, "$1");
+  // The command before a pipe may have failed.
+  if (value === "")
+    throw new CommandFailed("got no value, so nothing was changed. For an empty value, add --raw");
+  return value;
 }
 
 async function askValue(name: string): Promise<string> {

@@ -7,7 +7,7 @@ import { TooLarge } from "./limits";
 import { Disk } from "./load/disk";
 import { overridesBeside } from "./load/files";
 import { loadSources, type Sources } from "./load/sources";
-import { type LookUp, passwordsIn, plainValues } from "./load/variables";
+import { ADD_VARIABLE, type LookUp, passwordsIn, plainValues } from "./load/variables";
 import { emptyOptionalVariables } from "./optional-variables";
 import { type ComposeFile, FILE, type Service } from "./table";
 import { type Build, buildsOf } from "./translate/builds";
@@ -25,7 +25,7 @@ import { Routes } from "./translate/routes";
 import { translate } from "./translate/service";
 import { deployedName, withoutDots, withOwnName } from "./translate/service-names";
 import { buildFor, sourceMountsOf, warnOfFrozenCode } from "./translate/source-mounts";
-import { mountedCopies, warnOfStoredFiles, warnOfUnknownServices } from "./translate/stored-copies";
+import { mountedCopies, setValue, warnOfStoredFiles, warnOfUnknownServices } from "./translate/stored-copies";
 import { Uploads } from "./translate/uploads";
 import {
   warnOfExtensions,
@@ -109,7 +109,12 @@ export function inspectCompose(sources: Sources): { compose: Compose; merged?: M
   const errors = new ErrorCollector();
   try {
     const { merged, ...compose } = read(sources, errors);
-    return { compose: { ...compose, faults: errors.all }, merged };
+    const faults = errors.all.map(error =>
+      sources.settingPrefix && error.variable
+        ? { ...error, reason: error.reason.replace(ADD_VARIABLE, setValue(error.variable, sources)) }
+        : error,
+    );
+    return { compose: { ...compose, faults }, merged };
   } catch (error) {
     if (!(error instanceof TooLarge)) throw error;
     return { compose: { ...NOTHING, faults: [{ path: "compose", reason: error.message }] } };

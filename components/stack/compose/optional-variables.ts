@@ -27,7 +27,7 @@ export function emptyOptionalVariables(tree: Tree, translation: TranslationConte
   return { ...tree, services };
 }
 
-function emptied(settings: Tree, at: string, { warn }: TranslationContext): Tree {
+function emptied(settings: Tree, at: string, { settingPrefix, warn }: TranslationContext): Tree {
   const variables = new Set<string>();
   const values = mapValues(settings, (value, key) => {
     const { variable, rest } = leadingUnset(typeof value === "string" ? value : "");
@@ -39,7 +39,7 @@ function emptied(settings: Tree, at: string, { warn }: TranslationContext): Tree
   if (first)
     warn(
       at,
-      `these variables have no value and are left empty: ${[...variables].join(", ")}. Add them to \`variables\`, or write \${${first}:-} if an empty value is intended`,
+      `these variables have no value and are left empty: ${[...variables].join(", ")}. ${settingPrefix ? "Set them with `digitalocean-swarm env set NAME`" : "Add them to `variables`"}, or write \${${first}:-} if an empty value is intended`,
     );
   return values;
 }

@@ -77,6 +77,7 @@ withPulumi(
     for (const value of ["012", "true", ""])
       expect(shell("swarm env set PIN --raw >&2; swarm env get PIN", value)).toBe(value);
     expect(shell("echo 1.10 | swarm env set TAG >&2; swarm env get TAG")).toBe("1.10");
+    expect(() => shell("echo | swarm env set KEY")).toThrow("got no value");
     expect(() => shell("swarm env unset TAG")).toThrow("needs TAG");
     expect(shell("swarm env unset NEW; cat Pulumi.prod.yaml")).not.toContain("environment:");
 
@@ -84,6 +85,26 @@ withPulumi(
     shell(`VISUAL='echo NEW=1 >>"$0"; kill -KILL $PPID; :' swarm env edit || test $? = 137
     timeout 60 sh -c 'while grep -rq first-mode tmp; do sleep 0.1; done'`);
     expect(shell("cat Pulumi.prod.yaml")).toBe(before);
+  },
+  LIMIT,
+);
+
+withPulumi.each([
+  ["together", "", 0],
+  ["one at a time, if Pulumi ignores the variable", "unset PULUMI_OPTION_SECRET", 5],
+])(
+  "several values are encrypted %s, and none is an argument",
+  (_, before, singleRuns) => {
+    oldProject();
+    const text = " a,\"b\" = 'c' ü\n\nd\n";
+    save(inStack("."), {
+      "bin/pulumi": `#!/bin/sh\n${before}\necho "$*" >>calls\nexec "${shell("command -v pulumi").trim()}" "$@"\n`,
+    });
+    shell('chmod +x bin/pulumi; PATH="$PWD/bin:$PATH"; swarm env set PIN', text);
+
+    expect(shell("swarm env get PIN; swarm env get B_URL")).toBe(`${text}db://live-key`);
+    expect(shell("cat calls").match(/^config set /gm) ?? []).toHaveLength(singleRuns);
+    expect(shell("cat calls Pulumi.prod.yaml")).not.toContain("live-key");
   },
   LIMIT,
 );

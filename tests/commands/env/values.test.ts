@@ -6,6 +6,7 @@ import { storedFilesOf, withSingleDefinitions } from "../../../commands/values/l
 import { Values } from "../../../commands/values/values";
 import { editValues } from "../../../commands/verbs/env/edit";
 import { groupsOf } from "../../../commands/verbs/env/groups";
+import { warningsOf } from "../../../commands/verbs/env/warnings";
 import { readCompose } from "../../../components/stack/compose/compose";
 import { parseEnvFile, valuesOf } from "../../../components/stack/compose/load/env-file";
 import { fromStoredByName } from "../../../components/stack/stored-by-name";
@@ -184,6 +185,69 @@ test("the stack's `environment` is masked, and a damaged file or an unknown serv
   ]);
 });
 
+test.each([
+  { command: "serve ${KEY}" },
+  { build: { context: ".", args: ["KEY"] } },
+  { pre_start: [{ command: "migrate", environment: ["KEY"] }] },
+])("a variable in %j is listed, and changes only for all its services", db => {
+  const start = stackWith(
+    { web: { environment: ["KEY"] }, db },
+    {},
+    { variables: { KEY: "old" }, builds: true },
+  );
+  expect(groupsOf(start)).toMatchObject([{ name: "KEY", services: ["db", "web"] }]);
+  expect(() => setValue(start, { ...KEY, services: ["db"] }, "new")).toThrow("also used by web");
+  expect(() => setValue(start, { ...KEY, services: ["web"] }, "new")).toThrow("also used by db");
+  expect(() => unsetValue(start, { ...KEY, services: ["web"] })).toThrow("also used by db");
+  expect(setValue(start, { ...KEY, services: ["web", "db"] }, "new").sources).toEqual({
+    ...start.sources,
+    variables: { KEY: "new" },
+  });
+});
+
+test("a replaced value does not stay in an earlier file", () => {
+  const twice = stackWith(
+    { web: { env_file: ["a.env", "app.env"] } },
+    { "a.env": "KEY=leaked", "app.env": "KEY=leaked" },
+  );
+  expect(JSON.stringify(setValue(twice, KEY, "new").sources)).not.toContain("leaked");
+});
+
+test.each(["app.env", ".env"])(
+  "the advice for a variable that the mounted %s contradicts ends the warning",
+  file => {
+    const unused = stackWith(
+      { web: { volumes: [`./${file}:/app/.env:ro`] } },
+      { [file]: "KEY=old" },
+      { variables: { KEY: "leaked" } },
+    );
+    expect(unused.compose.warnings).toEqual([expect.stringContaining("env set KEY --service web")]);
+    const { compose, sources } = setValue(unused, { ...KEY, services: ["web"] }, "new");
+    expect([compose.warnings, sources.variables]).toEqual([[], {}]);
+  },
+);
+
+test("an outranked line of a raw file ends too", () => {
+  const web = { env_file: [{ path: "app.env", format: "raw" }], command: "serve ${KEY}" };
+  const start = stackWith({ web }, { "app.env": "KEY=old" }, { variables: { KEY: "new" } });
+  expect(withSingleDefinitions(start).compose.warnings).toEqual([]);
+});
+
+test("the error for an unset variable names the command that ends it", () => {
+  const start = stackWith({ web: { command: "serve ${KEY}" } });
+  expect(start.compose.faults[0]?.reason).toContain("run `digitalocean-swarm env set KEY`");
+  expect(setValue(start, KEY, "1").compose.faults).toEqual([]);
+});
+
+test.each([
+  ["db://me:old@db", "new", "still in URL"],
+  ["db://me:${KEY}@db", "a/b", "break the URL in URL"],
+  ["db://old:${KEY}@db", "new", /^$/],
+])("with the URL %s, the password %s warns: %s", (url, value, warning) => {
+  const start = stackWith({ web: LISTED }, { "app.env": `KEY=old\nURL=${url}` });
+  expect(warningsOf(start, setValue(start, KEY, value)).join()).toMatch(warning);
+});
+
 describe("the editor", () => {
   afterEach(() => delete process.env.VISUAL);
   const edited = (script: string) => {
@@ -206,6 +270,12 @@ describe("the editor", () => {
       worker: { NEW: "1" },
     });
     expect(isLeft()).toBe(false);
+  });
+
+  test("a further service in a heading gets the values, and the references stay", async () => {
+    const values = await edited(`sed -i.bak 's/Services: web/&, worker/' "$1"`);
+    expect(deployedWith(values).worker).toMatchObject({ URL: "db://old" });
+    expect(textOf(values)).toContain("${KEY}");
   });
 
   test.each([

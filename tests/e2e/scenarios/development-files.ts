@@ -132,7 +132,7 @@ async function twoReleases(example: Example): Promise<void> {
   // CI has no .env.
   await reader.run(`rm ${root}/*/.env
     find ${root} -name index.cgi -exec sed -i 's/version 1/version 2/' {} +
-    printf set-for-production | pulumi config set --secret --path stacks.variables-vs-env-file.variables.SECRET_KEY`);
+    printf set-for-production | digitalocean-swarm env set --in variables-vs-env-file SECRET_KEY`);
   await up();
   for (const [name, [, page]] of Object.entries(APPLICATIONS)) await visit(name, "visitor", page);
   const mounted = await reader.run("digitalocean-swarm exec env-text_web base64 /app/.env");
@@ -148,7 +148,7 @@ interface Written {
   readonly compose: string;
   readonly overrides: readonly string[];
   readonly envFiles: readonly string[];
-  readonly storedFiles?: Readonly<Record<string, string>>;
+  readonly storedFiles?: Readonly<Record<string, string | Readonly<Record<string, string>>>>;
   readonly variables?: { readonly SECRET_KEY?: string };
 }
 
@@ -179,6 +179,7 @@ async function initialize({ world, reader }: Example, name: string, folder: stri
   const copySecret = (from: string, to = from) =>
     reader.run(`pulumi config get --cwd ${dir} ${key(from)} | pulumi config set --secret ${key(to)}`);
   if (stack.variables?.SECRET_KEY) await copySecret("variables.SECRET_KEY");
-  for (const file of Object.keys(storedFiles))
-    await copySecret(`storedFiles["${file}"]`, `storedFiles["${moved(file)}"]`);
+  for (const [file, copy] of Object.entries(storedFiles))
+    for (const line of typeof copy === "string" ? [""] : Object.keys(copy).map(variable => `.${variable}`))
+      await copySecret(`storedFiles["${file}"]${line}`, `storedFiles["${moved(file)}"]${line}`);
 }

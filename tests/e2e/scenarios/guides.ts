@@ -7,6 +7,7 @@ import { MANIFEST } from "../../../commands/common/package";
 import type { BackupList } from "../../../commands/verbs/volumes/backups";
 import { STATE_FORMAT } from "../../../components/last-state/format";
 import { pack } from "../../package/consumer";
+import { FIRST_PASSWORD } from "../first-example";
 import { pageOf, provideProxy } from "../https";
 import { provide } from "../images/images";
 import { blockOf, runnableIn, VALUE } from "../reader";
@@ -41,7 +42,7 @@ const STEPS: Readonly<Record<string, Step>> = {
   https: follow("https"),
   alerts: ({ reader, url }) => reader.follow("docs/alerts.md", undefined, [[VALUE, url]]),
   serviceAndJob,
-  production: follow("production"),
+  variables,
   commands: follow("commands"),
   configure: follow("configure"),
   networking: follow("networking"),
@@ -123,6 +124,12 @@ async function serviceAndJob({ reader, outside, swarm }: Tutorial): Promise<void
   assert.match(await swarm("logs invoices queue"), /sent[^]*working/);
 }
 
+/** The page's own `printenv` fails unless the container has the added value. */
+async function variables({ reader }: Tutorial): Promise<void> {
+  await reader.follow("docs/variables.md");
+  assert.equal(await reader.run("digitalocean-swarm exec web sh -c 'echo ${MAIL_KEY-removed}'"), "removed");
+}
+
 async function ownProgram({ reader }: Tutorial): Promise<void> {
   await reader.run("pulumi config rm deletionProtection && pulumi up --yes --skip-preview");
   await reader.save("index.js", blockOf("docs/program.md", "swarmFromConfig"));
@@ -169,6 +176,8 @@ async function upgrade(tutorial: Tutorial, version: string): Promise<void> {
     reader,
     'jobs: { clock: { build: ., command: date +%s, triggers: { schedule: ["* * * * *"] } } }',
   );
+  const hasStoredFile = version === "0.8.0";
+  if (hasStoredFile) await outrankPassword(tutorial);
   await reader.paste(
     "pulumi config set --path volumeBackups.schedule '*:0/2' && pulumi up && digitalocean-swarm volumes backup",
   );
@@ -186,6 +195,7 @@ async function upgrade(tutorial: Tutorial, version: string): Promise<void> {
     oldOutputs.filter(name => !newOutputs.includes(name)),
     [],
   );
+  if (hasStoredFile) await storePasswordOnce(tutorial);
   await world.eventually(240, "two heartbeats", () => {
     assert.ok(pings.filter(({ time }) => time > upgraded).length >= 2);
     return Promise.resolve();
@@ -201,4 +211,32 @@ async function upgrade(tutorial: Tutorial, version: string): Promise<void> {
   );
   await swarm(`volumes restore shop_data --yes --at ${oldBackup}`);
   await hasBooks(tutorial);
+  if (!hasStoredFile) return;
+
+  // A backup would pause the database in the middle of the recipe.
+  await reader.run("pulumi config rm --path volumeBackups.schedule");
+  await variables(tutorial);
+  await databasePassword(tutorial);
+}
+
+/** Leaves the configuration as 0.8.0's `init` does when it replaces a sample password. */
+async function outrankPassword({ reader }: Tutorial): Promise<void> {
+  await reader.run(`echo ${FIRST_PASSWORD} | pulumi config set --secret --path stacks.shop.variables.POSTGRES_PASSWORD
+    echo POSTGRES_PASSWORD=outranked | pulumi config set --secret --path 'stacks.shop.storedFiles["../db.env"]'`);
+}
+
+async function storePasswordOnce({ world, reader }: Tutorial): Promise<void> {
+  assert.match(
+    await reader.run("pulumi preview 2>&1"),
+    /lines of POSTGRES_PASSWORD have no effect.*env edit/,
+  );
+  assert.match(
+    await reader.paste("VISUAL=true digitalocean-swarm env edit"),
+    /No value in effect has changed/,
+  );
+  assert.doesNotMatch(await reader.run("pulumi config get stacks"), /outranked|variables/);
+  assert.doesNotMatch(await reader.paste("digitalocean-swarm deploy"), /no effect|POSTGRES_PASSWORD/);
+  await world.eventually(60, "the password between two backups", async () =>
+    assert.equal(await reader.run("digitalocean-swarm exec db printenv POSTGRES_PASSWORD"), FIRST_PASSWORD),
+  );
 }

@@ -7,7 +7,7 @@ import execa from "execa";
 import { ask } from "../account-api";
 import { FIRST_PASSWORD } from "../first-example";
 import { failuresDuring, pageOf } from "../https";
-import { blockOf, PASSPHRASE, runnableIn, VALUE } from "../reader";
+import { blockOf, PASSPHRASE, runnableIn } from "../reader";
 import { addToCompose, type Tutorial } from "../tutorial";
 
 const PAGE = "docs/recipes.md";
@@ -66,10 +66,11 @@ function logIn({ reader }: Tutorial, password: string, stack = "prod"): Promise<
 export async function databasePassword(tutorial: Tutorial): Promise<void> {
   const { reader } = tutorial;
   await reader.follow(PAGE, "A database password", [
-    [VALUE, PASSWORD],
+    [/Value of POSTGRES_PASSWORD: /, PASSWORD],
     [/Enter new password.*: |Enter it again: /, PASSWORD],
   ]);
-  await logIn(tutorial, "$POSTGRES_PASSWORD");
+  assert.equal(await reader.run("digitalocean-swarm exec db printenv POSTGRES_PASSWORD"), PASSWORD);
+  await logIn(tutorial, PASSWORD);
   await assert.rejects(logIn(tutorial, FIRST_PASSWORD), /password authentication failed/);
 }
 
@@ -225,7 +226,7 @@ async function namesStaging({ reader, swarm }: Tutorial): Promise<void> {
   const moveData = `  db: { volumes: ["/srv/db:/var/lib/postgresql/data"] }`;
   await reader.run(`sed -i '1a\\${moveData}' compose.staging.yaml`);
   const log = await reader.run("! pulumi up --stack staging --yes --skip-preview 2>&1");
-  assert.match(log, /PAYMENT_KEY.*`pulumi config \w+ --stack staging /);
+  assert.match(log, /PAYMENT_KEY.*`digitalocean-swarm --stack staging env set PAYMENT_KEY /);
   assert.match(log, /stack shop: error: [^]*digitalocean-swarm --stack staging volumes export/);
   assert.doesNotMatch(log, /`digitalocean-swarm [a-z]|`pulumi up`/);
 }

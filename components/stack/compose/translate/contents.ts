@@ -2,6 +2,7 @@
 import { reportMarkers } from "../error-markers";
 import { KIB } from "../limits";
 import type { Disk, Report } from "../load/disk";
+import { ADD_VARIABLE } from "../load/variables";
 import type { ComposeFile } from "../table";
 import type { Tree } from "../tree";
 import type { TranslationContext } from "./context";
@@ -66,7 +67,7 @@ export function readContents(
     const report: Report = (reason, details) => complain(`${at}.file`, reason, details);
     const bytes = file ? readFile(kind, file, disk, report) : Buffer.from(text);
     if (bytes?.length === 0 && environment)
-      complain(at, `the variable ${environment} has no value; add it to \`variables\``, {
+      complain(at, `the variable ${environment} has no value; ${ADD_VARIABLE}`, {
         kind: "unset-variable",
         variable: environment,
       });

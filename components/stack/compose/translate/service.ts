@@ -76,12 +76,13 @@ export function translate(
     env_file,
     key => translation.lookUp(key) ?? own(environment, key) ?? undefined,
   );
-  warnOfContradictions(name, fromFiles, environment, translation);
+  const ofStack = translation.disk.asSecrets(own(translation.environment, name) ?? {});
+  warnOfContradictions(name, fromFiles, { ...environment, ...ofStack }, translation);
   const translated = {
     environment: reportMarkedErrors("environment", {
       ...fromFiles,
       ...withValues(environment),
-      ...translation.disk.asSecrets(own(translation.environment, name) ?? {}),
+      ...ofStack,
     }),
     pre_start: pre_start.map(step => ({
       ...step,

@@ -17,7 +17,7 @@ const MIN_REPEATED_LENGTH = 16;
 /** Returns the advice to give a name its value. @param services - Those that do not have the name yet. */
 export function setValue(
   name: string,
-  { settingPrefix }: TranslationContext,
+  { settingPrefix }: { readonly settingPrefix?: string },
   services: readonly string[] = [],
 ): string {
   if (settingPrefix)
@@ -55,7 +55,7 @@ export function warnOfStoredFiles(
   for (const copy of stored.used) {
     const mounting = services.filter(service => mountedCopies(service, file, translation).includes(copy));
     warnOfMountedLines(copy, mounting, translation);
-    warnOfOutrankedLines(copy, translation);
+    warnOfOutrankedLines(copy, mounting, translation);
 
     if (stored.read(copy)?.includes("\ufffd"))
       translation.warn(
@@ -83,13 +83,15 @@ const isOutranked = (name: string, written: string, variables: Variables): boole
 /** A program may replace a line on purpose, as with another resource's output. */
 function warnOfOutrankedLines(
   copy: string,
+  mounting: readonly DeployedService[],
   { disk, variables, settingPrefix, warn }: TranslationContext,
 ): void {
   if (!settingPrefix || !disk.formats.has(copy)) return;
 
   const names = [...disk.storedEntries(copy)]
     .filter(([name, value]) => isOutranked(name, value, variables))
-    .map(([name]) => name);
+    .map(([name]) => name)
+    .filter(name => mounting.every(service => Object.hasOwn(service.environment, name)));
   if (names.length > 0)
     warn(
       disk.stored.settingOf(copy),
