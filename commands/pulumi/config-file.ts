@@ -19,6 +19,10 @@ export interface ConfigChange {
 /** Pulumi removes one line break from its input, which must not be the value's own. */
 export const configInput = (value: string): string => `${value}\n`;
 
+/** Pulumi takes only one of these. The first keeps the text of a number, and the second allows what looks like a secret. */
+const plainFlag = (value: string): string =>
+  /^[-+]?[\d.]+$|^(true|false)$/i.test(value) ? "--type=string" : "--plaintext";
+
 const QUICK_CHANGES = 5;
 /** `encryptTogether` itself runs Pulumi twice. */
 const MIN_TOGETHER = 3;
@@ -73,11 +77,7 @@ export class ConfigFile {
       const left = changes.filter(change => change.value !== undefined && !done.includes(change));
       if (left.length > QUICK_CHANGES) report(`Pulumi writes ${left.length} keys, one at a time.`);
       for (const { path: key, value = "", isPlain } of left)
-        await edit(
-          ["set", ...(isPlain ? ["--plaintext", "--type=string"] : ["--secret"])],
-          [key],
-          configInput(value),
-        );
+        await edit(["set", isPlain ? plainFlag(value) : "--secret"], [key], configInput(value));
 
       this.replace(withSortedSecrets(readFileSync(copy, "utf8")));
     } finally {

@@ -130,8 +130,8 @@ function* describe(before: Values, after: Values): Generator<string> {
   const oldValue = (entry: Entry) =>
     entry.service === undefined ? before.merged.lookUp(entry.name) : before.find(entry)?.value;
   const changed = after.entries.filter(entry => entry.value !== undefined && oldValue(entry) !== entry.value);
-  for (const { name, services, sources } of groupsOf(after, changed))
-    yield `${name} has a new value for ${services.join(", ") || "no service"} (${sources.join("; ")}).`;
+  for (const { name, value, services, sources } of groupsOf(after, changed))
+    yield `${name} ${value ? "has a new value" : "is now empty"} for ${services.join(", ") || "no service"} (${sources.join("; ")}).`;
 
   const removed = before.entries.filter(
     entry =>

@@ -76,7 +76,8 @@ withPulumi(
       expect(shell(`swarm env set ${target} >&2; swarm env get ${target}`, text)).toBe(text);
     for (const value of ["012", "true", ""])
       expect(shell("swarm env set PIN --raw >&2; swarm env get PIN", value)).toBe(value);
-    expect(shell("echo 1.10 | swarm env set TAG >&2; swarm env get TAG")).toBe("1.10");
+    for (const tag of ["1.10", "prod"])
+      expect(shell("swarm env set TAG >&2; swarm env get TAG", tag)).toBe(tag);
     expect(() => shell("echo | swarm env set KEY")).toThrow("got no value");
     expect(() => shell("swarm env unset TAG")).toThrow("needs TAG");
     expect(shell("swarm env unset NEW; cat Pulumi.prod.yaml")).not.toContain("environment:");

@@ -20,6 +20,7 @@ const textOf = (values: Values) => values.sources.storedFiles?.[inStack("app.env
 describe("any text survives `set`, or is refused with its cause", () => {
   const special = fc.constantFrom(
     "'",
+    "$OTHER",
     '"',
     "`",
     "$",
@@ -74,7 +75,7 @@ describe("any text survives `set`, or is refused with its cause", () => {
           ).toEqual(wanted);
         else expect(deployedWith(changed)).toEqual({ web: wanted });
       }),
-      { numRuns: 60, examples: [[""], ["a\0"], ['it\'s "$1" # \\\r\n']] },
+      { numRuns: 100, examples: [[""], ["'${OTHER} $$"], ["a\0"], ['it\'s "$1" # \\\r\n']] },
     );
   });
 });
@@ -246,6 +247,13 @@ test.each([
 ])("with the URL %s, the password %s warns: %s", (url, value, warning) => {
   const start = stackWith({ web: LISTED }, { "app.env": `KEY=old\nURL=${url}` });
   expect(warningsOf(start, setValue(start, KEY, value)).join()).toMatch(warning);
+});
+
+test("a short password under a second name is named, but no user of that name", () => {
+  const start = stackWith({ web: LISTED }, { "app.env": "KEY=sample\nCACHE_KEY=sample\nUSER=sample" });
+  expect(warningsOf(start, setValue(start, KEY, "new"))).toEqual([
+    expect.stringContaining("still in CACHE_KEY."),
+  ]);
 });
 
 describe("the editor", () => {
