@@ -61,6 +61,9 @@ describe("any text survives `set`, or is refused with its cause", () => {
           return expect(messageOf(error)).toMatch(causes);
         }
 
+        // A misspelled line would be covered by the stack's `environment`.
+        if (start.named("KEY")[0]?.source.place) expect(changed.sources.environment).toBeUndefined();
+
         const wanted = { KEY: text, OTHER: "kept" };
         if (web === MOUNTED)
           expect(
