@@ -78,7 +78,7 @@ describe("any text survives `set`, or is refused with its cause", () => {
           ).toEqual(wanted);
         else expect(deployedWith(changed)).toEqual({ web: wanted });
       }),
-      { numRuns: 100, examples: [[""], ["'${OTHER} $$"], ["a\0"], ['it\'s "$1" # \\\r\n']] },
+      { numRuns: 100, examples: [[""], ["="], ["'${OTHER} $$"], ["a\0"], ['it\'s "$1" # \\\r\n']] },
     );
   });
 });

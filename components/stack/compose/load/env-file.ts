@@ -104,7 +104,7 @@ function unescaped(text: string, quote: string): string {
 
 /** Returns a value as `parseEnvFile` reads it back exactly, on one line. */
 export function escaped(value: string): string {
-  if (/^[\w@%+=:,./-]*$/.test(value)) return value;
+  if (/^(?!=)[\w@%+=:,./-]*$/.test(value)) return value;
   if (!/['\\\r\n]/.test(value)) return `'${value}'`;
   return `"${value
     .replaceAll(/["$\\]/g, "\\$&")
