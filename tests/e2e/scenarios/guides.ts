@@ -16,11 +16,14 @@ import { addToCompose, REPOSITORY, type Tutorial, withTutorial } from "../tutori
 import {
   databasePassword,
   existingDump,
+  fullDisk,
   hasBooks,
   largerDroplet,
   leavingColleague,
+  moreReplicas,
   moveState,
   newLaptop,
+  nextMajorVersion,
   redirectWww,
   refusesOldKey,
   secondRepository,
@@ -43,6 +46,9 @@ const STEPS: Readonly<Record<string, Step>> = {
   alerts: ({ reader, url }) => reader.follow("docs/alerts.md", undefined, [[VALUE, url]]),
   serviceAndJob,
   variables,
+  logs,
+  moreReplicas,
+  fullDisk,
   commands: follow("commands"),
   configure: follow("configure"),
   networking: follow("networking"),
@@ -63,6 +69,7 @@ const STEPS: Readonly<Record<string, Step>> = {
   refusesOldKey,
   recovery: follow("recovery"),
   security: follow("security"),
+  nextMajorVersion,
   ci: follow("projects", "Run `pulumi up` from CI"),
   ownProgram,
   stillWorks,
@@ -128,6 +135,13 @@ async function serviceAndJob({ reader, outside, swarm }: Tutorial): Promise<void
 async function variables({ reader }: Tutorial): Promise<void> {
   await reader.follow("docs/variables.md");
   assert.equal(await reader.run("digitalocean-swarm exec web sh -c 'echo ${MAIL_KEY-removed}'"), "removed");
+}
+
+async function logs({ reader, swarm }: Tutorial): Promise<void> {
+  assert.equal(await reader.run("pulumi config get --path logRetention.days"), "14");
+  await reader.follow("docs/logs.md");
+  // Only the database's first task has printed this, and the tutorial's restore has replaced that task.
+  assert.match(await swarm("logs shop --since 7d"), /shop_db\..*waiting for server to start/);
 }
 
 async function ownProgram({ reader }: Tutorial): Promise<void> {

@@ -7,7 +7,7 @@ import execa from "execa";
 import { ask } from "../account-api";
 import { FIRST_PASSWORD } from "../first-example";
 import { failuresDuring, pageOf } from "../https";
-import { blockOf, PASSPHRASE, runnableIn } from "../reader";
+import { blockOf, PASSPHRASE, type Reader, runnableIn } from "../reader";
 import { addToCompose, type Tutorial } from "../tutorial";
 
 const PAGE = "docs/recipes.md";
@@ -17,6 +17,83 @@ const PAYMENT_KEY = "live-Zq7Lw2Xv9Rk4TpNe";
 export async function hasBooks({ world, swarm }: Tutorial, stack = "prod"): Promise<void> {
   await world.eventually(120, "the tutorial's table", () =>
     swarm(`exec --stack ${stack} db psql --username postgres --command 'TABLE books'`),
+  );
+}
+
+const sqlOf = (reader: Reader) => (text: string) =>
+  reader.run(
+    `digitalocean-swarm exec db psql --username postgres --no-align --tuples-only --command '${text}'`,
+  );
+
+async function webContainers(reader: Reader, status: "running" | "exited"): Promise<string[]> {
+  const filters = `--filter name=shop_web --filter status=${status}`;
+  const listed = await reader.run(`digitalocean-swarm ssh manager-0 docker ps --all --quiet ${filters}`);
+  return listed.split("\n").filter(Boolean);
+}
+
+export async function moreReplicas({ reader }: Tutorial): Promise<void> {
+  const before = await webContainers(reader, "running");
+  await addToCompose(reader, blockOf(PAGE, "replicas: 3"));
+  await reader.follow(PAGE, "More replicas");
+
+  const after = await webContainers(reader, "running");
+  assert.equal(after.length, 3);
+  assert.deepEqual(
+    after.filter(id => before.includes(id)),
+    before,
+  );
+}
+
+/** The disk is not full here. This checks what the recipe deletes, and what it keeps. */
+export async function fullDisk(tutorial: Tutorial): Promise<void> {
+  const { world, reader, site, swarm } = tutorial;
+  await swarm("exec web sh -c 'echo before-the-prune >/proc/1/fd/1'");
+  await swarm("restart web");
+  assert.notDeepEqual(await webContainers(reader, "exited"), []);
+
+  await reader.follow(PAGE, "A full disk");
+  assert.deepEqual(await webContainers(reader, "exited"), []);
+  await world.eventually(120, "the deleted container's log", async () =>
+    assert.match(await swarm("logs web --since 1h"), /before-the-prune/),
+  );
+  await hasBooks(tutorial);
+  await pageOf(site);
+}
+
+/** The lab's `postgres:18` is version 17 under another tag. So this tests the steps and the guards, but not PostgreSQL. */
+export async function nextMajorVersion({ world, reader, site, swarm }: Tutorial): Promise<void> {
+  const sql = sqlOf(reader);
+  const original = await reader.run("cat ../compose.yaml");
+  const upgraded = blockOf(PAGE, "postgres:18");
+  const changeOriginal = async (text: string) => {
+    await reader.save("../compose.yaml", original);
+    await addToCompose(reader, text);
+  };
+  const nodes = await reader.run("digitalocean-swarm ssh manager-0 docker node ls --format '{{.Hostname}}'");
+  for (const node of nodes.split("\n")) await swarm(`ssh ${node} docker tag postgres:17 postgres:18`);
+  await sql("DROP TABLE IF EXISTS versions; CREATE TABLE versions AS SELECT 17 AS major");
+
+  await addToCompose(reader, "services: { web: { deploy: { replicas: 0 } } }");
+  if (original.includes("invoices")) await addToCompose(reader, "jobs: { invoices: { profiles: [later] } }");
+  await reader.follow(PAGE, "Stop the writers, and dump");
+
+  await addToCompose(reader, upgraded);
+  await reader.follow(PAGE, "Load the dump");
+  assert.equal(await sql("TABLE versions"), "17");
+  await sql("UPDATE versions SET major = 18");
+
+  await changeOriginal(upgraded.replace(/ +deploy:[^]*(?=^volumes:)/m, ""));
+  await reader.follow(PAGE, "Start the writers");
+  assert.equal(await sql("TABLE versions"), "18");
+  assert.match(await swarm("volumes backups"), /shop_data18/);
+  await pageOf(site);
+
+  await changeOriginal(
+    "services: { db: { deploy: { labels: { digitalocean-swarm.unmount: shop_data18 } } } }",
+  );
+  await swarm("deploy --yes");
+  await world.eventually(60, "the old volume's rows", async () =>
+    assert.equal(await sql("TABLE versions"), "17"),
   );
 }
 
@@ -76,10 +153,7 @@ export async function databasePassword(tutorial: Tutorial): Promise<void> {
 
 /** The dump's table belongs to a user whom this database lacks, and replaces one with other rows. */
 export async function existingDump({ reader }: Tutorial): Promise<void> {
-  const sql = (text: string) =>
-    reader.run(
-      `digitalocean-swarm exec db psql --username postgres --no-align --tuples-only --command '${text}'`,
-    );
+  const sql = sqlOf(reader);
   await sql("CREATE ROLE former; CREATE TABLE orders AS SELECT 7 AS id; ALTER TABLE orders OWNER TO former");
   await reader.run("digitalocean-swarm exec db pg_dump --username postgres --format custom >~/old.dump");
   await sql("DROP TABLE orders; DROP ROLE former; CREATE TABLE orders AS SELECT 1 AS id");
@@ -192,7 +266,15 @@ async function inheritsNoSecret({ reader, swarm, storage, url }: Tutorial): Prom
   const stored = await reader.run(
     "pulumi stack export --stack staging --show-secrets; pulumi config --stack staging --show-secrets",
   );
-  for (const secret of [PAYMENT_KEY, FIRST_PASSWORD, PASSWORD, url, storage.forVolumes.secretAccessKey])
+  const sessionKey = await reader.run("digitalocean-swarm env get SESSION_KEY");
+  for (const secret of [
+    sessionKey,
+    PAYMENT_KEY,
+    FIRST_PASSWORD,
+    PASSWORD,
+    url,
+    storage.forVolumes.secretAccessKey,
+  ])
     assert.ok(!stored.includes(secret), secret);
 }
 
@@ -242,6 +324,11 @@ export async function leavingColleague(tutorial: Tutorial): Promise<void> {
   ]);
   await reader.follow(PAGE, "A colleague leaves");
   await refusesOldKey(tutorial);
+
+  const backups = () => reader.run("digitalocean-swarm volumes backups --json");
+  const before = await backups();
+  await reader.follow(PAGE, "Replace the other secrets");
+  assert.notEqual(await backups(), before);
 }
 
 export async function refusesOldKey(tutorial: Tutorial): Promise<void> {
