@@ -23,6 +23,9 @@ const CLEAR = [
   "; if the image is private",
   "it was built, loaded or named on this node",
   "its registry does not confirm",
+  "its node does not respond",
+  "a line of the log is too long",
+  "logRetention needs ",
 ];
 
 /** Returns the scripts that run on nodes and whose file names have this ending. */
