@@ -83,7 +83,7 @@ export function run(
       stdio: "pipe",
       signal,
       cwd,
-      env: env && { ...process.env, ...env },
+      env: { ...process.env, ...env },
     });
     const output = { stdout: [] as Buffer[], stderr: [] as Buffer[] };
     child.stdout?.on("data", (chunk: Buffer) => output.stdout.push(chunk));

@@ -73,7 +73,7 @@ export class ConfigFile {
       const removed = changes.filter(({ value }) => value === undefined).map(change => change.path);
       if (removed.length > 0) await edit(["rm-all"], removed);
 
-      const done = await this.encryptTogether(copy, changes);
+      const done = await encryptTogether({ stack: this.stack, file: copy }, changes);
       const left = changes.filter(change => change.value !== undefined && !done.includes(change));
       if (left.length > QUICK_CHANGES) report(`Pulumi writes ${left.length} keys, one at a time.`);
       for (const { path: key, value = "", isPlain } of left)
@@ -83,34 +83,6 @@ export class ConfigFile {
     } finally {
       folder.remove();
     }
-  }
-
-  /**
-   * Each run of Pulumi takes up to seconds. `set-all` reads no stdin, but takes its option from a variable, as CSV, which
-   * loses carriage returns. Returns the changes that it has made: none, unless Pulumi reads all of them back.
-   */
-  private async encryptTogether(copy: string, changes: readonly ConfigChange[]): Promise<ConfigChange[]> {
-    const secrets = changes.filter(({ value, isPlain }) => value && !isPlain && !value.includes("\r"));
-    const fields = secrets
-      .map(({ path: key, value }) => `"${`${key}=${value}`.replaceAll('"', '""')}"`)
-      .join();
-    if (secrets.length < MIN_TOGETHER || Buffer.byteLength(fields) > MAX_VARIABLE_BYTES) return [];
-
-    const before = readFileSync(copy);
-    const options = ["--config-file", copy, "--stack", this.stack, "--non-interactive"];
-    // Its error is not shown, because it may quote the values.
-    await run("pulumi", ["config", "set-all", "--path", ...options], {
-      env: { PULUMI_OPTION_SECRET: fields },
-    });
-    const { code, stdout } = await run("pulumi", ["config", "--json", "--show-secrets", ...options]);
-    const written =
-      code === 0 && !before.equals(readFileSync(copy))
-        ? JSON.stringify(parse(stdout, "`pulumi config`"))
-        : "";
-    if (secrets.every(({ value }) => written.includes(JSON.stringify(value)))) return secrets;
-
-    writeFileSync(copy, before);
-    return [];
   }
 
   private replace(text: string): void {
@@ -125,6 +97,34 @@ export class ConfigFile {
     });
     renameSync(`${file}.new`, file);
   }
+}
+
+/**
+ * Each run of Pulumi takes up to seconds. `set-all` reads no stdin, but takes its option from a variable, as CSV, which
+ * loses carriage returns. Returns the changes that it has made: none, unless Pulumi reads all of them back.
+ */
+export async function encryptTogether(
+  { stack, file, cwd }: { stack: string; file: string; cwd?: string },
+  changes: readonly ConfigChange[],
+): Promise<ConfigChange[]> {
+  const secrets = changes.filter(({ value, isPlain }) => value && !isPlain && !value.includes("\r"));
+  const fields = secrets.map(({ path: key, value }) => `"${`${key}=${value}`.replaceAll('"', '""')}"`).join();
+  if (secrets.length < MIN_TOGETHER || Buffer.byteLength(fields) > MAX_VARIABLE_BYTES) return [];
+
+  const before = readFileSync(file);
+  const options = ["--config-file", file, "--stack", stack, "--non-interactive"];
+  // Its error is not shown, because it may quote the values.
+  await run("pulumi", ["config", "set-all", "--path", ...options], {
+    cwd,
+    env: { PULUMI_OPTION_SECRET: fields },
+  });
+  const { code, stdout } = await run("pulumi", ["config", "--json", "--show-secrets", ...options], { cwd });
+  const written =
+    code === 0 && !before.equals(readFileSync(file)) ? JSON.stringify(parse(stdout, "`pulumi config`")) : "";
+  if (secrets.every(({ value }) => written.includes(JSON.stringify(value)))) return secrets;
+
+  writeFileSync(file, before);
+  return [];
 }
 
 /** Pulumi appends new keys, and fills an empty map on one line. Either would make two branches conflict. */

@@ -60,8 +60,16 @@ export function createProject(project: Project, finish: () => void): Promise<voi
       await step("pulumi", ["stack", "init", stack, "--non-interactive"]);
       say("Encrypting the secrets with Pulumi, one at a time.");
       const set = ["config", "set", "--stack", stack, "--secret", "--path"];
-      for (const [key, value] of Object.entries(project.secrets))
-        if (value) await step("pulumi", [...set, key], configInput(value));
+      const secrets = Object.entries(project.secrets).flatMap(([key, value]) =>
+        value ? { path: key, value } : [],
+      );
+      const done = await encryptTogether(
+        { stack, file: path.join(dir, `Pulumi.${stack}.yaml`), cwd: dir },
+        secrets,
+      );
+      signal.throwIfAborted();
+      for (const { path: key, value } of secrets.filter(secret => !done.includes(secret)))
+        await step("pulumi", [...set, key], configInput(value));
       finish();
     } catch (error) {
       // Without --force, Pulumi removes only a stack that has no resources.
