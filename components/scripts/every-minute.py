@@ -4,6 +4,7 @@ with 503, records which services listen, and reports to `alerts.url`."""
 import json
 import sys
 import time
+from contextlib import suppress
 
 from alerts import URL_FILE
 from shared.engine import EngineError, ask
@@ -25,7 +26,8 @@ def main(node: str) -> None:
     if has_service(ASKED_BY_LABEL):
         from nodes.temporary import remove_leftovers
 
-        remove_leftovers()
+        with suppress(EngineError):
+            remove_leftovers()
     if not ask("GET", f"/nodes/{here['NodeID']}")["ManagerStatus"].get("Leader"):
         return
     # Most runs have nothing to do, and the imports would take most of their time.

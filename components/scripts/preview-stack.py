@@ -48,7 +48,7 @@ def planned_warnings(who: str, request: Request) -> Iterator[str]:
         *outage_warnings(request, plan, swarm),
     ):
         yield warning.text
-    yield from dropped_files(swarm, plan)
+    yield from dict.fromkeys(dropped_files(swarm, plan))
 
 
 def dropped_files(swarm: Swarm, plan: Plan) -> Iterator[str]:

@@ -2,6 +2,7 @@
 
 import base64
 import re
+import threading
 from contextlib import suppress
 from typing import NoReturn
 
@@ -11,6 +12,9 @@ from shared.progress import fail, say
 # The minimum length of a secret that is masked. Shorter values, such as "1" or "on", occur in almost every
 # message.
 SHORTEST_SECRET = 4
+
+# Checks warn from several threads.
+printing = threading.RLock()
 
 
 class Console:
@@ -38,7 +42,7 @@ class Console:
     def say(self, text: str) -> None:
         """Prints a progress message. If `pulumi up` was interrupted, the message is dropped and the
         deployment continues."""
-        with suppress(BrokenPipeError):
+        with printing, suppress(BrokenPipeError):
             say(self.who, self.mask(text))
 
     def warn(self, text: str) -> None:

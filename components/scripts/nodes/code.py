@@ -6,7 +6,8 @@ import zipfile
 from importlib import import_module
 from typing import Any
 
-IMPORT = re.compile(r"^from ((?:checks|client|deploy|files|model|nodes|shared)\b[\w.]*) import", re.MULTILINE)
+PACKAGES = "alerts|backups|checks|client|data|deploy|files|images|jobs|model|nodes|release|shared"
+IMPORT = re.compile(rf"^from ((?:{PACKAGES})\b[\w.]*) import", re.MULTILINE)
 
 
 def zip_of(*modules: str) -> bytes:

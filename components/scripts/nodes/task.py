@@ -54,11 +54,12 @@ def messages_from(
     node_id: str, module: str, question: str, seconds: float, start_seconds: float = START_SECONDS
 ) -> Generator[str, None, None]:
     """Yields messages until it is closed, or raises NodeError. seconds: the time limit of the function."""
+    task = NodeTask(node_id, seconds, start_seconds)
     try:
         try:
-            yield from NodeTask(node_id, seconds, start_seconds).run(HOST_IMAGE, module, question)
+            yield from task.run(HOST_IMAGE, module, question)
         except RejectedError:
-            yield from NodeTask(node_id, seconds, start_seconds).run(PUBLIC_IMAGE, module, question)
+            yield from task.run(PUBLIC_IMAGE, module, question)
     except (EngineError, OSError) as error:
         raise NodeError(str(error)) from error
 
@@ -129,8 +130,10 @@ class NodeTask:
 
     def check_task(self, noise: str) -> None:
         task = self.poll()
+        if not task:
+            raise NodeError("its task was removed")
         # The answer of a completed task may still be on its way.
-        if task and task.has_exited and (task.has_failed or time.time() - task.state_since > START_SECONDS):
+        if task.has_exited and (task.has_failed or time.time() - task.state_since > START_SECONDS):
             raise NodeError(f"it gave no answer ({noise or printable(task.error[:200]) or 'status 0'})")
 
     def check_time(self) -> None:

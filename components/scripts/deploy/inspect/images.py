@@ -90,7 +90,8 @@ def parse_config(config: Json) -> ImageConfig:
         sorted(config.get("Volumes") or {}),
         has_health_check=defines_health_check(config),
         durations={key: value for key, value in check.items() if isinstance(value, int)},
-        environment=config.get("Env") or [],
+        # Other variables may be secret, and another node answers through a log.
+        environment=[entry for entry in config.get("Env") or [] if entry.startswith("PGDATA=")],
         working_dir=config.get("WorkingDir") or "",
         user=config.get("User") or "",
     )

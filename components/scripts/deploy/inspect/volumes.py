@@ -42,7 +42,7 @@ def search_volumes(
         having = {node_id: volumes[name] for node_id, volumes in known.items() if name in volumes}
         if name not in remote and len(known) < len(answers):
             return probe_for_volume(who, request, swarm, name)
-        if name in remote or (having and all(having.values())):
+        if name in remote or (len(having) > 1 and all(having.values())):
             return VolumeSearch(is_remote=True)
         return VolumeSearch(frozenset(having), frozenset({node.id for node in swarm.nodes} - known.keys()))
 
