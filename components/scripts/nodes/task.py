@@ -147,6 +147,7 @@ class NodeTask:
             "Labels": own_label(),
             "Command": ["/bin/sh", "-c", 'exec chroot /host /bin/sh -c "$0" "$@" </code', ON_HOST],
             "Args": [image, str(self.seconds), PROGRAM, question],
+            "Env": ["PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"],
             "Init": False,
             "StopSignal": "SIGKILL",
             "CapabilityAdd": ["CAP_SYS_PTRACE"],

@@ -61,10 +61,11 @@ def with_images_of_nodes(
 ) -> Mapping[str, ImageConfig]:
     """Asks the nodes that may run an image of which this manager could not read the config."""
     unread: dict[str, set[str]] = {}
-    for template in (spec.template for spec in specs if images[spec.template.image].error):
-        for node in swarm.fitting(template.constraints):
+    for spec in (spec for spec in specs if images[spec.template.image].error):
+        # No node has the label of a new volume yet.
+        for node in swarm.fitting(spec.own_constraints):
             if node.takes_tasks and node.id != local_node_id():
-                unread.setdefault(node.id, set()).add(template.image)
+                unread.setdefault(node.id, set()).add(spec.template.image)
 
     found = dict(images)
     calls = {node_id: partial(local_configs, sorted(names)) for node_id, names in unread.items()}
