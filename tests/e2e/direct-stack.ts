@@ -8,11 +8,12 @@ import { ssh, type SshResult } from "../../lab/ssh";
 import { type Contents, save } from "../compose/folder";
 import { stackInput } from "../stack-input";
 import { containerOf, containersOf, inContainer } from "./data";
+import { must } from "./faults/fault";
 import { say } from "./make-world";
 import type { Scenario } from "./scenario";
 import { managers, workers } from "./scenarios/configs";
 import { SelectionPassed } from "./selection";
-import type { World } from "./world";
+import type { OutputNode, World } from "./world";
 
 /** Enough for a deployment and its rollback. */
 const LONGEST_SECONDS = 900;
@@ -22,6 +23,7 @@ export const THREE_NODES = { managers: managers(1), workers: workers(2) };
 
 /** The content of a compose file, or its path. */
 type File = object | string;
+type Cases = Readonly<Record<string, (stack: DirectStack) => Promise<void>>>;
 
 /**
  * @param args - Replaces some values of the script's input.
@@ -43,12 +45,44 @@ export class DirectStack {
   public constructor(
     public readonly world: World,
     public readonly name: string,
+    /** The node to which all its services are tied, if any. */
+    public readonly tiedTo?: string,
   ) {}
+
+  /** The node of its containers, if they are tied to one, or the cluster has no other. */
+  public get node(): OutputNode {
+    return this.world.node(this.tiedTo ?? "manager-0");
+  }
+
+  /** Runs a script as root on that node, and returns its output. */
+  public onHost(script: string): Promise<string> {
+    return must(this.world, this.node, script);
+  }
+
+  /** Returns a compose file with the constraint for `tiedTo`. */
+  public placed(file: object): object {
+    if (!this.tiedTo) return file;
+    const copy = structuredClone(file) as { services: Record<string, { deploy?: object }> };
+    const placement = { constraints: [`node.labels.digitalocean-swarm.node == ${this.tiedTo}`] };
+    for (const service of Object.values(copy.services)) service.deploy = { placement, ...service.deploy };
+    return copy;
+  }
 
   /** Saves a compose file beside other files in the stack's folder, and returns its path. */
   public save(file: object, beside: Contents = {}): string {
     const folder = path.join(this.world.dir, "stacks", this.name);
-    return path.join(save(folder, { ...beside, "compose.yaml": JSON.stringify(file) }), "compose.yaml");
+    return path.join(
+      save(folder, { ...beside, "compose.yaml": JSON.stringify(this.placed(file)) }),
+      "compose.yaml",
+    );
+  }
+
+  /** Runs a deployment that may end either way. */
+  public async attempt(file: File, args?: object): Promise<SshResult> {
+    const placed = typeof file === "string" ? file : this.placed(file);
+    const result = await deployDirectly(this.world, this.name, placed, args);
+    this.world.report(result.stderr);
+    return result;
   }
 
   /** Runs a deployment that must succeed, and returns its log. */
@@ -124,8 +158,7 @@ export class DirectStack {
   }
 
   private async run(status: number, file: File, args?: object): Promise<string> {
-    const { code, stderr } = await deployDirectly(this.world, this.name, file, args);
-    this.world.report(stderr);
+    const { code, stderr } = await this.attempt(file, args);
     assert.equal(code, status, `${this.name} exited with ${code}:\n${stderr}`);
     return stderr;
   }
@@ -147,11 +180,7 @@ export function onThreeNodes(name: string, run: Scenario["run"]): Scenario {
  * Runs independent cases, each on a stack that is named by its key, and reports all that fail.
  * @param continues - Whether a later call has the second halves of these cases.
  */
-export async function sideBySide(
-  world: World,
-  cases: Readonly<Record<string, (stack: DirectStack) => Promise<void>>>,
-  { continues = false } = {},
-): Promise<void> {
+export async function sideBySide(world: World, cases: Cases, { continues = false } = {}): Promise<void> {
   const { selection } = world;
   const selected = selection.cases(cases);
   const failures = await eachOf(selected, AT_A_TIME, async ([name, run]) => {
@@ -167,6 +196,16 @@ export async function sideBySide(
   });
   assert.deepEqual(failures.flat(), [], `these cases fail: ${failures.flat().join(", ")}`);
   if (selection.options.case && selected.length > 0 && !continues) throw new SelectionPassed();
+}
+
+/** Returns cases of one droplet with their services on the first worker. Their names begin with `worker-`. */
+export function onWorker(cases: Cases): Cases {
+  return Object.fromEntries(
+    Object.entries(cases).map(([key, run]) => [
+      `worker-${key}`,
+      ({ world, name }: DirectStack) => run(new DirectStack(world, name, "worker-0")),
+    ]),
+  );
 }
 
 /** Returns the first group of a pattern in a log: the part of some advice that a user copies. */

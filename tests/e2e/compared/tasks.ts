@@ -1,9 +1,9 @@
-/** A new task must do what the old one did. `place` is the part of a service that chooses its node. */
+/** A new task must do what the old one did. */
 import * as assert from "node:assert/strict";
 
 import { command } from "../data";
-import { deployDirectly, type DirectStack } from "../direct-stack";
-import { FOREVER, onNode, shell } from "../workloads";
+import type { DirectStack } from "../direct-stack";
+import { FOREVER, shell } from "../workloads";
 import { assertStatus, limit, routed, serving } from "./app";
 
 /** Nothing in the file says that `a` passes some requests to `b`. */
@@ -40,14 +40,6 @@ export async function checkedBackend(stack: DirectStack): Promise<void> {
   await stack.deploy(backend(stack, FOREVER, { healthcheck: { test: "true" } }));
 }
 
-export async function backendOnWorker(stack: DirectStack): Promise<void> {
-  await stack.deploy(backend(stack, serving(200), onNode("worker-0")));
-  assert.match(
-    await stack.deploy(backend(stack, FOREVER, onNode("worker-0"))),
-    /note: only "running" could be checked for \S+_b \(its ports on worker-0 cannot be seen\)/,
-  );
-}
-
 export async function wrongAddress(stack: DirectStack): Promise<void> {
   // `$HOSTNAME` has an address in each network, and their order is not fixed. httpd takes no name.
   const file = (end: string, more: object = {}) => {
@@ -57,7 +49,7 @@ export async function wrongAddress(stack: DirectStack): Promise<void> {
   };
   const outcomes = [];
   for (const end of ["head", "tail"]) {
-    const { code, stderr } = await deployDirectly(stack.world, stack.name, file(end));
+    const { code, stderr } = await stack.attempt(file(end));
     assert.match(stderr, /listens only on [\d.]+:8000[^]*`HOSTNAME: 0.0.0.0`/);
     assert.doesNotMatch(stderr, /timeoutSeconds/);
     outcomes.push(code);
@@ -68,10 +60,10 @@ export async function wrongAddress(stack: DirectStack): Promise<void> {
 }
 
 /** `b` starts for as long as the first task of `a` lives, which excuses that task's exit. */
-export async function lateCrash(stack: DirectStack, place: object = {}): Promise<void> {
+export async function lateCrash(stack: DirectStack): Promise<void> {
   const file = (V: number) => ({
     services: {
-      a: shell(`sleep 8; [ ${V} = 1 ] && ${FOREVER}`, { restart: "always", ...place }),
+      a: shell(`sleep 8; [ ${V} = 1 ] && ${FOREVER}`, { restart: "always" }),
       b: shell(`sleep 14; touch /ready; ${FOREVER}`, {
         environment: { V },
         healthcheck: { test: "test -e /ready", start_period: "10m" },
@@ -118,9 +110,7 @@ export async function laterFailures(stack: DirectStack, env: NodeJS.ProcessEnv):
       c: shell(FOREVER, { mem_limit: "16m" }),
     },
   });
-  await world.onControl(
-    `docker exec $(docker ps --quiet --filter name=${name}_a.2) sh -c 'echo 500 >/status'`,
-  );
+  await stack.onHost(`docker exec $(docker ps --quiet --filter name=${name}_a.2) sh -c 'echo 500 >/status'`);
   await stack.exec("b", "killall httpd");
   await stack.exec("c", "tail /dev/zero || true");
 

@@ -1,13 +1,13 @@
-/** A URL that worked before a release must work after it. `place` is the part of a service that chooses its node. */
+/** A URL that worked before a release must work after it. */
 import * as assert from "node:assert/strict";
 
 import { deployDirectly, type DirectStack } from "../direct-stack";
 import { onNode, shell } from "../workloads";
 import { assertStatus, forwardingTo, limit, READY, routed, serving, servingFrom } from "./app";
 
-export async function serverError(stack: DirectStack, place: object = {}): Promise<void> {
+export async function serverError(stack: DirectStack): Promise<void> {
   const file = (script: string, more: object = {}) => ({
-    services: { a: shell(script, { ...routed(stack), ...place, ...more }) },
+    services: { a: shell(script, { ...routed(stack), ...more }) },
   });
   await stack.deploy(file(serving(200)));
 

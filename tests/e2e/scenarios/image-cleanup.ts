@@ -83,6 +83,6 @@ async function imagesAfter(world: World, days: number): Promise<string[]> {
   return listed
     .split("\n")
     .map(name => name.replace(/.*\//, ""))
-    .filter(name => name !== "registry:3")
+    .filter(name => !["registry:3", "digitalocean-swarm-host:1"].includes(name))
     .sort();
 }

@@ -80,19 +80,12 @@ export const LIKE_COMPOSE: readonly Scenario[] = [
         assert.match((await world.lab.exec(hostname, ["docker", "inspect", id])).stdout, /"label=disable"/);
         await stack.refuses(web({ tmpfs: "/t:exec" }), /`exec` needs Docker 27, and a node has 26/);
       },
-      async "check-on-manager"(stack) {
-        const log = await stack.fails(failingCheck("manager-0"));
-        assert.match(
-          log,
-          /health check runs `curl -f http:..localhost.`, which exits with 127:\n.*curl: not found/,
-        );
-      },
-      async "check-on-worker"(stack) {
-        const log = await stack.fails(failingCheck("worker-0"));
-        assert.match(
-          log,
-          /health check runs `curl -f http:..localhost.`. Check that the image has this program/,
-        );
+      async check(stack) {
+        for (const node of ["manager-0", "worker-0"])
+          assert.match(
+            await stack.fails(failingCheck(node)),
+            /health check runs `curl -f http:..localhost.`, which exits with 127:\n.*curl: not found/,
+          );
       },
     }),
   ),

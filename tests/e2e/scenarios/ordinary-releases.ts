@@ -11,9 +11,9 @@ import * as ready from "../compared/readiness";
 import { hangingReleases, layouts, pushLayoutImages } from "../compared/rollbacks";
 import * as tasks from "../compared/tasks";
 import * as urls from "../compared/urls";
-import { deployDirectly, type DirectStack, sideBySide } from "../direct-stack";
+import { type DirectStack, onWorker, sideBySide } from "../direct-stack";
 import { provideProxy, PROXY } from "../https";
-import { awaiting } from "../images/images";
+import { awaiting, loadImage } from "../images/images";
 import { DOMAIN, upload } from "../ingress/app";
 import { buildGallery, Gallery } from "../ordinary/gallery";
 import { Outside } from "../outside";
@@ -106,6 +106,22 @@ export async function comparedReleases(world: World, outside: Outside): Promise<
     later: async stack => tasks.laterFailures(stack, await outside.visitorEnvironment()),
   });
 }
+
+/** The cases that depend on what a container's node can see. They need a cluster with an ingress. */
+export const RELEASES_ON_WORKER = onWorker({
+  error: urls.serverError,
+  silent: tasks.silentBackend,
+  address: tasks.wrongAddress,
+  crash: tasks.lateCrash,
+  unhealthy: causes.cleanExitAfterHealthCheck,
+  memory: causes.lackOfMemory,
+  signals: ignoredSignal,
+  undone: commandRollsBack,
+  init: async stack => {
+    await loadImage(stack.world, "postgres", "17", [stack.node]);
+    await failureDuringInit(stack);
+  },
+});
 
 async function runAndRemove(world: World, cases: Parameters<typeof sideBySide>[1]): Promise<void> {
   await sideBySide(world, cases);
@@ -204,6 +220,8 @@ function seeded(stack: DirectStack, scriptSeconds: number, intervalSeconds: numb
       environment: { POSTGRES_PASSWORD: "a-long-password" },
       volumes: ["rows:/var/lib/postgresql/data", "./seed.sql:/docker-entrypoint-initdb.d/seed.sql:ro"],
       healthcheck: { test: "pg_isready -U postgres", interval: `${intervalSeconds}s`, retries: 30 },
+      // Without IPVS, only the manager has virtual IPs.
+      deploy: stack.tiedTo ? { endpoint_mode: "dnsrr" } : {},
     },
     migrate: {
       image: "postgres:17",
@@ -227,8 +245,7 @@ async function quickInit(stack: DirectStack): Promise<void> {
 
 async function slowInit(stack: DirectStack): Promise<void> {
   const file = seeded(stack, 25, 10);
-  const { code, stderr } = await deployDirectly(stack.world, stack.name, file);
-  stack.world.report(stderr);
+  const { code } = await stack.attempt(file);
   if (code !== 0) await stack.deploy(file);
   await hasBothTables(stack);
 }

@@ -3,8 +3,6 @@ import * as assert from "node:assert/strict";
 
 import { ask } from "../account-api";
 import { AppStack, sleeper } from "../app-stack";
-import { backendOnWorker, lateCrash } from "../compared/tasks";
-import { serverError } from "../compared/urls";
 import { type DirectStack, sideBySide } from "../direct-stack";
 import { failuresDuring, labAuthority, pageOf, provideProxy, PROXY } from "../https";
 import { awaiting } from "../images/images";
@@ -16,6 +14,7 @@ import { ofItsOwnCluster, type Scenario } from "../scenario";
 import { FOREVER, onNode, shell } from "../workloads";
 import type { World } from "../world";
 import { managers, workers } from "./configs";
+import { RELEASES_ON_WORKER } from "./ordinary-releases";
 
 /** The registry's images of an application. /version has the number of the build. */
 class Images {
@@ -64,11 +63,7 @@ export const RELEASE_VISITORS: Scenario = ofItsOwnCluster(
       tags: stack => tags(stack, images),
       room,
     });
-    await sideBySide(world, {
-      error: stack => serverError(stack, onNode("worker-0")),
-      silent: backendOnWorker,
-      crash: stack => lateCrash(stack, onNode("worker-0")),
-    });
+    await sideBySide(world, RELEASES_ON_WORKER);
     await sideBySide(world, { site: stack => outages(stack, images) });
     await removeDroplets(world, ["registry"]);
     await world.destroy();

@@ -44,7 +44,7 @@ export const VOLUME_RULES: readonly Scenario[] = [
           const log = await stack.deploy({
             services: { app: sleeper({ image: "local:1", ...onNode("worker-0") }) },
           });
-          assert.match(log, /warning: could not check whether local:1 has a VOLUME/);
+          assert.match(log, /its image has a volume at \/data/);
           await stack.container("app");
         },
       });

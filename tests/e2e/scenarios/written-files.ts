@@ -2,17 +2,42 @@
 import * as assert from "node:assert/strict";
 
 import { command } from "../data";
-import { DirectStack, sideBySide } from "../direct-stack";
+import { DirectStack, onWorker, sideBySide } from "../direct-stack";
 import { say } from "../make-world";
 import type { Scenario } from "../scenario";
 import type { World } from "../world";
 import * as copies from "../written/copies";
 import { buildNotes, Notes } from "../written/notes";
 import * as owners from "../written/owners";
+import * as worker from "../written/worker";
 import { managers, workers } from "./configs";
 
 /** The deployment then needs sudo to read Docker's folders. */
 const ONE_DROPLET = { managers: managers(1), workers: {}, ssh: { user: "deploy" } };
+const WITH_WORKER = { ...ONE_DROPLET, workers: workers(1) };
+
+export const ON_ANY_NODE = {
+  advice: copies.followedAdvice,
+  failed: copies.failedRelease,
+  beside: copies.databaseBesideCode,
+  late: copies.lateVolume,
+  nothing: copies.nothingToCover,
+  image: copies.volumeOverImage,
+  inner: copies.imageVolumeInVolume,
+  stopped: copies.stoppedService,
+  replicas: copies.twoReplicas,
+  unpaused: copies.replicasWithoutPause,
+  uploads: copies.uploadsPutBack,
+  database: copies.databasePutBack,
+  anonymous: copies.anonymousVolume,
+  forced: copies.forcedRestart,
+  outgoing: copies.outgoingContainers,
+  unwritable: owners.unwritableUploads,
+  imported: owners.importedUploads,
+  named: owners.userOfImage,
+  bare: owners.imageWithoutShell,
+  key: owners.unreadableKey,
+};
 
 export const WRITTEN_FILES: readonly Scenario[] = [
   {
@@ -20,22 +45,7 @@ export const WRITTEN_FILES: readonly Scenario[] = [
     async run(world) {
       await world.ensure(ONE_DROPLET);
       await buildNotes(world);
-      await sideBySide(world, {
-        advice: copies.followedAdvice,
-        failed: copies.failedRelease,
-        beside: copies.databaseBesideCode,
-        late: copies.lateVolume,
-        inner: copies.imageVolumeInVolume,
-        stopped: copies.stoppedService,
-        replicas: copies.twoReplicas,
-        anonymous: copies.anonymousVolume,
-        outgoing: copies.outgoingContainers,
-        unwritable: owners.unwritableUploads,
-        imported: owners.importedUploads,
-        named: owners.userOfImage,
-        bare: owners.imageWithoutShell,
-        key: owners.unreadableKey,
-      });
+      await sideBySide(world, ON_ANY_NODE);
       assert.doesNotMatch(await command(world, "status"), /files can be lost/);
       await world.onControl("docker service ls --quiet | xargs docker service rm");
     },
@@ -46,23 +56,38 @@ export const WRITTEN_FILES: readonly Scenario[] = [
       await world.ensure(ONE_DROPLET);
       await buildNotes(world);
       await manyFiles(world);
-      await copies.killedUp(world);
-      await copies.killedScript(world);
+      await sideBySide(world, { shop: copies.killedUp });
+      await sideBySide(world, { killed: copies.killedScript });
     },
   },
   {
-    name: "files: with a worker, the files are copied or the deployment stops first",
+    name: "files: with a worker, its containers are guarded like those of one droplet",
     async run(world) {
-      await world.ensure({ ...ONE_DROPLET, workers: workers(1) });
+      await world.ensure(WITH_WORKER);
       await buildNotes(world);
-      await sideBySide(world, {
-        folder: copies.onWorker,
-        file: stack => copies.onWorker(stack, "/app/db"),
-        placed: copies.besideItsContainer,
-        nothing: copies.nothingToCover,
-        uploads: owners.unwritableUploads,
-        user: owners.userOfImage,
+      await sideBySide(world, { ...onWorker(ON_ANY_NODE), placed: copies.besideItsContainer });
+      await copies.assertNothingTemporary(world);
+      await world.onControl("docker service ls --quiet | xargs docker service rm");
+    },
+  },
+  {
+    name: "files: a worker that cannot answer, is updated or joins a new swarm loses nothing",
+    async run(world) {
+      await world.ensure(WITH_WORKER);
+      await buildNotes(world);
+      const cases = onWorker({
+        killed: copies.killedUp,
+        abandoned: copies.abandonedCopy,
+        pruned: worker.withoutHostImage,
+        paused: worker.paused,
+        python: worker.withoutPython,
+        malformed: worker.malformedAnswer,
+        off: worker.poweredOff,
+        silent: stack => worker.silentServer(stack, WITH_WORKER),
+        updated: stack => worker.updatedAndMoved(stack, WITH_WORKER),
       });
+      // Each case affects the whole node.
+      for (const [name, run] of Object.entries(cases)) await sideBySide(world, { [name]: run });
     },
   },
 ];

@@ -1,9 +1,10 @@
 /** Cases in which a service has files in its container, and then gets a volume or loses that container. */
 import * as assert from "node:assert/strict";
 
+import { quote } from "../../../components/common/quote";
 import { AppStack, sleeper } from "../app-stack";
 import { command, on } from "../data";
-import { advised, deployDirectly, DirectStack } from "../direct-stack";
+import { advised, DirectStack } from "../direct-stack";
 import type { World } from "../world";
 import { Notes, paste } from "./notes";
 
@@ -11,11 +12,24 @@ const BROKEN = { command: "missing.py" };
 const PICTURE = "printf '\\211PNG\\r\\n'";
 const LOST_FILES = /no named volume protects|did not get/;
 
-const server = (more: object = {}) => ({
+export const server = (more: object = {}) => ({
   services: { web: sleeper({ restart: "always", ...more }) },
   volumes: { notes: null },
 });
-const MOUNT = { volumes: ["notes:/notes"] };
+export const MOUNT = { volumes: ["notes:/notes"] };
+
+const ASKING = "--quiet --filter name=digitalocean-swarm-ask-";
+
+export const upload = (stack: DirectStack, name: string) =>
+  stack.execInAll("web", `mkdir -p /notes/2027; ${PICTURE} >/notes/2027/${name}`);
+
+/** Lists the archive of the first download command in a log. */
+export const savedFiles = ({ world }: DirectStack, log: string) =>
+  paste(world, `${advised(log, /`(digitalocean-swarm ssh [^`]*) >\S+`/)} | tar -t`);
+
+export async function assertNothingTemporary(world: World): Promise<void> {
+  assert.equal(await world.onControl(`docker service ls ${ASKING} && docker config ls ${ASKING}`), "");
+}
 
 async function twoMoreReleases(notes: Notes): Promise<void> {
   for (let i = 0; i < 2; i++) {
@@ -61,48 +75,76 @@ export async function databaseBesideCode(stack: DirectStack): Promise<void> {
 }
 
 /** Runs `act` once a copy has written a part of its files. The copy goes on afterwards. */
-async function duringCopy(world: World, start: () => Promise<unknown>, act: () => unknown) {
+async function duringCopy(stack: DirectStack, start: () => Promise<unknown>, act: () => unknown) {
   const tar = `#!/bin/sh
     case "$*" in *_incoming*) ;; *) exec /usr/bin/tar "$@" ;; esac
-    { dd bs=512 count=8 iflag=fullblock status=none; touch /run/copying
+    { dd bs=512 count=8 iflag=fullblock status=none; echo $$ >/run/copying
       timeout 600 sh -c 'while [ -e /run/copying ]; do sleep 0.2; done'; cat; } | /usr/bin/tar "$@"`;
-  await world.onControl("sudo tee /usr/local/bin/tar && sudo chmod +x /usr/local/bin/tar", tar);
+  await stack.onHost(`echo ${quote(tar)} >/usr/local/bin/tar && chmod +x /usr/local/bin/tar`);
   const interrupt = async () => {
-    await world.eventually(300, "the copy to begin", () => world.onControl("test -e /run/copying"));
+    await stack.world.eventually(300, "the copy to begin", () => stack.onHost("test -e /run/copying"));
     await act();
   };
   await Promise.all([start(), interrupt()]).finally(() =>
-    world.onControl("sudo rm -f /usr/local/bin/tar /run/copying"),
+    stack.onHost("rm -f /usr/local/bin/tar /run/copying"),
   );
 }
 
-export async function killedUp(world: World): Promise<void> {
+export async function killedUp({ world, tiedTo }: DirectStack): Promise<void> {
   const app = new AppStack(world);
-  const notes = new Notes(new DirectStack(world, "shop"));
-  notes.follow((await app.up(notes.next())).log);
+  const stack = new DirectStack(world, "shop", tiedTo);
+  // Each node has a volume of its own.
+  const notes = new Notes(stack, `/app/${stack.node.name}/notes`);
+  const next = () => stack.placed(notes.next());
+  await app.up(next());
   await notes.write();
+  const { log } = await app.driver.preview(app.config(next()));
+  assert.match(log, /this release drops files: shop_web has a database/);
+  notes.follow(log);
 
   const kill = new AbortController();
   await duringCopy(
-    world,
-    () => app.upFails(notes.next(), {}, { kill: kill.signal }),
+    stack,
+    () => app.upFails(next(), {}, { kill: kill.signal }),
     () => kill.abort(),
   );
   await app.driver.cancel();
   for (let i = 0; i < 2; i++) {
-    assert.doesNotMatch((await app.up(notes.next())).log, LOST_FILES);
+    assert.doesNotMatch((await app.up(next())).log, LOST_FILES);
+    await assertNothingTemporary(world);
     await notes.write();
   }
+  await app.destroy();
+}
+
+/** The script dies on the manager, and its copy on a worker is still running when the next one begins. */
+export async function abandonedCopy(stack: DirectStack): Promise<void> {
+  const { world } = stack;
+  const notes = await warnedAndWritten(new Notes(stack));
+  await duringCopy(
+    stack,
+    () => stack.attempt(notes.next()),
+    async () => {
+      const labels = await world.onControl(
+        `docker service ls ${ASKING} | xargs docker service inspect --format '{{.Spec.Labels}}'`,
+      );
+      await world.onControl(`kill -KILL ${advised(labels, / (\d+)\]/)}`);
+      await stack.onHost("rm /usr/local/bin/tar");
+      assert.doesNotMatch(await stack.deploy(notes.next()), LOST_FILES);
+    },
+  );
+  await assertNothingTemporary(world);
+  await notes.write();
 }
 
 /** The script dies too, as in a power cut. */
-export async function killedScript(world: World): Promise<void> {
-  const stack = new DirectStack(world, "killed");
+export async function killedScript(stack: DirectStack): Promise<void> {
+  const { world } = stack;
   const notes = await warnedAndWritten(new Notes(stack));
   await duringCopy(
-    world,
-    () => deployDirectly(world, stack.name, notes.next()),
-    () => world.onControl("sudo pkill -KILL -f '[d]eploy-stack.py killed|[f]iles.root|[_]incoming'"),
+    stack,
+    () => stack.attempt(notes.next()),
+    () => stack.onHost("kill -KILL $(ps -o pid= --sid $(ps -o sid= $(cat /run/copying)))"),
   );
   await world.onControl("sudo systemctl restart docker");
   await world.eventually(120, "the swarm", () => world.onControl("docker node ls | grep Ready"));
@@ -127,7 +169,7 @@ export async function lateVolume(stack: DirectStack): Promise<void> {
 
 /** As with postgres:17 and a volume at /var/lib/postgresql. */
 export async function imageVolumeInVolume(stack: DirectStack): Promise<void> {
-  await stack.world.onControl(
+  await stack.onHost(
     "docker create --name inner lab/workload:1 && docker commit --change 'VOLUME /outer/notes' inner inner:1",
   );
   const file = (...volumes: string[]) => ({
@@ -143,7 +185,7 @@ export async function imageVolumeInVolume(stack: DirectStack): Promise<void> {
 export async function stoppedService(stack: DirectStack): Promise<void> {
   await stack.deploy(server({ deploy: { restart_policy: { condition: "none" } } }));
   await stack.exec("web", "mkdir /notes; echo mine >/notes/1");
-  await stack.world.onControl(`docker kill ${(await stack.container("web")).id}`);
+  await stack.onHost(`docker kill ${(await stack.container("web")).id}`);
   await stack.deploy(server(MOUNT));
   assert.equal(await stack.exec("web", "cat /notes/1"), "mine");
 }
@@ -169,33 +211,87 @@ export async function anonymousVolume(stack: DirectStack): Promise<void> {
   assert.equal(await stack.exec("web", "cat /notes/1"), "mine");
 }
 
-export async function outgoingContainers(stack: DirectStack): Promise<void> {
-  const upload = (name: string) => stack.exec("web", `mkdir -p /srv/a/2027; ${PICTURE} >/srv/a/2027/${name}`);
-  const saved = (log: string) =>
-    paste(stack.world, `${advised(log, /`(digitalocean-swarm ssh .*) >\S+`/)} | tar -t`);
+export async function forcedRestart(stack: DirectStack): Promise<void> {
   await stack.deploy(server());
-  await upload("first");
-  const log = await stack.deploy(server({ environment: { RELEASE: 2 } }));
-  assert.match(log, /a stopped container .* what look like uploads .* 4 more times/);
-  assert.match(await saved(log), /^a\/2027\/first$/m);
-
-  await upload("second");
-  assert.match(await saved(await stack.deploy({ services: { renamed: sleeper() } })), /^a\/2027\/second$/m);
+  await upload(stack, "first");
+  const refusal = await command(stack.world, `restart ${stack.name}_web`, 2);
+  await paste(
+    stack.world,
+    advised(refusal, /would lose files[^]*`(digitalocean-swarm restart --force \S+)`/),
+  );
+  await stack.exec("web", "test ! -e /notes");
+  await stack.world.onControl(`docker service rm ${stack.name}_web`);
 }
 
-/** A deployment cannot read a worker's containers, so it stops with a command. */
-export async function onWorker(stack: DirectStack, database?: string): Promise<void> {
-  const notes = new Notes(stack, database, on("node.role==worker").deploy);
-  assert.match(await stack.deploy(notes.next()), /note: not all files outside volumes were checked/);
+export async function outgoingContainers(stack: DirectStack): Promise<void> {
+  await stack.deploy(server());
+  await upload(stack, "first");
+  const log = await stack.deploy(server({ environment: { RELEASE: 2 } }));
+  assert.match(log, /a stopped container .* what look like uploads .* 4 more times/);
+  assert.match(await savedFiles(stack, log), /^notes\/2027\/first$/m);
+
+  await upload(stack, "second");
+  const removal = await stack.deploy({ services: { renamed: sleeper() } });
+  assert.match(await savedFiles(stack, removal), /^notes\/2027\/second$/m);
+}
+
+/** Downloads each archive that a log names, and unpacks it as the log says. Returns the service's uploads. */
+async function putBack(stack: DirectStack, log: string): Promise<string[]> {
+  const unpack = advised(log, /`(digitalocean-swarm exec [^`]*) <\S+`/);
+  for (const [, download, archive] of log.matchAll(/`(digitalocean-swarm ssh [^`]* >(\S+))`/g))
+    await paste(stack.world, `${download} && ${unpack} <${archive} && rm ${archive}`);
+  return stack.execInAll("web", "echo $(ls /notes/2027)");
+}
+
+export async function uploadsPutBack(stack: DirectStack): Promise<void> {
+  await stack.deploy(server());
+  await upload(stack, "first");
+  const log = await stack.deploy(server({ environment: { RELEASE: 2 } }));
+  await upload(stack, "second");
+
+  const volumes = [advised(log, /add `- (\S+)` to the `volumes`/)];
+  await stack.deploy({ ...server({ volumes }), volumes: { [advised(log, /`(\S+):` to the top/)]: null } });
+  assert.deepEqual(await putBack(stack, log), ["first second"]);
+  await stack.world.onControl(`docker service rm ${stack.name}_web`);
+}
+
+export async function databasePutBack(stack: DirectStack): Promise<void> {
+  const notes = new Notes(stack);
+  await stack.deploy(notes.next());
   await notes.write();
-  notes.follow(await paste(stack.world, "digitalocean-swarm status || true"));
-  const log = await stack.refuses(notes.next(), /only containers on the first manager/);
-  await paste(stack.world, advised(log, /^ +(digitalocean-swarm ssh .*)/m));
-  if (!database) {
-    await stack.fails(notes.next(BROKEN));
-    await notes.write();
+  const log = await stack.deploy(notes.next());
+  notes.follow(log);
+  await paste(stack.world, advised(log, /`([^`]* volumes import [^`]*)`/));
+  await stack.deploy(notes.next());
+  await notes.write();
+  await stack.world.onControl(`docker service rm ${stack.name}_web`);
+}
+
+export async function replicasWithoutPause(stack: DirectStack): Promise<void> {
+  const two = { deploy: { replicas: 2 }, environment: { SLOT: "{{.Task.Slot}}" } };
+  await stack.deploy(server(two));
+  await upload(stack, "$SLOT");
+  const refusal = await stack.refuses(server({ ...two, ...MOUNT }), /leave out `docker pause`/);
+  const line = advised(refusal, /^ +(digitalocean-swarm ssh .*)/m);
+  await paste(stack.world, line.replace(/docker pause [^;]*; /, ""));
+  await upload(stack, "late-$SLOT");
+
+  const log = await stack.deploy(server({ ...two, ...MOUNT }));
+  assert.deepEqual(await putBack(stack, log), Array(2).fill("1 2 late-1 late-2"));
+  await stack.world.onControl(`docker service rm ${stack.name}_web`);
+}
+
+export async function volumeOverImage(stack: DirectStack): Promise<void> {
+  for (const version of [1, 2]) {
+    const fill = `mkdir /notes; cd /notes; echo ${version} | tee index edited deleted app-${version}`;
+    await stack.onHost(
+      `id=$(docker create lab/workload:1 sh -c '${fill}') && docker start --attach $id && docker commit $id pages:${version}`,
+    );
   }
-  await twoMoreReleases(notes);
+  await stack.deploy(server({ image: "pages:1" }));
+  await stack.exec("web", "cd /notes; echo mine | tee edited written; rm deleted");
+  await stack.deploy(server({ image: "pages:2", ...MOUNT }));
+  assert.equal(await stack.exec("web", "cd /notes; grep . *"), "app-2:2\nedited:mine\nindex:2\nwritten:mine");
 }
 
 /** A new volume would otherwise be created on a worker. */
@@ -208,6 +304,6 @@ export async function besideItsContainer(stack: DirectStack): Promise<void> {
 }
 
 export async function nothingToCover(stack: DirectStack): Promise<void> {
-  await stack.deploy(server(on("node.role==worker")));
-  await stack.deploy(server({ ...MOUNT, ...on("node.role==worker") }));
+  await stack.deploy(server());
+  assert.doesNotMatch(await stack.deploy(server(MOUNT)), /and copy its|unchecked/);
 }

@@ -44,12 +44,12 @@ export async function userOfImage(stack: DirectStack): Promise<void> {
 }
 
 export async function imageWithoutShell(stack: DirectStack): Promise<void> {
-  await stack.world.onControl(
+  await stack.onHost(
     "docker run --name bare lab/workload:1 rm /bin/sh && docker commit --change 'USER 65532' bare bare:1",
   );
   const web = { image: "bare:1", volumes: ["./files:/files"] };
   assert.doesNotMatch(await stack.deploy(stack.save({ services: { web: sleeper(web) } })), /warning/);
-  await stack.world.onControl(`docker exec ${(await stack.container("web")).id} touch /files/1`);
+  await stack.onHost(`docker exec ${(await stack.container("web")).id} touch /files/1`);
 }
 
 export async function unreadableKey(stack: DirectStack): Promise<void> {
