@@ -37,6 +37,7 @@ export function docker(engine: FakeEngine, args: readonly string[], input: strin
   if (line === "node ls --filter role=manager --quiet") return lines(managers(engine).map(({ ID }) => ID));
   if (line === "ps --quiet --filter label=com.docker.swarm.task.id") return lines(engine.containers);
   if (line.startsWith("ps --all --quiet --filter")) return "";
+  if (line.startsWith("image inspect")) return "";
   if (line === "node ls --quiet") return lines([...engine.nodes.keys()]);
   if (line === "node ls --format {{.Status}} {{.ManagerStatus}}")
     return lines(

@@ -11,6 +11,7 @@ import {
   refuse,
   type SwarmSpec,
 } from "./engine-objects";
+import { FakeAsks } from "./fake-asks";
 import { remove, updateNode, updateSwarm } from "./fake-changes";
 import { docker, UnknownCall } from "./fake-docker";
 import { FakeObjects } from "./fake-objects";
@@ -53,6 +54,7 @@ export class FakeEngine {
     what => this.changed(what),
     () => JSON.stringify([...this.specs.all.values()]),
   );
+  public readonly asks = new FakeAsks();
   /** The local volumes, each as a line of `docker volume inspect` in disk.sh. */
   public volumes: string[] = [];
   /** All requests: `GET /swarm`, `docker info --format ...`. */
@@ -70,7 +72,11 @@ export class FakeEngine {
     public readonly root: string,
   ) {
     this.server = createServer((request, response) => {
-      void this.answer(request).then(answer => {
+      void text(request).then(body => {
+        const url = new URL(request.url ?? "", "http://engine");
+        if (this.asks.serve(request.method ?? "", url, body, response)) return;
+
+        const answer = this.answer(request, url, body);
         if (answer instanceof Refusal && answer.status === 0) request.socket.destroy();
         else if (answer instanceof Refusal)
           response
@@ -139,9 +145,7 @@ export class FakeEngine {
     return undefined;
   }
 
-  private async answer(request: IncomingMessage): Promise<unknown> {
-    const url = new URL(request.url ?? "", "http://engine");
-    const body = await text(request);
+  private answer(request: IncomingMessage, url: URL, body: string): unknown {
     if (url.pathname === "/_docker") return this.docker(body);
     const what = `${request.method ?? ""} ${url.pathname}`;
     const login = request.headers["x-registry-auth"];

@@ -27,7 +27,7 @@ import { gossip, routesText } from "./machine";
 
 /** The real programs that the scripts find on a host. docker, curl, systemctl and hostname are fakes. */
 const TOOLS =
-  "awk base64 bash cat chmod cp cut date dirname env flock grep gzip head install ln ls mkdir mv paste python3 rm rmdir sed sh sha256sum sleep sort stat sync tail tar tee timeout tr uniq xargs";
+  "awk base64 bash cat chmod cp cut date dirname env flock grep gzip head install ln ls mkdir mktemp mv paste python3 rm rmdir sed sh sha256sum sleep sort stat sync tail tar tee timeout tr uniq xargs";
 
 export { SCRIPTS };
 
