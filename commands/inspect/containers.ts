@@ -9,61 +9,44 @@ import { inspected, type Inspected, type SwarmView, type Violation } from "./swa
 const AT_A_TIME = 24;
 /** The time limit for one node, including its login. */
 const SECONDS = 30;
-
-interface Answer {
-  readonly files: FilesView;
-  /** Its sockets and its replicas' statuses, which only the manager reads. */
-  readonly report?: string;
-}
+const LONGEST_REPORT = 2 ** 20;
 
 export async function withOtherNodes(session: Session, swarm: SwarmView): Promise<SwarmView> {
   const { otherNodes = [] } = swarm;
   if (otherNodes.length === 0) return swarm;
 
-  const answers = await eachOf(otherNodes, AT_A_TIME, async node => ({
-    ...(await answerOf(session, node)),
-    id: node.id,
-  }));
-  const reports = Object.fromEntries(
-    answers.flatMap(({ id, report }) => (typeof report === "string" ? [[id, report]] : [])),
+  const reports = await eachOf(
+    otherNodes,
+    AT_A_TIME,
+    async node => [node.id, await reportOf(session, node)] as const,
   );
-  const tasks = await inTime<{ violations: Violation[]; unchecked: string[] }>(
+  const checked = await inTime<{ violations: Violation[]; files: FilesView }>(
     session,
-    { action: "check-tasks", reports },
+    { action: "check-tasks", reports: Object.fromEntries(reports) },
     swarm.from,
   );
-  const { violations, unchecked } =
-    "view" in tasks
-      ? tasks.view
-      : { violations: [], unchecked: [`the tasks' ports were not checked: ${tasks.error}`] };
-
-  const views = [swarm.files ?? [], answers.map(({ files }) => files)].flat();
-  // Replicas on several nodes give the same warning.
-  const warnings = new Map(
-    views.flatMap(view => view.warnings).map(found => [found.about + found.todo, found]),
-  );
-  return {
-    ...swarm,
-    violations: [...swarm.violations, ...violations],
-    files: {
-      warnings: [...warnings.values()],
-      unchecked: [...views.flatMap(view => view.unchecked), ...unchecked],
-    },
-  };
+  if ("error" in checked) {
+    const unchecked = [`ports and files outside volumes were not checked: ${checked.error}`];
+    return { ...swarm, files: { warnings: [], unchecked } };
+  }
+  const { violations, files } = checked.view;
+  return { ...swarm, violations: [...swarm.violations, ...violations], files };
 }
 
-async function answerOf(session: Session, { id, name, subjects, probes }: OtherNode): Promise<Answer> {
+/** Returns a message of components/scripts/nodes/messages.py. A worker is not trusted, so only the manager reads it. */
+async function reportOf(session: Session, { id, subjects, probes }: OtherNode): Promise<string> {
   const node = session.cluster.nodes.find(({ nodeId }) => nodeId === id);
-  const result = node
-    ? await inTime<Answer>(session, { action: "containers", subjects, probes }, node.name)
-    : { error: "it is no node of this Pulumi stack" };
-  if ("view" in result) return result.view;
-  return {
-    files: {
-      warnings: [],
-      unchecked: [`ports and files outside volumes were not checked on ${name}: ${result.error}`],
-    },
-  };
+  if (!node) return JSON.stringify({ error: "it is no node of this Pulumi stack" });
+
+  // A script may ask the CLI about the disks of its session's nodes.
+  const alone = { ...session, cluster: { ...session.cluster, nodes: [node] } };
+  const result = await inTime<{ report: unknown }>(
+    alone,
+    { action: "containers", subjects, probes },
+    node.name,
+  );
+  if ("error" in result) return JSON.stringify({ error: result.error.slice(0, LONGEST_REPORT) });
+  return typeof result.view.report === "string" ? result.view.report.slice(0, LONGEST_REPORT) : "";
 }
 
 async function inTime<T>(session: Session, request: Request, host: string): Promise<Inspected<T>> {

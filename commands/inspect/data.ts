@@ -67,7 +67,6 @@ export interface DataView {
 /** What a manager wants to know of another node's containers. */
 export interface OtherNode {
   readonly id: string;
-  readonly name: string;
   readonly subjects: readonly object[];
   readonly probes: readonly object[];
 }

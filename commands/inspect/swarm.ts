@@ -69,7 +69,7 @@ export interface JobList {
 export interface SwarmView extends ServiceList, JobList {
   readonly clusterId: string;
   readonly data: DataView;
-  /** The manager checks the files of its own containers, and lists those of the other nodes. */
+  /** With `otherNodes`, containers.ts adds the files, and the violations of single tasks. */
   readonly files?: FilesView;
   readonly otherNodes?: readonly OtherNode[];
   /** The URLs of the services that should have a task. */

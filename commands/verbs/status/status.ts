@@ -24,7 +24,6 @@ export async function main(source: Source, options: Json & { readonly watch?: bo
     ssh.advisesAccess = false;
     do {
       let urls: ReturnType<typeof checkUrls> | undefined;
-
       const [inspection, account] = await Promise.all([
         inspectCluster(cluster, ssh, swarm => {
           urls = checkUrls(cluster, swarm);

@@ -93,7 +93,8 @@ def undecided(known: Problems, swarm: Swarm, found: Sequence[Violation]) -> Prob
         if (key := f"{Rule.LISTENING.value} {name}") in alerted(known)
         and name not in seen
         and may_listen(service)
-        if any(task.is_running and not observed(task) for task in service.tasks)
+        and not service.spec.has_health_check
+        and any(task.is_running and not observed(task) for task in service.tasks)
     }
 
 

@@ -8,8 +8,7 @@ from nodes.messages import encode
 from checks.replicas import Probe, statuses_of
 from cli.dialog import reply
 from client.containers import Containers, running_containers
-from files.advice import unchecked, warnings_of
-from files.scan import scan
+from files.scan import Scan, scan
 from files.subjects import Subject
 from shared.engine import Json
 
@@ -18,20 +17,10 @@ from shared.engine import Json
 class NodeReport:
     containers: Containers
     statuses: Mapping[str, int]
+    scans: Sequence[Scan]
 
 
 def containers(subjects: Sequence[Json], probes: Sequence[Json]) -> None:
-    report = NodeReport(running_containers(), statuses_of([Probe(**fields) for fields in probes]))
-    files = describe_files([Subject(**fields) for fields in subjects])
-    reply({"files": files, "report": encode({"result": report})})
-
-
-def describe_files(subjects: Sequence[Subject]) -> Json:
-    scans = scan(subjects)
-    return {
-        "warnings": [
-            {"about": subject.service, "what": what, "todo": todo}
-            for subject, what, todo in warnings_of(scans)
-        ],
-        "unchecked": list(unchecked(scans)),
-    }
+    statuses = statuses_of([Probe(**fields) for fields in probes])
+    scans = scan([Subject(**fields) for fields in subjects])
+    reply({"report": encode({"result": NodeReport(running_containers(), statuses, scans)})})

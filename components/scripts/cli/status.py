@@ -13,7 +13,7 @@ from checks.swarm import check_swarm
 from checks.tasks import probes_on, task_problems
 from checks.urls import served_ports, served_routes
 from checks.violation import Violation
-from cli.containers import NodeReport, describe_files
+from cli.containers import NodeReport
 from cli.dialog import COMMAND, reply
 from cli.jobs import describe_jobs
 from cli.services import on_a_manager
@@ -25,11 +25,12 @@ from client.inspect import (
     local_node_id,
     without_runs,
 )
-from client.listening import may_listen
 from client.observed import use_report
 from client.parse import parse_swarm
 from client.state import State, find_config
 from data.inventory import Inventory
+from files.advice import unchecked, warnings_of
+from files.scan import Scan, scan, scans_of
 from files.subjects import Subject, subjects_of
 from model.swarm import Swarm
 from release.index import list_releases
@@ -64,7 +65,7 @@ def status() -> None:
             "ports": [{**route.as_json, "isHttp": route.key in http_ports} for route in served_ports(swarm)],
             "tasks": [task for task in tasks if task["DesiredState"] == "running"],
             "data": describe_data(swarm, backups),
-            "files": describe_files([subject for subject in subjects if subject.node_id == local_node_id()]),
+            "files": describe_files([] if others else scan(subjects_on(local_node_id(), subjects))),
             "otherNodes": others,
             "routes": [route.as_json for route in served_routes(swarm)],
             "raft": {"voters": quorum.voters, "reachable": quorum.reachable, "mayFail": quorum.may_fail},
@@ -75,15 +76,11 @@ def status() -> None:
 
 def other_nodes(swarm: Swarm, subjects: Sequence[Subject]) -> list[Json]:
     """Returns what the CLI asks each other node that runs a stack. It then calls `check_tasks`."""
-    tasks = (
-        task for service in swarm.services.values() if may_listen(service) for task in service.live_tasks
-    )
-    used = {subject.node_id for subject in subjects} | {task.node_id for task in tasks}
+    used = {subject.node_id for subject in subjects}
     return [
         {
             "id": node.id,
-            "name": node.name or node.hostname,
-            "subjects": [asdict(subject) for subject in subjects if subject.node_id == node.id],
+            "subjects": [asdict(subject) for subject in subjects_on(node.id, subjects)],
             "probes": [asdict(probe) for probe in probes_on(swarm, node.id)],
         }
         for node in swarm.nodes
@@ -94,18 +91,37 @@ def other_nodes(swarm: Swarm, subjects: Sequence[Subject]) -> list[Json]:
 def check_tasks(reports: Mapping[str, str]) -> None:
     """reports: by node ID."""
     swarm = inspect_swarm(COMMAND)
+    subjects = subjects_of(swarm, swarm.services.values())
+    scans = scan(subjects_on(local_node_id(), subjects))
     statuses = {}
-    unchecked = []
+    errors = []
     for node in (node for node in swarm.nodes if node.id in reports):
         try:
             report: NodeReport = result_in(reports[node.id], NodeReport)
             use_report(node.id, report.containers)
             statuses[node.id] = report.statuses
+            scans += scans_of(subjects_on(node.id, subjects), report.scans)
         except NodeError as error:
-            unchecked.append(f"the tasks on {node.name or node.hostname} were not checked: {error}")
-    reply(
-        {"violations": list(map(describe_violation, task_problems(swarm, statuses))), "unchecked": unchecked}
-    )
+            name = node.name or node.hostname
+            errors.append(f"ports and files outside volumes were not checked on {name}: {error}")
+
+    scans.sort(key=lambda found: subjects.index(found.subject))
+    violations = list(map(describe_violation, task_problems(swarm, statuses)))
+    reply({"violations": violations, "files": describe_files(scans, errors)})
+
+
+def subjects_on(node_id: str, subjects: Sequence[Subject]) -> list[Subject]:
+    return [subject for subject in subjects if subject.node_id == node_id]
+
+
+def describe_files(scans: Sequence[Scan], errors: Sequence[str] = ()) -> Json:
+    return {
+        "warnings": [
+            {"about": subject.service, "what": what, "todo": todo}
+            for subject, what, todo in warnings_of(scans)
+        ],
+        "unchecked": [*unchecked(scans), *errors],
+    }
 
 
 def describe_violation(found: Violation) -> Json:

@@ -7,7 +7,7 @@ from nodes import CannotAnswerError, NodeError
 from nodes.ask import SECONDS, ask_nodes
 from nodes.task import START_SECONDS
 
-from files.scan import MOST_FINDINGS, Scan
+from files.scan import Scan, scan, scans_of
 from files.subjects import Subject
 
 Search = Callable[[Sequence[Subject]], list[Scan]]
@@ -22,19 +22,18 @@ def scan_nodes(
     """Returns a scan for each subject, and those of them whose node should have answered, but has not."""
     by_node: dict[str, list[Subject]] = {}
     for subject in subjects:
-        if "/" not in subject.ignored:
+        # An ordinary scan also tells the node what to skip in save-files.py.
+        if search is scan or "/" not in subject.skipped:
             by_node.setdefault(subject.node_id, []).append(subject)
     calls = {node_id: partial(search, asked) for node_id, asked in by_node.items()}
 
     scans: list[Scan] = []
     unanswered: list[Scan] = []
     for node_id, answer in ask_nodes(calls, seconds, start_seconds).items():
-        asked = by_node[node_id]
-        if isinstance(answer, list) and len(answer) == len(asked):
-            # A node must not speak for another container.
-            scans += [
-                Scan(subject, own.findings[:MOST_FINDINGS], own.error) for subject, own in zip(asked, answer)
-            ]
+        asked = [subject for subject in by_node[node_id] if "/" not in subject.skipped]
+        answered = [] if isinstance(answer, NodeError) else scans_of(asked, answer)
+        if len(answered) == len(asked):
+            scans += answered
             continue
 
         reason = answer if isinstance(answer, NodeError) else "its answer is malformed"

@@ -3,6 +3,7 @@
 import posixpath
 import re
 import shlex
+import zlib
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Sequence
 
@@ -120,7 +121,12 @@ def download(subject: Subject, folder: str) -> str:
 
 
 def archive_name(subject: Subject, folder: str) -> str:
-    return f"{slug(subject.service + folder)[:100]}-{subject.container[:12]}.tar"
+    text = printable(subject.service + folder)
+    name = slug(text)[:100]
+    # Two folders must not share an archive.
+    if name != text.replace("/", "-"):
+        name += f"-{zlib.crc32(text.encode()):x}"
+    return f"{name}-{subject.container[:12]}.tar"
 
 
 def slug(text: str) -> str:

@@ -12,6 +12,7 @@ DATABASE_HEADERS = (
     rb".{8}DUCK",
     rb"H:2,",
     rb"REDIS\d{4}|VALKEY\d{3}",
+    rb"\*2\r\n\$6\r\nSELECT\r\n",  # Redis's append-only file
     rb".{16}\xed\xda\x0c\xed",  # bbolt
     rb".{16}\xde\xc0\xef\xbe",  # LMDB
 )

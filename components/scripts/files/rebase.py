@@ -23,6 +23,10 @@ def rebase(copy: Path, old: Optional[Path], new: Optional[Path], whole: Collecti
             continue
         if is_folder(path):
             rebase(path, in_old.get(name), in_new.get(name), whole)
+            # The new image has a link or a file in place of this folder.
+            if name in in_new and not is_folder(in_new[name]) and not entries_of(path):
+                path.rmdir()
+                in_new[name].rename(path)
         elif database_of(name) not in changed:
             path.unlink(missing_ok=True)
             if name in in_new:

@@ -80,6 +80,16 @@ def scan(subjects: Sequence[Subject], is_thorough: bool = False) -> list[Scan]:
     return [scanner.result for scanner in scanners]
 
 
+def scans_of(subjects: Sequence[Subject], answer: Sequence[Scan]) -> list[Scan]:
+    """Takes only the findings from a node's answer, because it must not speak for another container."""
+    by_container = {found.subject.container: found for found in answer}
+    return [
+        Scan(subject, found.findings[:MOST_FINDINGS], found.error)
+        for subject in subjects
+        if (found := by_container.get(subject.container))
+    ]
+
+
 def scan_thoroughly(subjects: Sequence[Subject]) -> list[Scan]:
     return scan(subjects, is_thorough=True)
 
@@ -102,8 +112,8 @@ class Scanner:
             self.files = ContainerFiles(self.result.subject.container)
             # A full disk must not end the scan.
             with suppress(OSError):
-                self.files.note(IGNORED).write_text("\n".join(self.result.subject.ignored))
-            self.skipped = {*SYSTEM_FOLDERS, *self.result.subject.ignored, *self.files.copied()}
+                self.files.note(IGNORED).write_text("\n".join(self.result.subject.skipped))
+            self.skipped = {*SYSTEM_FOLDERS, *self.result.subject.skipped, *self.files.copied()}
             self.skipped |= {path + suffix for path in self.skipped for suffix in JOURNALS}
             for folder in [*(self.files.anonymous_volumes if self.is_thorough else ()), "/"]:
                 if not any(covers(path, folder) for path in self.skipped):
@@ -175,8 +185,10 @@ class Scanner:
             folder = dirname(folder)
 
     def finding_for(self, kind: Kind, path: str) -> Finding:
+        folder = dirname(path)
         # Redis keeps its log in a subfolder of its data.
-        folder = dirname(path).removesuffix("/appendonlydir") or "/"
+        if folder.endswith("/appendonlydir") and not self.has_image_files(dirname(folder)):
+            folder = dirname(folder)
         if folder == "/" or self.has_image_files(folder):
             has_code = any(
                 name.endswith(CODE_EXTENSIONS) for name in islice(self.files.image_files(folder), BATCH)

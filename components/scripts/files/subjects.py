@@ -27,6 +27,11 @@ class Subject:
     tasks_left: Optional[int]
     # The paths at which the service has volumes now.
     mounted: Sequence[str] = ()
+    keeps_files: bool = True
+
+    @property
+    def skipped(self) -> Sequence[str]:
+        return self.ignored if self.keeps_files else ["/"]
 
 
 def keeps_files(service: Service) -> bool:
@@ -34,7 +39,7 @@ def keeps_files(service: Service) -> bool:
 
 
 def subjects_of(swarm: Swarm, services: Iterable[Service]) -> list[Subject]:
-    """Returns the running and the stopped containers of the stacks' servers, each service's newest first."""
+    """Returns the running and the stopped containers of the stacks, each service's newest first."""
     return [
         Subject(
             task.container_id,
@@ -46,9 +51,10 @@ def subjects_of(swarm: Swarm, services: Iterable[Service]) -> list[Subject]:
             is_live=task.has_process and task.is_wanted,
             tasks_left=tasks_left(swarm, service, task),
             mounted=[mount.path for mount in service.spec.template.mounts if mount.source],
+            keeps_files=keeps_files(service),
         )
         for service in services
-        if service.spec.stack and not service.spec.is_run and keeps_files(service)
+        if service.spec.stack and not service.spec.is_run
         for task in reversed(service.tasks)
         if task.has_container
         and task.desired_state is not State.REMOVE

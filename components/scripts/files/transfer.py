@@ -15,7 +15,7 @@ from client.containers import NOT_FOUND, is_deleted
 from files import FilesError
 from files.images import lacks_path, opened_image
 from files.kinds import JOURNALS, is_expendable
-from files.layers import COPIED, ContainerFiles
+from files.layers import COPIED, ContainerFiles, walk
 from files.rebase import rebase
 from model.covered import Content, Measurement, Source
 from model.mounts import covers, is_inside
@@ -77,7 +77,17 @@ def room_in(volume: str) -> Optional[int]:
 
 def measure(source: Source, ignored: Sequence[str], is_mounted: bool) -> Measurement:
     room = 0 if is_mounted else room_in(source.volume)
-    return Measurement(room, None if room is None else content_at(source.container, source.path, ignored))
+    content = None if room is None else content_at(source.container, source.path, ignored)
+    if room and content and source.image:
+        # For a moment, the image's files exist in the copy, and in the folders of both images.
+        room -= 3 * size_in_image(ContainerFiles(source.container), content.path)
+    return Measurement(room, content)
+
+
+def size_in_image(files: ContainerFiles, folder: str) -> int:
+    layers = [] if any(covers(mount, folder) for mount in files.mounts) else reversed(files.layers[1:])
+    entries = dict(entry for layer in layers for entry in walk(layer + folder, folder, lambda _: False))
+    return sum(entry.stat(follow_symlinks=False).st_size for entry in entries.values())
 
 
 def fill_volume(
@@ -86,21 +96,25 @@ def fill_volume(
     """Gives an empty volume all files of a container's paths, or none, once that has stopped. Returns False
     if the container is gone. It is safe to run twice, also at the same time."""
     container = sources[0].container
+    # An empty volume must not be left in place of its files.
+    if is_deleted(container):
+        return False
+
     data = Path(ask("POST", "/volumes/create", {"Name": volume, "Labels": labels})["Mountpoint"])
     with ExitStack() as cleanup:
         lock = os.open(data.parent, os.O_RDONLY)
         cleanup.callback(os.close, lock)
         if not wait_until(volume, seconds, "an earlier copy to end", lambda: try_lock(lock)):
             raise FilesError("an earlier copy is still running")
-        if is_deleted(container):
-            return False
         if not wait_until(
             volume, stop_seconds, "its container to stop", lambda: not ContainerFiles(container).pid
         ):
             raise FilesError("its container has not stopped")
 
         files = ContainerFiles(container)
-        if sources[0].path in files.copied() and os.listdir(data):
+        if os.listdir(data):
+            if sources[0].path not in files.copied():
+                raise FilesError("the volume is no longer empty")
             return True
 
         incoming = cleanup.enter_context(scratch(data.with_name("_incoming")))
