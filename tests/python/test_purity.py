@@ -20,6 +20,7 @@ IO = (
     "data.",
     "drain.",
     "files.",
+    "nodes",
     "release.attempt",
     "release.history",
     "release.index",

@@ -9,7 +9,7 @@ import pytest
 
 from client.parse import iso_time
 from files import layers
-from files.advice import unchecked, warnings_of
+from files.advice import archive_name, unchecked, warnings_of
 from files.scan import scan
 from files.subjects import Subject
 
@@ -33,6 +33,7 @@ def found(tmp_path, monkeypatch):
     details = {
         "Created": iso_time(time.time() - 10),
         "State": {},
+        "HostnamePath": f"{tmp_path}/hostname",
         "Config": {"WorkingDir": "/app"},
         "Mounts": [{"Destination": "/mounted", "RW": True, "Name": "shop_data"}],
         "GraphDriver": {"Data": {"UpperDir": f"{tmp_path}/upper", "LowerDir": f"{tmp_path}/lower"}},
@@ -55,6 +56,10 @@ def found(tmp_path, monkeypatch):
         ({"app/a/x": SQLITE}, "`- web-app-a:/app/a`"),
         ({"var/lib/x/y": SQLITE, "var/lib/x/z/1": PNG}, "`- web-var-lib-x:/var/lib/x`"),
         ({"srv/audit-log/x": SQLITE}, "`- web-srv-audit-log:/srv/audit-log`"),
+        ({"data/dump.rdb": b"REDIS0011"}, "`- web-data:/data`"),
+        ({"data/appendonly.aof": b"*2\r\n$6\r\nSELECT\r\n"}, "`- web-data:/data`"),
+        ({"data/appendonlydir/1.base.rdb": b"VALKEY080"}, "`- web-data:/data`"),
+        ({"app/appendonlydir/1.base.rdb": b"REDIS0011"}, "`- web-app-appendonlydir:/app/appendonlydir`"),
         ({"app/x": SQLITE}, "move-files: /app/x:/database`"),
         ({"app/b/x": SQLITE}, "move-files: /app/b/x:/database`"),
         ({"app/a/2026/12/x": PNG, "app/a/2027/01/y.docx": b"PK"}, "`- web-app-a:/app/a`"),
@@ -77,6 +82,7 @@ def test_each_place_gets_one_warning_with_a_mount_that_covers_no_code(found, wri
         {"app/db.sqlite3": b"no database"},
         {"app/staticfiles/css/a.css": b"", "app/staticfiles/images/favicons/a.png": PNG},
         {"mounted/x": SQLITE},
+        {"root/.pki/nssdb/cert9.db": SQLITE, "home/a/.local/share/pki/nssdb/key4.db": SQLITE},
     ],
 )
 def test_what_a_program_can_do_without_gives_no_warning(found, written):
@@ -92,6 +98,24 @@ def test_a_file_of_the_image_counts_only_once_it_has_changed(found, tmp_path):
 def test_only_the_ignored_path_is_silenced(found):
     [warning] = found({"app/a/x": SQLITE, "app/ab/x": SQLITE}, ignored=["/app/a"])
     assert "/app/ab/x" in warning
+
+
+def test_the_node_learns_that_a_service_is_disposable(found, tmp_path):
+    assert found({"app/a/x": SQLITE}, keeps_files=False) == []
+    assert (tmp_path / layers.IGNORED).read_text() == "/"
+
+
+@pytest.mark.parametrize(
+    ("content", "command"),
+    [(PNG, "exec shop_web tar -xf - -C /app <shop_web-app-a-c0ffee.tar"), (SQLITE, "import shop_web-app-a ")],
+)
+def test_one_message_has_the_volume_and_the_command_that_puts_files_back(found, content, command):
+    [warning] = found({"app/a/x": content}, is_live=False)
+    assert "`- web-app-a:/app/a`" in warning and command in warning
+
+
+def test_folders_in_another_alphabet_get_different_archives():
+    assert archive_name(SUBJECT, "/图片") != archive_name(SUBJECT, "/文件")
 
 
 def test_links_and_pipes_are_not_read(found, tmp_path):

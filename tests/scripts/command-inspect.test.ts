@@ -1,5 +1,5 @@
 import { once } from "node:events";
-import { mkdirSync, rmSync } from "node:fs";
+import { mkdirSync, readFileSync, rmSync } from "node:fs";
 
 import { createSelfSignedCertificate, generatePrivateKey, identityForHost } from "sshpk";
 
@@ -35,6 +35,11 @@ path="\${!#}"
 path="\${path#http://docker/}"
 cat "$DIR/$HOST/\${path%%\\?*}"`,
   python3: `
+read -r _ && read -r request
+if [[ $request == *check_tasks* ]]; then
+  echo "$request" >"$DIR/request"
+  exec cat "$DIR/$HOST/checked"
+fi
 cat "$DIR/$HOST/status" || { echo "manager: error: the swarm has no leader" >&2; exit 1; }`,
   docker: `
 case "$1 $2" in
@@ -133,6 +138,23 @@ test("a manager that hangs does not hold up the report", async () => {
   const said = (await status()).findings.map(({ what }) => what).join("\n");
   expect(said).toMatch(/manager that works: it did not respond in time\nmanager-0 may be overloaded/);
 }, 110_000);
+
+test("the manager gets the report or the error of each other node, and its result is shown", async () => {
+  const otherNodes = ["web-0", "web-1"].map(name => ({ id: `id-of-${name}`, subjects: [], probes: [] }));
+  const silent = { about: "shop_web", what: "it is silent", todo: "Restart it", containers: [], nodeId: "" };
+  const checked = { violations: [silent], files: { warnings: [], unchecked: ["web-1"] } };
+  cluster({ status: { ...SWARM.status, otherNodes }, checked });
+  fake.write("web-0/status", '{"report": "its report"}');
+  rmSync(fake.at("web-1"), { recursive: true });
+
+  const { findings, files } = await status();
+  expect(readFileSync(fake.at("request"), "utf8")).toMatch(/web-0":"its report".*web-1":.*error.*No route/);
+  expect(findings.map(({ what }) => what)).toContain(silent.what);
+  expect(files).toEqual(checked.files);
+
+  rmSync(fake.at("control-endpoint/checked"));
+  expect((await status()).files.unchecked.join()).toContain("were not checked");
+});
 
 test("unlock gives the key to the locked managers, only on stdin, and names those that do not answer", async () => {
   cluster(SWARM);

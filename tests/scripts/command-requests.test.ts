@@ -5,10 +5,11 @@ import { ACTIONS, callOf, type Request } from "../../commands/remote/requests";
 
 test.each(ACTIONS)("the request %s uploads exactly the modules that Python imports for it", action => {
   const call = callOf({ action } as Request);
+  // nodes.code is imported once another node is asked.
   const script = `${IMPORTER}
 import cli.main
 from ${call.module} import ${call.function}
-print(sorted(sources.keys() - sys.modules.keys()))`;
+print(sorted(sources.keys() - sys.modules.keys() - {"nodes.code"}))`;
   const input = `${packModules("cli.main", call.module)}\n`;
   expect(spawnSync("python3", ["-BIS", "-c", script], { input, encoding: "utf8" })).toMatchObject({
     stderr: "",

@@ -180,7 +180,9 @@ const EVERYTHING = {
 };
 
 /** The scripts that a new cluster has no Command for: the bootstrap or a timer starts them, or they change running hosts. */
-const OTHERS: ScriptName[] = [
+const OTHERS = [
+  "report-containers",
+  "save-files",
   "report-swarm",
   "restore-backup",
   "take-backup",

@@ -1,0 +1,81 @@
+import { ASKED_BY_LABEL } from "./fake-asks";
+import { released, type Shop, web } from "./released-stack";
+
+const WORKER = "web-0";
+const DATABASE = { kind: "a database", path: "/state/notes", folder: "/state" };
+const WITHOUT_WEB = { other: { image: "image" } };
+
+const withFindings =
+  (...findings: object[]) =>
+  ({ host }: Shop) =>
+    host.engine.asks.answers.set(WORKER, (name, [subjects]) =>
+      name.startsWith("scan") ? (subjects as object[]).map(subject => ({ subject, findings })) : {},
+    );
+
+const STATES = {
+  "has a database": withFindings(DATABASE),
+  "cannot save it": withFindings({ ...DATABASE, save_error: "disk full" }),
+  "leaves the container out": ({ host }) => host.engine.asks.answers.set(WORKER, () => []),
+  "is paused": ({ host }) => (host.engine.node(WORKER).Spec.Availability = "pause"),
+  "is down": ({ host, specs }) => {
+    specs.hangs = true;
+    host.engine.node(WORKER).Status.State = "down";
+  },
+  "lacks Python": () => undefined,
+} satisfies Record<string, (shop: Shop) => unknown>;
+
+async function shopWhoseWorker(state: keyof typeof STATES): Promise<Shop> {
+  const shop = await released(web(1));
+  shop.host.engine.nodeId = "manager-0";
+  STATES[state](shop);
+  return shop;
+}
+
+test.each([
+  ["has a database", false, /warning: .*\/state\/notes.*A copy stays/],
+  ["cannot save it", true, /could not be saved: disk full/],
+  ["leaves the container out", true, /web-0 is unchecked: its answer is malformed.*service rm shop_web/],
+  ["is paused", true, /web-0 is unchecked: its availability is `pause`/],
+  ["is down", false, /warning: .*web-0 is unchecked: it is down/],
+  ["lacks Python", false, /warning: .*web-0 is unchecked: it lacks Python/],
+] as const)("the removal of a service whose worker %s is refused: %s", async (state, isRefused, text) => {
+  const shop = await shopWhoseWorker(state);
+  const { code, stderr } = await shop.deploy(WITHOUT_WEB);
+  expect(stderr).toMatch(text);
+  expect([code !== 0, shop.specs.all.has("shop_web")]).toEqual([isRefused, isRefused]);
+});
+
+test.each(["leaves the container out", "is down", "lacks Python"] as const)(
+  "a late volume is refused if the worker %s",
+  async state => {
+    const shop = await shopWhoseWorker(state);
+    const { stderr } = await shop.deploy(web(2, { volumes: ["files:/state"] }));
+    expect(stderr).toMatch(/shop_files would not get the files at \/state .*web-0 is (unchecked|down)/);
+    expect(shop.images).toEqual({ web: "built/app:1" });
+  },
+);
+
+test("an ordinary release goes on without an answer, and leaves nothing temporary, also of a killed one", async () => {
+  const shop = await shopWhoseWorker("leaves the container out");
+  const { existing } = shop.host.engine.asks;
+  const Name = "digitalocean-swarm-ask-killed";
+  existing.set(`/services/${Name}`, { Name, Labels: { [ASKED_BY_LABEL]: `manager-0 ${2 ** 30}` } });
+  expect(await shop.release(web(2))).toMatch(/note: .*web-0 is unchecked: its answer is malformed/);
+  expect([...existing.keys()]).toEqual([]);
+});
+
+test.each([
+  ["has a database", "would"],
+  ["leaves the container out", "might"],
+] as const)("if the worker %s, a restart needs --force, which keeps its checks", async (state, verb) => {
+  const shop = await shopWhoseWorker(state);
+  const restart = (force: boolean) =>
+    shop.command({ action: "restart", name: "shop_web", force, address: "", http_ranges: [] });
+  expect(await restart(false)).toMatch(new RegExp(`${verb} lose files[^]*restart --force shop_web`));
+  expect(shop.specs.tasks).toHaveLength(1);
+
+  expect(await restart(true)).toContain('"error": ""');
+  expect(shop.specs.tasks).toHaveLength(2);
+  shop.specs.fateOf = ({ ForceUpdate }) => (ForceUpdate === 2 ? "fails" : "runs");
+  expect(await restart(true)).toContain("the restart of shop_web has failed");
+});
