@@ -1,9 +1,10 @@
 /** Runs `env` on a configuration that the Pulumi CLI encrypts. */
 import { spawnSync } from "node:child_process";
 import { save } from "../../compose/folder";
+import { needing } from "../../needs";
 import { inStack } from "./stack";
 
-const withPulumi = spawnSync("pulumi", ["version"]).status === 0 ? test : test.skip;
+const withPulumi = needing("pulumi");
 const CLI = `"${process.execPath}" -r "${require.resolve("sucrase/register")}" "${require.resolve("../../../commands/cli")}"`;
 const LIMIT = 600_000;
 
