@@ -6,7 +6,7 @@ import { stringify } from "yaml";
 
 import { MANIFEST, PACKAGE_ROOT } from "../../common/package";
 import { interruptible, run } from "../../common/process";
-import { configInput } from "../../pulumi/config-file";
+import { configInput, encryptTogether } from "../../pulumi/config-file";
 import { refuse, say } from "./questions";
 
 /** The time limit of each step, in seconds. */
