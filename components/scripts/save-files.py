@@ -49,4 +49,4 @@ def main(node: str) -> None:
 try:
     main(sys.argv[1])
 except EngineError as error:
-    fail(sys.argv[1], f"could not save the files that containers have outside volumes: {error}")
+    fail(sys.argv[1], f"could not save the files outside volumes: {error}. Run `pulumi up` again")
