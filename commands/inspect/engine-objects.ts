@@ -42,6 +42,7 @@ export interface EngineNode {
 /** A service in the response of `/services`. */
 export interface EngineService {
   readonly ID: string;
+  readonly CreatedAt?: string;
   readonly Spec: {
     readonly Name: string;
     readonly Labels?: Readonly<Record<string, string>> | null;

@@ -1,5 +1,7 @@
 /** Prints logs in the format of `docker service logs`. All texts are in latin1, which keeps any bytes as they are. */
-import { Manager } from "../remote/manager";
+import { printable } from "../../components/common/advice";
+import { report } from "../common/print";
+import type { Manager } from "../remote/manager";
 
 export type Stream = "stdout" | "stderr";
 
@@ -21,17 +23,23 @@ export async function receive<Summary>(
   take: (entries: Entry[]) => Promise<void> | void,
 ): Promise<Summary> {
   for (;;) {
-    const { entries = [], summary } = await script.answer<{
-      entries?: [string, string, Stream, string][];
+    const {
+      entries = [],
+      warning,
+      summary,
+    } = await script.answer<{
+      entries?: unknown[][];
+      warning?: string;
       summary?: Summary;
     }>();
     if (summary) return summary;
+    if (warning) report(`warning: ${printable(warning)}`);
     await take(
       entries.map(([time, task, stream, text]) => ({
-        time,
-        task,
+        time: String(time),
+        task: String(task),
         stream: stream === "stderr" ? stream : "stdout",
-        text,
+        text: String(text),
       })),
     );
   }

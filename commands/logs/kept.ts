@@ -7,8 +7,8 @@ import { type Entry, receive } from "./entries";
 
 const AT_A_TIME = 12;
 const SILENT_SECONDS = 60;
-/** A service's first container may be this much younger than the service, because its image must be pulled. */
-const FIRST_START_SECONDS = 600;
+/** Docker deletes nothing of a service that starts this much earlier than its node keeps logs. */
+const HEAD_START_SECONDS = 60;
 
 /** What the manager says about a request with `--since`. Its times are in Unix time, except `until`. */
 export interface History {
@@ -23,6 +23,8 @@ export interface History {
 
 /** What a node has. */
 export interface Kept {
+  /** Since when it keeps logs. */
+  readonly began: number;
   /** By service: when the oldest container with a kept log was created. */
   readonly first: Readonly<Record<string, number>>;
   /** By service: the time up to which its lines were deleted. */
@@ -57,9 +59,8 @@ export async function readKept(
     try {
       if (swarm.nodes.some(({ ID, Status }) => ID === nodeId && Status.State === "down"))
         throw new CommandFailed("it is down");
-      kept.push(
-        await Manager.with({ ...session, ssh: session.ssh.until(silence.signal) }, request, read, name),
-      );
+      const ssh = session.ssh.until(silence.signal);
+      kept.push(validated(await Manager.with({ ...session, ssh }, request, read, name)));
     } catch (error) {
       const reason = silence.signal.aborted ? `it sent nothing for ${SILENT_SECONDS} s` : messageOf(error);
       warnings.push(`the logs on ${name} are missing: ${reason}`);
@@ -70,28 +71,41 @@ export async function readKept(
   return { kept, warnings };
 }
 
-/** Returns a note for each service whose logs do not reach as far back as they were asked to. */
-export function reachNotes({ since, isKept, services }: History, kept: readonly Kept[]): string[] {
-  const names = new Set([...Object.keys(services), ...kept.flatMap(({ trimmed }) => Object.keys(trimmed))]);
-  return [...names].sort().flatMap(name => {
-    const { created = 0, lostUntil = 0 } = services[name] ?? {};
-    const first = Math.min(...kept.flatMap(node => node.first[name] ?? []));
-    const trimmed = Math.max(0, ...kept.flatMap(node => node.trimmed[name] ?? []));
-    const isFromStart = first < Math.min(lostUntil, created + FIRST_START_SECONDS);
-    const missing = isFromStart ? 0 : Math.min(lostUntil, first);
-    if (Math.max(trimmed, missing) <= since) return [];
+/** One node's answer must not cost the logs of the others. */
+function validated(kept: Kept): Kept {
+  const times = [kept.began, ...Object.values(kept.first), ...Object.values(kept.trimmed)];
+  if (Array.isArray(kept.known) && times.every(time => new Date(time * 1000).getTime() >= 0)) return kept;
+  throw new CommandFailed("its answer is invalid");
+}
 
-    const note = (time: number, cause: string) =>
-      `${name} may lack lines before ${new Date(time * 1000).toISOString().replace(/\..*/, "Z")}, because ${cause}`;
-    if (trimmed > since)
-      return note(Math.max(trimmed, missing), "of `logRetention.days` or its limit on disk");
+/**
+ * Returns a note for each service whose logs do not reach as far back as they were asked to.
+ * @param jobs - When each job was created. Docker knows only of its current run.
+ */
+export function reachNotes(
+  { since, isKept, services }: History,
+  kept: readonly Kept[],
+  jobs: Readonly<Record<string, number>> = {},
+): string[] {
+  const names = [services, ...kept.flatMap(({ first, trimmed }) => [first, trimmed])].flatMap(Object.keys);
+  return [...new Set(names)].sort().flatMap(name => {
+    const nodes = kept.filter(({ first, trimmed }) => name in first || name in trimmed);
+    const began = Math.min(...nodes.map(node => node.began));
+    const first = Math.min(...nodes.flatMap(node => node.first[name] ?? []));
+    const trimmed = Math.max(0, ...nodes.flatMap(node => node.trimmed[name] ?? []));
+
+    const service = name in jobs ? undefined : services[name];
+    const created = service?.created ?? jobs[name] ?? first;
+    const lostUntil = service?.lostUntil ?? services[name]?.created ?? began;
+    const missing = began < created + HEAD_START_SECONDS ? 0 : Math.min(lostUntil, began);
+    const until = Math.max(trimmed, missing);
+    if (until <= since) return [];
+
+    const note = `${name} may lack lines before ${new Date(until * 1000).toISOString().replace(/\..*/, "Z")}, because`;
     if (!isKept)
-      return note(missing, "Docker deletes old logs. To keep them from now on, set `logRetention.days`");
-    return note(
-      missing,
-      first === Infinity
-        ? "only logs of the driver json-file are kept, and only for stacks"
-        : "no present node kept its logs then",
-    );
+      return `${note} Docker deletes old logs. To keep them from now on, set \`logRetention.days\``;
+    if (trimmed > missing) return `${note} of \`logRetention.days\` or its limit on disk`;
+    if (nodes.length > 0) return `${note} its nodes kept no logs until then`;
+    return `${note} no node has kept any. Only the logs of stacks with the driver json-file are kept`;
   });
 }

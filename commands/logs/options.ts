@@ -23,7 +23,7 @@ const TIME = /^(\d{4}-\d\d-\d\d)(?:[T ](\d\d)(:\d\d(?::\d\d(?:\.\d+)?)?)?)?(Z|[+
 
 /** Returns a number of lines, or `all`. */
 export function tailOf({ since, tail = since === undefined ? "100" : "all" }: LogOptions): string {
-  if (/^(all|-\d+)$/.test(tail)) return "all";
+  if (/^(all|-\d+|[1-9]\d{9,})$/.test(tail)) return "all";
   if (/^\d+$/.test(tail)) return tail;
   throw new CommandFailed(`--tail: "${tail}" is neither a number of lines nor \`all\``);
 }
@@ -37,7 +37,7 @@ export function sinceOf({ since }: LogOptions): number | null {
       (sum, [, count, unit = ""]) => sum + Number(count) * (SECONDS[unit] ?? 0),
       0,
     );
-  if (/^\d+(\.\d+)?$/.test(text)) return Math.max(1, Number(text));
+  if (/^\d{1,10}(\.\d+)?$/.test(text)) return Math.max(1, Number(text));
 
   const [, day = "", hour = "00", rest = ":00", zone = "Z"] = TIME.exec(text) ?? [];
   const time = Date.parse(`${day}T${hour}${rest}${zone}`);

@@ -35,7 +35,14 @@ export class Manager {
     private readonly child: ChildProcessWithoutNullStreams,
   ) {
     this.exit = waitForExit(child);
-    this.lines = createInterface({ input: child.stdout })[Symbol.asyncIterator]();
+    const reader = createInterface({ input: child.stdout });
+    this.lines = reader[Symbol.asyncIterator]();
+    // A shared SSH connection keeps the output of an aborted command open.
+    child.on("error", () => {
+      reader.close();
+      child.stdout.destroy();
+      child.stderr.destroy();
+    });
   }
 
   /**

@@ -111,23 +111,33 @@ async function printBacklog(
   clearTimeout(slow);
 
   const isKept = (name: string) => kept.some(({ known }) => known.includes(name));
+  // A node that has not answered may have any log.
+  const isCertain = ofNodes.length === 0 || !history?.isKept;
   // This refuses a name that is not that of a removed service either.
-  if (ofNodes.length === 0 || !history?.isKept)
+  if (isCertain)
     servicesIn(
       swarm,
       wanted.names.unknown.filter(name => !isKept(name)),
     );
   for (const job of wanted.idleJobs.filter(({ name }) => !isKept(name))) {
     await printLastRun(session.ssh, swarm.from, job, wanted.tail);
-    if (history && job.lastRun !== "")
+    if (history && isCertain && job.lastRun !== "")
       report(`note: ${job.name} has only its last run's log: see \`logRetention\``);
   }
   await printer.print(backlog.drain());
 
   const warnings = [...ofTasks, ...ofNodes];
-  for (const note of history ? reachNotes(history, kept) : []) report(`note: ${printable(note)}`);
+  const notes = history && isCertain ? reachNotes(history, kept, jobsCreated(swarm)) : [];
+  for (const note of notes) report(`note: ${printable(note)}`);
   for (const warning of warnings) report(`warning: ${printable(warning)}`);
   return warnings.length > 0 ? EXIT_PROBLEM : 0;
+}
+
+function jobsCreated({ services }: ServiceList): Record<string, number> {
+  const jobs = services.filter(({ Spec }) => Spec.Labels?.[JOB_LABEL] !== undefined);
+  return Object.fromEntries(
+    jobs.map(({ Spec, CreatedAt = "" }) => [Spec.Name, Date.parse(CreatedAt) / 1000]),
+  );
 }
 
 /** An unknown name may be that of a removed job. */

@@ -6,16 +6,17 @@ import json
 from collections import defaultdict, deque
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import suppress
-from itertools import islice
+from itertools import chain, islice
 from typing import BinaryIO, cast
 
-from logs.store import Origin, Store, files_in, origin_of
-
 from cli.dialog import Refusal
-from cli.log_entries import Entry, entry, exit_with_cli, send, time_text
+from cli.log_entries import Entry, entry, exit_with_cli, seconds_of, send, time_text
+from logs.store import Origin, Store, files_in, origin_of
 from shared.engine import ask
 
 BATCH = 200
+# How far the two streams of a file may be out of order.
+DISORDER_SECONDS = 5
 
 
 def kept_logs(
@@ -23,15 +24,15 @@ def kept_logs(
     tail: str,
     since: float,
     until: str,
-    sent: Mapping[str, tuple[str, int]],
+    sent: Mapping[str, tuple[Mapping[str, str], int]],
 ) -> None:
     """names: those of `services`, of `stacks`, and the `unknown` ones, which may be of a removed service.
-    sent: for each task, the time of the oldest line that Docker has sent, and their number."""
+    sent: for each task, the time of each stream's oldest line that Docker has sent, and their number."""
     exit_with_cli()
     info = ask("GET", "/info")
     store = Store(info["DockerRootDir"])
-    if not store.root.exists():
-        raise Refusal("it does not keep logs yet. Run `pulumi up`")
+    if not store.began.exists():
+        raise Refusal("it does not keep logs yet. Run `digitalocean-swarm deploy`")
 
     def is_wanted(origin: Origin) -> bool:
         is_named = origin.service in names["services"] or origin.stack in names["stacks"]
@@ -45,13 +46,12 @@ def kept_logs(
                 files[origin][status.st_mtime_ns, file.name.split(",")[len(origin)]] = file.name
 
     for origin, own in files.items():
-        before, count = sent.get(origin.task.rpartition(".")[2], (until, 0))
+        oldest, count = sent.get(origin.task.rpartition(".")[2], ({}, 0))
+        before = {"stdout": until, "stderr": until, **oldest}
         recent = [name for (written_at, _), name in sorted(own.items()) if written_at / 1e9 >= since - 1]
         task = f"{origin.service}.{origin.task}@{info['Name']}"
-        entries = (
-            found for name in recent for found in entries_in(store, name, task, time_text(since), before)
-        )
-        send_all(entries if tail == "all" else iter(deque(entries, max(0, int(tail) - count))))
+        parts = [entries_in(store, name, task, time_text(since), before) for name in recent]
+        send_all(chain(*parts) if tail == "all" else last_of(parts, int(tail) - count))
 
     first: dict[str, int] = {}
     for origin in sorted(files, key=lambda origin: int(origin.created)):
@@ -59,11 +59,20 @@ def kept_logs(
     marks = {origin_of(file): status.st_mtime for file, status in files_in(store.trimmed)}
     trimmed = {origin.service: moment for origin, moment in marks.items() if is_wanted(origin)}
     known = {name for origin in (*files, *marks) for name in spellings(origin)}
-    send({"summary": {"first": first, "trimmed": trimmed, "known": sorted(known)}})
+    began = store.began.stat().st_mtime
+    send({"summary": {"began": began, "first": first, "trimmed": trimmed, "known": sorted(known)}})
 
 
 def spellings(origin: Origin) -> set[str]:
     return {origin.stack, origin.service, origin.service.removeprefix(f"{origin.stack}_")}
+
+
+def last_of(parts: list[Iterator[Entry]], count: int) -> Iterator[Entry]:
+    """Reads only the files that it needs."""
+    last: list[Entry] = []
+    while parts and len(last) < count:
+        last[:0] = deque(parts.pop(), count - len(last))
+    return iter(last)
 
 
 def send_all(entries: Iterator[Entry]) -> None:
@@ -83,7 +92,10 @@ def open_moving(store: Store, name: str) -> BinaryIO:
     return io.BytesIO()
 
 
-def entries_in(store: Store, name: str, task: str, since: str, before: str) -> Iterator[Entry]:
+def entries_in(store: Store, name: str, task: str, since: str, before: Mapping[str, str]) -> Iterator[Entry]:
+    # The CLI gives up on a silent node.
+    send({"entries": []})
+    end = time_text(seconds_of(min(before.values())) + DISORDER_SECONDS)
     with open_moving(store, name) as lines:
         for line in lines:
             try:
@@ -94,8 +106,7 @@ def entries_in(store: Store, name: str, task: str, since: str, before: str) -> I
 
             seconds, _, decimals = record["time"].removesuffix("Z").partition(".")
             moment = f"{seconds}.{decimals:0<9}Z"
-            # The two streams can be slightly out of order.
-            if seconds > before:
+            if moment > end:
                 return
-            if since <= moment < before:
+            if since <= moment < before[record["stream"]]:
                 yield entry(moment, task, record["stream"], record.get("log", "").encode(errors="replace"))

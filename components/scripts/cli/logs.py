@@ -1,16 +1,16 @@
 """The manager's part of `logs`: sends the old lines of each task, then a summary, and then follows."""
 
 import json
+import re
 import threading
 import time
 from collections.abc import Iterable, Iterator, Mapping
 from concurrent.futures import ThreadPoolExecutor
 from typing import Optional
 
-from logs.store import Store
-
 from cli.dialog import COMMAND
 from cli.log_entries import entry, exit_with_cli, seconds_of, send, time_text
+from logs.store import Store
 from shared.engine import EngineError, Json, ask
 from shared.progress import retry
 from shared.task_log import QUIET_SECONDS, STDERR, Frame, read_task_log
@@ -28,6 +28,7 @@ LINE_BYTES = 40
 # A service's first tasks are created within this time.
 FIRST_TASKS_SECONDS = 3
 NOT_FOUND = 404
+TIME = re.compile(r"\d{4}-[\dT:-]{14}\.\d{9}Z")
 
 
 class TaskLog:
@@ -36,9 +37,9 @@ class TaskLog:
         self.name = name
         self.has_tty = bool(task["Spec"].get("ContainerSpec", {}).get("TTY"))
         self.is_running = has_process(task)
-        self.oldest = ""
-        # By stream.
-        self.newest: dict[int, str] = {}
+        # The times of the lines that were sent, by stream.
+        self.oldest: dict[str, str] = {}
+        self.newest: dict[str, str] = {}
         self.count = self.size = 0
         # The time before which Docker has deleted its lines.
         self.lost_until = 0.0
@@ -57,18 +58,31 @@ class TaskLog:
     def relay(self, batches: Iterable[list[Frame]]) -> None:
         """Leaves out what an earlier request has sent."""
         sent = dict(self.newest)
+        first = b""
         for frames in batches:
             entries = []
-            for stream, data in frames:
-                stamp, _, text = data.partition(b" ")
-                moment = stamp.decode("latin1")
+            for number, data in frames:
+                stream = "stderr" if number == STDERR else "stdout"
+                moment, text = self.parse(data)
+                # A node that reconnects answers the request again.
+                if data == first and moment < max(self.newest.values()):
+                    sent = dict(self.newest)
+                first = first or data
+
                 if moment > sent.get(stream, ""):
-                    entries.append(entry(moment, self.name, "stderr" if stream == STDERR else "stdout", text))
+                    entries.append(entry(moment, self.name, stream, text))
+                    self.oldest.setdefault(stream, moment)
                     self.newest[stream] = moment
-                    self.oldest = min(self.oldest or moment, moment)
-                    self.size += len(data) + LINE_BYTES
+                    self.size += len(data) + data.count(b'"') + LINE_BYTES
             self.count += len(entries)
             send({"entries": entries})
+
+    def parse(self, data: bytes) -> tuple[str, bytes]:
+        """With a terminal, Docker's errors are plain lines, and a long line repeats its time."""
+        stamp, space, text = data.partition(b" ")
+        if not TIME.fullmatch(moment := stamp.decode("latin1")):
+            raise EngineError(0, data[:200].decode(errors="replace").strip())
+        return moment, text.replace(stamp + space, b"") if self.has_tty else text
 
     def read_backlog(self, tail: str, since: float) -> str:
         """Returns a warning if it is incomplete."""
@@ -83,7 +97,7 @@ class TaskLog:
             if getattr(error, "status", 0) != NOT_FOUND:
                 return f"the log of {self.name} is incomplete: {error}"
         if self.size > ROTATED_BYTES:
-            self.lost_until = seconds_of(self.oldest)
+            self.lost_until = seconds_of(min(self.oldest.values()))
         return ""
 
     def follow(self, since: float) -> None:
@@ -95,7 +109,7 @@ class TaskLog:
                 self.relay(self.request(follow=not is_last, tail=OVERLAP, since=f"{since:.9f}"))
             except (EngineError, OSError) as error:
                 if not warned and self.is_running:
-                    send({"progress": f"warning: the log of {self.name} is interrupted: {error}"})
+                    send({"warning": f"the log of {self.name} is interrupted: {error}"})
                     warned = True
             if is_last:
                 return
@@ -145,16 +159,17 @@ class ServiceLogs:
     def reach_of(self, service: str, history: int) -> Json:
         """Returns since when a service exists, and the time before which Docker may have deleted its logs."""
         try:
-            created = seconds_of(retry(COMMAND, lambda: ask("GET", f"/services/{service}"))["CreatedAt"])
+            found = retry(COMMAND, lambda: ask("GET", f"/services/{service}"))
         except EngineError as error:
             if error.status != NOT_FOUND:
                 raise
-            created = 0
+            return {"created": 0, "lostUntil": time.time()}
+        created = seconds_of(found["CreatedAt"])
 
         slots: dict[object, list[float]] = {}
         for task in (task for task in self.tasks if task["ServiceID"] == service):
             slots.setdefault(task.get("Slot") or task.get("NodeID"), []).append(seconds_of(task["CreatedAt"]))
-        firsts = [min(map(min, slots.values()), default=time.time())]
+        firsts = [min(map(min, slots.values()), default=seconds_of(found["UpdatedAt"]))]
         firsts += [min(times) for times in slots.values() if len(times) >= history >= 0]
         lost = [log.lost_until for log in self.logs.values() if log.task["ServiceID"] == service]
         removed = [first for first in firsts if first > created + FIRST_TASKS_SECONDS]

@@ -2,6 +2,7 @@
 
 import json
 import re
+import subprocess
 import sys
 import time
 from collections.abc import Mapping
@@ -32,35 +33,39 @@ class Keeper:
         self.days = days
         # By container ID.
         self.running: dict[str, Origin] = {}
-        self.trim_at = 0.0
+        self.list_at = self.trim_at = 0.0
         self.bytes_until_trim = 0
         self.last_error = ""
 
     def run(self) -> None:
         """A container may live for less than a tick, so Docker's events end the pause."""
         filters = {"type": ["container"], "event": ["start", "die"], "label": [TASK_LABEL]}
+        events = f"/events?{urlencode({'filters': json.dumps(filters)})}"
         while True:
             # Logs must also be trimmed while Docker is down, as on a full disk.
             self.tick(has_changed=True)
             with suppress(EngineError, OSError):
-                for i, event in enumerate(
-                    response_to(f"/events?{urlencode({'filters': json.dumps(filters)})}")
-                ):
+                for i, event in enumerate(response_to(events) if is_docker_active() else ()):
                     self.tick(has_changed=bool(event) or i == 0)
             time.sleep(TICK_SECONDS)
 
     def tick(self, has_changed: bool) -> None:
-        is_due = has_changed or time.monotonic() >= self.trim_at
-        for step in (self.link_all if is_due else self.link_running, self.clean_up):
+        """On a full disk, any step may fail, and the others must still run."""
+        if has_changed:
+            self.list_at = 0
+        for step in (self.link_all, self.link_running, self.take_over, self.trim, self.compress):
             try:
-                step()
+                self.store.create()
+                with self.store.locked():
+                    step()
             except (EngineError, OSError) as error:
                 if str(error) != self.last_error:
                     say("logs", f"error: {error}")
                 self.last_error = str(error)
 
     def link_all(self) -> None:
-        self.store.create()
+        if time.monotonic() < self.list_at or not is_docker_active():
+            return
         listed = ask(
             "GET", "/containers/json", all=1, filters=json.dumps({"label": [TASK_LABEL, STACK_LABEL]})
         )
@@ -68,6 +73,7 @@ class Keeper:
         stopped = {entry["Id"] for entry in listed if entry["State"] == "exited"}
         self.running = {container: origins[container] for container in origins.keys() - stopped}
         self.link(origins)
+        self.list_at = time.monotonic() + TRIM_SECONDS
 
     def link_running(self) -> None:
         self.link(self.running)
@@ -80,12 +86,21 @@ class Keeper:
                     if LOG_FILE.fullmatch(file.name):
                         self.store.link(file, origin)
 
-    def clean_up(self) -> None:
+    def take_over(self) -> None:
         self.bytes_until_trim -= self.store.take_over()
+
+    def trim(self) -> None:
         if self.bytes_until_trim < 0 or time.monotonic() >= self.trim_at:
             self.bytes_until_trim = self.store.trim(self.days) // TRIM_SHARE
             self.trim_at = time.monotonic() + TRIM_SECONDS
+
+    def compress(self) -> None:
         self.store.compress(TICK_SECONDS / 2)
+
+
+def is_docker_active() -> bool:
+    """A connection to its socket would make systemd start an engine that somebody has stopped."""
+    return subprocess.call(["systemctl", "--quiet", "is-active", "docker.service"]) == 0
 
 
 def describe(container: Json) -> Optional[Origin]:

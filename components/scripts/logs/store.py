@@ -1,12 +1,13 @@
 """The folder with a node's kept logs. It is in Docker's data root, because a link cannot leave its disk."""
 
+import fcntl
 import gzip
 import os
 import shutil
 import time
 from collections import defaultdict
 from collections.abc import Iterator, Sequence
-from contextlib import suppress
+from contextlib import contextmanager, suppress
 from pathlib import Path
 from typing import NamedTuple
 
@@ -44,10 +45,22 @@ class Store:
         # An empty file for each service, with the time up to which its lines were deleted.
         self.trimmed = self.root / "trimmed"
         self.temporary = self.root / "temporary"
+        # An empty folder, with the time since which this node keeps logs.
+        self.began = self.root / "began"
 
     def create(self) -> None:
-        for folder in (self.root, self.linked, self.plain, self.compressed, self.trimmed):
+        for folder in (self.root, self.linked, self.plain, self.compressed, self.trimmed, self.began):
             folder.mkdir(mode=0o700, exist_ok=True)
+
+    @contextmanager
+    def locked(self) -> Iterator[None]:
+        """remove-stack.sh takes this lock too, because it would miss a file that is being moved."""
+        folder = os.open(self.root, os.O_RDONLY)
+        try:
+            fcntl.flock(folder, fcntl.LOCK_EX)
+            yield
+        finally:
+            os.close(folder)
 
     def link(self, file: Path, origin: Origin) -> None:
         def name_for(path: Path) -> Path:
@@ -96,12 +109,12 @@ class Store:
             files[origin_of(file)[:2]].append((status.st_mtime, status.st_size + BLOCK_BYTES, file))
         sizes = {service: sum(size for _, size, _ in own) for service, own in files.items()}
         limit = min(most_bytes, (shutil.disk_usage(self.root).free + sum(sizes.values())) // DISK_SHARE)
+        deleted_until: dict[tuple[str, ...], float] = {}
 
         def delete_oldest(service: tuple[str, ...]) -> None:
-            written_at, size, file = files[service].pop()
+            deleted_until[service], size, file = files[service].pop()
             file.unlink(missing_ok=True)
             sizes[service] -= size
-            self.mark_trimmed(service, written_at)
 
         for service, own in files.items():
             own.sort(reverse=True)
@@ -109,6 +122,9 @@ class Store:
                 delete_oldest(service)
         while sum(sizes.values()) > limit:
             delete_oldest(max(sizes, key=sizes.__getitem__))
+        # A mark needs space, so it comes last.
+        for service, until in deleted_until.items():
+            self.mark_trimmed(service, until)
         return limit
 
     def mark_trimmed(self, service: Sequence[str], until: float) -> None:

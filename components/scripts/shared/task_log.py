@@ -30,6 +30,8 @@ def read_task_log(task_id: str, has_tty: bool = False, **query: object) -> Itera
             yield [frame for frame in frames if frame[0] != ENGINE_ERROR]
         for error in (data for stream, data in frames if stream == ENGINE_ERROR):
             raise EngineError(0, error.decode(errors="replace").strip())
+    if buffer and has_tty:
+        yield [(STDOUT, buffer)]
 
 
 def response_to(path: str) -> Iterator[bytes]:
