@@ -15,6 +15,11 @@ const OUTPUTS = "pulumi stack output --json --show-secrets >/dev/null";
 /** With this variable, Node.js parses all certificates at its start. Only `status` needs the lab's authority. */
 const NO_LAB_CA = "env -u NODE_EXTRA_CA_CERTS";
 const IN_WEB = "docker exec $(docker ps --quiet --latest --filter name=shop_web --filter status=running)";
+/** Two replicas after five releases, with lines of 200 bytes. */
+const TEN_TASKS = [
+  'docker service create --quiet --no-resolve-image --name ten --replicas 2 --stop-signal KILL lab/workload:1 sh -c "seq 2000 | xargs printf %0200d | fold -w 200; echo; exec sleep 86400"',
+  ...Array<string>(4).fill("docker service update --quiet --force ten"),
+].join(" && ");
 
 interface Case {
   readonly title: string;
@@ -92,6 +97,15 @@ async function commandCases(example: Example): Promise<Case[]> {
       rounds: 7,
       command: "digitalocean-swarm status",
       baseline: `${OUTPUTS} && ${ssh("docker node ls && docker service ls")}`,
+    },
+    {
+      title: "`logs` of ten tasks",
+      rounds: 7,
+      command: `${NO_LAB_CA} digitalocean-swarm logs ten >~/ten.log`,
+      // Docker's own command stalls for ten tasks.
+      baseline: `${OUTPUTS} && ${ssh("docker service logs --tail 100 shop_db")}`,
+      edit: async round => round === 0 && (await example.reader.run(ssh(TEN_TASKS))),
+      check: async () => assert.equal(await example.reader.run("wc -l <~/ten.log"), "1000"),
     },
   ];
 }

@@ -1,91 +1,113 @@
-/** Runs the shell commands of `logs` on this machine, with a fake Docker. */
-import { Readable } from "node:stream";
-
-import { startPiped } from "../../commands/common/process";
 import { Backlog } from "../../commands/logs/backlog";
-import { type Entry, readEntries } from "../../commands/logs/entries";
-import { type LogOptions, ServiceLogs } from "../../commands/logs/service-logs";
-import { FakePrograms } from "./fake-programs";
+import { type Entry, Printer, type Stream } from "../../commands/logs/entries";
+import { type History, type Kept, reachNotes, readKept } from "../../commands/logs/kept";
+import { sinceOf, tailOf } from "../../commands/logs/options";
+import { startPiped } from "../../commands/common/process";
+import type { ServiceList } from "../../commands/inspect/swarm";
+import type { Session } from "../../commands/remote/session";
 
 const timeOf = (tick: number) => `2027-01-01T06:00:00.${String(tick).padStart(9, "0")}Z`;
-const prefix = (task: string) => `shop_web.1.${task.repeat(12)}@node    | `;
-const line = (tick: number, task: string, text = `${tick}\n`) => `${timeOf(tick)} ${prefix(task)}${text}`;
-const out = (...lines: string[]) => `printf %s '${lines.join("")}'`;
-
-let fake: FakePrograms;
-beforeEach(() => {
-  fake = new FakePrograms({ date: "echo 1798783200.000000001", docker: 'source "$DIR/service-${!#}"' });
+const entry = (tick: number, task: string, text: string, stream: Stream = "stdout"): Entry => ({
+  time: timeOf(tick),
+  task,
+  stream,
+  text,
 });
-afterEach(() => {
-  jest.restoreAllMocks();
-  fake.remove();
-});
+const HOUR = 3600;
+const HISTORY: History = { since: HOUR, until: timeOf(0), isKept: true, sent: {}, services: {} };
+const KEPT: Kept = { began: 0, first: { web: 2 * HOUR }, trimmed: {}, known: [] };
 
-/** @param services - What Docker runs for each service. */
-async function logs(services: Record<string, string>, options: Partial<LogOptions> = {}, seconds?: number) {
-  for (const [id, script] of Object.entries(services)) fake.write(`service-${id}`, script);
-  const printed = { stdout: "", stderr: "", both: "" };
+afterEach(() => jest.restoreAllMocks());
+
+async function print(entries: readonly Entry[], showsTime = false) {
+  const printed = { stdout: "", stderr: "" };
   for (const stream of ["stdout", "stderr"] as const)
     jest.spyOn(process[stream], "write").mockImplementation((text, _, done) => {
       printed[stream] += String(text);
-      printed.both += String(text);
       done?.();
       return true;
     });
-
-  const start = ([program = "", ...args]: readonly string[]) => startPiped(program, args);
-  const code = await new ServiceLogs(start, { tail: "100", ...options }, seconds).print(
-    Object.keys(services),
-  );
-  return { code, ...printed, texts: printed.both.match(/(?<=\| ).*/g)?.join(" ") };
+  await new Printer(showsTime).print(entries);
+  return printed;
 }
 
-test("tasks, services and streams are merged by time, and each line stays on its stream", async () => {
-  const web = `${out(line(5, "a"), line(1, "b"))}; ${out(line(3, "b"))} >&2`;
-  const result = await logs({ web, db: out(line(2, "c"), line(4, "c")) }, { since: "$(a b)" });
-  expect(result).toMatchObject({ code: 0, texts: "1 2 3 4 5", stderr: `${prefix("b")}3\n` });
-  expect(fake.calls()).toContain("docker service logs --timestamps --tail=100 --since=$(a b) db");
-});
-
 test("the parts of a long line are joined, and a last line without a newline swallows no other", async () => {
-  const web = out(line(2, "a", "lo"), line(1, "b", "fatal"), line(2, "a", "ng\n"));
-  const { stdout } = await logs({ web }, { timestamps: true });
-  expect(stdout).toBe(line(1, "b", "fatal\n") + line(2, "a", "long\n"));
+  const { stdout } = await print([entry(1, "b", "fatal"), entry(2, "a", "lo"), entry(2, "a", "ng\n")], true);
+  expect(stdout).toBe(`${timeOf(1)} b    | fatal\n${timeOf(2)} a    | long\n`);
 });
 
-test("an unfinished line also ends before a line of the other stream", async () => {
-  const web = `${out(line(1, "a", "fatal"))} >&2; ${out(line(2, "b"))}`;
-  expect((await logs({ web })).texts).toBe("fatal 2");
+test("each line stays on its stream, also an unfinished one", async () => {
+  const printed = await print([entry(1, "a", "fatal", "stderr"), entry(2, "a", "2\n")]);
+  expect(printed).toEqual({ stdout: "a    | 2\n", stderr: "a    | fatal\n" });
 });
 
-test("following repeats nothing, and keeps a line that is older than another task's last", async () => {
-  const later = out(line(3, "a"), line(2, "b"), line(4, "a"));
-  const web = `if [[ $* == *--follow* ]]; then ${later}; else ${out(line(3, "a"), line(1, "b"))}; fi`;
-  expect((await logs({ web }, { follow: true })).texts).toBe("1 3 2 4");
-  expect(fake.calls().at(-1)).toMatch(/--follow --since=1798783200.000000001 web$/);
+test.each([
+  ["1h30m", -5400],
+  ["1.5d", -129_600],
+  ["500ms", -0.5],
+  ["0", 1],
+  ["86400.5", 86_400.5],
+  ["1970-01-02", 86_400],
+  ["1970-01-01T01", 3600],
+  ["1970-01-01T02:00:01.500000000+01:00", 3601.5],
+  ["", null],
+])("--since %s", (since, seconds) => expect(sinceOf({ since })).toBe(seconds));
+
+test.each(["never", "7 days", "2026-02-30", "2026-13-01", "2026-01-01T25", "1798783200000"])(
+  "--since %s is refused",
+  since => expect(() => sinceOf({ since })).toThrow(/--since: .* such as/),
+);
+
+test("--since lifts only the default of --tail", () => {
+  const options = [{}, { since: "1h" }, { since: "1h", tail: "0" }, { tail: "all" }];
+  expect(options.map(tailOf)).toEqual(["100", "all", "0", "all"]);
+  expect(() => tailOf({ tail: "some" })).toThrow("--tail");
 });
 
-test("Docker's error follows the lines that it has sent", async () => {
-  const result = await logs({ web: `echo incomplete >&2; ${out(line(1, "a"))}; exit 1` });
-  expect(result).toMatchObject({ code: 1, both: `${prefix("a")}1\nincomplete\n` });
+describe("the note on how far logs reach", () => {
+  const web = (lostUntil: number) => ({ services: { web: { created: 2 * HOUR, lostUntil } } });
+  const lost = web(5 * HOUR);
+  const late = { ...KEPT, began: 3 * HOUR };
+
+  test.each<[string, Partial<History>, Kept[], RegExp]>([
+    ["Docker has everything", { ...web(0), isKept: false }, [], /^$/],
+    ["Docker has enough", { ...lost, isKept: false, since: 6 * HOUR }, [], /^$/],
+    ["Docker has deleted tasks", { ...lost, isKept: false }, [], /T05:00:00Z.*set `logRetention/],
+    ["all is kept, and a node was added", lost, [KEPT, late], /^$/],
+    ["keeping began later", lost, [late], /T03:00:00Z.*kept no logs/],
+    ["a removed service was trimmed", {}, [{ ...KEPT, trimmed: { web: 4 * HOUR } }], /T04:00:00Z.*limit/],
+    ["a removed service is complete", {}, [KEPT], /^$/],
+    ["another driver", lost, [{ ...KEPT, first: {} }], /json-file/],
+  ])("%s", (_, history, kept, note) =>
+    expect(reachNotes({ ...HISTORY, ...history }, kept).join()).toMatch(note),
+  );
+
+  test("a job is older than its kept runs", () => {
+    const kept = [{ ...late, first: { web: 4 * HOUR } }];
+    expect(reachNotes(HISTORY, kept, { web: HOUR }).join()).toContain("T03:00:00Z");
+    expect(reachNotes(HISTORY, kept, { web: 4 * HOUR })).toEqual([]);
+  });
 });
 
-test("the rest of a log that stalls is requested again, and it is then followed", async () => {
-  const web = `case $* in
-    *--since*) ${out(line(2, "a"), line(3, "a"))} ;;
-    *--follow*) ${out(line(1, "a"), line(2, "a"))} ;;
-    *) ${out(line(1, "a"))}; exec sleep 600 ;;
-  esac`;
-  const { texts, both } = await logs({ web }, { follow: true }, 3);
-  expect([texts, both]).toEqual(["1 2 3", expect.stringMatching(/2\nwarning: the log may be incomplete/)]);
-});
+test("a node that is down, fails or sends nonsense costs only its own logs", async () => {
+  const answer = (message: object) => `echo '${JSON.stringify(message)}'`;
+  const scripts: Record<string, string> = {
+    good: `${answer({ entries: [[timeOf(1), "a", "stderr", "x"]] })}; ${answer({ summary: KEPT })}`,
+    down: answer({ summary: KEPT }),
+    failing: "exit 1",
+    cut: "echo {",
+    odd: answer({ summary: { ...KEPT, trimmed: { web: 1e99 } } }),
+  };
+  const start = (node: string) => startPiped("sh", ["-c", scripts[node] ?? ""]);
+  const nodes = Object.keys(scripts).map(name => ({ name, nodeId: name }));
+  const session = { cluster: { nodes }, ssh: { until: () => ({ start }) } } as unknown as Session;
+  const swarm = { nodes: [{ ID: "down", Status: { State: "down" } }] } as unknown as ServiceList;
+  const request = { ...HISTORY, tail: "all", names: { services: [], stacks: [], unknown: [] } };
+  const take = jest.fn();
 
-test("any bytes survive, wherever the network splits them", async () => {
-  const bytes = Buffer.from(line(1, "a", "\xff\r\0") + line(2, "b", "\n"), "latin1");
-  const texts = [];
-  for await (const entries of readEntries(Readable.from([...bytes].map(byte => Buffer.of(byte))), "stdout"))
-    texts.push(...entries.map(({ text }) => text));
-  expect(texts).toEqual(["\xff\r\0", "\n"]);
+  const { kept, warnings } = await readKept(session, swarm, request, take);
+  expect([kept, take.mock.calls]).toEqual([[KEPT], [[[entry(1, "a", "x", "stderr")]]]]);
+  expect(warnings.map(text => text.split(" ")[3]).sort()).toEqual(["cut", "down", "failing", "odd"]);
 });
 
 test("a backlog that exceeds its memory is sorted stably too", () => {

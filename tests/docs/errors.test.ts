@@ -12,6 +12,9 @@ const ADVICE = /pulumi up['`] again|\b(see|run) (which with )?['`]|try again|\b(
 
 /** The other errors that explain themselves, each by its first fixed words. */
 const CLEAR = [
+  "its node does not respond",
+  "a line of the log is too long",
+  "logRetention needs",
   "the engine's swarm state is ...",
   "no leader",
   "the address pool ",

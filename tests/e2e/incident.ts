@@ -7,7 +7,7 @@ import { limit, servingFrom } from "./compared/app";
 import type { DirectStack } from "./direct-stack";
 import { FOREVER, onNode, shell } from "./workloads";
 
-const COUNTER = "i=0; while :; do i=$((i+1)); echo $i; echo $i >&2; sleep 0.05; done";
+export const COUNTER = "i=0; while :; do i=$((i+1)); echo $i; echo $i >&2; sleep 0.05; done";
 
 export async function orderedLogs(stack: DirectStack): Promise<void> {
   const { world, name } = stack;
@@ -26,13 +26,10 @@ export async function orderedLogs(stack: DirectStack): Promise<void> {
     assert.equal(numbersByTask(text).size, 3, text);
   }
 
-  // A task of `b` says this only once its log is being followed.
-  const following = swarm(world, ["logs", name, "--follow", "--tail", "all"], { interruptAt: /enough/ });
-  await world.eventually(240, "the log to be followed", () =>
-    world.onControl("pgrep -f 'logs.*--[f]ollow --since'"),
-  );
-  await stack.exec("b", "sleep 1; echo enough >/proc/1/fd/2");
-  const followed = numbersByTask((await following).stdout);
+  const { stdout } = await swarm(world, ["logs", name, "--follow", "--tail", "all"], {
+    meanwhile: async () => void (await stack.exec("b", "sleep 3")),
+  });
+  const followed = numbersByTask(stdout.slice(0, stdout.lastIndexOf("\n")));
   assert.equal(followed.size, 3);
   for (const numbers of followed.values())
     assert.deepEqual(
@@ -40,7 +37,7 @@ export async function orderedLogs(stack: DirectStack): Promise<void> {
       numbers.map((_, i) => i + 1),
     );
   for (const flag of ["since", "tail"])
-    assert.match(await run(world, `logs ${name} --follow --${flag} never`, 1), new RegExp(flag));
+    assert.match(await run(world, `logs ${name} --follow --${flag} never`, 2), new RegExp(flag));
   await world.onControl(`docker service rm ${name}_a ${name}_b`);
 }
 
@@ -59,7 +56,7 @@ export async function longLog(stack: DirectStack): Promise<void> {
   assert.ok(numbers.every((number, i) => number === i + 1));
 }
 
-function numbersByTask(log: string): Map<string, number[]> {
+export function numbersByTask(log: string): Map<string, number[]> {
   const numbers = new Map<string, number[]>();
   for (const [, task = "", number] of log.matchAll(/(\S+) +\| (\d+)$/gm)) {
     if (!numbers.has(task)) numbers.set(task, []);

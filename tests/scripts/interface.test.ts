@@ -164,6 +164,7 @@ describe("a command line", () => {
 
 /** The arguments with which a new cluster runs every script that the program starts itself. */
 const EVERYTHING = {
+  logRetention: { days: 14 },
   maintenance: "spring",
   alerts: { url: "https://hc.example/ping/1" },
   volumeBackups: VOLUME_BACKUPS,

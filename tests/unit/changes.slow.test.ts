@@ -179,6 +179,7 @@ const EDITS: Record<string, Edit> = {
     { "volumeSnapshots.token": "token", [`${VOLUME}.size`]: 1 },
   ),
   "imageCleanup.days": [30],
+  "logRetention.days": [30],
   imageStore: [true],
   ...SOFTWARE,
   dockerMirror: ["https://mirror.example"],

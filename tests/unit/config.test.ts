@@ -52,6 +52,7 @@ const EVERYTHING = {
   volumeBackups: { ...VOLUME_BACKUPS, keepDays: 7, maxPauseSeconds: 10, takeOver: "cluster" },
   alerts: { url: "https://hc.example/ping/1" },
   imageCleanup: { days: 30 },
+  logRetention: { days: 7 },
   imageStore: true,
   deleteData: ["shop_rows"],
   deletionProtection: true,

@@ -222,6 +222,9 @@ test.each<[string, object, object]>([
   ["reservedIp is not used", {}, { reservedIp: "192.0.2.1", controlEndpoint: "firstManager" }],
   ["volumeSnapshots.keep is 0", {}, { volumeSnapshots: { token: "t", keep: 0 } }],
   ["imageCleanup .* turn image cleanup off with", {}, { imageCleanup: false }],
+  ["logRetention .* set the number of days with", {}, { logRetention: 14 }],
+  ["logRetention.days .*set a number of days", {}, { logRetention: {} }],
+  ["logRetention.days .*3650", {}, { logRetention: { days: -1 } }],
 ])("a pool has this one fault: %s", (fault, pool, args) => {
   const faults = faultsOf("demo", { ...CLUSTER, ...args, workers: { db: { count: 1, ...pool } } });
   expect(faults.map(({ path, reason }) => `${path} ${reason}`)).toEqual([expect.stringMatching(fault)]);

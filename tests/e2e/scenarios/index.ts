@@ -30,6 +30,7 @@ import { GROWTH } from "./growth";
 import { GUIDES } from "./guides";
 import { HOST_FIREWALLS } from "./host-firewalls";
 import { CLOUD_INITS, HOSTS } from "./hosts";
+import { LOGS } from "./logs";
 import { IMAGE_CLEANUP } from "./image-cleanup";
 import { IMAGE_STORE } from "./image-store";
 import { INGRESS_SCENARIOS } from "./ingress";
@@ -149,6 +150,7 @@ export const GROUPS: readonly (readonly Scenario[])[] = [
   ...inParts(POOLS, 1),
   VOLUME_SNAPSHOTS,
   IMAGE_CLEANUP,
+  LOGS,
   ...inParts(IMAGE_STORE, 1),
   ...inParts(ROLLBACK, 1),
   ...inParts(SURVIVED, 1),
