@@ -207,7 +207,7 @@ async function ignoredSignal(stack: DirectStack): Promise<void> {
   };
   await release(1);
   const log = await release(2);
-  assert.deepEqual(log.match(/(?<=an old task of )\S+/g), ["signals_ignoring"]);
+  assert.deepEqual(log.match(/(?<=an old task of )\S+/g), [`${stack.name}_ignoring`]);
   assert.match(log, /warning: .* killed 10 s after SIGTERM. Give the service `init: true`/);
   assert.doesNotMatch(log, /stop_grace_period/);
 }

@@ -93,7 +93,8 @@ export async function poweredOff(stack: DirectStack): Promise<void> {
   try {
     await becomes("down");
     await stack.refuses(server({ ...MOUNT, ...ON_MANAGER }), /worker-0 is down/);
-    assert.match(await stack.deploy(server(ON_MANAGER)), /note: .*worker-0 is unchecked: it is down/);
+    const log = await stack.deploy(server({ ...ON_MANAGER, environment: { RELEASE: 2 } }));
+    assert.match(log, /note: .*worker-0 is unchecked: it is down/);
     await assertNothingTemporary(world);
   } finally {
     await powerOn(world, [node]);
@@ -127,8 +128,9 @@ export async function silentServer(stack: DirectStack, cluster: Config): Promise
 
 export async function updatedAndMoved(stack: DirectStack, cluster: Config): Promise<void> {
   const { world, name } = stack;
+  // The newest container is named last.
   const saved = ({ log }: { log: string }) =>
-    savedFiles(stack, advised(log, new RegExp(`^ +warning: (a container of ${name}_web .*)`, "m")));
+    savedFiles(stack, advised(log, new RegExp(`^[^]*\\n +warning: (a container of ${name}_web .*)`)));
   const updated = { ...cluster, daemon: { labels: { zone: "a" } } };
   await deployWithUpload(stack);
   assert.match(await saved(await world.up(updated)), UPLOAD);
