@@ -16,6 +16,7 @@ import { measureCompose } from "./compose";
 import { measureDaily, measureReleases, measureRollback } from "./daily";
 import { measureHash } from "./hash";
 import { measureImages } from "./images";
+import { measureNodes } from "./nodes";
 import { measurePlan } from "./plan";
 import { measureReadiness } from "./readiness/measure";
 import { measureStart } from "./start";
@@ -40,6 +41,7 @@ const BENCHMARKS = {
   daily: () => measureDaily("bench"),
   releases: () => measureReleases("bench"),
   rollback: () => measureRollback("bench"),
+  nodes: measureNodes,
   images: measureImages,
   busy: () => measureBusy(program.opts<{ stacks: string[] }>().stacks.map(Number), say),
   plan: measurePlan,

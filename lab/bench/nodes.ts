@@ -1,0 +1,49 @@
+/** Measures what checking every node adds to a good release, in turns with scripts that check only the first manager. */
+import * as assert from "node:assert/strict";
+
+import { deployDirectly } from "../../tests/e2e/direct-stack";
+import { say, withWorlds } from "../../tests/e2e/make-world";
+import { uploadScriptsOf } from "../../tests/e2e/released-scripts";
+import { managers, workers } from "../../tests/e2e/scenarios/configs";
+import { shell } from "../../tests/e2e/workloads";
+import type { World } from "../../tests/e2e/world";
+import { timed } from "./application/site";
+import { markdownTable, spread } from "./table";
+
+const BASELINE = "b4a1864b";
+const ROUNDS = 5;
+
+export function measureNodes(): Promise<string> {
+  return withWorlds("bench", 1, {}, async ([world = assert.fail()]) => {
+    const rows: string[][] = [];
+    for (const count of [0, 2]) {
+      await world.up({ managers: managers(1), workers: workers(count) });
+      rows.push(await measure(world));
+    }
+    return markdownTable(["nodes", "time, s", "baseline, s"], rows);
+  });
+}
+
+/** Releases a server with a replica on each node. The first round creates it, and is not counted. */
+async function measure(world: World): Promise<string[]> {
+  const replicas = world.nodes.length;
+  const baseline = await uploadScriptsOf(world, BASELINE);
+  const release = (name: string, ROUND: number, scripts?: string) =>
+    timed(async () => {
+      const deploy = { replicas, placement: { max_replicas_per_node: 1 } };
+      const web = shell("exec httpd -f -p 8000", { environment: { ROUND }, deploy });
+      const { code, stderr } = await deployDirectly(world, name, { services: { web } }, {}, scripts);
+      assert.equal(code, 0, stderr);
+      assert.doesNotMatch(stderr, /is unchecked/);
+    });
+
+  const times: number[] = [];
+  const baselineTimes: number[] = [];
+  for (let round = 0; round <= ROUNDS; round++) {
+    times.push(await release("current", round));
+    baselineTimes.push(await release("baseline", round, baseline));
+  }
+  const row = [String(replicas), spread(times.slice(1)), spread(baselineTimes.slice(1))];
+  say(row.join("; "));
+  return row;
+}
