@@ -6,7 +6,6 @@ from dataclasses import replace
 
 import pytest
 from cluster import Cluster, request, service
-from nodes.messages import encode
 from test_nodes import SOCKETS
 from test_written_files import SUBJECT
 
@@ -20,6 +19,7 @@ from client.containers import Container
 from files.kinds import Kind
 from files.scan import Finding, Scan
 from files.subjects import subjects_of
+from nodes.messages import encode
 
 SILENT = {"container": Container(True, sockets=[])}
 LISTENING = {"container": Container(True, sockets=SOCKETS)}

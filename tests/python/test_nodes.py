@@ -10,13 +10,6 @@ from typing import Optional
 from unittest.mock import Mock
 
 import pytest
-from nodes import CallFailedError, NodeError, temporary
-from nodes.answer import send
-from nodes.ask import question
-from nodes.code import zip_of
-from nodes.messages import LONGEST_TEXT, MOST_BYTES, encode, hints_of, result_in
-from nodes.task import PROGRAM
-from nodes.task_log import Messages
 from test_written_files import SUBJECT
 
 from checks.replicas import Probe, statuses_of
@@ -34,6 +27,12 @@ from files.scan import Finding, Scan, scan
 from files.transfer import fill_volume, measure, run_on_volume
 from model.covered import Content, Measurement, Source
 from model.sockets import Socket
+from nodes import CallFailedError, NodeError, temporary
+from nodes.answer import send
+from nodes.ask import question
+from nodes.code import zip_of
+from nodes.messages import LONGEST_TEXT, MOST_BYTES, Messages, encode, hints_of, result_in
+from nodes.task import PROGRAM
 from shared.service_labels import ASKED_BY_LABEL
 
 SOURCE = Source("shop_data", "shop_web", "n1", "c0ffee", "/data", "/data")

@@ -6,14 +6,13 @@ from concurrent.futures import ThreadPoolExecutor
 from contextlib import suppress
 from functools import cache
 
-from nodes import NodeError
-from nodes.messages import MOST_BYTES, result_in
-
 from checks.violation import Rule, Violation
 from client.containers import Containers
 from client.inspect import inspect_nodes
 from client.observed import use_report
 from model.swarm import Node
+from nodes import NodeError
+from nodes.messages import MOST_BYTES, result_in
 from shared.words import printable
 
 # components/network/ports.ts has the same number.

@@ -3,13 +3,12 @@
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 
-from nodes.messages import encode
-
 from checks.replicas import Probe, statuses_of
 from cli.dialog import reply
 from client.containers import Containers, running_containers
 from files.scan import Scan, scan
 from files.subjects import Subject
+from nodes.messages import encode
 from shared.engine import Json
 
 

@@ -3,9 +3,6 @@
 from collections.abc import Mapping, Sequence
 from dataclasses import asdict, replace
 
-from nodes import NodeError
-from nodes.messages import result_in
-
 from alerts import URLS_CONFIG
 from alerts.stacks import has_alerts, missing_stacks, stack_records
 from checks.backups import volume_backups
@@ -33,6 +30,8 @@ from files.advice import unchecked, warnings_of
 from files.scan import Scan, scan, scans_of
 from files.subjects import Subject, subjects_of
 from model.swarm import Swarm
+from nodes import NodeError
+from nodes.messages import result_in
 from release.index import list_releases
 from shared.engine import Json
 from shared.progress import retry

@@ -10,10 +10,6 @@ from dataclasses import replace
 from functools import partial
 from typing import Optional
 
-from nodes import NodeError
-from nodes.ask import follow_node
-from nodes.task import START_SECONDS
-
 from client.containers import (
     Container,
     Containers,
@@ -26,6 +22,9 @@ from client.inspect import local_node_id
 from model.service import State, Task
 from model.sockets import open_ports
 from model.swarm import Swarm
+from nodes import NodeError
+from nodes.ask import follow_node
+from nodes.task import START_SECONDS
 
 WATCH_SECONDS = 3600
 # A node that reports nothing for this long counts as unchecked.

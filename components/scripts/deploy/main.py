@@ -9,8 +9,6 @@ import sys
 from collections.abc import Mapping
 from dataclasses import replace
 
-from nodes.temporary import remove_leftovers
-
 from alerts.stacks import deploying, expect_stack, has_alerts
 from backups.history import record_deletions
 from checks.proxy import Proxy
@@ -54,6 +52,7 @@ from model.labels import MEMORY
 from model.mounts import DISPOSABLE_LABEL
 from model.ports import port_routes
 from model.swarm import Swarm
+from nodes.temporary import remove_leftovers
 from release.history import read_releases
 from shared.engine import EngineError, look_at_engine
 from shared.swarm import HERE, refuse_damaged

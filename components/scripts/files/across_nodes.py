@@ -3,12 +3,11 @@
 from collections.abc import Callable, Sequence
 from functools import partial
 
+from files.scan import Scan, scan, scans_of
+from files.subjects import Subject
 from nodes import CannotAnswerError, NodeError
 from nodes.ask import SECONDS, ask_nodes
 from nodes.task import START_SECONDS
-
-from files.scan import Scan, scan, scans_of
-from files.subjects import Subject
 
 Search = Callable[[Sequence[Subject]], list[Scan]]
 

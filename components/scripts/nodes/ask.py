@@ -16,9 +16,8 @@ from typing import Any, TypeVar, Union, cast, get_args
 from client.inspect import local_node_id
 from nodes import CallFailedError, CannotAnswerError, NodeError
 from nodes.answer import FAILURES
-from nodes.messages import encode, hints_of, result_in
+from nodes.messages import Messages, encode, hints_of, result_in
 from nodes.task import START_SECONDS, messages_from
-from nodes.task_log import Messages
 
 Result = TypeVar("Result")
 

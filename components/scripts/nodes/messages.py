@@ -82,3 +82,23 @@ def checked(value: Any, kind: type) -> Any:
     if type(value) is not kind or (isinstance(value, (int, float)) and not math.isfinite(value)):
         raise ValueError(f"expected {kind}")
     return value
+
+
+class Messages:
+    """Joins the parts that `answer` prints."""
+
+    def __init__(self) -> None:
+        self.begun = ""
+        # The last line that is no message, such as the end of a traceback.
+        self.noise = ""
+
+    def add(self, line: str) -> Optional[str]:
+        if not line.startswith((PART, LAST_PART)):
+            self.noise = printable(line.strip()[:200]) or self.noise
+            return None
+
+        message = self.begun + line[1:].rstrip("\n")
+        if len(message) > MOST_BYTES:
+            raise NodeError("its answer is too long")
+        self.begun = message if line.startswith(PART) else ""
+        return None if line.startswith(PART) else message

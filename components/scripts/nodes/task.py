@@ -16,10 +16,11 @@ from client.parse import parse_node, parse_task
 from model.service import State, Task
 from model.swarm import Availability, Node
 from nodes import CannotAnswerError, NodeError
-from nodes.task_log import Messages, follow
+from nodes.messages import Messages
 from nodes.temporary import WHO, create, own_label, remove
 from shared.engine import EngineError, Json, ask
 from shared.progress import retry
+from shared.task_log import read_task_log
 from shared.words import printable
 
 # shared/host-image.sh creates the first on each node. It has no program, and its registry refuses at once.
@@ -118,12 +119,17 @@ class NodeTask:
 
     def read(self, task: Task) -> Iterator[str]:
         messages = Messages()
-        for line in follow(task.id):
-            if (message := messages.add(line)) is not None:
-                yield message
-            self.check_time()
-            if not line:
-                self.check_task(messages.noise)
+        try:
+            for frames in read_task_log(task.id, follow=1):
+                for _, line in frames:
+                    if (message := messages.add(line.decode(errors="replace"))) is not None:
+                        yield message
+                self.check_time()
+                if not frames:
+                    self.check_task(messages.noise)
+        except EngineError as error:
+            # The task's state decides whether to read again.
+            messages.noise = messages.noise or printable(str(error)[:200])
         self.check_task(messages.noise)
         self.check_time()
         time.sleep(1)

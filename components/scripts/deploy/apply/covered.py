@@ -11,9 +11,6 @@ from dataclasses import asdict
 from functools import partial
 from typing import Optional
 
-from nodes import NodeError
-from nodes.ask import ask_node
-
 from client.update import update_service
 from deploy.apply.client import StackClient
 from deploy.plan.operations import Plan
@@ -23,6 +20,8 @@ from model.labels import IMPORTED_LABEL, INCOMING, key_of, pin_to_mark
 from model.service import Service
 from model.spec import NO_NODE, ServiceSpec, parse_mount
 from model.swarm import Swarm
+from nodes import NodeError
+from nodes.ask import ask_node
 from shared.engine import EngineError, Json
 from shared.service_labels import COPYING_LABEL
 from shared.swarm import change_node, with_labels

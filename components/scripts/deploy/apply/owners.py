@@ -6,9 +6,6 @@ from collections.abc import Callable, Collection, Sequence
 from functools import partial
 from pathlib import Path
 
-from nodes import NodeError
-from nodes.ask import ask_node
-
 from deploy.apply.client import StackClient
 from deploy.apply.helpers import run_helpers
 from deploy.apply.monitor import Monitor
@@ -17,6 +14,8 @@ from files.transfer import run_on_volume
 from model.labels import IMPORTED_LABEL
 from model.service import State, Task
 from model.swarm import Swarm
+from nodes import NodeError
+from nodes.ask import ask_node
 from shared.engine import Json
 from shared.swarm import change_node, with_labels
 

@@ -5,13 +5,12 @@ from dataclasses import replace
 from functools import partial
 from typing import Optional
 
-from nodes import CallFailedError, NodeError
-from nodes.ask import ask_node
-
 from deploy.plan.operations import Plan
 from files.transfer import MEASURE_SECONDS, measure
 from model.covered import Covered, Source
 from model.swarm import Swarm
+from nodes import CallFailedError, NodeError
+from nodes.ask import ask_node
 from shared.service_labels import MOVE_FILES_LABEL
 
 NOTHING_TO_MOVE = f"The container has written nothing there outside volumes. Correct `{MOVE_FILES_LABEL}`."

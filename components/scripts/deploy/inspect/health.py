@@ -8,10 +8,9 @@ from dataclasses import dataclass, replace
 from functools import partial
 from typing import Optional
 
+from model.service import Task
 from nodes import NodeError
 from nodes.ask import ask_node
-
-from model.service import Task
 from shared.engine import Json, ask
 
 OUTPUT_LINES = 20

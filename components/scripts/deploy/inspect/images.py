@@ -6,9 +6,6 @@ from contextlib import suppress
 from functools import partial
 from urllib.parse import quote
 
-from nodes import NodeError
-from nodes.ask import ask_nodes
-
 from client.containers import defines_health_check
 from client.inspect import local_node_id
 from deploy.inspect.registry import RegistryError, read_image_config
@@ -17,6 +14,8 @@ from deploy.model.logins import auth_header, credentials_for
 from deploy.model.request import Login
 from model.spec import ServiceSpec
 from model.swarm import Swarm
+from nodes import NodeError
+from nodes.ask import ask_nodes
 from shared.engine import EngineError, Json, ask
 
 AT_A_TIME = 8

@@ -9,9 +9,6 @@ from collections.abc import Iterable, Mapping, Sequence
 from functools import partial
 from urllib.parse import quote
 
-from nodes import NodeError
-from nodes.ask import ask_nodes
-
 from client.containers import NOT_FOUND
 from client.inspect import list_objects
 from client.parse import parse_task
@@ -21,6 +18,8 @@ from model.mounts import name_on_node
 from model.service import Task
 from model.spec import NO_IMAGE
 from model.swarm import Swarm
+from nodes import NodeError
+from nodes.ask import ask_nodes
 from shared.engine import EngineError, Json, ask
 from shared.progress import retry, wait_until
 from shared.service_labels import OWNER_LABEL, STACK_LABEL, STEP_LABEL

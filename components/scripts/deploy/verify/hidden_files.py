@@ -7,9 +7,6 @@ from itertools import islice
 from typing import Optional
 from urllib.parse import quote, unquote
 
-from nodes import NodeError
-from nodes.ask import ask_node
-
 from deploy.apply.monitor import Monitor
 from deploy.console import Console
 from deploy.model.facts import ImageConfig
@@ -18,6 +15,8 @@ from files.images import MOST_FILES, Files, hidden_in
 from model.exposure import key_of
 from model.mounts import covers
 from model.spec import Mount, ServiceSpec
+from nodes import NodeError
+from nodes.ask import ask_node
 from release.attempt import AttemptStore
 from shared.service_labels import PRE_START_LABEL
 

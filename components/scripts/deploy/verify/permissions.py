@@ -8,9 +8,6 @@ from concurrent.futures import ThreadPoolExecutor
 from functools import partial
 from typing import Optional
 
-from nodes import NodeError
-from nodes.ask import ask_node
-
 from deploy.apply.monitor import Monitor
 from deploy.console import Console
 from deploy.model.facts import ImageConfig
@@ -19,6 +16,8 @@ from deploy.plan.owners import user_of
 from files.access import Access, access_of
 from model.service import Service, Task
 from model.spec import ServiceSpec
+from nodes import NodeError
+from nodes.ask import ask_node
 from shared.words import on_node
 
 

@@ -5,9 +5,6 @@ from collections.abc import Callable, Collection, Mapping, Sequence
 from functools import partial
 from typing import Optional
 
-from nodes import NodeError
-from nodes.ask import ask_node
-
 from checks.replicas import Probe, statuses_of
 from checks.visit import MORE_SAMPLES, NO_PAGE, NO_RESPONSE, SAMPLES, SHORT_SECONDS, Page, samples
 from client.observed import ports_of
@@ -18,6 +15,8 @@ from deploy.plan.operations import Kind, Plan, Role, ServicePlan
 from deploy.verify.suspects import changed_servers, logs_of, may_be_behind, may_be_starting, responding_since
 from deploy.verify.waiting import overdue_problems
 from model.traefik import objects_of
+from nodes import NodeError
+from nodes.ask import ask_node
 from release.attempt import AttemptStore
 from shared.progress import WAIT_SECONDS
 from shared.service_labels import ALLOW_4XX_LABEL, ALLOW_5XX_LABEL
