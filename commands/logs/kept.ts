@@ -1,8 +1,8 @@
 /** Reads the logs that the nodes have kept, and says how far back they reach: see components/scripts/logs. */
 import { CommandFailed, eachOf, messageOf } from "../common/process";
-import { type ServiceList } from "../inspect/swarm";
+import type { ServiceList } from "../inspect/swarm";
 import { Manager } from "../remote/manager";
-import { type Session } from "../remote/session";
+import type { Session } from "../remote/session";
 import { type Entry, receive } from "./entries";
 
 const AT_A_TIME = 12;

@@ -13,7 +13,7 @@ import { type LogOptions, sinceOf, tailOf } from "../logs/options";
 import type { Source } from "../pulumi/cli";
 import { currentCluster } from "../pulumi/current-cluster";
 import { Manager } from "../remote/manager";
-import { type Session } from "../remote/session";
+import type { Session } from "../remote/session";
 import type { Ssh } from "../remote/ssh";
 
 const SLOW_MS = 10_000;

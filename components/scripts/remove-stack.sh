@@ -92,11 +92,17 @@ pattern_of() {
   sed -E 's/\{\{-? *\.Task\.Slot *-?\}\}/#/g; s/\{\{[^}]*\}\}/*/g; s|[^[:alnum:]_.#*-]|/|g; s/\./\\./g; s/#/[0-9]+/g; s/\*/[^:]*/g' <<<"$name"
 }
 
-# Logs may have secrets. Those of a container that still exists would be kept again. See logs/store.py and shared/host-image.sh.
+# Logs may have secrets. Those of a container that still exists would be kept again, and an engine that stops can leave some
+# behind. See logs/store.py and shared/host-image.sh.
 remove_logs() {
+  local -r tasks="--filter $OF_STACK --filter label=com.docker.swarm.task.id"
   local -r script="root=\$(docker info --format '{{.DockerRootDir}}') || exit
     cd \"\$root/digitalocean-swarm-logs\" || exit 0
-    for _ in \$(seq 15); do docker ps --all --quiet --filter $OF_STACK | grep -q . || break; sleep 1; done
+    for _ in \$(seq 15); do
+      docker container prune --force $tasks
+      docker ps --all --quiet $tasks | grep -q . || break
+      sleep 1
+    done
     flock . find . -name '$STACK,*' -delete"
   LIMIT=30 on_nodes "${STACK}_remove-logs" "$script" 127.0.0.1:1/digitalocean-swarm-host:1 2>/dev/null ||
     echo "stack $STACK: warning: not all nodes have deleted its kept logs, which expire after \`logRetention.days\`" >&2

@@ -1,9 +1,9 @@
+import { startPiped } from "../../commands/common/process";
+import type { ServiceList } from "../../commands/inspect/swarm";
 import { Backlog } from "../../commands/logs/backlog";
 import { type Entry, Printer, type Stream } from "../../commands/logs/entries";
 import { type History, type Kept, reachNotes, readKept } from "../../commands/logs/kept";
 import { sinceOf, tailOf } from "../../commands/logs/options";
-import { startPiped } from "../../commands/common/process";
-import type { ServiceList } from "../../commands/inspect/swarm";
 import type { Session } from "../../commands/remote/session";
 
 const timeOf = (tick: number) => `2027-01-01T06:00:00.${String(tick).padStart(9, "0")}Z`;

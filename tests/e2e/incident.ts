@@ -27,7 +27,9 @@ export async function orderedLogs(stack: DirectStack): Promise<void> {
   }
 
   const { stdout } = await swarm(world, ["logs", name, "--follow", "--tail", "all"], {
-    meanwhile: async () => void (await stack.exec("b", "sleep 3")),
+    meanwhile: async () => {
+      await stack.exec("b", "sleep 3");
+    },
   });
   const followed = numbersByTask(stdout.slice(0, stdout.lastIndexOf("\n")));
   assert.equal(followed.size, 3);
