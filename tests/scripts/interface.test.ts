@@ -10,7 +10,6 @@ import {
   commandAtDeletion,
   input,
   type Inputs,
-  type ScriptName,
 } from "../../components/swarm/commands/script";
 import { COPY, PLACE, scriptArchive } from "../../components/swarm/commands/script-copy";
 import { makeCluster } from "../unit/cluster";
