@@ -58,7 +58,7 @@ export function createProject(project: Project, finish: () => void): Promise<voi
       writeFiles(project);
       mayHaveStack = true;
       await step("pulumi", ["stack", "init", stack, "--non-interactive"]);
-      say("Encrypting the secrets with Pulumi, one at a time.");
+      say("Encrypting the secrets with Pulumi.");
       const set = ["config", "set", "--stack", stack, "--secret", "--path"];
       const secrets = Object.entries(project.secrets).flatMap(([key, value]) =>
         value ? { path: key, value } : [],

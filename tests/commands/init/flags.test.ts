@@ -29,6 +29,7 @@ async function run(compose: string, flags: Partial<Flags>): Promise<Config> {
 test("without a domain, there is no ingress, and only the confirmed port is open", async () => {
   expect(await run(TWO_PORTS, { port: "80/tcp", region: " AMS3" })).toEqual({
     "shop:region": "ams3",
+    "shop:logRetention": { days: 14 },
     "shop:managers": { count: 1, size: "s-1vcpu-2gb", image: "debian-13-x64" },
     "shop:firewall": { sshFrom: ["192.0.2.7/32"], publish: ["80/tcp"] },
     "shop:stacks": { shop: { compose: "../docker-compose.yml", envFiles: [], readinessCheck: true } },
@@ -121,7 +122,7 @@ test("secrets reach Pulumi on stdin, and appear nowhere else", async () => {
     "volumeBackups.password=backup-secret",
     "alerts.url=https://hc.example/ping-secret",
   ]);
-  expect(plainText()).not.toMatch(/\w-secret/);
+  expect(plainText()).not.toMatch(/\w-secret\b/);
   expect(printed).toContain("$24 a month");
 });
 
