@@ -2,9 +2,9 @@
 import { eachOf } from "../common/process";
 import { Manager } from "../remote/manager";
 import type { Request } from "../remote/requests";
-import { type Session } from "../remote/session";
-import { type FilesView, type OtherNode } from "./data";
-import { inspected, type Inspected, type SwarmView, type Violation } from "./swarm";
+import { type Session, untrusted } from "../remote/session";
+import type { FilesView, OtherNode } from "./data";
+import { type Inspected, inspected, type SwarmView, type Violation } from "./swarm";
 
 const AT_A_TIME = 24;
 /** The time limit for one node, including its login. */
@@ -38,10 +38,8 @@ async function reportOf(session: Session, { id, subjects, probes }: OtherNode): 
   const node = session.cluster.nodes.find(({ nodeId }) => nodeId === id);
   if (!node) return JSON.stringify({ error: "it is no node of this Pulumi stack" });
 
-  // A script may ask the CLI about the disks of its session's nodes.
-  const alone = { ...session, cluster: { ...session.cluster, nodes: [node] } };
   const result = await inTime<{ report: unknown }>(
-    alone,
+    untrusted(session, node),
     { action: "containers", subjects, probes },
     node.name,
   );

@@ -2,7 +2,7 @@
 import { CommandFailed, eachOf, messageOf } from "../common/process";
 import type { ServiceList } from "../inspect/swarm";
 import { Manager } from "../remote/manager";
-import type { Session } from "../remote/session";
+import { type Session, untrusted } from "../remote/session";
 import { type Entry, receive } from "./entries";
 
 const AT_A_TIME = 12;
@@ -48,7 +48,8 @@ export async function readKept(
   const warnings: string[] = [];
   const request = { action: "kept-logs", names, tail, since, until, sent } as const;
 
-  await eachOf(session.cluster.nodes, AT_A_TIME, async ({ name, nodeId }) => {
+  await eachOf(session.cluster.nodes, AT_A_TIME, async node => {
+    const { name, nodeId } = node;
     const silence = new AbortController();
     const timer = setTimeout(() => silence.abort(), SILENT_SECONDS * 1000);
     const read = (script: Manager) =>
@@ -60,7 +61,7 @@ export async function readKept(
       if (swarm.nodes.some(({ ID, Status }) => ID === nodeId && Status.State === "down"))
         throw new CommandFailed("it is down");
       const ssh = session.ssh.until(silence.signal);
-      kept.push(validated(await Manager.with({ ...session, ssh }, request, read, name)));
+      kept.push(validated(await Manager.with({ ...untrusted(session, node), ssh }, request, read, name)));
     } catch (error) {
       const reason = silence.signal.aborted ? `it sent nothing for ${SILENT_SECONDS} s` : messageOf(error);
       warnings.push(`the logs on ${name} are missing: ${reason}`);

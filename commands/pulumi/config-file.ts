@@ -1,13 +1,15 @@
 /** Changes several keys of Pulumi.STACK.yaml at once, or none of them. */
 import { readFileSync, realpathSync, renameSync, statSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
+
 import { isCollection, isMap, parseDocument, visit } from "yaml";
+
 import { stackFiles } from "../../components/common/pulumi-stacks";
 import { PrivateFolder } from "../../components/ssh/private-folder";
 import { report } from "../common/print";
 import { CommandFailed, run } from "../common/process";
 import { parse, pulumi, type Source } from "./cli";
-import { readConfig, type Config } from "./config";
+import { type Config, readConfig } from "./config";
 
 /** Without a value, the key is removed. */
 export interface ConfigChange {

@@ -14,3 +14,8 @@ export interface Session {
 export function inSession<T>(cluster: Cluster, act: (session: Session) => Promise<T>): Promise<T> {
   return Ssh.within(cluster, ssh => act({ cluster, ssh, report }));
 }
+
+/** For a worker's script, which must neither print to the terminal nor ask about other nodes' disks. */
+export function untrusted(session: Session, node: Cluster["nodes"][number]): Session {
+  return { ...session, cluster: { ...session.cluster, nodes: [node] }, report: () => undefined };
+}

@@ -1,5 +1,6 @@
 /** The subcommands of `env`. */
 import type { Command } from "@commander-js/extra-typings";
+
 import { verb } from "./action";
 import { collect, JSON_FLAG } from "./options";
 

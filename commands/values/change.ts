@@ -1,10 +1,11 @@
 /** Sets or removes a value where it takes effect, for some services and for no others. */
 import { isDeepStrictEqual } from "node:util";
+
 import { isEnvFile } from "../../components/stack/compose/load/env-file";
-import { type Place } from "../../components/stack/variable-sources";
+import type { Place } from "../../components/stack/variable-sources";
 import { CommandFailed } from "../common/process";
 import { isMounted, isParsed, whyUnfit, withValueAt } from "./places";
-import { type Entry, type Values } from "./values";
+import type { Entry, Values } from "./values";
 
 /** Without `services`, all that have the name. */
 export interface Target {
@@ -82,7 +83,10 @@ function refuseSharedVariable(start: Values, changed: Values, { name, services }
 function withoutOldCopies(start: Values, name: string, replaced: readonly Entry[], value: string): Values {
   const old = replaced.flatMap(entry => entry.value ?? []).filter(other => other !== value);
   const places: Place[] = [
-    ...start.named(name).flatMap(entry => (start.isUnused(entry) && entry.source.place) || []),
+    ...start
+      .named(name)
+      .filter(entry => start.isUnused(entry))
+      .flatMap(({ source }) => source.place ?? []),
     ...storedEnvFiles(start)
       .filter(
         file =>
@@ -148,7 +152,10 @@ const storedEnvFiles = (values: Values): string[] =>
 function placesOf(values: Values, entries: readonly Entry[]): Place[] {
   const places = entries.flatMap(({ name, service = "", source, variable }): Place[] => [
     ...(source.place ? [source.place] : variable ? [{ kind: "variable" as const, name: variable }] : []),
-    ...values.mountedLines(service).flatMap(line => (line.name === name && line.source.place) || []),
+    ...values
+      .mountedLines(service)
+      .filter(line => line.name === name)
+      .flatMap(line => line.source.place ?? []),
   ]);
   return [...new Map(places.map(place => [JSON.stringify(place), place])).values()];
 }

@@ -2,7 +2,7 @@
 import { isTree, mapValues } from "../../components/stack/compose/tree";
 import { joinLines } from "../../components/stack/stored-by-name";
 import { isMounted, isParsed, isRaw, parsedLines, whyUnfit, withLine, withValueAt } from "./places";
-import { Values } from "./values";
+import type { Values } from "./values";
 
 /** Moves each variable that outranks a stored line into that line. If a compose file needs the variable, the line refers to it. */
 export function withSingleDefinitions(start: Values): Values {

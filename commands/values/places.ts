@@ -1,11 +1,12 @@
 /** Writes a value into one place of a stack's settings, or removes it there. */
 import * as path from "node:path";
+
 import { escaped, parseEnvFile, parseRawFile } from "../../components/stack/compose/load/env-file";
 import { linesIn, replaceLines, withoutLines } from "../../components/stack/compose/load/env-lines";
 import { own } from "../../components/stack/compose/tree";
-import { type Place } from "../../components/stack/variable-sources";
+import type { Place } from "../../components/stack/variable-sources";
 import { CommandFailed } from "../common/process";
-import { Values } from "./values";
+import type { Values } from "./values";
 
 /** @param value - `undefined` removes the name. */
 export function withValueAt(values: Values, place: Place, value: string | undefined): Values {

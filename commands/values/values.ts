@@ -1,5 +1,6 @@
 /** The values that a stack's services get, as a deployment would read them, and where each is written. */
 import { isDeepStrictEqual } from "node:util";
+
 import {
   type Compose,
   inspectCompose,

@@ -4,7 +4,7 @@ import { EXIT_PROBLEM, print, report } from "../common/print";
 import { serviceIn } from "../inspect/services";
 import { type ServiceList, withView } from "../inspect/swarm";
 import type { Source } from "../pulumi/cli";
-import { type Cluster } from "../pulumi/cluster";
+import type { Cluster } from "../pulumi/cluster";
 import { clusterToChange } from "../pulumi/current-cluster";
 import { Manager } from "../remote/manager";
 

@@ -6,7 +6,7 @@
  */
 import { parseEnvFile } from "./compose/load/env-file";
 import { referencedNames } from "./compose/load/variables";
-import { isTree, mapValues, own, type Complain, type Tree } from "./compose/tree";
+import { type Complain, isTree, mapValues, own, type Tree } from "./compose/tree";
 
 /** Converts a configured stack to the arguments of a `SwarmStack`. */
 export function fromStoredByName(stack: Tree, complain: Complain): Tree {

@@ -2,6 +2,7 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
 import { isDeepStrictEqual } from "node:util";
+
 import { PrivateFolder } from "../../../components/ssh/private-folder";
 import { escaped, parseEnvFile } from "../../../components/stack/compose/load/env-file";
 import { interpolate } from "../../../components/stack/compose/load/variables";
@@ -9,7 +10,7 @@ import { report } from "../../common/print";
 import { CommandFailed, runInTerminal } from "../../common/process";
 import { prompt } from "../../common/prompt";
 import { entriesOf, setValue, unsetValue } from "../../values/change";
-import { Values } from "../../values/values";
+import type { Values } from "../../values/values";
 import { groupsOf } from "./groups";
 import { checkName, servicesNamed } from "./input";
 

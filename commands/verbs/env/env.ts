@@ -1,16 +1,17 @@
 /** `env`: shows and changes the values of the configuration's stacks. It needs no cluster, and releases nothing. */
 import * as path from "node:path";
+
 import { type Json, print, report, show } from "../../common/print";
 import { CommandFailed } from "../../common/process";
 import { table } from "../../common/table";
 import type { Source } from "../../pulumi/cli";
 import { setValue, type Target, unsetValue } from "../../values/change";
 import { withSingleDefinitions } from "../../values/layout";
-import { type Entry, Values } from "../../values/values";
+import type { Entry, Values } from "../../values/values";
 import { editValues } from "./edit";
 import { groupsOf } from "./groups";
 import { checkName, readValue, targetOf } from "./input";
-import { ConfiguredStack, configuredStacks, errorLines } from "./stacks";
+import { type ConfiguredStack, configuredStacks, errorLines } from "./stacks";
 import { warningsOf } from "./warnings";
 
 interface InStack {
@@ -114,7 +115,10 @@ async function change(stack: ConfiguredStack, act: (values: Values) => Promise<V
   const after = withSingleDefinitions(await act(withSingleDefinitions(before)));
   refuseNewErrors(before, after);
   const changes = await stack.write(after);
-  if (changes.length === 0) return print("Nothing has changed.\n");
+  if (changes.length === 0) {
+    print("Nothing has changed.\n");
+    return;
+  }
 
   const lines = [...describe(before, after)];
   if (lines.length === 0) lines.push("No value in effect has changed. Each is now stored only once.");

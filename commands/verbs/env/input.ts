@@ -1,11 +1,12 @@
 /** Asks for a value and its services, or reads the value from stdin. */
 import { buffer } from "node:stream/consumers";
+
 import { deployedName } from "../../../components/stack/compose/translate/service-names";
 import { report } from "../../common/print";
 import { CommandFailed } from "../../common/process";
 import { prompt } from "../../common/prompt";
 import type { Target } from "../../values/change";
-import { Values } from "../../values/values";
+import type { Values } from "../../values/values";
 import { groupsOf } from "./groups";
 
 /** The error does not quote the text, which may be a value. */

@@ -1,15 +1,16 @@
 /** Reads the values of the configuration's `stacks`, and writes them back. */
 import * as path from "node:path";
 import { isDeepStrictEqual } from "node:util";
-import { ErrorCollector, type ComposeError } from "../../../components/stack/compose/errors";
+
+import { type ComposeError, ErrorCollector } from "../../../components/stack/compose/errors";
 import { loadSources, type Sources } from "../../../components/stack/compose/load/sources";
 import { HIDDEN } from "../../../components/stack/compose/load/variables";
-import { isTree, mapValues, own, treeOf, type Tree } from "../../../components/stack/compose/tree";
+import { isTree, mapValues, own, type Tree, treeOf } from "../../../components/stack/compose/tree";
 import { fromStoredByName } from "../../../components/stack/stored-by-name";
 import { report } from "../../common/print";
 import { CommandFailed, messageOf } from "../../common/process";
 import { askedForPassphrase, type Source } from "../../pulumi/cli";
-import { ConfigFile, type ConfigChange } from "../../pulumi/config-file";
+import { type ConfigChange, ConfigFile } from "../../pulumi/config-file";
 import { enterProjectAbove } from "../../pulumi/project-folder";
 import { leavesOf, pathBelow, storedFilesOf } from "../../values/layout";
 import { isParsed, parsedLines } from "../../values/places";

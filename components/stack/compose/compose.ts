@@ -4,7 +4,7 @@ import * as path from "node:path";
 import { reportMarkers } from "./error-markers";
 import { type ComposeError, ErrorCollector } from "./errors";
 import { TooLarge } from "./limits";
-import { Disk } from "./load/disk";
+import type { Disk } from "./load/disk";
 import { overridesBeside } from "./load/files";
 import { loadSources, type Sources } from "./load/sources";
 import { ADD_VARIABLE, type LookUp, passwordsIn, plainValues } from "./load/variables";

@@ -4,9 +4,9 @@ import * as path from "node:path";
 import { isCommitted } from "../../common/git";
 import type { Attempts, ServiceSnapshot, Snapshot } from "../../last-state/stacks";
 import { own } from "../compose/tree";
+import type { VariableSources } from "../variable-sources";
 import { briefly } from "./brief";
 import { changedKeys } from "./snapshot";
-import type { VariableSources } from "../variable-sources";
 
 const MAX_NAMES = 12;
 

@@ -10,12 +10,12 @@ import { folderOf } from "../compose/load/files";
 import type { StackContext } from "../context";
 import { proxyStacks } from "../own-ingress";
 import type { Plan } from "../plan";
+import { VariableSources } from "../variable-sources";
 import { Changes } from "./changes";
 import { checkoutWarnings } from "./checkout";
 import { changedPasswords, unpulledLatest } from "./ineffective";
 import { type LiveRelease, liveRelease, plannedWarnings } from "./live";
 import { baselineOf } from "./snapshot";
-import { VariableSources } from "../variable-sources";
 
 /** @param attempt - The trigger that changes with any input of the deployment. */
 export async function previewRelease(

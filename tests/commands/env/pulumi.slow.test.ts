@@ -1,5 +1,6 @@
 /** Runs `env` on a configuration that the Pulumi CLI encrypts. */
 import { spawnSync } from "node:child_process";
+
 import { save } from "../../compose/folder";
 import { needing } from "../../needs";
 import { inStack } from "./stack";

@@ -2,10 +2,10 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import * as path from "node:path";
+
 import { storedFilesOf } from "../../../commands/values/layout";
 import { Values } from "../../../commands/values/values";
-import type { Sources } from "../../../components/stack/compose/compose";
-import { readCompose } from "../../../components/stack/compose/compose";
+import { readCompose, type Sources } from "../../../components/stack/compose/compose";
 import { mapValues } from "../../../components/stack/compose/tree";
 import { fromStoredByName } from "../../../components/stack/stored-by-name";
 import { save } from "../../compose/folder";

@@ -1,9 +1,11 @@
-import fc from "fast-check";
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
+
+import fc from "fast-check";
+
 import { messageOf } from "../../../commands/common/process";
 import { setValue, unsetValue } from "../../../commands/values/change";
 import { storedFilesOf, withSingleDefinitions } from "../../../commands/values/layout";
-import { Values } from "../../../commands/values/values";
+import type { Values } from "../../../commands/values/values";
 import { editValues } from "../../../commands/verbs/env/edit";
 import { groupsOf } from "../../../commands/verbs/env/groups";
 import { warningsOf } from "../../../commands/verbs/env/warnings";
@@ -58,7 +60,8 @@ describe("any text survives `set`, or is refused with its cause", () => {
         try {
           changed = withSingleDefinitions(setValue(start, KEY, text));
         } catch (error) {
-          return expect(messageOf(error)).toMatch(causes);
+          expect(messageOf(error)).toMatch(causes);
+          return;
         }
 
         // A misspelled line would be covered by the stack's `environment`.

@@ -129,7 +129,6 @@ async function serviceAndJob({ reader, outside, swarm }: Tutorial): Promise<void
     await reader.follow(page);
   }
   assert.match(await swarm("logs invoices queue"), /sent[^]*working/);
-  await reader.follow("docs/logs.md");
 }
 
 /** The page's own `printenv` fails unless the container has the added value. */

@@ -1,5 +1,5 @@
 /** Finds Dockerfiles and build stages for development, and their counterparts for production. */
-import { imageOf, stagesOf, type Stage } from "../../../../components/stack/build/dockerfile";
+import { imageOf, type Stage, stagesOf } from "../../../../components/stack/build/dockerfile";
 import type { Build } from "../../../../components/stack/compose/translate/builds";
 import type { Draft } from "../draft/draft";
 import type { Change, Finding } from "../draft/finding";

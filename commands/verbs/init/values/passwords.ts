@@ -2,7 +2,7 @@
 import { isOptional } from "../../../../components/stack/compose/load/variables";
 import { ADDRESS_VARIABLE } from "../../../values/secrecy";
 import type { Draft } from "../draft/draft";
-import { type Finding } from "../draft/finding";
+import type { Finding } from "../draft/finding";
 import type { Setting } from "../draft/settings";
 import { apply } from "../draft/verify";
 import { isNone, itemsOf, type Questions, refuse } from "../questions";

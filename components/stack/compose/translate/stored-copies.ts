@@ -3,7 +3,7 @@ import * as path from "node:path";
 
 import { quote } from "../../../common/quote";
 import { within } from "../load/disk";
-import { type Variables } from "../load/variables";
+import type { Variables } from "../load/variables";
 import type { ComposeFile } from "../table";
 import { own } from "../tree";
 import type { TranslationContext } from "./context";
