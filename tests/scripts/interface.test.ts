@@ -1,6 +1,7 @@
 import { spawnSync } from "node:child_process";
 import { mkdirSync, readdirSync, readFileSync, rmSync, utimesSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
+import { gunzipSync } from "node:zlib";
 
 import { parseTar } from "nanotar";
 
@@ -99,13 +100,13 @@ test("the scripts' default time limits are those that the program assumes", () =
 });
 
 test("scripts with different contents have different times in the archive, so that Python recompiles them", async () => {
-  const files = parseTar(readFileSync(await scriptArchive().path));
+  const files = parseTar(gunzipSync(readFileSync(await scriptArchive().path)));
   expect(files.length).toBeGreaterThan(100);
   expect(new Set(files.map(file => file.attrs?.mtime)).size).toBe(new Set(files.map(file => file.text)).size);
 });
 
 test("the archive has every folder from which its scripts import", async () => {
-  const files = parseTar(readFileSync(await scriptArchive().path));
+  const files = parseTar(gunzipSync(readFileSync(await scriptArchive().path)));
   const omitted = readdirSync(SCRIPTS).filter(
     entry => !files.some(({ name }) => name.split("/")[0] === entry),
   );
@@ -139,7 +140,7 @@ describe("a command line", () => {
     rmSync(host.path(PLACE));
     mkdirSync(host.path(PLACE));
     writeFileSync(host.path(COPY), archive.subarray(0, 1100));
-    expect(await members()).toMatchObject({ code: 2, stderr: expect.stringMatching(/^tar: /) as string });
+    expect(await members()).toMatchObject({ code: 2, stderr: expect.stringMatching(/^tar: /m) as string });
     writeFileSync(host.path(COPY), archive);
     const outcomes = await Promise.all([members(), members(), members(), members()]);
     for (const outcome of outcomes) expect(outcome).toMatchObject({ code: 0, stderr: "" });
