@@ -64,7 +64,11 @@ export class FakeAsks {
   private follow(id: string, response: ServerResponse): void {
     const timer = setInterval(() => {
       for (const { NodeID, Spec } of this.tasksOf(id)) {
-        const [, name, args] = JSON.parse(Spec.ContainerSpec.Args.at(-1) ?? "") as [string, string, unknown[]];
+        const [, name, args] = JSON.parse(Spec.ContainerSpec.Args.at(-1) ?? "") as [
+          string,
+          string,
+          unknown[],
+        ];
         const line = Buffer.from(`=${JSON.stringify({ result: this.answers.get(NodeID)?.(name, args) })}\n`);
         const header = Buffer.alloc(8);
         header.writeUInt32BE(line.length, 4);
