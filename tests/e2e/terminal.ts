@@ -46,13 +46,14 @@ export class Terminal {
     // `-E`: a command in `$(...)` may fail while the one around it goes on.
     // The ERR trap misses a failure before `&&`. So the exit status is also checked after each line (PS0 and the prompt),
     // and before each command (DEBUG).
+    // `+m`: with job control, the DEBUG trap takes the terminal from a subshell, and that stops its next command.
     // A later terminal with the same `dir` goes on with this one's variables and folder.
     writeFileSync(
       settings,
       `[ ! -e "${dir}/session" ] || . "${dir}/session"
 set -E -T -o pipefail
 trap 'echo "$BASH_COMMAND" >>"${this.failed}"' ERR
-PROMPT_COMMAND='(($? == 0)) || echo "(the last command)" >>"${this.failed}"; { export -p; printf "cd %q" "$PWD"; } >"${dir}/session"; ((++PROMPTS))'
+PROMPT_COMMAND='(($? == 0)) || echo "(the last command)" >>"${this.failed}"; { export -p; printf "cd %q" "$PWD"; } >"${dir}/session"; set +m; ((++PROMPTS))'
 PS0='$( (($? == 0)) || echo "(a line of the block)" >>"${this.failed}")'
 PS1='[prompt $PROMPTS] '
 stty cols 120 rows 50

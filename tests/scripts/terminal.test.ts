@@ -33,4 +33,8 @@ describe("the terminal in which scenarios follow the manual", () => {
     await expect(paste(commands)).rejects.toThrow("No such file");
     await expect(paste("false || echo $((6 * 7))")).resolves.toContain("42");
   });
+
+  needing("terminal")("lets each command of a subshell use the terminal", async () => {
+    await expect(paste("(stty echo && stty echo && stty echo && echo $((6 * 7)))")).resolves.toContain("42");
+  });
 });
