@@ -168,7 +168,7 @@ export const GROUPS: readonly (readonly Scenario[])[] = [
   CONTROL_PLANE,
   DOCKER_API,
   ...inParts(EXAMPLES, 1),
-  ...inParts([...SMOKE, WORKFLOW, TEAM], 1),
+  ...inParts([...SMOKE, WORKFLOW, ...TEAM], 1),
   STOCK,
   NODE_VOLUMES,
   HOSTS,

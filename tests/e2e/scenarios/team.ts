@@ -16,6 +16,7 @@ import { ownAddress } from "../reader";
 import { ofItsOwnCluster, type Scenario } from "../scenario";
 import { pageAt } from "../traffic";
 import type { World } from "../world";
+import { workers } from "./configs";
 
 const ROOT = path.resolve(__dirname, "../../..");
 const SCREEN_LINES = 40;
@@ -41,29 +42,38 @@ const SERVICES = {
 const FIRST_ENV = { "app.env": "PAYMENT_KEY=s3cret-old\n", "db.env": "DB_PASSWORD=s3cret-db\n" };
 const CURRENT_ENV = { ...FIRST_ENV, "app.env": "PAYMENT_KEY=s3cret-new\n" };
 
-export const TEAM: Scenario = ofItsOwnCluster(
-  "team: the preview warns of a stale checkout and of other env files, and nobody ends a colleague's access",
-  world =>
-    Outside.with(world, async outside => {
-      const dir = fs.mkdtempSync(path.join(world.dir, "team-"));
-      const ann = new Checkout(world, outside, path.join(dir, "Ann"));
-      const bob = new Checkout(world, outside, path.join(dir, "Bob"));
-      await createProject(world, ann);
-      gitIn(dir, "clone", ann.dir, bob.dir);
-      bob.prepare();
+export const TEAM: readonly Scenario[] = [
+  ofItsOwnCluster(
+    "team: the preview warns of a stale checkout and of other env files, and nobody ends a colleague's access",
+    world => releaseTogether(world, { hasWorker: false }),
+  ),
+  ofItsOwnCluster(
+    "team: on a worker, built images are released and rolled back, with the same warnings",
+    world => releaseTogether(world, { hasWorker: true }),
+  ),
+];
 
-      await ann.run("pulumi up --yes --skip-preview");
-      world.adopt(await ann.run("pulumi stack output --json --show-secrets", { isQuiet: true }));
-      await staleCheckout(world, ann, bob);
-      await goodRelease(world, bob);
-      await unchangedAfterRollback(world, bob);
-      await failedRelease(bob);
-      await access(world, ann, bob);
+function releaseTogether(world: World, { hasWorker }: { hasWorker: boolean }): Promise<void> {
+  return Outside.with(world, async outside => {
+    const dir = fs.mkdtempSync(path.join(world.dir, "team-"));
+    const ann = new Checkout(world, outside, path.join(dir, "Ann"));
+    const bob = new Checkout(world, outside, path.join(dir, "Bob"));
+    await createProject(world, ann, hasWorker);
+    gitIn(dir, "clone", ann.dir, bob.dir);
+    bob.prepare();
 
-      await bob.run("pulumi destroy --yes --skip-preview");
-      fs.rmSync(dir, { recursive: true });
-    }),
-);
+    await ann.run("pulumi up --yes --skip-preview");
+    world.adopt(await ann.run("pulumi stack output --json --show-secrets", { isQuiet: true }));
+    await staleCheckout(world, ann, bob);
+    await goodRelease(world, bob);
+    await unchangedAfterRollback(world, bob);
+    await failedRelease(world, bob);
+    if (!hasWorker) await access(world, ann, bob);
+
+    await bob.run("pulumi destroy --yes --skip-preview");
+    fs.rmSync(dir, { recursive: true });
+  });
+}
 
 class Checkout {
   public constructor(
@@ -116,11 +126,12 @@ class Checkout {
   }
 }
 
-async function createProject(world: World, ann: Checkout): Promise<void> {
+async function createProject(world: World, ann: Checkout, hasWorker: boolean): Promise<void> {
   const options = { typescript: false, nodeargs: cli().slice(0, -1).join(" ") };
   const config = {
     "shop:region": "fra1",
-    "shop:managers": { count: 1 },
+    "shop:managers": { count: 1, availability: hasWorker ? "drain" : "active" },
+    "shop:workers": hasWorker ? workers(1) : {},
     "shop:firewall": { sshFrom: [await ownAddress(world)], publish: ["80/tcp"] },
     "shop:stacks": {
       shop: { compose: "../compose.yaml", build: { repository: "cluster" } },
@@ -148,7 +159,10 @@ async function createProject(world: World, ann: Checkout): Promise<void> {
   commitAll(ann.dir, "Open the shop");
 }
 
-const page = async (world: World) => (await pageAt(`http://${world.output("controlEndpoint")}/`)).trim();
+async function page(world: World): Promise<string> {
+  const worker = world.nodes.find(({ role }) => role === "worker");
+  return (await pageAt(`http://${worker?.publicAddress ?? world.output("controlEndpoint")}/`)).trim();
+}
 
 async function staleCheckout(world: World, ann: Checkout, bob: Checkout): Promise<void> {
   const services = { ...SERVICES, queue: IDLE };
@@ -201,7 +215,7 @@ async function unchangedAfterRollback(world: World, bob: Checkout): Promise<void
   assert.equal(await page(world), "2 s3cret-new false");
 }
 
-async function failedRelease(bob: Checkout): Promise<void> {
+async function failedRelease(world: World, bob: Checkout): Promise<void> {
   const services = { ...SERVICES, queue: { ...IDLE, command: "false" } };
   save(bob.dir, { "compose.yaml": stringify({ services }) });
   await bob.run("! pulumi up --yes --skip-preview");
@@ -214,6 +228,9 @@ async function failedRelease(bob: Checkout): Promise<void> {
     preview,
     /the last release failed.*\s+changes web: PAYMENT_KEY from \S+\s+undoes .* in queue$/m,
   );
+
+  await bob.run("pulumi up --yes --skip-preview");
+  assert.equal(await page(world), "2 s3cret-old false");
 }
 
 async function access(world: World, ann: Checkout, bob: Checkout): Promise<void> {
