@@ -29,8 +29,11 @@ class Ending:
     # Whether its health check was failing. A server that Docker stops for that may exit with 0.
     was_unhealthy: bool = False
     ran_out_of_memory: bool = False
-    # How long it ran, if that is known.
+    # How long it ran, if that is known. This includes the time that Docker took to start it.
     seconds: Optional[float] = None
+    # By its node's clock.
+    finished_at: float = 0
+    had_health_check: bool = False
 
 
 @dataclass(frozen=True)
@@ -86,6 +89,8 @@ def read_ending(details: Json) -> Ending:
         was_unhealthy=(state.get("Health") or {}).get("FailingStreak", 0) >= retries,
         ran_out_of_memory=bool(state.get("OOMKilled")),
         seconds=parse_time(state["FinishedAt"]) - parse_time(state["StartedAt"]),
+        finished_at=parse_time(state["FinishedAt"]),
+        had_health_check=bool(state.get("Health")),
     )
 
 

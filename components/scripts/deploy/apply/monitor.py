@@ -22,7 +22,7 @@ SHORTEST_PAUSE, LONGEST_PAUSE, PAUSE_FACTOR = 0.1, 1.0, 4
 # published port.
 BEGIN_SECONDS = 2
 # A worker that exits sooner has not begun to work.
-IMMEDIATE_SECONDS = 1.5
+IMMEDIATE_SECONDS = 1
 SINCE_BEFORE = float("-inf")
 
 
@@ -80,6 +80,8 @@ class Monitor:
         self.watched: dict[str, Watched] = {}
         # The time at which each task was first seen running, keyed by task ID.
         self.running_since: dict[str, float] = {}
+        # When its node reported that, by the node's clock.
+        self.started_at: dict[str, float] = {}
         # For how many seconds each task that has exited was seen running, keyed by task ID.
         self.lifetimes: dict[str, float] = {}
         self.ports = PortMonitor()
@@ -131,6 +133,7 @@ class Monitor:
         for task in self.tasks():
             if task.state is State.RUNNING:
                 self.running_since.setdefault(task.id, now)
+                self.started_at.setdefault(task.id, task.state_since)
             if task.has_exited and task.id in self.running_since:
                 self.lifetimes.setdefault(task.id, now - self.running_since[task.id])
             if task.has_container:
@@ -163,14 +166,24 @@ class Monitor:
     def observe_exits(self, service: Service, watched: Watched) -> None:
         for task in watched.exits.values():
             if task.id not in self.endings:
-                ending = self.endings[task.id] = ending_of(task)
-                seconds = self.lifetimes.get(task.id, 0) if ending.seconds is None else ending.seconds
-                if seconds >= IMMEDIATE_SECONDS and self.is_clean_exit_of_worker(service.name, task):
+                self.endings[task.id] = ending_of(task)
+                has_worked = self.working_seconds(task) >= IMMEDIATE_SECONDS
+                if has_worked and self.is_clean_exit_of_worker(service.name, task):
                     watched.restarts_itself = True
 
         for task in self.unexpected_exits(service.name)[:1]:
             if task.id not in self.first_logs and not watched.plan.was_failing:
                 self.first_logs[task.id] = task_log(task)
+
+    def working_seconds(self, task: Task) -> float:
+        """Returns how long an exited task ran. A busy node takes seconds to start one, which must not count."""
+        ending = self.endings[task.id]
+        if ending.seconds is None:
+            return self.lifetimes.get(task.id, 0)
+        # Such a task is reported as running only once it is healthy.
+        if ending.had_health_check:
+            return ending.seconds
+        return ending.finished_at - self.started_at.get(task.id, ending.finished_at)
 
     def is_clean_exit_of_worker(self, name: str, task: Task) -> bool:
         service = self.services[name]
