@@ -56,7 +56,7 @@ def dropped_files(swarm: Swarm, plan: Plan) -> Iterator[str]:
     replaced = {name: own.spec for name, own in plan.services.items() if own.action.changes_tasks}
     services = [swarm.services[name] for name in (*replaced, *plan.removals) if name in swarm.services]
     subjects = [subject for subject in subjects_of(swarm, services) if subject.is_live]
-    scans, _ = scan_nodes(subjects, scan, SCAN_SECONDS, start_seconds=SCAN_SECONDS)
+    scans = scan_nodes(subjects, scan, SCAN_SECONDS, start_seconds=SCAN_SECONDS)
 
     for found in scans:
         name = found.subject.service

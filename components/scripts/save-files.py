@@ -5,15 +5,17 @@ import sys
 from contextlib import suppress
 
 from client.containers import list_containers
-from files.advice import unchecked
-from files.archives import describe_archive, scan_and_save
+from files.archives import describe_archives, scan_and_save
 from files.layers import IGNORED, ContainerFiles
+from files.scan import Scan
 from files.subjects import Subject
 from shared.engine import EngineError
 from shared.progress import fail, say
 from shared.service_labels import RUN_LABEL, STACK_LABEL
+from shared.words import on_node, printable
 
 SERVICE_LABEL = "com.docker.swarm.service.name"
+WITHOUT_FILES = ("created", "removing", "dead")
 
 
 def local_subjects(node: str) -> list[Subject]:
@@ -22,7 +24,9 @@ def local_subjects(node: str) -> list[Subject]:
     services = {
         entry["Id"]: entry["Labels"][SERVICE_LABEL]
         for entry in sorted(listed, key=lambda entry: entry["Created"])
-        if STACK_LABEL in entry["Labels"] and RUN_LABEL not in entry["Labels"] and entry["State"] != "created"
+        if STACK_LABEL in entry["Labels"]
+        and RUN_LABEL not in entry["Labels"]
+        and entry["State"] not in WITHOUT_FILES
     }
 
     ignored = {}
@@ -35,15 +39,23 @@ def local_subjects(node: str) -> list[Subject]:
     ]
 
 
+def refusal(found: Scan) -> str:
+    node, container = found.subject.node, found.subject.container[:12]
+    return printable(
+        f"a container of {found.subject.service} would be deleted, but {found.error}. If you need its files"
+        f" outside volumes, run `{on_node(node, f'docker export {container}')} >{container}.tar`. Then delete"
+        f" it with `{on_node(node, f'docker rm --force {container}')}`, and run `pulumi up` again."
+    )
+
+
 def main(node: str) -> None:
     scans = scan_and_save(local_subjects(node))
-    for line in unchecked(scans):
-        say(node, f"warning: {line}")
-    for found in scans:
-        for finding in found.findings:
-            if finding.save_error:
-                fail(node, describe_archive(found.subject, finding))
-            say(node, f"warning: {describe_archive(found.subject, finding)}")
+    warnings, errors = describe_archives([found for found in scans if not found.is_incomplete])
+    errors += [refusal(found) for found in scans if found.is_incomplete]
+    for warning in warnings:
+        say(node, f"warning: {warning}")
+    if errors:
+        fail(node, "\n".join(errors))
 
 
 try:

@@ -4,13 +4,14 @@ import os
 import sqlite3
 import time
 from dataclasses import replace
+from unittest.mock import Mock
 
 import pytest
 
 from client.parse import iso_time
-from files import layers
+from files import UnsupportedStorageError, layers
 from files.advice import archive_name, unchecked, warnings_of
-from files.scan import scan
+from files.scan import scan, scans_of
 from files.subjects import Subject
 
 PNG = b"\x89PNG\r\n\x1a\n"
@@ -135,3 +136,20 @@ def test_a_file_name_stays_text(found):
 def test_the_time_limit_is_reported(found):
     [note] = found({"app/x": SQLITE}, seconds=0)
     assert "not all files outside volumes were checked in shop_web" in note
+
+
+@pytest.mark.parametrize(
+    ("error", "is_deleted", "is_incomplete"),
+    [
+        (OSError("I/O error"), False, True),
+        (OSError("gone"), True, False),
+        (UnsupportedStorageError("zfs"), False, False),
+    ],
+)
+def test_an_unread_container_is_kept_unless_it_can_never_be_read(
+    monkeypatch, error, is_deleted, is_incomplete
+):
+    monkeypatch.setattr("files.scan.ContainerFiles", Mock(side_effect=error))
+    monkeypatch.setattr("files.scan.is_deleted", lambda _: is_deleted)
+    [result] = scans_of([SUBJECT], scan([SUBJECT]))
+    assert (result.is_incomplete, bool(result.error)) == (is_incomplete, not is_deleted)

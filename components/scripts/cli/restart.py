@@ -48,12 +48,13 @@ def restart(name: str, address: str, http_ranges: Sequence[Sequence[int]], force
 def refuse_to_drop_files(swarm: Swarm, service: Service) -> None:
     """Unlike `docker compose restart`, a swarm replaces the containers and their anonymous volumes."""
     subjects = [subject for subject in subjects_of(swarm, [service]) if subject.is_live]
-    scans, unanswered = scan_nodes(subjects, scan_thoroughly)
+    scans = scan_nodes(subjects, scan_thoroughly)
+    incomplete = [found for found in scans if found.is_incomplete]
     lines = [f"  {what}.\n    {todo}." for _, what, todo in warnings_of(scans)]
-    if lines or unanswered:
+    if lines or incomplete:
         heading = f"{service.name} was not restarted, because it {'would' if lines else 'might'} lose files."
         way_on = f"To restart it now without them, run `digitalocean-swarm restart --force {service.name}`"
-        raise Refusal("\n".join([heading, *lines, *(f"  {line}." for line in unchecked(unanswered)), way_on]))
+        raise Refusal("\n".join([heading, *lines, *(f"  {line}." for line in unchecked(incomplete)), way_on]))
     for line in unchecked(scans):
         reply({"progress": f"note: {line}"})
 

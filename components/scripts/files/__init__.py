@@ -7,3 +7,7 @@
 
 class FilesError(Exception):
     """A container's files could not be read or copied."""
+
+
+class UnsupportedStorageError(FilesError):
+    """No container of this node can be read, so trying again would not help."""

@@ -17,8 +17,8 @@ def scan_nodes(
     search: Search,
     seconds: float = SECONDS,
     start_seconds: float = START_SECONDS,
-) -> tuple[list[Scan], list[Scan]]:
-    """Returns a scan for each subject, and those of them whose node should have answered, but has not."""
+) -> list[Scan]:
+    """Returns a scan for each subject, also if its node has not answered."""
     by_node: dict[str, list[Subject]] = {}
     for subject in subjects:
         # An ordinary scan also tells the node what to skip in save-files.py.
@@ -27,7 +27,6 @@ def scan_nodes(
     calls = {node_id: partial(search, asked) for node_id, asked in by_node.items()}
 
     scans: list[Scan] = []
-    unanswered: list[Scan] = []
     for node_id, answer in ask_nodes(calls, seconds, start_seconds).items():
         asked = [subject for subject in by_node[node_id] if "/" not in subject.skipped]
         answered = [] if isinstance(answer, NodeError) else scans_of(asked, answer)
@@ -36,7 +35,8 @@ def scan_nodes(
             continue
 
         reason = answer if isinstance(answer, NodeError) else "its answer is malformed"
-        failed = [Scan(subject, error=f"{subject.node} is unchecked: {reason}") for subject in asked]
-        scans += failed
-        unanswered += [] if isinstance(answer, CannotAnswerError) else failed
-    return sorted(scans, key=lambda found: subjects.index(found.subject)), unanswered
+        is_checkable = not isinstance(answer, CannotAnswerError)
+        scans += [
+            Scan(subject, [], f"{subject.node} is unchecked: {reason}", is_checkable) for subject in asked
+        ]
+    return sorted(scans, key=lambda found: subjects.index(found.subject))

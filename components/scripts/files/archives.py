@@ -6,7 +6,7 @@ from dataclasses import replace
 from pathlib import Path
 
 from files import FilesError
-from files.advice import archive_name, download
+from files.advice import archive_name, download, unchecked
 from files.scan import Finding, Scan, scan_thoroughly
 from files.subjects import Subject
 from files.transfer import save_archive
@@ -31,6 +31,19 @@ def saved(subject: Subject, finding: Finding) -> Finding:
     except (FilesError, OSError) as error:
         return replace(finding, save_error=str(error))
     return finding
+
+
+def describe_archives(scans: Sequence[Scan]) -> tuple[list[str], list[str]]:
+    """Returns the warnings, and an error for each archive that has failed."""
+    warnings = [f"containers may be deleted, but {line}" for line in unchecked(scans)]
+    errors = []
+    for found in scans:
+        for finding in found.findings:
+            if finding.save_error:
+                errors.append(describe_archive(found.subject, finding))
+            else:
+                warnings.append(describe_archive(found.subject, finding))
+    return warnings, errors
 
 
 def describe_archive(subject: Subject, finding: Finding) -> str:

@@ -16,7 +16,7 @@ from itertools import islice
 from pathlib import Path
 
 from client.parse import parse_time
-from files import FilesError
+from files import FilesError, UnsupportedStorageError
 from model.mounts import ANONYMOUS, covers
 from shared.engine import ask
 
@@ -81,15 +81,17 @@ class ContainerFiles:
     def mounted_layers(self) -> list[str]:
         options = dict(re.findall(r"\b(upper|lower)dir=([^,\s]+)", self.root_mount()))
         if len(options) < 2:
-            raise FilesError("Docker's storage driver is not based on overlayfs")
+            raise UnsupportedStorageError("Docker's storage driver is not based on overlayfs")
         # containerd shortens a long list to relative paths.
         snapshots = Path(options["upper"]).parents[1]
         return [options["upper"], *(str(snapshots / lower) for lower in options["lower"].split(":"))]
 
     def root_mount(self) -> str:
         if self.pid:
-            lines = Path(f"/proc/{self.pid}/mountinfo").read_text(errors="replace").splitlines()
-            return next((line for line in lines if line.split()[4] == "/"), "")
+            # The container may just have exited.
+            with suppress(OSError):
+                lines = Path(f"/proc/{self.pid}/mountinfo").read_text(errors="replace").splitlines()
+                return next((line for line in lines if line.split()[4] == "/"), "")
 
         containerd = ask("GET", "/info").get("Containerd") or {}
         address = containerd.get("Address", "/run/containerd/containerd.sock")

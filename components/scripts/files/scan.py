@@ -10,8 +10,8 @@ from dataclasses import dataclass, field
 from itertools import islice
 from posixpath import dirname
 
-from client.containers import NOT_FOUND
-from files import FilesError
+from client.containers import NOT_FOUND, is_deleted
+from files import FilesError, UnsupportedStorageError
 from files.kinds import CODE_EXTENSIONS, HEADER_BYTES, JOURNALS, SYSTEM_FOLDERS, Kind, is_expendable, kind_of
 from files.layers import BATCH, IGNORED, ContainerFiles
 from files.subjects import Subject
@@ -20,7 +20,7 @@ from shared.engine import EngineError
 
 # The time limit for all containers of a node.
 SECONDS = 2
-THOROUGH_SECONDS = 10
+THOROUGH_SECONDS = 30
 MOST_FINDINGS = 10
 # A picture is an asset if code was written near it within this time, as by Django's `collectstatic`.
 ASSET_SECONDS = 30
@@ -60,6 +60,13 @@ class Scan:
     findings: list[Finding] = field(default_factory=list)
     # Why some files were not checked.
     error: str = ""
+    # False if the node is down, or lacks Python or overlayfs.
+    is_checkable: bool = True
+
+    @property
+    def is_incomplete(self) -> bool:
+        """Whether files were missed that could have been checked. The container must then not be deleted."""
+        return bool(self.error) and self.is_checkable
 
 
 def scan(subjects: Sequence[Subject], is_thorough: bool = False) -> list[Scan]:
@@ -75,7 +82,7 @@ def scan(subjects: Sequence[Subject], is_thorough: bool = False) -> list[Scan]:
             pending.append(scanner)
 
     for scanner in pending:
-        scanner.result.error = f"the limit of {seconds:g} s was reached"
+        scanner.result.error = f"the check of files has reached its limit of {seconds:g} s"
         scanner.conclude()
     return [scanner.result for scanner in scanners]
 
@@ -84,7 +91,7 @@ def scans_of(subjects: Sequence[Subject], answer: Sequence[Scan]) -> list[Scan]:
     """Takes only the findings from a node's answer, because it must not speak for another container."""
     by_container = {found.subject.container: found for found in answer}
     return [
-        Scan(subject, found.findings[:MOST_FINDINGS], found.error)
+        Scan(subject, found.findings[:MOST_FINDINGS], found.error, found.is_checkable)
         for subject in subjects
         if (found := by_container.get(subject.container))
     ]
@@ -122,7 +129,8 @@ class Scanner:
             # The swarm still lists a task whose container was pruned.
             self.result.error = "" if error.status == NOT_FOUND else str(error)
         except (FilesError, OSError, subprocess.SubprocessError) as error:
-            self.result.error = str(error)
+            self.result.error = "" if is_deleted(self.result.subject.container) else str(error)
+            self.result.is_checkable = not isinstance(error, UnsupportedStorageError)
         self.conclude()
 
     def search_folder(self, folder: str) -> Iterator[None]:
@@ -169,7 +177,7 @@ class Scanner:
                 if any(covers(finding.folder, path) and not finding.must_move for finding in findings):
                     continue
                 if len(findings) == MOST_FINDINGS:
-                    self.result.error = f"only {MOST_FINDINGS} places are reported"
+                    self.result.error = f"there are files in more than {MOST_FINDINGS} places"
                     return
                 findings.append(self.finding_for(kind, path))
 

@@ -32,6 +32,7 @@ export const ON_ANY_NODE = {
   anonymous: copies.anonymousVolume,
   forced: copies.forcedRestart,
   outgoing: copies.outgoingContainers,
+  incomplete: copies.incompleteCheck,
   unwritable: owners.unwritableUploads,
   imported: owners.importedUploads,
   named: owners.userOfImage,

@@ -235,6 +235,21 @@ export async function outgoingContainers(stack: DirectStack): Promise<void> {
   assert.match(await savedFiles(stack, removal), /^notes\/2027\/second$/m);
 }
 
+/** Writes uploads into more places than one check reports. */
+export const scatterUploads = (stack: DirectStack) =>
+  stack.exec("web", "for i in $(seq 11); do mkdir /tenant-$i; echo %PDF-1.7 >/tenant-$i/invoice; done");
+
+export async function incompleteCheck(stack: DirectStack): Promise<void> {
+  const renamed = { services: { renamed: sleeper() } };
+  await stack.deploy(server());
+  await scatterUploads(stack);
+  const log = await stack.fails(renamed);
+  await stack.exec("web", "test -e /tenant-11/invoice");
+
+  await paste(stack.world, advised(log, /would be deleted, but .* more than 10 places.* run `(.*)`/));
+  await stack.deploy(renamed);
+}
+
 /** Downloads each archive that a log names, and unpacks it as the log says. Returns the service's uploads. */
 async function putBack(stack: DirectStack, log: string): Promise<string[]> {
   const unpack = advised(log, /`(digitalocean-swarm exec [^`]*) <\S+`/);

@@ -10,7 +10,7 @@ import { must } from "../faults/fault";
 import { withHeartbeat } from "../heartbeat";
 import { lose } from "../swarm";
 import { FOREVER, onNode, shell } from "../workloads";
-import { assertNothingTemporary, MOUNT, savedFiles, server, upload } from "./copies";
+import { assertNothingTemporary, MOUNT, savedFiles, scatterUploads, server, upload } from "./copies";
 import { paste } from "./notes";
 
 const HOST_IMAGE = "127.0.0.1:1/digitalocean-swarm-host:1";
@@ -132,7 +132,14 @@ export async function updatedAndMoved(stack: DirectStack, cluster: Config): Prom
   const saved = ({ log }: { log: string }) =>
     savedFiles(stack, advised(log, new RegExp(`^[^]*\\n +warning: (a container of ${name}_web .*)`)));
   const updated = { ...cluster, daemon: { labels: { zone: "a" } } };
-  await deployWithUpload(stack);
+  await stack.deploy(server());
+  await scatterUploads(stack);
+  await stack.deploy(server({ environment: { RELEASE: 2 } }));
+  await upload(stack, "first");
+  const refusal = await world.upFails(updated);
+  const download = advised(refusal, /more than 10 places.* run `([^`]*docker export [^`]*) >\S+`/);
+  await paste(world, `${download} | tar -t | grep tenant-11/invoice`);
+  await paste(world, advised(refusal, /Then delete it with `([^`]*)`/));
   assert.match(await saved(await world.up(updated)), UPLOAD);
 
   await stack.container("web");

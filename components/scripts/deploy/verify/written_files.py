@@ -9,13 +9,13 @@ from deploy.plan.operations import Plan
 from deploy.plan.order import may_overlap_new_task
 from files.across_nodes import scan_nodes
 from files.advice import unchecked, warnings_of
-from files.archives import describe_archive, scan_and_save
+from files.archives import describe_archives, scan_and_save
 from files.scan import Scan, scan
 from files.subjects import Subject, subjects_of
 from model.service import Service
 from model.swarm import Swarm
 from shared.service_labels import IGNORE_FILES_LABEL
-from shared.words import on_node
+from shared.words import on_node, printable
 
 SAVE_SECONDS = 3600
 
@@ -50,18 +50,13 @@ class WrittenFiles:
             if service and self.loses_containers(service):
                 subjects.append(replace(subject, ignored=new.spec.ignored_paths) if new else subject)
 
-        scans, unanswered = scan_nodes(subjects, scan_and_save, SAVE_SECONDS)
-        if unanswered:
-            return list(dict.fromkeys(map(self.refusal, unanswered)))
-        for line in unchecked(scans):
-            self.console.warn(f"containers may be deleted, but {line}")
+        scans = scan_nodes(subjects, scan_and_save, SAVE_SECONDS)
+        if refusals := [self.refusal(found) for found in scans if found.is_incomplete]:
+            return list(dict.fromkeys(refusals))
 
-        errors: list[str] = []
-        for found in scans:
-            for finding in found.findings:
-                (errors.append if finding.save_error else self.console.warn)(
-                    describe_archive(found.subject, finding)
-                )
+        warnings, errors = describe_archives(scans)
+        for warning in warnings:
+            self.console.warn(warning)
         return errors
 
     def loses_containers(self, service: Service) -> bool:
@@ -82,14 +77,14 @@ class WrittenFiles:
         without = f"add `{IGNORE_FILES_LABEL}: /` to its `deploy.labels` for one deployment"
         if name not in self.plan.services:
             without = f"run `{on_node(manager, f'docker service rm {name}')}`"
-        return (
+        return printable(
             f"containers of {name} would be deleted, but {found.error}. Fix that, and try again. Or, if"
-            f" `digitalocean-swarm status` shows no files of it that you need, {without}."
+            f" you need none of its files outside volumes, {without}."
         )
 
     def report(self) -> None:
         subjects = [subject for subject in self.subjects() if subject.container not in self.earlier]
-        scans, _ = scan_nodes(subjects, scan)
+        scans = scan_nodes(subjects, scan)
         unchanged = {name for name, service in self.plan.services.items() if not service.has_changed}
         for line in unchecked(found for found in scans if found.subject.service not in unchanged):
             self.console.say(f"note: {line}")
