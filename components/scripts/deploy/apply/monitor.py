@@ -176,7 +176,7 @@ class Monitor:
                 self.first_logs[task.id] = task_log(task)
 
     def working_seconds(self, task: Task) -> float:
-        """Returns how long an exited task ran. A busy node takes seconds to start one, which must not count."""
+        """Returns how long an exited task ran. A slow start on a busy node must not count."""
         ending = self.endings[task.id]
         if ending.seconds is None:
             return self.lifetimes.get(task.id, 0)
