@@ -72,7 +72,7 @@ const APPLICATIONS: Readonly<Record<string, readonly [Contents, RegExp]>> = {
       "compose.yaml":
         'services: { maildev: { build: mail, ports: ["1080:1080"] }, api: { build: api, ports: ["3000:8000"] } }',
     },
-    /^api version 2$/,
+    /^api version 2 order-1$/,
   ],
   "variables-vs-env-file": [
     {
@@ -81,13 +81,16 @@ const APPLICATIONS: Readonly<Record<string, readonly [Contents, RegExp]>> = {
       ".env": "SECRET_KEY=only-for-my-laptop\nDEBUG=true\n",
       "compose.yaml": web('build: ., env_file: .env, environment: { INTERPOLATED: "${SECRET_KEY}" }'),
     },
-    /^\. version 2 false set-for-production set-for-production$/,
+    /^\. version 2 order-1 false set-for-production set-for-production$/,
   ],
   "dotenv-in-image": [
     { ...site("."), ".env": "SECRET_KEY=changethis\nDEBUG=1\n", "compose.yaml": web("build: .") },
-    /^\. version 2 0 [\da-f]{64}$/,
+    /^\. version 2 order-1 0 [\da-f]{64}$/,
   ],
-  "env-text": [{ ...site("."), ".env": AWKWARD_TEXT, "compose.yaml": web("build: .") }, /^\. version 2$/],
+  "env-text": [
+    { ...site("."), ".env": AWKWARD_TEXT, "compose.yaml": web("build: .") },
+    /^\. version 2 order-1$/,
+  ],
 };
 const NAMES = Object.keys(APPLICATIONS);
 

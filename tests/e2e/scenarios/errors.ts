@@ -52,7 +52,7 @@ interface Mistake {
 const MISSING_BUILD: Mistake = {
   source: "a build",
   edit: shop({ build: "./nope" }, { build: { repository: "registry.example.org/shop" } }),
-  message: "nope/Dockerfile does not exist",
+  message: "nope does not exist",
 };
 const OTHER_VPC: Mistake = {
   source: "a guard of a running cluster",
