@@ -5,6 +5,7 @@ import sys
 from contextlib import suppress
 
 from client.containers import list_containers
+from files.advice import unchecked
 from files.archives import describe_archives, scan_and_save
 from files.layers import IGNORED, ContainerFiles
 from files.scan import Scan
@@ -41,21 +42,24 @@ def local_subjects(node: str) -> list[Subject]:
 
 def refusal(found: Scan) -> str:
     node, container = found.subject.node, found.subject.container[:12]
+    download = on_node(node, f"docker cp {container}:/ -")
+    remove = on_node(node, f"docker rm --force {container}")
     return printable(
-        f"a container of {found.subject.service} would be deleted, but {found.error}. If you need its files"
-        f" outside volumes, run `{on_node(node, f'docker export {container}')} >{container}.tar`. Then delete"
-        f" it with `{on_node(node, f'docker rm --force {container}')}`, and run `pulumi up` again."
+        f"a container of {found.subject.service} would be deleted, but {found.error}. Run `pulumi up` again."
+        f" If this repeats, save all its files with `{download} >{container}.tar`, and then delete it with"
+        f" `{remove}`."
     )
 
 
 def main(node: str) -> None:
     scans = scan_and_save(local_subjects(node))
-    warnings, errors = describe_archives([found for found in scans if not found.is_incomplete])
+    warnings, errors = describe_archives(scans)
+    warnings += unchecked(found for found in scans if not found.is_incomplete)
     errors += [refusal(found) for found in scans if found.is_incomplete]
     for warning in warnings:
         say(node, f"warning: {warning}")
     if errors:
-        fail(node, "\n".join(errors))
+        fail(node, "\n".join([*errors, "The node takes no tasks until `pulumi up` succeeds."]))
 
 
 try:

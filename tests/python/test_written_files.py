@@ -133,6 +133,12 @@ def test_a_file_name_stays_text(found):
     assert """'"'"'c0ffee:/app/$(x)'"'"'""" in warning
 
 
+@pytest.mark.parametrize(("name", "is_complete"), [("app/{}.db", True), ("app/{}/db", False)])
+def test_only_folders_count_towards_the_limit_of_places(found, name, is_complete):
+    last = found({name.format(number): SQLITE for number in range(11)})[-1]
+    assert ("more than 10 places" not in last) == is_complete
+
+
 def test_the_time_limit_is_reported(found):
     [note] = found({"app/x": SQLITE}, seconds=0)
     assert "not all files outside volumes were checked in shop_web" in note

@@ -6,7 +6,7 @@ from dataclasses import replace
 from pathlib import Path
 
 from files import FilesError
-from files.advice import archive_name, download, unchecked
+from files.advice import archive_name, download
 from files.scan import Finding, Scan, scan_thoroughly
 from files.subjects import Subject
 from files.transfer import save_archive
@@ -34,9 +34,8 @@ def saved(subject: Subject, finding: Finding) -> Finding:
 
 
 def describe_archives(scans: Sequence[Scan]) -> tuple[list[str], list[str]]:
-    """Returns the warnings, and an error for each archive that has failed."""
-    warnings = [f"containers may be deleted, but {line}" for line in unchecked(scans)]
-    errors = []
+    """Returns a warning for each archive, and an error for each one that has failed."""
+    warnings, errors = [], []
     for found in scans:
         for finding in found.findings:
             if finding.save_error:

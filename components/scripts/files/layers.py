@@ -7,6 +7,7 @@ and does not return a file's content.
 import json
 import os
 import re
+import shutil
 import subprocess
 from collections import deque
 from collections.abc import Callable, Iterator, Sequence
@@ -29,7 +30,7 @@ LAYERS = "digitalocean-swarm-layers"
 # How many entries of a folder are read before the other folders get their turn.
 BATCH = 100
 MOST_LINKS = 40
-CTR_SECONDS = 2
+CTR_SECONDS = 10
 
 # A path in the container, and its entry on the node.
 Entry = tuple[str, "os.DirEntry[str]"]
@@ -92,6 +93,11 @@ class ContainerFiles:
             with suppress(OSError):
                 lines = Path(f"/proc/{self.pid}/mountinfo").read_text(errors="replace").splitlines()
                 return next((line for line in lines if line.split()[4] == "/"), "")
+
+        if self.details.get("Driver") != "overlayfs":
+            return ""
+        if not shutil.which("ctr"):
+            raise UnsupportedStorageError("the node lacks containerd's `ctr`")
 
         containerd = ask("GET", "/info").get("Containerd") or {}
         address = containerd.get("Address", "/run/containerd/containerd.sock")

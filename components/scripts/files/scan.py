@@ -176,10 +176,11 @@ class Scanner:
             for path in paths:
                 if any(covers(finding.folder, path) and not finding.must_move for finding in findings):
                     continue
-                if len(findings) == MOST_FINDINGS:
-                    self.result.error = f"there are files in more than {MOST_FINDINGS} places"
+                if len(findings) < MOST_FINDINGS:
+                    findings.append(self.finding_for(kind, path))
+                elif not any(covers(finding.folder, path) for finding in findings):
+                    self.result.error = f"there are files in more than {MOST_FINDINGS} places, such as {path}"
                     return
-                findings.append(self.finding_for(kind, path))
 
     def is_asset(self, path: str, moment: float) -> bool:
         periods = [self.code[folder] for folder in self.folders_above(path) if folder in self.code]

@@ -132,14 +132,15 @@ export async function updatedAndMoved(stack: DirectStack, cluster: Config): Prom
   const saved = ({ log }: { log: string }) =>
     savedFiles(stack, advised(log, new RegExp(`^[^]*\\n +warning: (a container of ${name}_web .*)`)));
   const updated = { ...cluster, daemon: { labels: { zone: "a" } } };
-  await stack.deploy(server());
+  await stack.deploy(server({ volumes: ["/anonymous"] }));
+  await stack.exec("web", "echo 1 >/anonymous/kept");
   await scatterUploads(stack);
   await stack.deploy(server({ environment: { RELEASE: 2 } }));
   await upload(stack, "first");
   const refusal = await world.upFails(updated);
-  const download = advised(refusal, /more than 10 places.* run `([^`]*docker export [^`]*) >\S+`/);
-  await paste(world, `${download} | tar -t | grep tenant-11/invoice`);
-  await paste(world, advised(refusal, /Then delete it with `([^`]*)`/));
+  const download = advised(refusal, /more than 10 places.* save all its files with `([^`]*) >\S+`/);
+  await paste(world, `${download} | tar -t | grep anonymous/kept`);
+  await paste(world, advised(refusal, /then delete it with `([^`]*)`/));
   assert.match(await saved(await world.up(updated)), UPLOAD);
 
   await stack.container("web");

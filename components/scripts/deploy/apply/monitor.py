@@ -183,7 +183,10 @@ class Monitor:
         # Such a task is reported as running only once it is healthy.
         if ending.had_health_check:
             return ending.seconds
-        return ending.finished_at - self.started_at.get(task.id, ending.finished_at)
+        if task.id in self.started_at:
+            return ending.finished_at - self.started_at[task.id]
+        # It has started and ended between two polls.
+        return 0
 
     def is_clean_exit_of_worker(self, name: str, task: Task) -> bool:
         service = self.services[name]

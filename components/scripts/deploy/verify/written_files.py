@@ -5,7 +5,7 @@ from dataclasses import replace
 from client.inspect import local_node_id
 from deploy.apply.monitor import Monitor
 from deploy.console import Console
-from deploy.plan.operations import Plan
+from deploy.plan.operations import Kind, Plan
 from deploy.plan.order import may_overlap_new_task
 from files.across_nodes import scan_nodes
 from files.advice import unchecked, warnings_of
@@ -43,7 +43,7 @@ class WrittenFiles:
 
     def save_from_deleted(self) -> list[str]:
         """Archives the files of the containers that the swarm will delete instead of keeping them stopped.
-        Returns an error for each archive that fails."""
+        Returns an error for each archive that fails, and for each incomplete check."""
         subjects = []
         for subject in self.at_start:
             service, new = self.monitor.services.get(subject.service), self.plan.services.get(subject.service)
@@ -51,13 +51,17 @@ class WrittenFiles:
                 subjects.append(replace(subject, ignored=new.spec.ignored_paths) if new else subject)
 
         scans = scan_nodes(subjects, scan_and_save, SAVE_SECONDS)
-        if refusals := [self.refusal(found) for found in scans if found.is_incomplete]:
-            return list(dict.fromkeys(refusals))
-
+        refused = [found for found in scans if found.is_incomplete and self.may_refuse(found.subject.service)]
+        for line in unchecked(found for found in scans if found not in refused):
+            self.console.warn(f"containers may be deleted, but {line}")
         warnings, errors = describe_archives(scans)
         for warning in warnings:
             self.console.warn(warning)
-        return errors
+        return [*errors, *dict.fromkeys(map(self.refusal, refused))]
+
+    def may_refuse(self, name: str) -> bool:
+        """`rollback` and `restart --force` must work in an incident, and cannot add `ignore-files`."""
+        return self.plan.kind is Kind.UP or name not in self.plan.services
 
     def loses_containers(self, service: Service) -> bool:
         """The swarm deletes the containers of a service that is removed or scaled down, as in handover.py."""
