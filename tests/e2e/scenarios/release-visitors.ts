@@ -208,9 +208,10 @@ async function outages(stack: DirectStack, images: Images): Promise<void> {
     world.onControl("docker service scale site_web=0 && docker service scale site_web=1"),
   );
   const before = await stack.container("web");
-  await world.onControl(
-    "mount -t tmpfs -o size=4k none /var/lib/docker/tmp && fallocate -l 4k /var/lib/docker/tmp/full",
-  );
+  // Docker's classic image store downloads into the first folder, and containerd's into the second.
+  await world.onControl(`for folder in /var/lib/docker/tmp /var/lib/containerd/io.containerd.content.v1.content/ingest; do
+    mkdir -p $folder && mount -t tmpfs -o size=4k none $folder && fallocate -l 4k $folder/full || exit
+  done`);
   const log = await stack.fails(file(3), images.login);
   say(log);
   assert.match(log, /site_web was not stopped[^]*no space left on device/);
