@@ -70,6 +70,7 @@ program
       "daily: `logs`, `exec` and `status` of the installed package, on one droplet",
       "releases: `pulumi up` of a changed source file or variable on that droplet",
       "rollback: `rollback` on that droplet, compared with Docker's own",
+      "nodes: what checking every node adds to a release",
       "images: releases of a large built image, through the image store and through a registry",
       "busy: operating a cluster with many stacks",
       "plan: planning the deployment of many services",

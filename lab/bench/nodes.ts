@@ -16,11 +16,11 @@ const ROUNDS = 5;
 export function measureNodes(): Promise<string> {
   return withWorlds("bench", 1, {}, async ([world = assert.fail()]) => {
     const rows: string[][] = [];
-    for (const count of [0, 2]) {
+    for (const count of [0, 2, 4]) {
       await world.up({ managers: managers(1), workers: workers(count) });
       rows.push(await measure(world));
     }
-    return markdownTable(["nodes", "time, s", "baseline, s"], rows);
+    return markdownTable(["nodes", "time, s", "baseline, s", "tasks on each worker"], rows);
   });
 }
 
@@ -43,7 +43,15 @@ async function measure(world: World): Promise<string[]> {
     times.push(await release("current", round));
     baselineTimes.push(await release("baseline", round, baseline));
   }
-  const row = [String(replicas), spread(times.slice(1)), spread(baselineTimes.slice(1))];
+
+  const since = await world.onControl("date +%s.%N");
+  await release("current", ROUNDS + 1);
+  const created = await world.onControl(
+    `docker events --since ${since} --until $(date +%s.%N) --filter type=service --filter event=create`,
+  );
+  const tasks = (created.match(/name=digitalocean-swarm-ask-/g)?.length ?? 0) / Math.max(1, replicas - 1);
+
+  const row = [String(replicas), spread(times.slice(1)), spread(baselineTimes.slice(1)), String(tasks)];
   say(row.join("; "));
   return row;
 }
