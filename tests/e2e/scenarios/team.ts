@@ -160,7 +160,7 @@ async function createProject(world: World, ann: Checkout, hasWorker: boolean): P
 }
 
 async function page(world: World): Promise<string> {
-  const worker = world.nodes.find(({ role }) => role === "worker");
+  const worker = world.nodes.find(({ name }) => name === "worker-0");
   return (await pageAt(`http://${worker?.publicAddress ?? world.output("controlEndpoint")}/`)).trim();
 }
 
