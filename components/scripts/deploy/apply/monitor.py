@@ -22,7 +22,7 @@ SHORTEST_PAUSE, LONGEST_PAUSE, PAUSE_FACTOR = 0.1, 1.0, 4
 # published port.
 BEGIN_SECONDS = 2
 # A worker that exits sooner has not begun to work.
-IMMEDIATE_SECONDS = 1
+IMMEDIATE_SECONDS = 1.5
 SINCE_BEFORE = float("-inf")
 
 
