@@ -5,7 +5,7 @@ import sys
 from contextlib import suppress
 
 from client.containers import list_containers
-from files.advice import unchecked
+from files.advice import download, removal, unchecked
 from files.archives import describe_archives, scan_and_save
 from files.layers import IGNORED, ContainerFiles
 from files.scan import Scan
@@ -13,7 +13,7 @@ from files.subjects import Subject
 from shared.engine import EngineError
 from shared.progress import fail, say
 from shared.service_labels import RUN_LABEL, STACK_LABEL
-from shared.words import on_node, printable
+from shared.words import printable
 
 SERVICE_LABEL = "com.docker.swarm.service.name"
 WITHOUT_FILES = ("created", "removing", "dead")
@@ -41,13 +41,11 @@ def local_subjects(node: str) -> list[Subject]:
 
 
 def refusal(found: Scan) -> str:
-    node, container = found.subject.node, found.subject.container[:12]
-    download = on_node(node, f"docker cp {container}:/ -")
-    remove = on_node(node, f"docker rm --force {container}")
+    subject = found.subject
     return printable(
-        f"a container of {found.subject.service} would be deleted, but {found.error}. Run `pulumi up` again."
-        f" If this repeats, save all its files with `{download} >{container}.tar`, and then delete it with"
-        f" `{remove}`."
+        f"a container of {subject.service} would be deleted, but {found.error}. Run `pulumi up` again."
+        f" If this repeats, save all its files with {download(subject, '/')}, and then delete it with"
+        f" {removal(subject)}."
     )
 
 

@@ -133,10 +133,11 @@ def test_a_file_name_stays_text(found):
     assert """'"'"'c0ffee:/app/$(x)'"'"'""" in warning
 
 
-@pytest.mark.parametrize(("name", "is_complete"), [("app/{}.db", True), ("app/{}/db", False)])
-def test_only_folders_count_towards_the_limit_of_places(found, name, is_complete):
-    last = found({name.format(number): SQLITE for number in range(11)})[-1]
-    assert ("more than 10 places" not in last) == is_complete
+@pytest.mark.parametrize(("name", "is_complete"), [("/app/{}.db", True), ("/app/{}/db", False)])
+def test_the_first_database_beyond_the_limit_is_named(found, name, is_complete):
+    last = found({name[1:].format(number): SQLITE for number in range(10, 22)})[-1]
+    assert f"such as {name.format(20)}" in last
+    assert ("not all files" not in last) == is_complete
 
 
 def test_the_time_limit_is_reported(found):

@@ -24,8 +24,8 @@ const STATES = {
   "lacks Python": () => undefined,
 } satisfies Record<string, (shop: Shop) => unknown>;
 
-async function shopWhoseWorker(state: keyof typeof STATES): Promise<Shop> {
-  const shop = await released(web(1));
+async function shopWhoseWorker(state: keyof typeof STATES, versions = [web(1)]): Promise<Shop> {
+  const shop = await released(...versions);
   shop.host.engine.nodeId = "manager-0";
   STATES[state](shop);
   return shop;
@@ -54,6 +54,18 @@ test.each(["leaves the container out", "is down", "lacks Python"] as const)(
     expect(shop.images).toEqual({ web: "built/app:1" });
   },
 );
+
+test("without an answer, a release may not delete containers, but a rollback may", async () => {
+  // A service that stops slowly is scaled down before its update.
+  const slow = (version: number) =>
+    web(version, { stop_grace_period: "5m", deploy: { update_config: { order: "stop-first" } } });
+  const shop = await shopWhoseWorker("leaves the container out", [slow(1), slow(2)]);
+  expect((await shop.deploy(slow(3))).stderr).toMatch(/would be deleted, but .*ignore-files: \//);
+  expect(shop.images).toEqual({ web: "built/app:2" });
+
+  expect(await shop.rollBack()).toContain("containers may be deleted");
+  expect(shop.images).toEqual({ web: "built/app:1" });
+});
 
 test("an ordinary release goes on without an answer, and leaves nothing temporary, also of a killed one", async () => {
   const shop = await shopWhoseWorker("leaves the container out");

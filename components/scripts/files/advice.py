@@ -29,6 +29,8 @@ def warnings_of(scans: Sequence[Scan]) -> Iterator[tuple[Subject, str, str]]:
         subject, finding = found[0]
         subjects = list({subject.container: subject for subject, _ in found}.values())
         what, todo = at_risk(subject, finding) if subject.is_live else left_behind(subjects, finding)
+        if finding.next_path:
+            what += f". {finding.folder} has more data than these warnings list, such as {finding.next_path}"
         yield subject, printable(what), printable(todo)
 
 
@@ -118,6 +120,10 @@ def how_to_put_back(subject: Subject, finding: Finding, has_others: bool) -> str
 def download(subject: Subject, folder: str) -> str:
     command = shlex.join(["docker", "cp", f"{subject.container[:12]}:{folder}", "-"])
     return f"`{on_node(subject.node, command)} >{archive_name(subject, folder)}`"
+
+
+def removal(subject: Subject) -> str:
+    return f"`{on_node(subject.node, f'docker rm --force {subject.container[:12]}')}`"
 
 
 def archive_name(subject: Subject, folder: str) -> str:

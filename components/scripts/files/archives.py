@@ -6,7 +6,7 @@ from dataclasses import replace
 from pathlib import Path
 
 from files import FilesError
-from files.advice import archive_name, download
+from files.advice import archive_name, download, removal
 from files.scan import Finding, Scan, scan_thoroughly
 from files.subjects import Subject
 from files.transfer import save_archive
@@ -48,10 +48,9 @@ def describe_archives(scans: Sequence[Scan]) -> tuple[list[str], list[str]]:
 def describe_archive(subject: Subject, finding: Finding) -> str:
     what = f"a container of {subject.service} may be deleted with {finding.kind.value} ({finding.path})"
     if finding.save_error:
-        remove = on_node(subject.node, f"docker rm --force {subject.container[:12]}")
         return printable(
             f"{what}, which could not be saved: {finding.save_error}. Run {download(subject, finding.folder)}"
-            f" if you need the files. Then delete them with `{remove}`, and run `pulumi up` again."
+            f" if you need the files. Then delete them with {removal(subject)}, and try again."
         )
 
     name = archive_name(subject, finding.folder)

@@ -6,7 +6,7 @@ import time
 from collections import deque
 from collections.abc import Iterator, Sequence
 from contextlib import suppress
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from itertools import islice
 from posixpath import dirname
 
@@ -43,6 +43,8 @@ class Finding:
     has_program: bool = False
     # Why its folder could not be saved.
     save_error: str = ""
+    # Another file in its folder, which is beyond MOST_FINDINGS.
+    next_path: str = ""
 
     @property
     def must_move(self) -> bool:
@@ -174,12 +176,16 @@ class Scanner:
         findings = self.result.findings
         for kind, paths in ((Kind.DATABASE, sorted(self.databases)), (Kind.UPLOAD, uploads)):
             for path in paths:
-                if any(covers(finding.folder, path) and not finding.must_move for finding in findings):
+                covering = [finding for finding in findings if covers(finding.folder, path)]
+                if not all(finding.must_move for finding in covering):
                     continue
                 if len(findings) < MOST_FINDINGS:
                     findings.append(self.finding_for(kind, path))
-                elif not any(covers(finding.folder, path) for finding in findings):
-                    self.result.error = f"there are files in more than {MOST_FINDINGS} places, such as {path}"
+                elif covering:
+                    last = covering[-1]
+                    findings[findings.index(last)] = replace(last, next_path=last.next_path or path)
+                else:
+                    self.result.error = f"more than {MOST_FINDINGS} paths have data, such as {path}"
                     return
 
     def is_asset(self, path: str, moment: float) -> bool:

@@ -235,7 +235,7 @@ export async function outgoingContainers(stack: DirectStack): Promise<void> {
   assert.match(await savedFiles(stack, removal), /^notes\/2027\/second$/m);
 }
 
-/** Writes uploads into more places than one check reports. */
+/** Writes uploads into more folders than one check reports. */
 export const scatterUploads = (stack: DirectStack) =>
   stack.exec("web", "for i in $(seq 11); do mkdir /tenant-$i; echo %PDF-1.7 >/tenant-$i/invoice; done");
 
@@ -246,7 +246,7 @@ export async function incompleteCheck(stack: DirectStack): Promise<void> {
   const log = await stack.fails(renamed);
   await stack.exec("web", "test -e /tenant-11/invoice");
 
-  await paste(stack.world, advised(log, /would be deleted, but .* more than 10 places.* run `(.*)`/));
+  await paste(stack.world, advised(log, /would be deleted, but .* more than 10 paths.* run `(.*)`/));
   await stack.deploy(renamed);
 }
 

@@ -138,7 +138,7 @@ export async function updatedAndMoved(stack: DirectStack, cluster: Config): Prom
   await stack.deploy(server({ environment: { RELEASE: 2 } }));
   await upload(stack, "first");
   const refusal = await world.upFails(updated);
-  const download = advised(refusal, /more than 10 places.* save all its files with `([^`]*) >\S+`/);
+  const download = advised(refusal, /more than 10 paths.* save all its files with `([^`]*) >\S+`/);
   await paste(world, `${download} | tar -t | grep anonymous/kept`);
   await paste(world, advised(refusal, /then delete it with `([^`]*)`/));
   assert.match(await saved(await world.up(updated)), UPLOAD);

@@ -82,8 +82,8 @@ class WrittenFiles:
         if name not in self.plan.services:
             without = f"run `{on_node(manager, f'docker service rm {name}')}`"
         return printable(
-            f"containers of {name} would be deleted, but {found.error}. Fix that, and try again. Or, if"
-            f" you need none of its files outside volumes, {without}."
+            f"containers of {name} would be deleted, but {found.error}. Try again once the check can finish."
+            f" Or save the files that you need (see docs/files.md), and then {without}."
         )
 
     def report(self) -> None:
