@@ -18,9 +18,12 @@ from shared.words import on_node, printable
 def warnings_of(scans: Sequence[Scan]) -> Iterator[tuple[Subject, str, str]]:
     """Yields a problem and its fix for each place of a service: for its running and its stopped tasks."""
     places: dict[tuple[str, bool, str], list[tuple[Subject, Finding]]] = defaultdict(list)
+    next_paths: dict[tuple[str, str], str] = {}
     for scan in scans:
         for finding in scan.findings:
             places[scan.subject.service, scan.subject.is_live, finding.place].append((scan.subject, finding))
+            if finding.next_path:
+                next_paths[scan.subject.service, finding.place] = finding.next_path
 
     for (service, is_live, place), found in places.items():
         # The message about the stopped container names the volume too.
@@ -29,8 +32,8 @@ def warnings_of(scans: Sequence[Scan]) -> Iterator[tuple[Subject, str, str]]:
         subject, finding = found[0]
         subjects = list({subject.container: subject for subject, _ in found}.values())
         what, todo = at_risk(subject, finding) if subject.is_live else left_behind(subjects, finding)
-        if finding.next_path:
-            what += f". {finding.folder} has more data than these warnings list, such as {finding.next_path}"
+        if unlisted := next_paths.get((service, place)):
+            todo += f". {finding.folder} has more data than these warnings list, such as {unlisted}"
         yield subject, printable(what), printable(todo)
 
 

@@ -244,7 +244,10 @@ export async function incompleteCheck(stack: DirectStack): Promise<void> {
   await stack.deploy(server());
   await scatterUploads(stack);
   const log = await stack.fails(renamed);
-  await stack.exec("web", "test -e /tenant-11/invoice");
+  await paste(
+    stack.world,
+    `${advised(log, /save the files with `([^`]*) >\S+`/)} | tar -t | grep tenant-11/invoice`,
+  );
 
   await paste(stack.world, advised(log, /would be deleted, but .* more than 10 paths.* run `(.*)`/));
   await stack.deploy(renamed);

@@ -8,7 +8,7 @@ from deploy.console import Console
 from deploy.plan.operations import Kind, Plan
 from deploy.plan.order import may_overlap_new_task
 from files.across_nodes import scan_nodes
-from files.advice import unchecked, warnings_of
+from files.advice import download, unchecked, warnings_of
 from files.archives import describe_archives, scan_and_save
 from files.scan import Scan, scan
 from files.subjects import Subject, subjects_of
@@ -57,7 +57,7 @@ class WrittenFiles:
         warnings, errors = describe_archives(scans)
         for warning in warnings:
             self.console.warn(warning)
-        return [*errors, *dict.fromkeys(map(self.refusal, refused))]
+        return [*errors, *map(self.refusal, refused)]
 
     def may_refuse(self, name: str) -> bool:
         """`rollback` and `restart --force` must work in an incident, and cannot add `ignore-files`."""
@@ -82,8 +82,8 @@ class WrittenFiles:
         if name not in self.plan.services:
             without = f"run `{on_node(manager, f'docker service rm {name}')}`"
         return printable(
-            f"containers of {name} would be deleted, but {found.error}. Try again once the check can finish."
-            f" Or save the files that you need (see docs/files.md), and then {without}."
+            f"containers of {name} would be deleted, but {found.error}. Try again if the cause is temporary."
+            f" Otherwise, save the files with {download(found.subject, '/')}, and then {without}."
         )
 
     def report(self) -> None:
