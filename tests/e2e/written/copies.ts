@@ -249,7 +249,7 @@ export async function incompleteCheck(stack: DirectStack): Promise<void> {
     `${advised(log, /save the files with `([^`]*) >\S+`/)} | tar -t | grep tenant-11/invoice`,
   );
 
-  await paste(stack.world, advised(log, /would be deleted, but .* more than 10 paths.* run `(.*)`/));
+  await paste(stack.world, advised(log, /would be deleted, but more than 10 paths.* run `(.*)`/));
   await stack.deploy(renamed);
 }
 
