@@ -55,6 +55,12 @@ test.each(["leaves the container out", "is down", "lacks Python"] as const)(
   },
 );
 
+test("the advice saves all replicas before it removes their service", async () => {
+  const shop = await shopWhoseWorker("leaves the container out", [web(1, { deploy: { replicas: 2 } })]);
+  const { stderr } = await shop.deploy(WITHOUT_WEB);
+  expect(stderr.match(/docker (cp|service rm)/g)).toEqual(["docker cp", "docker cp", "docker service rm"]);
+});
+
 test("without an answer, a release may not delete containers, but a rollback may", async () => {
   // A service that stops slowly is scaled down before its update.
   const slow = (version: number) =>

@@ -43,7 +43,7 @@ class WrittenFiles:
 
     def save_from_deleted(self) -> list[str]:
         """Archives the files of the containers that the swarm will delete instead of keeping them stopped.
-        Returns an error for each archive that fails, and for each incomplete check."""
+        Returns an error for each archive that fails, and for each service with an incomplete check."""
         subjects = []
         for subject in self.at_start:
             service, new = self.monitor.services.get(subject.service), self.plan.services.get(subject.service)
@@ -57,7 +57,9 @@ class WrittenFiles:
         warnings, errors = describe_archives(scans)
         for warning in warnings:
             self.console.warn(warning)
-        return [*errors, *map(self.refusal, refused)]
+        for name in sorted({found.subject.service for found in refused}):
+            errors.append(self.refusal(name, [found for found in refused if found.subject.service == name]))
+        return errors
 
     def may_refuse(self, name: str) -> bool:
         """`rollback` and `restart --force` must work in an incident, and cannot add `ignore-files`."""
@@ -75,15 +77,17 @@ class WrittenFiles:
             or self.swarm.task_history in (0, 1)
         )
 
-    def refusal(self, found: Scan) -> str:
-        name = found.subject.service
+    def refusal(self, name: str, scans: list[Scan]) -> str:
+        """One error covers all containers of a service, because its last step deletes them all."""
+        causes = "; ".join(dict.fromkeys(found.error for found in scans))
+        downloads = " and ".join(download(found.subject, "/") for found in scans)
         manager = next(node.name or node.hostname for node in self.swarm.nodes if node.id == local_node_id())
         without = f"add `{IGNORE_FILES_LABEL}: /` to its `deploy.labels` for one deployment"
         if name not in self.plan.services:
             without = f"run `{on_node(manager, f'docker service rm {name}')}`"
         return printable(
-            f"containers of {name} would be deleted, but {found.error}. Try again if the cause is temporary."
-            f" Otherwise, save the files with {download(found.subject, '/')}, and then {without}."
+            f"containers of {name} would be deleted, but {causes}. Try again if the cause is temporary."
+            f" Otherwise, save the files with {downloads}, and then {without}."
         )
 
     def report(self) -> None:
