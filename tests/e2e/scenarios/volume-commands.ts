@@ -17,13 +17,12 @@ import {
   withStacks,
   write,
 } from "../data";
-import { advised, deployDirectly } from "../direct-stack";
+import { deployDirectly } from "../direct-stack";
 import { must } from "../faults/fault";
 import { deployAsReleased, LAST_RELEASE } from "../released-scripts";
 import { needsCommit, type Scenario } from "../scenario";
 import { stacks } from "../with-stacks";
 import type { World } from "../world";
-import { paste } from "../written/notes";
 import { managers, workers } from "./configs";
 
 const CLUSTER = { managers: managers(1), workers: workers(2), ...stacks({}) };
@@ -297,8 +296,6 @@ async function findsUnnamedVolumes(world: World): Promise<void> {
     await command(world, `volumes export --stop ${name}`, 2),
     /would start again with an empty one/,
   );
-  const refusal = await deploy(world, "app", file("third", [line]), { code: 1 });
-  await paste(world, advised(refusal, /^ +(digitalocean-swarm ssh .*)/m));
   await deploy(world, "app", file("third", [line]));
   assert.equal(await inContainer(world, "app_db", "cat /state/file"), "second");
   const { findings } = JSON.parse((await swarm(world, ["status", "--json"])).stdout) as StatusReport;
