@@ -78,6 +78,11 @@ refuse_if_others_serve_swarm() {
   while read -r -u 3 name address; do
     [[ -n $address ]] || continue
     answers "$address" || continue
+    if is_silent "$address"; then
+      # The control endpoint may point to this host itself.
+      if [[ $name == - ]] && is_damaged && answers "$ADVERTISE"; then continue; fi
+      fail "a new swarm is not initialised while ${name/#-/the host of the control endpoint} has its port open at $address, but does not respond. Its engine may hang, or its copy of the swarm's state may be damaged. Run 'systemctl restart docker' on that host, then run 'pulumi up' again. A damaged engine may need several restarts"
+    fi
     [[ $name != - ]] ||
       fail "a new swarm is not initialised while the control endpoint points to a running swarm, at $address. To keep that swarm, set swarm.generation back to its previous value; if you no longer need that swarm, copy the data off its managers' disks, and delete their droplets. Then run 'pulumi up' again"
     ! is_damaged ||

@@ -1,5 +1,5 @@
-"""Runs on every manager each minute. The leader starts the jobs that are due, updates the routes that respond
-with 503, records which services listen, and reports to `alerts.url`."""
+"""Runs on every manager each minute, and lists its data on its disk. The leader starts the jobs that are due,
+updates the routes that respond with 503, records which services listen, and reports to `alerts.url`."""
 
 import json
 import sys
@@ -7,6 +7,7 @@ import time
 from contextlib import suppress
 
 from alerts import URL_FILE
+from data.local_records import save_local_records
 from shared.engine import EngineError, ask
 from shared.progress import fail
 from shared.reserve import keep_reserve
@@ -28,7 +29,9 @@ def main(node: str) -> None:
 
         with suppress(EngineError):
             remove_leftovers()
-    if not ask("GET", f"/nodes/{here['NodeID']}")["ManagerStatus"].get("Leader"):
+    entry = ask("GET", f"/nodes/{here['NodeID']}")
+    save_local_records(node, entry["Spec"].get("Labels") or {})
+    if not entry["ManagerStatus"].get("Leader"):
         return
     # Most runs have nothing to do, and the imports would take most of their time.
     try:

@@ -103,7 +103,9 @@ check_membership() {
 }
 another_manager_answers() {
   local manager
-  for manager in $MANAGERS; do ! answers "$manager" || return 0; done
+  for manager in $MANAGERS; do
+    if answers "$manager" && ! is_silent "$manager"; then return 0; fi
+  done
   return 1
 }
 matches_managers_entry() {

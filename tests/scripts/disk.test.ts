@@ -28,6 +28,18 @@ test("a join reports named volumes, and paths with content on a host that has be
   expect(await join()).toContain("kept");
 });
 
+test("a join reports a manager's recorded data, also if its containers are gone", async () => {
+  const host = new FakeHost().is({ state: "active", nodeId: "me" }).write("full/file", "");
+  mkdirSync(host.path("empty"));
+  host.engine.volumes = ["idle", "read"].map(name => `${name}\t${host.path("empty")}\t\t`);
+  host
+    .write("written", "other\n")
+    .write("recorded.old", `${host.path("full")}\n${host.path("empty")}\nidle\n`);
+  expect((await host.run("join", JOIN)).stdout).toBe(
+    `disk: found ${host.path("full")}\ndisk: found idle\nme\n`,
+  );
+});
+
 test.each([
   [100, false],
   [101, true],

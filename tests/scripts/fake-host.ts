@@ -211,6 +211,7 @@ export class FakeHost {
         PROGRESS: this.path("progress"),
         MEMBERSHIP: this.path("membership"),
         WRITTEN: this.path("written"),
+        RECORDED: this.path("recorded"),
         INITIALISING: this.path("initialising"),
         FSTAB: this.path("fstab"),
         CLOUD: this.path("cloud"),

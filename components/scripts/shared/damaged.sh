@@ -11,12 +11,22 @@ is_damaged() {
   [[ $SWARM_STATE == error ]] && error=$(swarm_field .Swarm.Error) && [[ $error =~ $DAMAGED && $error != *"no space left"* ]]
 }
 
+# is_silent IP:PORT: succeeds if a swarm's port does not respond to a TLS handshake in time. An engine whose state is damaged
+# may keep that port open, and so does one that hangs.
+is_silent() {
+  local -r timed_out=28
+  local status=0
+  curl --silent --noproxy '*' --max-time 10 --output /dev/null "https://$1" || status=$?
+  ((status == timed_out))
+}
+
 # Takes this host out of its swarm by renaming the folder with the swarm's state. `docker swarm leave` would delete the files.
 set_damaged_state_aside() {
   local folder kept
   folder=$(swarm_field .DockerRootDir)/swarm
   kept=$folder.damaged-$(date --utc +%Y%m%dT%H%M%SZ)
   save_mounts
+  save_files
   systemctl stop docker.service
   mv "$folder" "$kept"
   restart_engine || fail "the engine did not start again; see 'journalctl -u docker'"

@@ -5,11 +5,15 @@
 FSTAB=${FSTAB:-/etc/fstab}
 # The volumes and paths that replicated tasks wrote to when this host left a swarm, one per line.
 WRITTEN=${WRITTEN:-/var/lib/digitalocean-swarm/written}
+# A manager's data according to its node labels, one name per line. See data/local_records.py.
+RECORDED=${RECORDED:-/var/lib/digitalocean-swarm/recorded}
 
 # Adds the writable mounts of this host's replicated tasks to WRITTEN. Call it before the host leaves a swarm, which removes
 # the containers. A replicated task has a slot number in its name, where a global task has the node's ID.
 save_mounts() {
   local ids
+  # The timer would overwrite this list as soon as the host is a new node, which has no labels yet.
+  [[ ! -s $RECORDED ]] || mv "$RECORDED" "$RECORDED.old"
   # Without any container, nothing shows which volumes were written.
   [[ $(docker ps --all --quiet --filter label=com.docker.swarm.task.id) ]] || return 0
   ids=$(docker ps --all --quiet --filter 'name=\.[0-9]+\.[a-z0-9]{25}$')
@@ -21,13 +25,13 @@ save_mounts() {
 }
 
 # report_data PATHS: prints "disk: found NAME" for each named local volume, and for each non-empty path in PATHS (one per
-# line) or in WRITTEN. model/mounts.py decides which of them are data. Prints "disk: lasting volumes" if the engine stores its
-# volumes on a block volume.
+# line) or in the lists that save_mounts has kept. model/mounts.py decides which of them are data. Prints "disk: lasting
+# volumes" if the engine stores its volumes on a block volume.
 report_data() {
   local path volumes name folder device options
   while IFS= read -r path; do
     [[ ! $path || ! $(ls -A "$path" 2>/dev/null) ]] || echo "disk: found $path"
-  done <<<"$1"$'\n'"$(grep -s ^/ "$WRITTEN" | sort -u)"
+  done <<<"$1"$'\n'"$(grep -sh ^/ "$WRITTEN" "$RECORDED.old" | sort -u)"
   ! volumes_are_persistent || echo "disk: lasting volumes"
   # Most hosts have no volumes. Check that with curl, which starts faster than the docker CLI.
   volumes=$(curl --silent --show-error --fail --max-time 60 --unix-socket "$DOCKER_SOCKET" http://docker/volumes)
@@ -48,7 +52,7 @@ report_volume() {
     [[ ! ,$4, =~ ,r?bind, ]] || bind=$'\tbind'
     printf 'disk: found %s\t%s%s\n' "$1" "$3" "$bind"
   # A task that only reads a volume creates an empty one on its node, which must not be mistaken for the lost original.
-  elif [[ ! -e $WRITTEN || $(ls -A "$2") ]] || grep -qFx -- "$1" "$WRITTEN"; then
+  elif [[ ! -e $WRITTEN || $(ls -A "$2") ]] || grep -qsFx -- "$1" "$WRITTEN" "$RECORDED.old"; then
     echo "disk: found $1"
   fi
 }

@@ -1,10 +1,10 @@
-/** The procedures of docs/recovery.md, on one droplet with PostgreSQL. */
+/** The procedures of docs/recovery.md, mostly on one droplet with PostgreSQL. */
 import * as assert from "node:assert/strict";
 import * as path from "node:path";
 
 import { programFor, releasedProgram } from "../../upgrade/released-program";
 import { AppStack } from "../app-stack";
-import { command, containersOf, exported, hasFile, inContainer, keeper, write } from "../data";
+import { command, containersOf, exported, hasFile, inContainer, keeper, on, write } from "../data";
 import { type Config, damage, engineSays, nextGeneration, powerOff, powerOn } from "../disasters/disaster";
 import { must } from "../faults/fault";
 import { awaiting, provide } from "../images/images";
@@ -14,7 +14,7 @@ import { Storage } from "../storage";
 import { lose } from "../swarm";
 import { stacks, WITH_STACKS } from "../with-stacks";
 import { failing, type OutputNode, type World } from "../world";
-import { managers } from "./configs";
+import { managers, workers } from "./configs";
 
 const postgres = {
   image: "postgres:17",
@@ -170,6 +170,15 @@ const DEAD_BEFORE_UPGRADE: Scenario = {
   },
 };
 
+/** Restarts a damaged engine until it keeps the swarm's port open, which Docker does at random. */
+async function leavePortOpen(world: World, node: OutputNode): Promise<void> {
+  for (let restarts = 0; restarts < 20; restarts++) {
+    if (await must(world, node, "ss --no-header --listening --tcp sport 2377")) return;
+    await must(world, node, "systemctl reset-failed; systemctl restart docker");
+  }
+  world.report("this engine has always closed its port, so the scenario goes on with a closed one");
+}
+
 const DAMAGED: Scenario = {
   name: "recovery: the only manager's Raft log is damaged, and later SSH is blocked",
   async run(world) {
@@ -191,7 +200,12 @@ const DAMAGED: Scenario = {
     await world.up(config());
     const writers = ["store_path", "store_cache", "store_slot"];
     for (const service of writers) await write(world, service);
+    // A real cluster is older than one minute.
+    await must(world, manager, "systemctl start digitalocean-swarm-minute.service");
     assert.ok(await damage(world, manager));
+    await leavePortOpen(world, manager);
+    // Docker sometimes deletes the containers of tasks when it stops.
+    await must(world, manager, "docker ps -aq -f name=store_path -f name=store_idle | xargs -r docker rm");
     await engineSays(world, manager, /^error .*WAL/);
     await diagnosed(world, /the swarm's state on manager-0 is damaged: .*WAL/, 1);
     const release = config({}, { web: keeper("", { volumes: [] }) });
@@ -214,6 +228,34 @@ const DAMAGED: Scenario = {
     assert.match(await world.upFails(blocked), /no response to SSH .* firewall.sshFrom allows 192.0.2.1/);
     await diagnosed(world, /reports that droplet as running\.?\s+If `firewall.sshFrom` lacks/, 2);
     await world.up(nextGeneration(release));
+  },
+};
+
+const WORKER_PATHS: Scenario = {
+  name: "recovery: a worker's host path is found by its container, or recorded by the advised command",
+  async run(world) {
+    const onWorker = on("node.role==worker");
+    const services = { kept: keeper("/srv", onWorker), pruned: keeper("/media", onWorker) };
+    const config = {
+      managers: managers(1),
+      workers: workers(1),
+      ...stacks({ store: { compose: { services } } }),
+    };
+    await world.use(WITH_STACKS);
+    await world.up(config);
+    const writers = ["store_kept", "store_pruned"];
+    for (const service of writers) await write(world, service);
+    await lose(world, "manager-0");
+    await must(world, world.node("worker-0"), "docker ps -aq -f name=store_pruned | xargs docker rm --force");
+
+    const next = nextGeneration(config);
+    const refusal = await world.upFails(next, REFRESH);
+    assert.doesNotMatch(refusal, /waits for \/srv/);
+    const [, record] =
+      /still has \/media.*\n +(docker node update .*) HOSTNAME/.exec(refusal) ?? assert.fail(refusal);
+    await command(world, `ssh manager-0 ${record} ${world.node("worker-0").hostname}`);
+    await world.up(next);
+    for (const service of writers) await hasFile(world, service);
   },
 };
 
@@ -243,4 +285,11 @@ const RESTORED: Scenario = {
 };
 
 /** Each of them needs a cluster of its own. */
-export const RECOVERY: readonly Scenario[] = [DELETED, DEAD, DAMAGED, DEAD_BEFORE_UPGRADE, RESTORED];
+export const RECOVERY: readonly Scenario[] = [
+  DELETED,
+  DEAD,
+  DAMAGED,
+  DEAD_BEFORE_UPGRADE,
+  WORKER_PATHS,
+  RESTORED,
+];

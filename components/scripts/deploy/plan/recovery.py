@@ -80,7 +80,7 @@ def waiting_services(awaited: Mapping[str, Draft], facts: Facts) -> Iterator[str
         )
         groups[draft.key, why].append(name)
     for (key, why), names in groups.items():
-        yield f"services.{key}: waits for {', '.join(names)}, {why}, and which no node has now."
+        yield f"services.{key}: waits for {', '.join(names)}, {why}, and which no node is known to have."
 
 
 def ways_back(targets: Mapping[str, str], off: Sequence[str], facts: Facts) -> Iterator[str]:
@@ -89,6 +89,9 @@ def ways_back(targets: Mapping[str, str], off: Sequence[str], facts: Facts) -> I
     subject = "NAME" if others else first
     word = shlex.quote(subject)
 
+    for name in filter(is_path, targets):
+        yield f"If a node still has {name}, run this on a manager, and restore nothing there:"
+        yield f"  docker node update --label-add {key_of(name)}={HERE} HOSTNAME"
     for name in off:
         yield f"The backups of {name} are `off`, so load its dump: {DUMP_RECIPE}."
     if len(off) < len(targets):
@@ -108,8 +111,6 @@ def ways_back(targets: Mapping[str, str], off: Sequence[str], facts: Facts) -> I
         yield "If its old droplet still exists, power that on, and export the data first:"
         yield f"  digitalocean-swarm volumes export --stop --from DROPLET {word} >data.tar"
 
-    for name in filter(is_path, targets):
-        yield f"If a node has {name}, run 'docker node update --label-add {key_of(name)}={HERE} HOSTNAME'."
     yield f"{give_up(subject)} for one `pulumi up`. That deletes no backup"
 
 

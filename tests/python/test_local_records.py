@@ -1,0 +1,27 @@
+"""A manager lists its data on its own disk."""
+
+from data import local_records
+from model.labels import key_of
+
+
+def test_the_list_has_only_the_copies_that_services_may_use(monkeypatch, tmp_path):
+    file = tmp_path / "recorded"
+    monkeypatch.setattr(local_records, "RECORDED", file)
+    records = {
+        "/srv/my föto": "here",
+        "rows": "held:n1",
+        "/old": "moved",
+        "/new": "incoming",
+        "t": "in-memory",
+    }
+    local_records.save_local_records("n1", {"zone": "a", **{key_of(name): records[name] for name in records}})
+    assert file.read_text() == "/srv/my föto\nrows\n"
+
+    local_records.save_local_records("n1", {key_of("rows"): "moved"})
+    assert file.read_text() == ""
+
+
+def test_a_list_that_cannot_be_written_is_only_a_warning(monkeypatch, tmp_path, capsys):
+    monkeypatch.setattr(local_records, "RECORDED", tmp_path / "missing" / "recorded")
+    local_records.save_local_records("n1", {})
+    assert "warning: could not write" in capsys.readouterr().err

@@ -1,0 +1,48 @@
+/** An engine whose Raft log is damaged may keep the swarm's port open without responding. */
+import { bootstrap, broken, clusterIn, STATE } from "./generation-hosts";
+import { JOIN } from "./join-input";
+import { listen, nobody } from "./machine";
+
+/** Makes a damaged manager, on which a request to the address `silent` times out at once. */
+function damaged(silent: string) {
+  const host = broken("irreparable WAL error: walpb: crc mismatch");
+  return host.write(
+    "bin/curl",
+    `#!/bin/bash\n[[ $* != *https://${silent} ]] || exit 28\nexec "$FAKE/bin/real-curl" "$@"`,
+  );
+}
+
+test("the only manager does not take its own open port for another swarm", async () => {
+  const [own, endpoint] = [await listen(), await listen()];
+  const host = damaged(endpoint.address).write("recorded", "/srv\n");
+  host.engine.when(/^docker info/, () => {
+    if (host.calls().includes("systemctl stop docker.service")) void endpoint.close();
+  });
+  const outcome = await bootstrap(host, { ADVERTISE: own.address, OTHERS: `- ${endpoint.address}` });
+  expect(outcome).toMatchObject({ code: 0 });
+  expect(clusterIn(outcome.stdout)).toBe("born-cluster");
+  expect(host.read("recorded.old")).toBe("/srv\n");
+});
+
+test.each([
+  { name: "-", isSilent: false, isOwnOpen: true, says: /points to a running swarm/ },
+  { name: "-", isSilent: true, isOwnOpen: false, says: /does not respond.* systemctl restart docker/ },
+  { name: "manager-1", isSilent: true, isOwnOpen: true, says: /does not respond.* systemctl restart docker/ },
+  { name: "manager-1", isSilent: false, isOwnOpen: true, says: /manager-1 still runs a swarm/ },
+])("another host's open port prevents a new swarm: %j", async ({ name, isSilent, isOwnOpen, says }) => {
+  const { address } = await listen();
+  const host = damaged(isSilent ? address : "none");
+  const ADVERTISE = isOwnOpen ? (await listen()).address : await nobody();
+  const { code, stderr } = await bootstrap(host, { ADVERTISE, OTHERS: `${name} ${address}` });
+  expect(code).toBe(1);
+  expect(stderr.replaceAll("'", "")).toMatch(says);
+  expect(host.read(STATE)).toBe("{}");
+});
+
+test("a damaged manager keeps its state if no other manager responds", async () => {
+  const { address } = await listen();
+  const host = damaged(address);
+  const { stderr } = await host.run("join", { ...JOIN, KNOWN: "manager", RECONCILE: "1", MANAGERS: address });
+  expect(stderr).toMatch(/error: the swarm's state on this host is damaged/);
+  expect(host.read(STATE)).toBe("{}");
+});
