@@ -79,9 +79,9 @@ refuse_if_others_serve_swarm() {
     [[ -n $address ]] || continue
     answers "$address" || continue
     if is_silent "$address"; then
-      # The control endpoint may point to this host itself.
+      # The control endpoint may point to this host itself. It is checked again when this engine has left its swarm.
       if [[ $name == - ]] && is_damaged && answers "$ADVERTISE"; then continue; fi
-      fail "a new swarm is not initialised while ${name/#-/the host of the control endpoint} has its port open at $address, but does not respond. Its engine may hang, or its copy of the swarm's state may be damaged. Run 'systemctl restart docker' on that host, then run 'pulumi up' again. A damaged engine may need several restarts"
+      refuse_silent_manager "$address"
     fi
     [[ $name != - ]] ||
       fail "a new swarm is not initialised while the control endpoint points to a running swarm, at $address. To keep that swarm, set swarm.generation back to its previous value; if you no longer need that swarm, copy the data off its managers' disks, and delete their droplets. Then run 'pulumi up' again"
@@ -90,6 +90,10 @@ refuse_if_others_serve_swarm() {
     fail "a new swarm is not initialised while $name still runs a swarm at $address. To keep that swarm, make $name the first manager ($how); if you no longer need anything on $name, replace it. Then run 'pulumi up' again"
   done 3<<<"$OTHERS"
   await_others
+}
+
+refuse_silent_manager() {
+  fail "the swarm is not abandoned while the manager at $1 has its port open, but does not respond. Its engine may hang, or its copy of the swarm's state may be damaged. Run 'systemctl reset-failed; systemctl restart docker' on that host, then run 'pulumi up' again. A damaged engine may need several restarts"
 }
 
 # Before this host recovers from a lost quorum, waits until the hosts of all other managers are up. If they were merely
@@ -135,8 +139,9 @@ refuse_if_others_have_quorum() {
     managers=$((managers + 1))
     [[ $address == "$ADVERTISE" ]] || ! answers "$address" || found+=("$address")
   done
-  ((2 * ${#found[@]} <= managers)) ||
-    fail "the swarm is not abandoned, because most of its managers respond, at ${found[*]}, and can run the swarm without this host. If they were just started, wait until 'docker node ls' on them shows a leader. If they do not reach this host, open its port ${ADVERTISE##*:}/tcp to them (see 'ufw status' and 'nft list ruleset' on it), or replace it; then run 'pulumi up' again. If 'docker node ls' finds no leader on them either, stop their engines first"
+  ((2 * ${#found[@]} > managers)) || return 0
+  for address in "${found[@]}"; do ! is_silent "$address" || refuse_silent_manager "$address"; done
+  fail "the swarm is not abandoned, because most of its managers respond, at ${found[*]}, and can run the swarm without this host. If they were just started, wait until 'docker node ls' on them shows a leader. If they do not reach this host, open its port ${ADVERTISE##*:}/tcp to them (see 'ufw status' and 'nft list ruleset' on it), or replace it; then run 'pulumi up' again. If 'docker node ls' finds no leader on them either, stop their engines first"
 }
 
 # Succeeds if autolock is on. With autolock, the node's key file, which also holds the key of the Raft logs, is encrypted on

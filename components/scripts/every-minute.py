@@ -23,6 +23,9 @@ def main(node: str) -> None:
     keep_reserve(info["DockerRootDir"])
     here = info["Swarm"]
     if not here["ControlAvailable"]:
+        # A demoted manager cannot keep its list up to date.
+        if here["LocalNodeState"] == "active":
+            save_local_records(node, {})
         return
     if has_service(ASKED_BY_LABEL):
         from nodes.temporary import remove_leftovers

@@ -4,12 +4,13 @@ from data import local_records
 from model.labels import key_of
 
 
-def test_the_list_has_only_the_copies_that_services_may_use(monkeypatch, tmp_path):
+def test_the_list_has_only_originals(monkeypatch, tmp_path):
     file = tmp_path / "recorded"
     monkeypatch.setattr(local_records, "RECORDED", file)
     records = {
         "/srv/my föto": "here",
-        "rows": "held:n1",
+        "rows": "held:here",
+        "/second": "n1",
         "/old": "moved",
         "/new": "incoming",
         "t": "in-memory",
@@ -19,6 +20,16 @@ def test_the_list_has_only_the_copies_that_services_may_use(monkeypatch, tmp_pat
 
     local_records.save_local_records("n1", {key_of("rows"): "moved"})
     assert file.read_text() == ""
+
+
+def test_the_list_from_a_former_swarm_stays_until_the_node_has_its_labels_again(monkeypatch, tmp_path):
+    monkeypatch.setattr(local_records, "RECORDED", tmp_path / "recorded")
+    old = tmp_path / "recorded.old"
+    old.write_text("/srv\n")
+    local_records.save_local_records("n1", {"zone": "a"})
+    assert old.exists()
+    local_records.save_local_records("n1", {key_of("/srv"): "moved"})
+    assert not old.exists()
 
 
 def test_a_list_that_cannot_be_written_is_only_a_warning(monkeypatch, tmp_path, capsys):

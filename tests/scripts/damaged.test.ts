@@ -1,11 +1,10 @@
 /** An engine whose Raft log is damaged may keep the swarm's port open without responding. */
-import { bootstrap, broken, clusterIn, STATE } from "./generation-hosts";
+import { bootstrap, broken, clusterIn, STATE, stranded } from "./generation-hosts";
 import { JOIN } from "./join-input";
 import { listen, nobody } from "./machine";
 
-/** Makes a damaged manager, on which a request to the address `silent` times out at once. */
-function damaged(silent: string) {
-  const host = broken("irreparable WAL error: walpb: crc mismatch");
+/** Makes a manager on which a request to the address `silent` times out at once. */
+function manager(silent: string, host = broken("irreparable WAL error: walpb: crc mismatch")) {
   return host.write(
     "bin/curl",
     `#!/bin/bash\n[[ $* != *https://${silent} ]] || exit 28\nexec "$FAKE/bin/real-curl" "$@"`,
@@ -14,7 +13,7 @@ function damaged(silent: string) {
 
 test("the only manager does not take its own open port for another swarm", async () => {
   const [own, endpoint] = [await listen(), await listen()];
-  const host = damaged(endpoint.address).write("recorded", "/srv\n");
+  const host = manager(endpoint.address).write("recorded", "/srv\n");
   host.engine.when(/^docker info/, () => {
     if (host.calls().includes("systemctl stop docker.service")) void endpoint.close();
   });
@@ -31,17 +30,31 @@ test.each([
   { name: "manager-1", isSilent: false, isOwnOpen: true, says: /manager-1 still runs a swarm/ },
 ])("another host's open port prevents a new swarm: %j", async ({ name, isSilent, isOwnOpen, says }) => {
   const { address } = await listen();
-  const host = damaged(isSilent ? address : "none");
+  const host = manager(isSilent ? address : "none");
   const ADVERTISE = isOwnOpen ? (await listen()).address : await nobody();
   const { code, stderr } = await bootstrap(host, { ADVERTISE, OTHERS: `${name} ${address}` });
   expect(code).toBe(1);
-  expect(stderr.replaceAll("'", "")).toMatch(says);
+  expect(stderr).toMatch(says);
   expect(host.read(STATE)).toBe("{}");
+});
+
+test("an intact manager is not told that silent ones can run the swarm", async () => {
+  const { address } = await listen();
+  const host = manager(address, stranded());
+  host.node("m0", { Role: "manager", Reachability: "reachable", Address: "10.110.0.10" });
+  for (const id of ["m1", "m2"]) {
+    host.node(id, { Role: "manager" });
+    Object.assign(host.engine.node(id), { ManagerStatus: { Addr: address } });
+  }
+  expect((await bootstrap(host, {}, 1)).stderr).toContain(
+    `${address} has its port open, but does not respond`,
+  );
+  expect(host.engine.changes).toEqual([]);
 });
 
 test("a damaged manager keeps its state if no other manager responds", async () => {
   const { address } = await listen();
-  const host = damaged(address);
+  const host = manager(address);
   const { stderr } = await host.run("join", { ...JOIN, KNOWN: "manager", RECONCILE: "1", MANAGERS: address });
   expect(stderr).toMatch(/error: the swarm's state on this host is damaged/);
   expect(host.read(STATE)).toBe("{}");

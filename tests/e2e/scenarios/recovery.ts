@@ -200,6 +200,12 @@ const DAMAGED: Scenario = {
     await world.up(config());
     const writers = ["store_path", "store_cache", "store_slot"];
     for (const service of writers) await write(world, service);
+    await inContainer(
+      world,
+      "store_cache",
+      `mkdir /app && printf 'SQLite format 3\\000%04096d' 0 >/app/app.db`,
+    );
+    const withDatabase = await must(world, manager, "docker ps -q -f name=store_cache");
     // A real cluster is older than one minute.
     await must(world, manager, "systemctl start digitalocean-swarm-minute.service");
     assert.ok(await damage(world, manager));
@@ -216,7 +222,9 @@ const DAMAGED: Scenario = {
       /whose volumes are: .*store_data/,
     );
 
+    const hasContainer = await must(world, manager, `docker ps -aq -f id=${withDatabase}`);
     const { log } = await world.up(nextGeneration(config()));
+    if (hasContainer) assert.match(log, /warning: a container of store_cache .*app\.db/);
     assert.match(log, /warning: initialised a new swarm, which has no service, secret/);
     const [, kept] = /The damaged files are kept in (\S+)/.exec(log) ?? assert.fail(log);
     await must(world, manager, `ls ${kept}/raft/*/*.wal`);
@@ -252,7 +260,7 @@ const WORKER_PATHS: Scenario = {
     const refusal = await world.upFails(next, REFRESH);
     assert.doesNotMatch(refusal, /waits for \/srv/);
     const [, record] =
-      /still has \/media.*\n +(docker node update .*) HOSTNAME/.exec(refusal) ?? assert.fail(refusal);
+      /current files of \/media.*\n +(docker node update .*) HOSTNAME/.exec(refusal) ?? assert.fail(refusal);
     await command(world, `ssh manager-0 ${record} ${world.node("worker-0").hostname}`);
     await world.up(next);
     for (const service of writers) await hasFile(world, service);

@@ -90,7 +90,7 @@ def ways_back(targets: Mapping[str, str], off: Sequence[str], facts: Facts) -> I
     word = shlex.quote(subject)
 
     for name in filter(is_path, targets):
-        yield f"If a node still has {name}, run this on a manager, and restore nothing there:"
+        yield f"If a node has the current files of {name}, and not an old copy, just run this on a manager:"
         yield f"  docker node update --label-add {key_of(name)}={HERE} HOSTNAME"
     for name in off:
         yield f"The backups of {name} are `off`, so load its dump: {DUMP_RECIPE}."
