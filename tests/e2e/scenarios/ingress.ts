@@ -266,6 +266,9 @@ async function upgradeAndChange(world: World): Promise<Site> {
   assert.doesNotMatch(await visit(site, "/", { "X-Forwarded-For": "192.0.2.1" }), /192\.0\.2\.1/);
   await world.unchanged(config(), { env });
 
+  // Nodes of earlier versions pull this image to be checked, and the lab has no Docker Hub.
+  for (const node of world.nodes) await world.inside(node, "docker tag lab/workload:1 busybox:1.37");
+
   for (const node of world.nodes) await world.inside(node, `docker tag ${PROXY[0]} traefik:v3.7.1`);
   const patched = config({ images: { traefik: "traefik:v3.7.1" } });
   failures.push(
