@@ -185,6 +185,8 @@ async function upgrade(tutorial: Tutorial, version: string): Promise<void> {
     Object.keys(JSON.parse(await reader.run("pulumi stack output --json")) as object);
   // Version 0.6.0 does not retry such a write.
   if (version === "0.6.0") storage.limitsWrites = false;
+  // This backup lacks the table, as the automatic first one may. The restore must not choose it.
+  await swarm("volumes backup");
   await reader.follow("docs/first-site.md", "Look around");
   await addToCompose(
     reader,
@@ -196,7 +198,7 @@ async function upgrade(tutorial: Tutorial, version: string): Promise<void> {
     "pulumi config set --path volumeBackups.schedule '*:0/2' && pulumi up && digitalocean-swarm volumes backup",
   );
   assert.equal(await reader.run("digitalocean-swarm --version"), version);
-  const [before, [oldBackup], oldOutputs] = [await containers(), await backups(), await outputs()];
+  const [before, oldBackups, oldOutputs] = [await containers(), await backups(), await outputs()];
 
   const [install = ""] = blockOf("README.md", "digitalocean-swarm init").split("\n");
   await reader.paste(install.replace("SOURCE", (await pack(world.dir)).file));
@@ -223,7 +225,7 @@ async function upgrade(tutorial: Tutorial, version: string): Promise<void> {
   await world.eventually(60, "the database between two backups", () =>
     swarm("exec db psql --username postgres --command 'DROP TABLE books'"),
   );
-  await swarm(`volumes restore shop_data --yes --at ${oldBackup}`);
+  await swarm(`volumes restore shop_data --yes --at ${oldBackups.at(-1)}`);
   await hasBooks(tutorial);
   if (!hasStoredFile) return;
 
