@@ -18,6 +18,12 @@ def has_service(label: str) -> bool:
     return bool(ask("GET", "/services", filters=json.dumps({"label": [label]})))
 
 
+def constraints_of_stacks() -> set[str]:
+    services = ask("GET", "/services", filters=json.dumps({"label": [OWNER_LABEL]}))
+    placements = (service["Spec"]["TaskTemplate"].get("Placement") or {} for service in services)
+    return {text for placement in placements for text in placement.get("Constraints") or []}
+
+
 def main(node: str) -> None:
     info = ask("GET", "/info")
     keep_reserve(info["DockerRootDir"])
@@ -33,7 +39,7 @@ def main(node: str) -> None:
         with suppress(EngineError):
             remove_leftovers()
     entry = ask("GET", f"/nodes/{here['NodeID']}")
-    save_local_records(node, entry["Spec"].get("Labels") or {})
+    save_local_records(node, entry["Spec"].get("Labels") or {}, constraints_of_stacks())
     if not entry["ManagerStatus"].get("Leader"):
         return
     # Most runs have nothing to do, and the imports would take most of their time.

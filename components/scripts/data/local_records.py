@@ -3,19 +3,28 @@
 The node's labels are lost with the swarm, and Docker may delete the containers of tasks when it stops.
 """
 
-from collections.abc import Mapping
+from collections.abc import Collection, Mapping
 from pathlib import Path
 
-from model.labels import HERE, mark_in, name_in
+from model.labels import HERE, mark_in, name_in, pin_to_mark
 from shared.progress import say
 
 RECORDED = Path("/var/lib/digitalocean-swarm/recorded")
 
 
-def save_local_records(node: str, labels: Mapping[str, str]) -> None:
-    """Lists only originals, because a new swarm would take any other copy for one."""
+def is_abandoned(name: str, constraints: Collection[str]) -> bool:
+    """Returns whether the services are pinned to another copy than the original. That happens if `deleteData`
+    let them start empty while the original's node was down. That node keeps its label."""
+    pins = {text for text in constraints if text.startswith(pin_to_mark(name, ""))}
+    return bool(pins) and pin_to_mark(name, HERE) not in pins
+
+
+def save_local_records(node: str, labels: Mapping[str, str], constraints: Collection[str] = ()) -> None:
+    """Lists only current originals, because a new swarm would take any other copy for one. `constraints` are
+    those of all stacks' services."""
     marks = {name: mark_in(value) for key, value in labels.items() if (name := name_in(key))}
-    content = "".join(f"{name}\n" for name in sorted(marks) if marks[name] == HERE).encode()
+    current = (name for name in sorted(marks) if marks[name] == HERE and not is_abandoned(name, constraints))
+    content = "".join(f"{name}\n" for name in current).encode()
     try:
         # Once the node has its labels again, the list from its former swarm would only become outdated.
         if marks:

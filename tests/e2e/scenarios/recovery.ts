@@ -243,14 +243,27 @@ const WORKER_PATHS: Scenario = {
   name: "recovery: a worker's host path is found by its container, or recorded by the advised command",
   async run(world) {
     const onWorker = on("node.role==worker");
-    const services = { kept: keeper("/srv", onWorker), pruned: keeper("/media", onWorker) };
-    const config = {
+    const withMediaOn = (placement: object) => ({
       managers: managers(1),
       workers: workers(1),
-      ...stacks({ store: { compose: { services } } }),
-    };
+      ...stacks({
+        store: {
+          compose: { services: { kept: keeper("/srv", onWorker), pruned: keeper("/media", placement) } },
+        },
+      }),
+    });
+    const listedByManager = () =>
+      world.onControl(
+        "systemctl start digitalocean-swarm-minute.service && cat /var/lib/digitalocean-swarm/recorded",
+      );
     await world.use(WITH_STACKS);
-    await world.up(config);
+    await world.up(withMediaOn(on("node.role==manager")));
+    assert.equal(await listedByManager(), "/media");
+    // A new swarm must not take the manager's abandoned files for the current ones.
+    const config = withMediaOn(onWorker);
+    await world.up({ ...config, deleteData: ["/media"] });
+    assert.equal(await listedByManager(), "");
+
     const writers = ["store_kept", "store_pruned"];
     for (const service of writers) await write(world, service);
     await lose(world, "manager-0");
