@@ -21,12 +21,14 @@ test("the only manager does not take its own open port for another swarm", async
   expect(outcome).toMatchObject({ code: 0 });
   expect(clusterIn(outcome.stdout)).toBe("born-cluster");
   expect(host.read("recorded.old")).toBe("/srv\n");
+  // Files outside volumes are saved first, because Docker may delete its containers when it stops.
+  expect(host.calls().join("\n")).toMatch(/label=com\.docker\.stack\.namespace[^]*systemctl stop docker/);
 });
 
 test.each([
   { name: "-", isSilent: false, isOwnOpen: true, says: /points to a running swarm/ },
   { name: "-", isSilent: true, isOwnOpen: false, says: /does not respond.* systemctl restart docker/ },
-  { name: "manager-1", isSilent: true, isOwnOpen: true, says: /does not respond.* systemctl restart docker/ },
+  { name: "manager-1", isSilent: true, isOwnOpen: true, says: /docker cp.* systemctl restart docker/ },
   { name: "manager-1", isSilent: false, isOwnOpen: true, says: /manager-1 still runs a swarm/ },
 ])("another host's open port prevents a new swarm: %j", async ({ name, isSilent, isOwnOpen, says }) => {
   const { address } = await listen();
