@@ -157,7 +157,7 @@ class RouteCheck:
         reasons: Mapping[Problem, str] = {
             Problem.NO_ANSWER: f"the proxy gives no answer; see 'docker service ps {proxy.spec.name}'",
             Problem.NO_ROUTE: (
-                f"the proxy has no route for this URL; 'docker service logs {proxy.spec.name}' says why"
+                f"the proxy has no route for this URL; 'digitalocean-swarm logs {proxy.spec.name}' says why"
             ),
             Problem.OTHER_SERVICE: f"another service answers in place of {at}; narrow the rule of its router",
             Problem.NOT_LISTENING: (
@@ -222,5 +222,5 @@ class RouteCheck:
         wait_until(self.console.who, CERTIFICATE_SECONDS, "the certificates", have_certificates)
         for host in (host for host in coming if not proxy.certificate(host)):
             self.console.warn(
-                f"{host} has no certificate yet; 'docker service logs {proxy.spec.name}' says why"
+                f"{host} has no certificate yet; 'digitalocean-swarm logs {proxy.spec.name}' says why"
             )
