@@ -93,7 +93,7 @@ refuse_if_others_serve_swarm() {
 }
 
 refuse_silent_manager() {
-  fail "the swarm is not abandoned while the manager at $1 has its port open, but does not respond. Its engine may hang, or its copy of the swarm's state may be damaged. A restart of Docker may delete that host's containers, so first save any files that they have outside volumes with 'docker cp'. Then run 'systemctl reset-failed; systemctl restart docker' on that host, and 'pulumi up' again. A damaged engine may need several restarts"
+  fail "the swarm is not abandoned while the manager at $1 has its port open, but does not respond. Its engine may hang, or its copy of the swarm's state may be damaged. A restart of Docker may delete that host's containers, so if 'docker cp' still works there, first save any files that they have outside volumes. Then run 'systemctl reset-failed; systemctl restart docker' on that host, and 'pulumi up' again. A damaged engine may need several restarts"
 }
 
 # Before this host recovers from a lost quorum, waits until the hosts of all other managers are up. If they were merely

@@ -13,8 +13,8 @@ RECORDED = Path("/var/lib/digitalocean-swarm/recorded")
 
 
 def is_abandoned(name: str, constraints: Collection[str]) -> bool:
-    """Returns whether the services are pinned to another copy than the original. That happens if `deleteData`
-    let them start empty while the original's node was down. That node keeps its label."""
+    """Returns whether all pins to this data require another copy than the original. That happens if
+    `deleteData` let its services start empty on another node. The original's node keeps its label."""
     pins = {text for text in constraints if text.startswith(pin_to_mark(name, ""))}
     return bool(pins) and pin_to_mark(name, HERE) not in pins
 
