@@ -8,18 +8,17 @@ from contextlib import suppress
 
 from alerts import URL_FILE
 from data.local_records import save_local_records
-from shared.engine import EngineError, ask
+from shared.engine import EngineError, Json, ask
 from shared.progress import fail
 from shared.reserve import keep_reserve
 from shared.service_labels import ASKED_BY_LABEL, INGRESS_LABEL, JOB_LABEL, OWNER_LABEL, RUN_LABEL
 
 
-def has_service(label: str) -> bool:
-    return bool(ask("GET", "/services", filters=json.dumps({"label": [label]})))
+def services_with(label: str) -> list[Json]:
+    return list(ask("GET", "/services", filters=json.dumps({"label": [label]})))
 
 
-def constraints_of_stacks() -> set[str]:
-    services = ask("GET", "/services", filters=json.dumps({"label": [OWNER_LABEL]}))
+def constraints_of(services: list[Json]) -> set[str]:
     placements = (service["Spec"]["TaskTemplate"].get("Placement") or {} for service in services)
     return {text for placement in placements for text in placement.get("Constraints") or []}
 
@@ -33,26 +32,27 @@ def main(node: str) -> None:
         if here["LocalNodeState"] == "active":
             save_local_records(node, {})
         return
-    if has_service(ASKED_BY_LABEL):
+    if services_with(ASKED_BY_LABEL):
         from nodes.temporary import remove_leftovers
 
         with suppress(EngineError):
             remove_leftovers()
     entry = ask("GET", f"/nodes/{here['NodeID']}")
-    save_local_records(node, entry["Spec"].get("Labels") or {}, constraints_of_stacks())
+    deployed = services_with(OWNER_LABEL)
+    save_local_records(node, entry["Spec"].get("Labels") or {}, constraints_of(deployed))
     if not entry["ManagerStatus"].get("Leader"):
         return
     # Most runs have nothing to do, and the imports would take most of their time.
     try:
-        if has_service(JOB_LABEL) or has_service(RUN_LABEL):
+        if services_with(JOB_LABEL) or services_with(RUN_LABEL):
             from jobs.runs import run_due_jobs
 
             run_due_jobs(node, time.time())
-        if has_service(INGRESS_LABEL):
+        if services_with(INGRESS_LABEL):
             from client.unavailable import update_unavailable_routes
 
             update_unavailable_routes(node)
-        if has_service(OWNER_LABEL):
+        if deployed:
             from client.listening import record_all
 
             if URL_FILE.exists():
