@@ -28,7 +28,12 @@ test("the only manager does not take its own open port for another swarm", async
 test.each([
   { name: "-", isSilent: false, isOwnOpen: true, says: /points to a running swarm/ },
   { name: "-", isSilent: true, isOwnOpen: false, says: /does not respond.* systemctl restart docker/ },
-  { name: "manager-1", isSilent: true, isOwnOpen: true, says: /docker cp.* systemctl restart docker/ },
+  {
+    name: "manager-1",
+    isSilent: true,
+    isOwnOpen: true,
+    says: /does not respond.*docker cp.* systemctl restart docker/,
+  },
   { name: "manager-1", isSilent: false, isOwnOpen: true, says: /manager-1 still runs a swarm/ },
 ])("another host's open port prevents a new swarm: %j", async ({ name, isSilent, isOwnOpen, says }) => {
   const { address } = await listen();
