@@ -113,6 +113,11 @@ export default tseslint.config(
     rules: { "no-restricted-imports": ["error", { patterns: ["**/rehearsal/*"] }] },
   },
   // An example's own tsconfig.json is its user's, who has the package installed; `tsc` checks it with the rest.
-  { files: ["**/*.mjs", "examples/**/*.ts"], extends: [tseslint.configs.disableTypeChecked] },
+  { files: ["**/*.{mjs,cjs}", "examples/**/*.ts"], extends: [tseslint.configs.disableTypeChecked] },
+  {
+    files: ["**/*.cjs"],
+    languageOptions: { sourceType: "commonjs", globals: { __dirname: "readonly" } },
+    rules: { "@typescript-eslint/no-require-imports": "off" },
+  },
   prettier,
 );

@@ -17,9 +17,13 @@ const loaded = () => ["createClosure", "arborist"].filter(name => Object.keys(re
 })();`;
 
 test("under Pulumi's runner, the SDK's serialization is loaded when it is first used", async () => {
-  const { stdout } = await execa(process.execPath, ["--require", "sucrase/register/ts", "--eval", PROGRAM], {
-    cwd: path.resolve(__dirname, "../.."),
-  });
+  const { stdout } = await execa(
+    process.execPath,
+    ["--require", require.resolve("../register.cjs"), "--eval", PROGRAM],
+    {
+      cwd: path.resolve(__dirname, "../.."),
+    },
+  );
   expect(JSON.parse(stdout)).toEqual({
     before: [],
     text: expect.stringContaining('captured: "the captured value"') as string,

@@ -1,6 +1,7 @@
 """Which data is backed up and how, which backups are kept, and when one is reported."""
 
 import time
+from contextlib import nullcontext
 from dataclasses import replace
 from types import SimpleNamespace
 
@@ -116,6 +117,8 @@ def test_the_requests_of_a_day(monkeypatch, tmp_path, error, may_cache, reads):
     monkeypatch.setattr(results, "CACHE", tmp_path / "cache")
     monkeypatch.setattr(results, "STARTED", tmp_path / "started")
     monkeypatch.setattr("os.fsync", lambda _: None)
+    # The fake bucket answers at once, so starting threads each minute would be most of this test's work.
+    monkeypatch.setattr(results, "ThreadPoolExecutor", lambda _: nullcontext(SimpleNamespace(map=map)))
     monkeypatch.setattr(checks, "has_volume_backups", lambda: True)
     monkeypatch.setattr(checks, "load_settings", lambda: SimpleNamespace(storage=None))
     monkeypatch.setattr(

@@ -10,7 +10,7 @@ import { firewall } from "./validate-network-cases";
 
 test("a wrong Output is refused when it is known, with the same message as a plain value", () => {
   const script = path.join(__dirname, "late-values.ts");
-  const out = execFileSync(process.execPath, ["--require", "sucrase/register/ts", script], {
+  const out = execFileSync(process.execPath, ["--require", require.resolve("../register.cjs"), script], {
     encoding: "utf8",
     env: { ...process.env, SSH_AUTH_SOCK: "" },
   });

@@ -1,0 +1,28 @@
+/**
+ * Lets a process that a test starts read TypeScript: `node --require tests/register.cjs`. Unlike `sucrase/register`, it keeps
+ * each compiled file for the next process, because compiling is most of such a process's work.
+ */
+const { createHash } = require("node:crypto");
+const { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } = require("node:fs");
+const path = require("node:path");
+const process = require("node:process");
+
+const { version } = require("sucrase/package.json");
+
+const CACHE = path.join(__dirname, "../node_modules/.cache/sucrase");
+const OPTIONS = { transforms: ["typescript", "imports"] };
+
+require.extensions[".ts"] = (loaded, file) => {
+  const source = readFileSync(file, "utf8");
+  const key = JSON.stringify([version, OPTIONS, source]);
+  const compiled = path.join(CACHE, createHash("sha256").update(key).digest("hex"));
+
+  if (!existsSync(compiled)) {
+    // Another process must not read half a file.
+    const temporary = `${compiled}.${process.pid}`;
+    mkdirSync(CACHE, { recursive: true });
+    writeFileSync(temporary, require("sucrase").transform(source, { ...OPTIONS, filePath: file }).code);
+    renameSync(temporary, compiled);
+  }
+  loaded._compile(readFileSync(compiled, "utf8"), file);
+};
