@@ -3,7 +3,7 @@
  * package would undo or damage. The releases 6a7ebbe, 05cfbd2, 730d06d and fc6bd78 write the formats 1 to 4, and
  * d403bee4 writes format 4 too. c2302c0a writes format 5, and would prune the backups that format 6 keeps.
  * b64a5605 writes format 6, and would close the image store's port, and prune the last backup without doubt.
- * 3fa4e2bd writes format 7, and would end a rollback with any deployment.
+ * 3fa4e2bd writes format 7, and would end a rollback with any deployment. a15101f3 writes format 8.
  */
 export const STATE_FORMAT = 8;
 

@@ -45,7 +45,7 @@ export interface Example {
 export interface Choices {
   /** What the package is installed from. @default a tarball */
   readonly source?: string;
-  /** The version of `source`, if it is an earlier one. */
+  /** The version of `source`, if that is a released commit. */
   readonly version?: string;
   /**
    * A registry that the reader is logged in to, and that the droplet trusts. Only a `chosen` one is named to `init`.
@@ -60,6 +60,10 @@ export interface Choices {
   /** Replaces the README's first `deploy`. */
   readonly deploy?: (reader: Reader) => Promise<void>;
 }
+
+/** Returns whether a version is older than another one. */
+export const isOlder = (version: string, other: string): boolean =>
+  version.localeCompare(other, "en", { numeric: true }) < 0;
 
 const textOf = (name: string) => blockOf("README.md", `# ${name}\n`).replaceAll("example.com", "example.org");
 
@@ -116,6 +120,8 @@ async function removeRegistry(outside: Outside): Promise<void> {
 
 async function followReadme(world: World, reader: Reader, outside: Outside, choices: Choices): Promise<void> {
   const { source = (await pack(world.dir)).file, hasBalancer, storage, protection, registry } = choices;
+  // Before 0.9.0, `init` asked about a load balancer and had another summary, and there was no `deploy`.
+  const hasOldCommands = choices.version !== undefined && isOlder(choices.version, "0.9.0");
   await reader.enter("../shop");
   for (const name of ["compose.yaml", ".dockerignore"]) await reader.save(name, textOf(name));
   await reader.save("db.env", `POSTGRES_PASSWORD=${FIRST_PASSWORD}\n`);
@@ -133,14 +139,14 @@ async function followReadme(world: World, reader: Reader, outside: Outside, choi
   const interview = await reader.paste([init, ...flags].join(" "), [
     [/API token: /, world.lab.token],
     [/(Apply these changes|Region|Droplet size|Where to store).*\]: /, ""],
-    ...(choices.version ? [[/Add a load balancer.*: /, ""] as const] : []),
+    ...(hasOldCommands ? [[/Add a load balancer.*: /, ""] as const] : []),
     [/User at .*: /, "me"],
     [/Password or token: /, "lab"],
     [/Protect the cluster.*: /, "no"],
     ...(protection ?? [[/\(Enter for none\): /, ""] as const]),
   ]);
   assert.doesNotMatch(interview, /warning| 2\. /);
-  if (!choices.version) assert.match(interview, /Values +encrypted: a copy of db\.env\s+SSH/);
+  if (!hasOldCommands) assert.match(interview, /Values +encrypted: a copy of db\.env\s+SSH/);
   if (registry !== "chosen") assert.doesNotMatch(interview, /User at |docker login/);
   reader.workIn("deploy");
   const script = awaitingOnStock(...PROXY, "postgres:17") + (registry ? outside.trust : "");
@@ -153,8 +159,7 @@ async function followReadme(world: World, reader: Reader, outside: Outside, choi
     "prod",
   );
   if (choices.deploy) return choices.deploy(reader);
-  // Versions before 0.9.0 have no `deploy`.
-  const release = choices.version ? deploy.replace("digitalocean-swarm deploy", "pulumi up") : deploy;
+  const release = hasOldCommands ? deploy.replace("digitalocean-swarm deploy", "pulumi up") : deploy;
   const lastScreen = (await reader.paste(release)).split("\n").slice(-24).join("\n");
   assert.match(lastScreen, /https:\/\/shop\.example\.org/);
 }

@@ -16,7 +16,7 @@ import { BASE, managers, workers } from "../e2e/scenarios/configs";
 import { operatorAddress } from "../e2e/security/hosts";
 import { Storage } from "../e2e/storage";
 import type { World } from "../e2e/world";
-import { BUILD_CONTEXT, withData } from "./released-program";
+import { BUILD_CONTEXT, isBefore, withData } from "./released-program";
 
 type Config = Readonly<Record<string, unknown>>;
 
@@ -78,7 +78,11 @@ const SHOP = {
   volumes: { rows: null },
 };
 
-/** With an ingress behind a load balancer, and a stack that is built. */
+/**
+ * With an ingress behind a load balancer, and a stack that is built.
+ *
+ * @param hasRecords - Whether the released commit records its releases in the swarm.
+ */
 const withIngress =
   (hasRecords: boolean): Cluster =>
   async (world, use) => {
@@ -205,6 +209,6 @@ export function clustersOf(commit: string): Readonly<Record<string, Cluster>> {
     ...(["6a7ebbe", "05cfbd2"].includes(commit) ? {} : { data }),
     ...(["6a7ebbe", "05cfbd2", "730d06d"].includes(commit)
       ? {}
-      : { ingress: withIngress(commit === "3fa4e2bd") }),
+      : { ingress: withIngress(!isBefore(commit, "3fa4e2bd")) }),
   };
 }

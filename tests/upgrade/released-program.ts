@@ -17,7 +17,13 @@ export const RELEASED = [
   "c2302c0a",
   "b64a5605",
   "3fa4e2bd",
+  "a15101f3",
 ] as const;
+
+/** Returns whether a commit was released before a release. A commit that is not in `RELEASED` yet counts as the newest. */
+export function isBefore(commit: string, release: (typeof RELEASED)[number]): boolean {
+  return RELEASED.slice(0, RELEASED.indexOf(release)).some(earlier => earlier === commit);
+}
 
 /** The folder that a stack is built from, relative to the program's folder. */
 export const BUILD_CONTEXT = "tests/upgrade/app";

@@ -7,7 +7,7 @@ import { MANIFEST } from "../../../commands/common/package";
 import type { BackupList } from "../../../commands/verbs/volumes/backups";
 import { STATE_FORMAT } from "../../../components/last-state/format";
 import { pack } from "../../package/consumer";
-import { FIRST_PASSWORD } from "../first-example";
+import { FIRST_PASSWORD, isOlder } from "../first-example";
 import { pageOf, provideProxy } from "../https";
 import { provide } from "../images/images";
 import { blockOf, runnableIn, VALUE } from "../reader";
@@ -89,7 +89,8 @@ export const GUIDES: readonly Scenario[] = [
   },
   upgradeOf("0.6.0", "c2302c0a"),
   upgradeOf("0.7.0", "b64a5605"),
-  inGate(upgradeOf("0.8.0", "3fa4e2bd")),
+  upgradeOf("0.8.0", "3fa4e2bd"),
+  inGate(upgradeOf("0.9.0", "a15101f3")),
 ];
 
 function upgradeOf(version: string, commit: string): Scenario {
@@ -192,8 +193,9 @@ async function upgrade(tutorial: Tutorial, version: string): Promise<void> {
     reader,
     'jobs: { clock: { build: ., command: date +%s, triggers: { schedule: ["* * * * *"] } } }',
   );
-  const hasStoredFile = version === "0.8.0";
-  if (hasStoredFile) await outrankPassword(tutorial);
+  const hasStoredFile = !isOlder(version, "0.8.0");
+  const hasOutrankedLine = version === "0.8.0";
+  if (hasOutrankedLine) await outrankPassword(tutorial);
   await reader.paste(
     "pulumi config set --path volumeBackups.schedule '*:0/2' && pulumi up && digitalocean-swarm volumes backup",
   );
@@ -211,7 +213,7 @@ async function upgrade(tutorial: Tutorial, version: string): Promise<void> {
     oldOutputs.filter(name => !newOutputs.includes(name)),
     [],
   );
-  if (hasStoredFile) await storePasswordOnce(tutorial);
+  if (hasOutrankedLine) await storePasswordOnce(tutorial);
   await world.eventually(240, "two heartbeats", () => {
     assert.ok(pings.filter(({ time }) => time > upgraded).length >= 2);
     return Promise.resolve();

@@ -142,7 +142,7 @@ export const GROUPS: readonly (readonly Scenario[])[] = [
   WRITTEN_FILES,
   LIKE_COMPOSE,
   SITE,
-  ...inParts([...UPGRADE, UPGRADE_RELEASES], 1),
+  ...inParts([...UPGRADE, ...UPGRADE_RELEASES], 1),
   ...inParts(DATA, 1),
   ...inParts(BLOCK_DATA, 1),
   ...inParts(VOLUME_COMMANDS, 1),
