@@ -1,8 +1,18 @@
 import { appendFileSync, cpSync, readdirSync, symlinkSync } from "node:fs";
 import * as path from "node:path";
 
+import { WITH_STACKS } from "../e2e/with-stacks";
+import { BUILD_CONTEXT } from "./released-program";
+
 const ROOT = path.join(__dirname, "../..");
-const PROGRAM = ["index.ts", "package.json", "tsconfig.json", "components"];
+const PROGRAM = [
+  "index.ts",
+  "package.json",
+  "tsconfig.json",
+  "components",
+  path.relative(ROOT, WITH_STACKS),
+  BUILD_CONTEXT,
+];
 
 /**
  * Copies the program as a later release might have it: every script that runs on nodes has another text, and does the same.

@@ -8,8 +8,9 @@ import * as path from "node:path";
 import { STATE_FORMAT } from "../../components/last-state/format";
 import { CliDriver, CLUSTER } from "../../lab/drivers/cli";
 import { needing } from "../needs";
+import { withEditedScripts } from "./edited-scripts";
 import { KEPT_STACK, type KeptState, keptStates } from "./kept-state";
-import { programFor } from "./released-program";
+import { isBefore, programFor } from "./released-program";
 
 const test = needing("pulumi");
 
@@ -154,14 +155,21 @@ function fitted(kept: KeptState): string {
   return text;
 }
 
-/** Returns the steps of a preview: the resources' names by operation, without the cluster's name as a prefix. */
-async function preview(kept: KeptState): Promise<Record<string, string[]>> {
+/**
+ * Returns the steps of a preview: the resources' names by operation, without the cluster's name as a prefix.
+ *
+ * @param folder - A copy of the program to run instead of this repository's.
+ */
+async function preview(kept: KeptState, folder?: string): Promise<Record<string, string[]>> {
   const lab = kept.config["digitalocean:apiEndpoint"] as string;
   const here = `http://127.0.0.1:${(api.address() as AddressInfo).port}`;
   // The state has the API's address, too.
   const { config, state } = JSON.parse(fitted(kept).replaceAll(lab, here)) as KeptState;
   ({ resources } = state.deployment as { resources: Resource[] });
-  const driver = new CliDriver(path.join(dir, "stack"), KEPT_STACK, { ...CLUSTER, main: programFor(config) });
+  const driver = new CliDriver(path.join(dir, "stack"), KEPT_STACK, {
+    ...CLUSTER,
+    main: programFor(config, folder),
+  });
   await driver.importState(state);
   // The hosts of a kept state are gone.
   writeFileSync(path.join(dir, "ssh"), "#!/bin/sh\nexit 255\n", { mode: 0o755 });
@@ -210,6 +218,38 @@ describe.each(keptStates())("the cluster of %s", (title, kept) => {
       .filter(name => lasting.test(name) && !proxy.includes(name));
     expect(names).toEqual(expect.arrayContaining(["bootstrap", "Droplet worker-1", "worker-1-join"]));
     expect([...same, ...update.filter(name => name === BALANCER)]).toEqual(expect.arrayContaining(names));
+  });
+});
+
+/** Since a15101f3, an upgrade has only the steps that any change of a script causes. */
+const RECENT_STATES = keptStates().filter(([title]) => !isBefore(title.replace(/-.*/, ""), "a15101f3"));
+
+describe.each(RECENT_STATES)("the cluster of %s", (_title, kept) => {
+  test("gets new scripts, and nothing else changes", async () => {
+    // With edited scripts, the steps are the same whether or not a script has changed since the release.
+    const edited = path.dirname(withEditedScripts(path.join(dir, "edited")));
+    const steps = await preview(kept, edited);
+
+    const named = (...patterns: RegExp[]) =>
+      resources
+        .map(({ urn }) => nameOf(urn))
+        .filter(name => patterns.some(pattern => pattern.test(name)))
+        .sort();
+    const timers = named(/-\d-(alerts|volume-backups)$/);
+    const replaced = [...timers, ...named(/^manager-\d-scripts$/)].sort();
+    const copiesOnWorkers = named(/^(worker|db)-\d-scripts$/);
+    const updated = named(/^manager-\d-(backup|docker-api)$/, /-\d-leave$/, /-stack-(scripts|remove-\w+)$/);
+
+    expect(steps).toEqual({
+      same: expect.any(Array) as string[],
+      "create-replacement": replaced,
+      replace: replaced,
+      "delete-replaced": replaced,
+      // A worker gets the new scripts only if it has a timer.
+      ...(timers.length > 0
+        ? { update: [...updated, ...copiesOnWorkers].sort() }
+        : { update: updated, delete: copiesOnWorkers }),
+    });
   });
 });
 
