@@ -19,6 +19,7 @@ export interface Choice {
   readonly except: readonly string[];
   readonly core?: boolean;
   readonly gate?: boolean;
+  readonly longGate?: boolean;
   readonly shard: Shard;
 }
 
@@ -30,14 +31,16 @@ export function parseShard(text: string): Shard {
 }
 
 /** Returns the chosen scenarios in their groups. A group's shard depends only on its place in the list. */
-export function choose(groups: readonly Group[], { grep, except, core, gate, shard }: Choice): Group[] {
+export function choose(groups: readonly Group[], choice: Choice): Group[] {
+  const { grep, except, core, gate, longGate, shard } = choice;
   const has = (name: string, texts: readonly string[]) =>
     texts.some(text => name.toLowerCase().includes(text.toLowerCase()));
   const isChosen = (scenario: Scenario) =>
     has(scenario.name, grep) &&
     !has(scenario.name, except) &&
     (!core || scenario.core === true) &&
-    (!gate || scenario.gate === true || scenario.core === true);
+    (!gate || scenario.gate === "short") &&
+    (!longGate || scenario.gate === "long" || scenario.core === true);
   return groups
     .filter((_, i) => i % shard.count === shard.index - 1)
     .map(group => group.filter(isChosen))

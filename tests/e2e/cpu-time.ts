@@ -3,6 +3,7 @@ import { AsyncLocalStorage } from "node:async_hooks";
 import type { ChildProcess } from "node:child_process";
 import { subscribe } from "node:diagnostics_channel";
 
+import { descendantsOf, ignoreIfExited } from "../../lab/drivers/processes";
 import { dropletCpuSeconds } from "../../lab/engine/cgroups";
 import { cpuSecondsOf } from "./measured";
 
@@ -27,4 +28,16 @@ export async function withCpuTime<Result>(
   const [meter, before] = [{ seconds: 0 }, await dropletCpuSeconds(lab)];
   const result = await meters.run(meter, act);
   return { result, programs: meter.seconds, droplets: (await dropletCpuSeconds(lab)) - before };
+}
+
+/** Returns the CPU time that this process, all processes below it and the lab's droplets have used so far. */
+export async function cpuSecondsOfRun(lab: string): Promise<number> {
+  const times = descendantsOf(process.pid).flatMap(pid => {
+    try {
+      return cpuSecondsOf(pid);
+    } catch (error) {
+      return ignoreIfExited(error);
+    }
+  });
+  return times.reduce((sum, { own, children }) => sum + own + children, await dropletCpuSeconds(lab));
 }

@@ -199,11 +199,16 @@ export async function sideBySide(world: World, cases: Cases, { continues = false
 }
 
 /** Returns cases of one droplet with their services on the first worker. Their names begin with `worker-`. */
-export function onWorker(cases: Cases): Cases {
+export const onWorker = (cases: Cases): Cases => onFirstNodeOf("worker", cases);
+
+/** Returns cases of one droplet with their services on the first manager. Their names begin with `manager-`. */
+export const onManager = (cases: Cases): Cases => onFirstNodeOf("manager", cases);
+
+function onFirstNodeOf(pool: string, cases: Cases): Cases {
   return Object.fromEntries(
     Object.entries(cases).map(([key, run]) => [
-      `worker-${key}`,
-      ({ world, name }: DirectStack) => run(new DirectStack(world, name, "worker-0")),
+      `${pool}-${key}`,
+      ({ world, name }: DirectStack) => run(new DirectStack(world, name, `${pool}-0`)),
     ]),
   );
 }

@@ -34,7 +34,13 @@ async function main(): Promise<void> {
       "--core",
       "only the scenarios that are part of `npm run test:lab`; without the CLI there are no others",
     )
-    .option("--gate", "only the scenarios for the README's promises, the dead manager and the last upgrade")
+    .option("--gate", "only the short gate: the README's daily work on one cluster")
+    .addOption(
+      new Option(
+        "--long-gate",
+        "only the scenarios for the README's promises, the dead manager and the last upgrade",
+      ).conflicts("gate"),
+    )
     .addOption(
       new Option("--shard <k/n>", "only the k-th of n fixed parts")
         .argParser(parseShard)
@@ -46,7 +52,7 @@ async function main(): Promise<void> {
     .option("--lab <name>", "the lab to run on: two runs at once need one each", "e2e")
     .option(
       "--labs <count>",
-      "how many labs to use side by side; default: 3 with --core or --gate, else 1",
+      "how many labs to use side by side; default: 3 with --core or --long-gate, else 1",
       Number,
     )
     .addOption(
@@ -73,7 +79,7 @@ async function main(): Promise<void> {
   const driver = await chooseKind(options.driver);
   const run = await Run.begin(driver, options.results);
   const groups = runnable(options, driver).filter(group => !group.every(({ name }) => run.has(name)));
-  const labs = options.labs ?? (options.core || options.gate ? 3 : 1);
+  const labs = options.labs ?? (options.core || options.longGate ? 3 : 1);
   const [first] = groups.flat();
   if (options.reuse && first)
     run.add(await runScenario(first, await keptWorld(options.lab, first.name, { ...options, driver })));
@@ -109,7 +115,7 @@ function runnable(options: Options, driver: Driver["kind"]): Group[] {
   const groups = choose(GROUPS, { ...options, core: options.core ?? driver === "rehearsal" });
   const left = asked.length - groups.flat().length;
   const others = `${left} scenarios need the Pulumi CLI, and are left out`;
-  if (groups.length === 0 || (left > 0 && (!options.skips || options.gate)))
+  if (groups.length === 0 || (left > 0 && (!options.skips || options.gate || options.longGate)))
     throw new Error(`${others}: install it, or choose others`);
   if (left > 0) say(others);
   return groups;

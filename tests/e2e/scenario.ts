@@ -11,8 +11,8 @@ export interface Scenario {
   readonly name: string;
   /** Whether it is part of `npm run test:lab`, and also runs without the Pulumi CLI. The others need the CLI. */
   readonly core?: boolean;
-  /** Whether it is part of `npm run e2e -- --gate`, as all core scenarios are. */
-  readonly gate?: boolean;
+  /** The gate that it is part of: `--gate` runs the short one, and `--long-gate` the long one with all core scenarios. */
+  readonly gate?: "short" | "long";
   /** `new`: it starts in an account that has nothing, not even a default VPC. @default one that others use, too */
   readonly account?: "new";
   /** Whether it counts failed requests, which a busy machine would cause. It then runs while no other scenario does. */
@@ -23,8 +23,8 @@ export interface Scenario {
   readonly run: (world: World) => Promise<void>;
 }
 
-/** Returns the scenario as a part of the gate. */
-export const inGate = (scenario: Scenario): Scenario => ({ ...scenario, gate: true });
+/** Returns the scenario as a part of the long gate. */
+export const inLongGate = (scenario: Scenario): Scenario => ({ ...scenario, gate: "long" });
 
 /** Destroys the cluster after a scenario whose changes cannot be taken back, so that the next one does not start from them. */
 export function lastOfItsCluster(scenario: Scenario): Scenario {

@@ -70,13 +70,8 @@ export function hasReleased(commit: string): boolean {
   return spawnSync("git", ["cat-file", "-e", `${commit}^{commit}`], { cwd: ROOT }).status === 0;
 }
 
-/**
- * Puts the program of a released commit into a directory. It runs with the current packages; `zod` is installed only for it.
- *
- * @param dir - The directory to create.
- * @returns The program's entry file.
- */
-export function releasedProgram(commit: string, dir: string): string {
+/** Puts the sources of a commit into a new directory, with a link to the current packages. */
+export function checkOut(commit: string, dir: string): void {
   mkdirSync(dir, { recursive: true });
   const script =
     "set -o pipefail; git archive \"$1\" ':(exclude)tests' ':(exclude)docs' ':(exclude)lab' | tar -x -C \"$2\"";
@@ -86,6 +81,16 @@ export function releasedProgram(commit: string, dir: string): string {
   });
   if (status !== 0) throw new Error(`git did not give the program of ${commit}: ${stderr}`);
   symlinkSync(path.join(ROOT, "node_modules"), path.join(dir, "node_modules"));
+}
+
+/**
+ * Puts the program of a released commit into a directory. It runs with the current packages; `zod` is installed only for it.
+ *
+ * @param dir - The directory to create.
+ * @returns The program's entry file.
+ */
+export function releasedProgram(commit: string, dir: string): string {
+  checkOut(commit, dir);
   cpSync(WITH_STACKS, programFor(withData(), dir));
   cpSync(path.join(ROOT, BUILD_CONTEXT), path.join(dir, BUILD_CONTEXT), { recursive: true });
   // Without this, a released program that fails on Node.js 20 fills the machine's memory. It changes no resource.

@@ -23,7 +23,7 @@ import { ordinaryReleases } from "./ordinary-releases";
 export const FIRST_EXAMPLE: readonly Scenario[] = [
   {
     name: "docs: the README's first example works as it is printed, and its backup survives the droplet and the Pulumi stack",
-    gate: true,
+    gate: "long",
     run: world =>
       Storage.with(world, storage =>
         withFirstExample(world, { storage }, async example => {
@@ -44,7 +44,7 @@ export const FIRST_EXAMPLE: readonly Scenario[] = [
   },
   {
     name: "docs: the tutorial works, from a Git URL to a site with backups and alerts",
-    gate: true,
+    gate: "long",
     run: world =>
       withTutorial(world, { source: REPOSITORY, registry: "available" }, async project => {
         await world.selection.once("tutorial", () => tutorial(project));

@@ -11,7 +11,7 @@ import { FIRST_PASSWORD, isOlder } from "../first-example";
 import { pageOf, provideProxy } from "../https";
 import { provide } from "../images/images";
 import { blockOf, runnableIn, VALUE } from "../reader";
-import { inGate, type Scenario } from "../scenario";
+import { inLongGate, type Scenario } from "../scenario";
 import { addToCompose, REPOSITORY, type Tutorial, withTutorial } from "../tutorial";
 import {
   databasePassword,
@@ -90,7 +90,7 @@ export const GUIDES: readonly Scenario[] = [
   upgradeOf("0.6.0", "c2302c0a"),
   upgradeOf("0.7.0", "b64a5605"),
   upgradeOf("0.8.0", "3fa4e2bd"),
-  inGate(upgradeOf("0.9.0", "a15101f3")),
+  inLongGate(upgradeOf("0.9.0", "a15101f3")),
 ];
 
 function upgradeOf(version: string, commit: string): Scenario {

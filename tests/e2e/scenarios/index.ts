@@ -1,4 +1,5 @@
-import { inGate, type Scenario } from "../scenario";
+import { SHORT_GATE } from "../gate/gate";
+import { inLongGate, type Scenario } from "../scenario";
 import { ACCESS } from "./access";
 import { ACCOUNT } from "./account";
 import { ADVICE } from "./advice";
@@ -107,12 +108,13 @@ const inParts = (scenarios: readonly Scenario[], size: number) =>
 export const GROUPS: readonly (readonly Scenario[])[] = [
   [
     RANDOM_EDITS,
-    inGate(FORWARD),
-    ...[RELEASE_ORDER, RELEASE_FAILURES, ...VOLUME_RULES, ...LIFECYCLE_RULES].map(inGate),
+    inLongGate(FORWARD),
+    ...[RELEASE_ORDER, RELEASE_FAILURES, ...VOLUME_RULES, ...LIFECYCLE_RULES].map(inLongGate),
     ...ROOM_AND_DRAINS,
     ...RULES_IN_PULUMI,
   ],
   ...inParts([...GUIDES, ...FIRST_EXAMPLE, ...DEVELOPMENT_FILES, ...DOCS], 1),
+  [SHORT_GATE],
   FORMS,
   ...inParts(LEDGERS, 1),
   MESH,

@@ -24,7 +24,7 @@ import type { World } from "../world";
 import { lateVolume } from "../written/copies";
 import { managers } from "./configs";
 
-/** The gate runs the cases of `ordinaryReleases` on the tutorial's cluster. */
+/** The long gate runs the cases of `ordinaryReleases` on the tutorial's cluster. */
 export const ORDINARY_RELEASES = ofItsOwnCluster(
   "release: ordinary applications release safely",
   async world => {

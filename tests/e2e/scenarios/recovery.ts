@@ -133,7 +133,7 @@ const DELETED: Scenario = {
 
 const DEAD: Scenario = {
   name: "recovery: the only manager is off or dead, and its droplet stays until deleteData names it",
-  gate: true,
+  gate: "long",
   async run(world) {
     const [ledger, old] = await begin(world, HASTY);
     const next = nextGeneration(HASTY);

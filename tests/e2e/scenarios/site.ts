@@ -49,7 +49,7 @@ function ofSite(
 ): Scenario {
   return {
     name: `site: ${name}`,
-    gate: true,
+    gate: "long",
     async run(world) {
       if (!world.askedFor) {
         await provideProxy(world, /manager/);

@@ -14,7 +14,7 @@ import { DOMAIN } from "../ingress/app";
 import { say } from "../make-world";
 import { removeDroplets } from "../prepared-droplet";
 import { privateRegistry } from "../registry";
-import { inGate, ofItsOwnCluster, type Scenario } from "../scenario";
+import { inLongGate, ofItsOwnCluster, type Scenario } from "../scenario";
 import { findSecrets } from "../secrets";
 import { Storage } from "../storage";
 import { settled } from "../swarm";
@@ -36,7 +36,7 @@ export const UNATTENDED: readonly Scenario[] = [
     "jobs: no due time starts twice, through releases and the loss of managers, and maintenance gives no alert",
     world => withHeartbeat(world, (url, pings) => jobs(world, url, pings)),
   ),
-  inGate(
+  inLongGate(
     ofItsOwnCluster("alerts: each problem is reported within minutes, and hides no other", world =>
       Storage.with(world, storage =>
         withHeartbeat(world, (url, pings) => alerts(world, storage, url, pings)),

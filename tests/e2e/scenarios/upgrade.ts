@@ -116,7 +116,7 @@ const TAKEOVERS = RELEASED.flatMap(commit =>
     .filter(([name]) => !isOnlyPreviewed(commit, name))
     .map(([name, cluster]): Scenario => ({
       name: `upgrade: the ${name} cluster of ${commit} is taken over as it is, while its service answers`,
-      gate: commit === RELEASED.at(-1) && name === "data",
+      gate: commit === RELEASED.at(-1) && name === "data" ? "long" : undefined,
       async run(world) {
         needsCommit(commit);
         const before = await world.lab.leftovers();

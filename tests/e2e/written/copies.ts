@@ -3,6 +3,7 @@ import * as assert from "node:assert/strict";
 
 import { quote } from "../../../components/common/quote";
 import { AppStack, sleeper } from "../app-stack";
+import { run } from "../commands";
 import { command, on } from "../data";
 import { advised, DirectStack } from "../direct-stack";
 import type { World } from "../world";
@@ -201,7 +202,7 @@ export async function twoReplicas(stack: DirectStack): Promise<void> {
 }
 
 export async function anonymousVolume(stack: DirectStack): Promise<void> {
-  const restart = (status: number) => command(stack.world, `restart ${stack.name}_web`, status);
+  const restart = (status: number) => run(stack.world, `restart ${stack.name}_web`, status);
   await stack.deploy(server({ volumes: ["/notes", "/bin"] }));
   await restart(0);
   await stack.exec("web", "echo mine >/notes/1");

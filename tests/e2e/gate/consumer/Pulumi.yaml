@@ -1,0 +1,6 @@
+name: consumer
+main: index.cjs
+runtime:
+  name: nodejs
+  options:
+    typescript: false

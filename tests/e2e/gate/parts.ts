@@ -1,0 +1,53 @@
+/** Runs the parts of the short gate, and measures each part. */
+import { cpuSecondsOfRun } from "../cpu-time";
+import { say } from "../make-world";
+import { SelectionPassed } from "../selection";
+import type { World } from "../world";
+
+export class Parts {
+  private started = Date.now();
+
+  private constructor(
+    private readonly world: World,
+    private cpuSeconds: number,
+  ) {}
+
+  /** Begins to measure the first part. */
+  public static async begin(world: World): Promise<Parts> {
+    return new Parts(world, await cpuSecondsOfRun(world.lab.name));
+  }
+
+  /** Runs a part that later parts need. A kept cluster has been through such a part already. */
+  public async setUp(name: string, act: () => Promise<void>): Promise<void> {
+    await this.world.selection.once(name, act);
+    await this.end(name);
+  }
+
+  /** Runs the parts in order, or only the part that `--case` names. A failure ends the run. */
+  public async runEach<Subject>(
+    parts: Readonly<Record<string, (subject: Subject) => Promise<void>>>,
+    subject: Subject,
+  ): Promise<void> {
+    const { selection } = this.world;
+    const selected = selection.cases(parts);
+    for (const [name, act] of selected) {
+      await act(subject).catch((error: unknown) => {
+        selection.failed.push(`--case ${name}`);
+        say(`     ${name}: FAILS`);
+        throw error;
+      });
+      await this.end(name);
+    }
+    if (selection.options.case && selected.length > 0) throw new SelectionPassed();
+  }
+
+  /** Prints the time since the previous part ended, and begins to measure the next part. */
+  public async end(name: string): Promise<void> {
+    const cpuSeconds = await cpuSecondsOfRun(this.world.lab.name);
+    const seconds = (Date.now() - this.started) / 1000;
+    say(`     ${name}: ok (${seconds.toFixed(0)} s; CPU: ${(cpuSeconds - this.cpuSeconds).toFixed(0)} s)`);
+
+    this.started = Date.now();
+    this.cpuSeconds = cpuSeconds;
+  }
+}
