@@ -74,7 +74,7 @@ async function hold(shop: Shop): Promise<void> {
   const { version: previous } = await shop.page();
   await shop.release();
 
-  await shop.swarm("rollback --yes");
+  await shop.swarm("rollback shop --yes");
   assert.equal((await shop.page()).version, previous);
 
   const migrations = await shop.tasks("shop_migrate");

@@ -20,8 +20,8 @@ export const SHORT_GATE: Scenario = {
 
     await Shop.with(world, async shop => {
       const withoutCluster = await world.selection.once("account", () => world.lab.leftovers());
-      await parts.end("builder and bucket");
       if (world.selection.skipsSetup) await installEdits(shop);
+      await parts.end("preparation");
       await parts.setUp("init", () => shop.initWithLastRelease());
       await parts.setUp("create", () => create(shop));
       await parts.setUp("upgrade", () => upgrade(shop));

@@ -19,7 +19,8 @@ export class Parts {
 
   /** Runs a part that later parts need. A kept cluster has been through such a part already. */
   public async setUp(name: string, act: () => Promise<void>): Promise<void> {
-    await this.world.selection.once(name, act);
+    if (this.world.selection.skipsSetup) return;
+    await act();
     await this.end(name);
   }
 
