@@ -1,6 +1,7 @@
 /**
  * `npm run keep-state -- COMMIT` makes clusters on a lab of its own with the program of a released commit and the Pulumi CLI, and
- * writes the states that it leaves behind, without their secrets, for the tests of upgrades.
+ * writes the states that it leaves behind, without their secrets, for the tests of upgrades. On a further cluster, it keeps
+ * samples of what that commit stores elsewhere.
  */
 import "../../commands/common/broken-pipe";
 
@@ -15,13 +16,17 @@ import { CliDriver } from "../../lab/drivers/cli";
 import { say, withWorlds } from "../e2e/make-world";
 import type { World } from "../e2e/world";
 import { KEPT_STATES, toKeep } from "./kept-state";
-import { clustersOf } from "./released-clusters";
+import { type Cluster, clustersOf } from "./released-clusters";
 import { programFor, releasedProgram } from "./released-program";
+import { hasSamples } from "./samples";
+import { keepSamples } from "./sampling/keep-samples";
+
+const SAMPLES_CLUSTER = "samples";
 
 async function main(): Promise<void> {
   const command = new Command("keep-state")
     .argument("<commit>")
-    .argument("[clusters...]", "the names of the clusters; default: all")
+    .argument("[clusters...]", `the names of the clusters, or "${SAMPLES_CLUSTER}"; default: all`)
     .option("--lab <name>", "the lab to make the clusters on, which is removed", "keep-state")
     .parse();
   const [commit = "", ...names] = command.args;
@@ -38,18 +43,33 @@ async function keep(world: World, commit: string, names: readonly string[]): Pro
   const dir = path.join(world.dir, "released");
   releasedProgram(commit, dir);
   const clusters = clustersOf(commit);
-  for (const name of names.length > 0 ? names : Object.keys(clusters)) {
-    const cluster = clusters[name] ?? assert.fail(`${commit} has no cluster "${name}"`);
-    await cluster(world, async ({ configs, env }) => {
-      for (const config of configs) await world.upgrade(programFor(config, dir), config, { env });
-      assert.ok(world.driver instanceof CliDriver);
-      const kept = { config: world.config(configs.at(-1)), state: await world.driver.exportState() };
-      const file = path.join(KEPT_STATES, `${commit}-${name.replaceAll(/\W+/g, "-")}.json.gz`);
-      await writeFile(file, toKeep(kept));
-      say(`The state is kept in ${path.relative(process.cwd(), file)}`);
-      await world.destroy();
-    });
+  const all = [...Object.keys(clusters), ...(hasSamples(commit) ? [SAMPLES_CLUSTER] : [])];
+  for (const name of names)
+    assert.ok(all.includes(name), `${commit} has no cluster "${name}". It has: ${all.join(", ")}`);
+
+  for (const name of names.length > 0 ? names : all) {
+    const cluster = clusters[name];
+    await (cluster ? keepState(world, commit, dir, name, cluster) : keepSamples(world, commit, dir));
   }
+}
+
+/** @param dir - The folder with the commit's program. */
+async function keepState(
+  world: World,
+  commit: string,
+  dir: string,
+  name: string,
+  cluster: Cluster,
+): Promise<void> {
+  await cluster(world, async ({ configs, env }) => {
+    for (const config of configs) await world.upgrade(programFor(config, dir), config, { env });
+    assert.ok(world.driver instanceof CliDriver);
+    const kept = { config: world.config(configs.at(-1)), state: await world.driver.exportState() };
+    const file = path.join(KEPT_STATES, `${commit}-${name.replaceAll(/\W+/g, "-")}.json.gz`);
+    await writeFile(file, toKeep(kept));
+    say(`The state is kept in ${path.relative(process.cwd(), file)}`);
+    await world.destroy();
+  });
 }
 
 main().catch((error: unknown) => {
