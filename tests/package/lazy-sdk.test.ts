@@ -19,7 +19,7 @@ const loaded = () => ["createClosure", "arborist"].filter(name => Object.keys(re
 test("under Pulumi's runner, the SDK's serialization is loaded when it is first used", async () => {
   const { stdout } = await execa(
     process.execPath,
-    ["--require", require.resolve("../register.cjs"), "--eval", PROGRAM],
+    ["--require", require.resolve("../../lab/drivers/register.cjs"), "--eval", PROGRAM],
     {
       cwd: path.resolve(__dirname, "../.."),
     },

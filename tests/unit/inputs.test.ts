@@ -10,10 +10,14 @@ import { firewall } from "./validate-network-cases";
 
 test("a wrong Output is refused when it is known, with the same message as a plain value", () => {
   const script = path.join(__dirname, "late-values.ts");
-  const out = execFileSync(process.execPath, ["--require", require.resolve("../register.cjs"), script], {
-    encoding: "utf8",
-    env: { ...process.env, SSH_AUTH_SOCK: "" },
-  });
+  const out = execFileSync(
+    process.execPath,
+    ["--require", require.resolve("../../lab/drivers/register.cjs"), script],
+    {
+      encoding: "utf8",
+      env: { ...process.env, SSH_AUTH_SOCK: "" },
+    },
+  );
   const { paths, results } = JSON.parse(out) as {
     paths: string[];
     results: { title: string; path: string; plain: object[]; late: object[] }[];

@@ -156,9 +156,13 @@ test("an optional output is undefined if the cluster does not have it", async ()
 
 test("an output that the stack does not have is an error when it is used, which names the stack and the output", () => {
   const script = path.join(__dirname, "missing-output.ts");
-  const out = execFileSync(process.execPath, ["--require", require.resolve("../register.cjs"), script], {
-    encoding: "utf8",
-  });
+  const out = execFileSync(
+    process.execPath,
+    ["--require", require.resolve("../../lab/drivers/register.cjs"), script],
+    {
+      encoding: "utf8",
+    },
+  );
   const [tag, missing] = JSON.parse(out) as [string, [ofUser: boolean, message: string]];
   expect(tag).toBe("swarm");
   expect(missing).toEqual([
