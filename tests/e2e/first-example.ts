@@ -81,13 +81,6 @@ export async function withFirstExample(
     if (!choices.registry) await world.selection.once("no registry", () => removeRegistry(outside));
     const env = await outside.visitorEnvironment();
     const ca = choices.hasBalancer ? await labAuthority(world) : await outside.root();
-    // Node.js also has to trust the lab's registry, and whatever npm needs on this machine.
-    const others = [env.SSL_CERT_FILE, process.env.NODE_EXTRA_CA_CERTS].flatMap(file => file ?? []);
-    const NODE_EXTRA_CA_CERTS = path.join(world.dir, "authorities.pem");
-    await writeFile(
-      NODE_EXTRA_CA_CERTS,
-      [ca, ...(await Promise.all(others.map(file => readFile(file, "utf8"))))].join("\n"),
-    );
     const follow = async (reader: Reader) => {
       await world.selection.once("README", () => followReadme(world, reader, outside, choices));
       const site = {
@@ -95,11 +88,7 @@ export async function withFirstExample(
         address: await reader.run("pulumi stack output ingressAddress"),
         ca,
       };
-      const swarm = async (line: string, status = 0) => {
-        const printed = await reader.run(`set +e; digitalocean-swarm ${line} 2>&1; echo "exit $?"`);
-        assert.ok(printed.endsWith(`exit ${status}`), printed);
-        return printed;
-      };
+      const swarm = (line: string, status?: number) => reader.swarm(line, status);
       await world.selection.once("first checks", async () => {
         await world.eventually(120, "the site's certificate", () => pageOf(site));
         const { newest } = await versions(world);
@@ -108,9 +97,23 @@ export async function withFirstExample(
       });
       await act({ world, reader, outside, site, swarm, compose: textOf("compose.yaml") });
     };
-    await Reader.begin(world, follow, { ...env, NODE_EXTRA_CA_CERTS });
+    await Reader.begin(world, follow, await trusting(world, ca, env));
   });
   await ask(world, "DELETE", "domains/example.org");
+}
+
+/** Returns `env` for a Node.js that trusts this authority, the lab's registry, and whatever npm needs on this machine. */
+export async function trusting(
+  world: World,
+  authority: string,
+  env: Readonly<Record<string, string>>,
+): Promise<Record<string, string>> {
+  const files = [env.SSL_CERT_FILE, process.env.NODE_EXTRA_CA_CERTS].flatMap(file => file ?? []);
+  const others = await Promise.all(files.map(file => readFile(file, "utf8")));
+
+  const NODE_EXTRA_CA_CERTS = path.join(world.dir, "authorities.pem");
+  await writeFile(NODE_EXTRA_CA_CERTS, [authority, ...others].join("\n"));
+  return { ...env, NODE_EXTRA_CA_CERTS };
 }
 
 async function removeRegistry(outside: Outside): Promise<void> {

@@ -1,4 +1,5 @@
 import * as assert from "node:assert/strict";
+import { createHash } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { chmod, cp, mkdir, mkdtemp, readdir, readFile, rm, symlink, writeFile } from "node:fs/promises";
 import { homedir, tmpdir } from "node:os";
@@ -174,6 +175,22 @@ export class Reader {
     });
     this.world.report(all);
     return stdout;
+  }
+
+  /** Runs a command of `digitalocean-swarm`, asserts its exit status, and returns what the command has printed. */
+  public async swarm(line: string, status = 0): Promise<string> {
+    const printed = await this.run(`set +e; digitalocean-swarm ${line} 2>&1; echo "exit $?"`);
+    assert.ok(printed.endsWith(`exit ${status}`), `digitalocean-swarm ${line}:\n${printed}`);
+    return printed;
+  }
+
+  /** Asserts that the Pulumi project has this tarball installed. Two tarballs can have the same version number. */
+  public async assertInstalled(tarball: string): Promise<void> {
+    const hash = createHash("sha512")
+      .update(await readFile(tarball))
+      .digest("base64");
+    const installed = await readFile(path.join(this.cwd, "node_modules/.package-lock.json"), "utf8");
+    assert.ok(installed.includes(`sha512-${hash}`), `the project has not installed ${tarball}`);
   }
 
   public get clone(): string {

@@ -94,8 +94,9 @@ async function main(): Promise<void> {
   const expected = /\bpulumi\b/.test(process.env.EXPECTED_SKIPS ?? "")
     ? groups.flat().filter(({ skip }) => skip?.[driver]).length
     : 0;
-  const allowed = !options.skips ? 0 : process.env.CI ? expected : Infinity;
-  if (run.count("skipped") > allowed) say("A skipped scenario fails the run in CI, and with --no-skips.");
+  const allowed = !options.skips || options.gate ? 0 : process.env.CI ? expected : Infinity;
+  if (run.count("skipped") > allowed)
+    say("A skipped scenario fails the run in CI, with --gate, and with --no-skips.");
   process.exitCode = run.count("failed") > 0 || run.count("skipped") > allowed ? 1 : 0;
 }
 

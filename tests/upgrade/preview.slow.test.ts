@@ -221,7 +221,7 @@ describe.each(keptStates())("the cluster of %s", (title, kept) => {
   });
 });
 
-/** Since a15101f3, an upgrade has only the steps that any change of a script causes. */
+/** The states of a15101f3 and of later releases. Their upgrade may have only the steps that any change of a script causes. */
 const RECENT_STATES = keptStates().filter(([title]) => !isBefore(title.replace(/-.*/, ""), "a15101f3"));
 
 describe.each(RECENT_STATES)("the cluster of %s", (_title, kept) => {

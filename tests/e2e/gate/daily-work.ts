@@ -55,7 +55,7 @@ async function release(shop: Shop): Promise<void> {
   const screen = await shop.reader.paste("digitalocean-swarm deploy");
   assert.match(screen, /web[^]*yes\/no[^]*is live[^]*https:\/\/shop\.example\.org/);
   assert.equal((await shop.page()).version, version);
-  assert.equal(await shop.tasks("shop_db"), before);
+  assert.deepEqual(await shop.tasks("shop_db"), before);
 }
 
 /** The new version runs and listens, so only the check of its URL can fail the release. */
@@ -82,7 +82,7 @@ async function hold(shop: Shop): Promise<void> {
   await shop.swarm(`env set GREETING <<<${greeting}`);
   await shop.swarm("deploy --yes");
   assert.deepEqual(await shop.page(), { version: previous, greeting });
-  assert.equal(await shop.tasks("shop_migrate"), migrations);
+  assert.deepEqual(await shop.tasks("shop_migrate"), migrations);
 
   const fixed = await shop.release();
   assert.equal((await shop.page()).version, fixed);
@@ -98,15 +98,13 @@ async function logs(shop: Shop): Promise<void> {
   assert.match(await shop.swarm("logs web --since 7d"), /version first has started/);
 }
 
-/** A timer's unit takes the first backup. `volumes restore` brings back a table that was dropped after a later backup. */
+/** The timer's unit takes a backup. `volumes restore` then brings back a table that was dropped afterwards. */
 async function restore(shop: Shop): Promise<void> {
   const { world } = shop;
-  for (const node of world.nodes) await must(world, node, "systemctl start digitalocean-swarm-first-backups");
-  assert.match(await shop.swarm("volumes backups"), /^shop_data /m);
-
   const title = randomBytes(6).toString("hex");
   await shop.sql(`DROP TABLE IF EXISTS books; CREATE TABLE books AS SELECT '${title}' AS title`);
-  await shop.swarm("volumes backup");
+  for (const node of world.nodes)
+    await must(world, node, "systemctl start digitalocean-swarm-volume-backups");
   await shop.sql("DROP TABLE books");
 
   await shop.swarm("volumes restore shop_data --yes");

@@ -1,13 +1,13 @@
 /** The project of the short gate: a site with a database, on one manager and one worker. */
 import * as assert from "node:assert/strict";
 import { randomBytes } from "node:crypto";
-import { readFile, writeFile } from "node:fs/promises";
 import * as path from "node:path";
 
 import { quote } from "../../../components/common/quote";
 import { pack } from "../../package/consumer";
 import { checkOut, RELEASED } from "../../upgrade/released-program";
 import { ask } from "../account-api";
+import { FIRST_PASSWORD, trusting } from "../first-example";
 import { type Ping, withHeartbeat } from "../heartbeat";
 import { pageOf, provideProxy, PROXY, type Site } from "../https";
 import { awaiting, provide } from "../images/images";
@@ -18,7 +18,6 @@ import { Storage } from "../storage";
 import type { World } from "../world";
 
 export const LAST_RELEASE = RELEASED.at(-1) ?? assert.fail();
-const DATABASE_PASSWORD = "Vt8qLm2Xw9Rk4ZpN";
 
 /** What the shop's owner has outside the cluster. */
 interface Surroundings {
@@ -45,8 +44,9 @@ export class Shop {
       withHeartbeat(world, (pingUrl, pings) =>
         Outside.with(world, async outside => {
           const surroundings = { outside, storage, pingUrl, pings };
-          const env = await trustingEnvironment(world, outside);
-          await Reader.begin(world, reader => act(new Shop(world, reader, surroundings)), env);
+          const env = await outside.visitorEnvironment();
+          const trustingEnv = await trusting(world, await outside.root(), env);
+          await Reader.begin(world, reader => act(new Shop(world, reader, surroundings)), trustingEnv);
         }),
       ),
     );
@@ -64,7 +64,7 @@ export class Shop {
     await reader.run(`cp -R ${quote(path.join(__dirname, "shop"))}/. .`);
     await reader.save("VERSION", "first");
     await reader.save("app.env", "GREETING=hello\n");
-    await reader.save("db.env", `POSTGRES_PASSWORD=${DATABASE_PASSWORD}\n`);
+    await reader.save("db.env", `POSTGRES_PASSWORD=${FIRST_PASSWORD}\n`);
     await reader.save(".dockerignore", "*.env\ncompose.yaml\n");
 
     const { bucket, endpoint, accessKeyId, secretAccessKey, password } = storage.forVolumes;
@@ -95,16 +95,14 @@ export class Shop {
   /** Packs the working tree, and installs it in the project, as the manual does for an upgrade. */
   public async installCurrentPackage(): Promise<void> {
     const { file } = await pack(this.world.dir);
-    // npm would skip a tarball that has the name and the version of the installed one.
-    const name = `current-${Date.now()}.tgz`;
-    await this.reader.run(`cp ${quote(file)} ${name} && npm install --no-audit ./${name}`);
+    await this.reader.run(`cp ${quote(file)} . && npm install --no-audit ./${path.basename(file)}`);
+    await this.reader.assertInstalled(file);
   }
 
-  /** Runs a command of `digitalocean-swarm`, asserts its exit status, and returns what the command has printed. */
+  /** Runs a command as `Reader.swarm` does, and also asserts that the command prints no secret. */
   public async swarm(line: string, status = 0): Promise<string> {
-    const printed = await this.reader.run(`set +e; digitalocean-swarm ${line} 2>&1; echo "exit $?"`);
-    assert.ok(printed.endsWith(`exit ${status}`), `digitalocean-swarm ${line}:\n${printed}`);
-    for (const secret of [DATABASE_PASSWORD, "PRIVATE KEY", "SWMTKN"])
+    const printed = await this.reader.swarm(line, status);
+    for (const secret of [FIRST_PASSWORD, "PRIVATE KEY", "SWMTKN"])
       assert.ok(!printed.includes(secret), `digitalocean-swarm ${line} has printed ${secret}`);
     return printed;
   }
@@ -135,8 +133,10 @@ export class Shop {
   }
 
   /** Returns the IDs of all tasks of these services, including the tasks that have ended. */
-  public tasks(services: string): Promise<string> {
-    return this.world.onControl(`docker service ps --quiet ${services} | sort`);
+  public async tasks(services: string): Promise<string[]> {
+    const ids = await this.world.onControl(`docker service ps --quiet ${services}`);
+    assert.notEqual(ids, "", `there is no task of ${services}`);
+    return ids.split("\n").sort();
   }
 
   public sql(statement: string): Promise<string> {
@@ -144,15 +144,4 @@ export class Shop {
       `digitalocean-swarm exec db psql --username postgres --tuples-only --no-align --command ${quote(statement)}`,
     );
   }
-}
-
-/** Returns the variables with which Node.js trusts the site's certificate, and whatever npm needs on this machine. */
-async function trustingEnvironment(world: World, outside: Outside): Promise<Record<string, string>> {
-  const env = await outside.visitorEnvironment();
-  const files = [env.NODE_EXTRA_CA_CERTS, process.env.NODE_EXTRA_CA_CERTS].flatMap(file => file ?? []);
-  const certificates = await Promise.all(files.map(file => readFile(file, "utf8")));
-
-  const NODE_EXTRA_CA_CERTS = path.join(world.dir, "authorities.pem");
-  await writeFile(NODE_EXTRA_CA_CERTS, certificates.join("\n"));
-  return { ...env, NODE_EXTRA_CA_CERTS };
 }

@@ -203,8 +203,10 @@ async function upgrade(tutorial: Tutorial, version: string): Promise<void> {
   const [before, oldBackups, oldOutputs] = [await containers(), await backups(), await outputs()];
 
   const [install = ""] = blockOf("README.md", "digitalocean-swarm init").split("\n");
-  await reader.paste(install.replace("SOURCE", (await pack(world.dir)).file));
+  const { file: tarball } = await pack(world.dir);
+  await reader.paste(install.replace("SOURCE", tarball));
   await reader.follow(...UPGRADE);
+  await reader.assertInstalled(tarball);
   const upgraded = Date.now();
   assert.equal(await reader.run("digitalocean-swarm --version"), MANIFEST.version);
   assert.equal(await reader.run("pulumi stack output stateFormat"), String(STATE_FORMAT));
