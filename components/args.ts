@@ -212,7 +212,7 @@ export interface SwarmClusterArgs {
    */
   readonly cloudInit?: pulumi.Input<string>;
   /**
-   * Additional tags for the droplets. @default []
+   * Additional tags for all droplets. A pool can have its own `tags` too. @default []
    * @change applied
    */
   readonly tags?: pulumi.Input<pulumi.Input<string>[]>;

@@ -50,14 +50,14 @@ export function createNetwork({ name, settings, gates, child }: ClusterContext):
 /** Creates the droplets and volumes of all pools. */
 export function createPools(context: ClusterContext, network: Network, key: LoginKey): Pools {
   const { name, settings, gates, child } = context;
+  const clusterTags = pulumi.all([network.tag.name, settings.tags]).apply(async ([own, others]) => {
+    refuseUncheckedDataLoss(settings, await gates.found, own);
+    return [own, ...others];
+  });
   const shared = {
     cluster: name,
     region: settings.region,
     vpcId: network.vpcId,
-    tags: pulumi.all([network.tag.name, settings.tags]).apply(async ([own, others]) => {
-      refuseUncheckedDataLoss(settings, await gates.found, own);
-      return [own, ...others];
-    }),
     sshKeys: pulumi
       .all([key.fingerprint, settings.args.ssh?.additionalKeys ?? []])
       .apply(([own, others]) => [own, ...others.map(String)]),
@@ -72,7 +72,8 @@ export function createPools(context: ClusterContext, network: Network, key: Logi
   // managers.
   const [managers, ...workers] = Object.entries(settings.software).map(([pool, software]) => {
     const nodes = settings.nodes.filter(node => node.pool === pool);
-    return new NodePool(`${name}-${pool}`, { ...shared, nodes, software }, child);
+    const tags = pulumi.all([clusterTags, settings.poolTags[pool] ?? []]).apply(lists => lists.flat());
+    return new NodePool(`${name}-${pool}`, { ...shared, nodes, software, tags }, child);
   }) as [NodePool, ...NodePool[]];
   const [firstManager] = managers.nodes as [SwarmNode];
   releaseVolumes(gates.preflight, managers);

@@ -7,6 +7,7 @@ import { checkTrigger, integer, map, Reader, type Report } from "./common/reader
 import type { Wanted } from "./guards/wanted";
 import { REPORT_PORT } from "./network/ports";
 import { resolveNetwork } from "./network/resolve";
+import type { PoolOptions } from "./nodes/args";
 import { checkName, MANAGERS, resolveNodes } from "./nodes/resolve";
 import { resolvePoolSoftware, resolveSoftware } from "./nodes/software";
 import type { HostSoftware } from "./nodes/user-data";
@@ -45,6 +46,8 @@ export interface ClusterSettings extends Wanted {
   readonly rollout: RolloutSettings;
   /** Droplet tags in addition to the cluster's own tag. */
   readonly tags: pulumi.Input<readonly string[]>;
+  /** The further tags of each pool's droplets, by the pool's name. */
+  readonly poolTags: Readonly<Record<string, pulumi.Input<readonly string[]>>>;
   /** ID of the DigitalOcean project; `undefined` if none is configured. */
   readonly project?: pulumi.Input<string>;
   /** The backup settings, or `undefined` if backups are not configured. */
@@ -89,15 +92,17 @@ export function resolve(name: string, given: SwarmClusterArgs): ClusterSettings 
   const network = resolveNetwork(reader, args, swarm.ports, swarm.addressPools);
   checkSsh(reader, args.ssh);
   const tags = reader.read("tags", args.tags ?? [], parseTags);
+  const poolTags = poolsIn(args).map(
+    ({ name, path, pool }) => [name, reader.read(`${path}.tags`, pool.tags ?? [], parseTags)] as const,
+  );
   const project = args.project === undefined ? undefined : reader.read("project", args.project, parseProject);
   const { renewal = 0 } = args.dockerApi ?? {};
   integer(renewal, [0, 1e9], reader.at("dockerApi.renewal"));
   const { maintenance, parallel } = resolveRollout(reader, args);
   const software = resolveSoftware(reader, args, maintenance);
-  const pools = Object.entries({ [MANAGERS]: args.managers, ...args.workers }).map(([key, pool]) => {
-    const path = key === MANAGERS ? "managers" : `workers.${key}`;
-    return [key, resolvePoolSoftware(reader, path, pool, software)] as const;
-  });
+  const pools = poolsIn(args).map(
+    ({ name, path, pool }) => [name, resolvePoolSoftware(reader, path, pool, software)] as const,
+  );
   const differing = pools.filter(
     ([, own]) => own.dockerVersion !== software.dockerVersion || own.daemon !== software.daemon,
   );
@@ -139,9 +144,22 @@ export function resolve(name: string, given: SwarmClusterArgs): ClusterSettings 
       parallel,
     },
     tags,
+    poolTags: Object.fromEntries(poolTags),
     project,
     ...(network.servesDockerApi ? { dockerApi: { renewal } } : {}),
   };
+}
+
+/** Returns the arguments of each pool, with the pool's name and the arguments' path. The managers come first. */
+function poolsIn({
+  managers,
+  workers,
+}: SwarmClusterArgs): { name: string; path: string; pool: PoolOptions }[] {
+  return Object.entries({ [MANAGERS]: managers, ...workers }).map(([name, pool]) => ({
+    name,
+    path: name === MANAGERS ? "managers" : `workers.${name}`,
+    pool,
+  }));
 }
 
 /** Validates `maintenance` and `rollout.parallel`. */

@@ -109,6 +109,14 @@ export interface PoolOptions extends NodeOptions {
   /** Overrides of the pool's settings for individual nodes, by node number. @default {} */
   readonly nodes?: Record<string, NodeOptions>;
   /**
+   * DigitalOcean tags for this pool's droplets, in addition to the cluster's `tags`. A load balancer, a firewall or a
+   * database can select the pool by such a tag. A tag has at most 255 letters, digits, `_`, `:` and `-`. Tags belong to
+   * the whole account, so give the pools of different clusters different tags. A change is applied to running droplets.
+   * @default []
+   * @change applied
+   */
+  readonly tags?: pulumi.Input<pulumi.Input<string>[]>;
+  /**
    * Docker version for this pool. It accepts the same values as the cluster's `dockerVersion`, and a change is rolled
    * out in the same way. @default the cluster's `dockerVersion`
    * @change applied

@@ -56,6 +56,7 @@ export const POOL = {
   count: required(plain(number), COUNT),
   skip: plain(list(plain(number))),
   nodes: names(keys(NODE)),
+  tags: list(string),
 } satisfies Keys<PoolOptions>;
 const VOLUME = {
   size: number,

@@ -55,6 +55,7 @@ const POOL: Record<string, Edit> = {
   ...below("nodes.0", NODE),
   count: [3],
   skip: [[0]],
+  tags: [["front"]],
 };
 const RULE: Record<string, Edit> = {
   ports: ["81/tcp"],

@@ -24,6 +24,7 @@ const EVERYTHING = {
     availability: "drain",
     revision: "r4",
     skip: [1],
+    tags: ["control"],
     nodes: { "0": { size: "s-4" } },
   },
   workers: {
@@ -35,6 +36,7 @@ const EVERYTHING = {
       availability: "active",
       revision: "r2",
       skip: [0],
+      tags: ["web"],
       nodes: {
         "1": { size: "s-2", image: "a", labels: { b: "c" }, availability: "drain", revision: "x" },
       },

@@ -2,7 +2,7 @@ import * as pulumi from "@pulumi/pulumi";
 
 import { SwarmCluster } from "../../components";
 import { asText, CLUSTER, faultsOf, makeCluster, ONE_NODE } from "./cluster";
-import { DROPLET, quiet, startRecording } from "./mocks";
+import { DROPLET, quiet, type Recording, startRecording } from "./mocks";
 
 const volumes = { data: { size: 10 }, logs: { size: 2 } };
 const VOLUME = "Volume";
@@ -82,6 +82,40 @@ test("a volume's name is a fault if it is too long together with those of its cl
       reason: "is too long when combined with the names of the cluster and the pool; shorten it by 1",
     },
   ]);
+});
+
+describe("a pool's tags", () => {
+  const plain = { tags: ["prod"], managers: { count: 1 }, workers: { web: { count: 2 }, db: { count: 1 } } };
+  const tagged = {
+    ...plain,
+    managers: { count: 1, tags: ["control"] },
+    workers: { ...plain.workers, web: { count: 2, tags: ["web", pulumi.output("front")] } },
+  };
+
+  test("are on the droplets of that pool only, beside the cluster's tags", async () => {
+    const world = await makeCluster(tagged);
+    const droplets = world.resources.filter(({ type }) => type === DROPLET);
+    expect(Object.fromEntries(droplets.map(({ name, inputs }) => [name, inputs.tags]))).toEqual({
+      "demo-manager-0": ["demo-tag", "prod", "control"],
+      "demo-web-0": ["demo-tag", "prod", "web", "front"],
+      "demo-web-1": ["demo-tag", "prod", "web", "front"],
+      "demo-db-0": ["demo-tag", "prod"],
+    });
+  });
+
+  test("change no other input of any resource, and replace no droplet", async () => {
+    const withoutDropletTags = ({ resources }: Recording) =>
+      Object.fromEntries(
+        resources.map(({ type, name, inputs, replacementTrigger, replaceOnChanges }) => [
+          `${type} ${name}`,
+          [type === DROPLET ? { ...inputs, tags: [] } : inputs, replacementTrigger, replaceOnChanges],
+        ]),
+      );
+    const before = await makeCluster(plain);
+    const after = await makeCluster(tagged);
+    expect(withoutDropletTags(after)).toEqual(withoutDropletTags(before));
+    expect(after.get("demo-web-0").replaceOnChanges).toEqual([]);
+  });
 });
 
 describe("warnings", () => {

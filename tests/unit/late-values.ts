@@ -19,6 +19,7 @@ const LATE = [
   ...["firewall.sshFrom", "firewall.publish", "firewall.dockerApiFrom"],
   ...["ssh.user", "ssh.proxy.host", "ssh.proxy.user", "ssh.proxy.privateKey", "ssh.proxy.hostKey"],
   ...["workers.web.volumes.data.size", "workers.web.labels", "workers.web.availability"],
+  ...["managers.tags", "workers.web.tags"],
 ];
 
 /** Returns a copy of the arguments with an Output at the end of these keys. */
@@ -37,11 +38,12 @@ process.on("unhandledRejection", () => undefined);
 
 /** Returns the faults that are found when everything is known. */
 async function lateFaults(args: SwarmClusterArgs): Promise<unknown> {
-  const { region, tags, project, network, swarm, ssh, software, nodes } = resolve("demo", args);
+  const { region, tags, poolTags, project, network, swarm, ssh, software, nodes } = resolve("demo", args);
   const values = [
     ...[region, tags, project, network.firewall, network.vpc?.range, swarm.addressPools, swarm.externalCas],
     ...[ssh.user, ...Object.values<pulumi.Input<unknown>>({ ...ssh.proxy })],
     ...Object.values<unknown>({ ...software }),
+    ...Object.values(poolTags),
     ...nodes.flatMap(({ labels, availability, volumes }) => [labels, availability, volumes]),
   ];
   for (const value of values) {

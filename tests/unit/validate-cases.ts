@@ -156,6 +156,18 @@ export const NODE_CASES: Record<string, Case[]> = {
     ["two keys for one", { ssh: { ...PAIR, existingKey: "512190" } }, "ssh", /^needs `privateKey` with/],
     ["a tag with a blank", { tags: ["a", "b c"] }, "tags[1]", /^"b c" is not a tag/],
     [
+      "a managers' tag with a dot",
+      { managers: { count: 1, tags: ["a.b"] } },
+      "managers.tags[0]",
+      /^"a.b" is not a tag/,
+    ],
+    [
+      "a pool's empty tag",
+      { workers: { web: { count: 1, tags: ["a", ""] } } },
+      "workers.web.tags[1]",
+      /^"" is not a tag/,
+    ],
+    [
       "a vague Docker version",
       { dockerVersion: "28" },
       "dockerVersion",
