@@ -9,7 +9,10 @@ In: cluster: the swarm's ID. role: manager or worker. ready_seconds: for all nod
     was changed by hand. roster: for each node id, name, availability and labels, and former_name if its
     pool was renamed. generation: another value makes the script run again.
     The rest is for managers: see settings.py.
+Out: {"roles": {NODE ID: ROLE}} for all nodes of the swarm, which swarm/membership/roles.ts reads.
 """
+
+import json
 
 from client.inspect import inspect_nodes, inspect_quorum
 from data.pins import announce_drains, require_pins
@@ -68,6 +71,8 @@ def main(
     remove_nameless(pool, others)
     if role == "manager":
         warn_of_removed_voters(node)
+    members = [*pool.seen.values(), *pool.others]
+    print(json.dumps({"roles": {member["ID"]: member["Spec"]["Role"] for member in members}}))
 
 
 def refuse_other_ports(who: str, swarm: Json, listen_port: int, data_path_port: int) -> None:

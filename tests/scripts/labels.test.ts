@@ -1,7 +1,7 @@
 import type { Availability } from "../../components";
 import { CUT, NO_LEADER, refuse } from "./engine-objects";
 import { FakeHost } from "./fake-host";
-import { roster, variables } from "./pool-input";
+import { ROLE_REPORT, roster, variables } from "./pool-input";
 
 type Labels = Record<string, string>;
 
@@ -173,7 +173,7 @@ test("an availability that was set by hand stays until the program asks for anot
   async function after(byHand: Availability, availability: Availability, RECONCILE = "") {
     host.engine.node("n").Spec.Availability = byHand;
     const input = { ...variables("worker", roster({ nodeId: "n", availability })), RECONCILE };
-    expect(await host.run("reconcile-pool", input)).toMatchObject({ code: 0, stdout: "" });
+    expect(await host.run("reconcile-pool", input)).toMatchObject({ code: 0, stdout: ROLE_REPORT });
     return host.engine.node("n").Spec.Availability;
   }
   // The program's availability is noted even if the node has it already.

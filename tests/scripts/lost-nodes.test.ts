@@ -1,6 +1,6 @@
 import { NO_LEADER, type NodeState, refuse } from "./engine-objects";
 import { FakeHost } from "./fake-host";
-import { roster, variables } from "./pool-input";
+import { ROLE_REPORT, roster, variables } from "./pool-input";
 
 const member = (name: string, address: string, state: NodeState = {}): NodeState => ({
   Role: "manager",
@@ -44,7 +44,11 @@ test.each<[string, NodeState, string]>([
   "a predecessor that %s is demoted and removed, under the lock, before the promotion",
   async (_, old, address) => {
     const host = replaced(old, address);
-    expect(await reconcile(host)).toEqual({ code: 0, stdout: "", stderr: `${REMOVED}node-1: promoted\n` });
+    expect(await reconcile(host)).toEqual({
+      code: 0,
+      stdout: ROLE_REPORT,
+      stderr: `${REMOVED}node-1: promoted\n`,
+    });
     expect(host.engine.changes).toEqual([...GOES, PROMOTED]);
   },
 );
@@ -57,7 +61,7 @@ test.each<[string, NodeState]>([
   ["a worker that lives", member("node-1", "127.0.0.11", { Role: "worker", Reachability: "" })],
 ])("%s is left alone", async (_, state) => {
   const host = replaced(state);
-  expect(await reconcile(host)).toEqual({ code: 0, stdout: "", stderr: "node-1: promoted\n" });
+  expect(await reconcile(host)).toEqual({ code: 0, stdout: ROLE_REPORT, stderr: "node-1: promoted\n" });
   expect(host.engine.changes).toEqual([PROMOTED]);
 });
 

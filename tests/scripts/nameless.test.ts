@@ -1,6 +1,6 @@
 import { NO_LEADER, type NodeState } from "./engine-objects";
 import { FakeHost } from "./fake-host";
-import { roster, variables } from "./pool-input";
+import { ROLE_REPORT, roster, variables } from "./pool-input";
 
 const named = (name: string) => ({
   "digitalocean-swarm.node": name,
@@ -35,7 +35,7 @@ test.each([
 ])("the nameless node of %s is removed", async (_, Hostname, why) => {
   const host = cluster({ left: { ...LEFT, Hostname } });
   const stderr = `${Hostname}: removed node left, ${why}\n`;
-  expect(await reconcile(host)).toEqual({ code: 0, stdout: "", stderr });
+  expect(await reconcile(host)).toEqual({ code: 0, stdout: ROLE_REPORT, stderr });
   expect(host.engine.changes).toEqual(GOES);
 });
 
@@ -48,7 +48,7 @@ test.each<[string, NodeState]>([
   ["that lives, and may be of the pool node-0", { Hostname: "swarm-node-0-1-bbbbbbb" }],
 ])("a node %s stays", async (_, state) => {
   const host = cluster({ other: state });
-  expect(await reconcile(host)).toEqual({ code: 0, stdout: "", stderr: "" });
+  expect(await reconcile(host)).toEqual({ code: 0, stdout: ROLE_REPORT, stderr: "" });
   expect(host.engine.changes).toEqual([]);
 });
 
@@ -126,7 +126,7 @@ describe("a node that was given a certificate, and has not reported", () => {
     const host = cluster({ left: UNHEARD });
     expect(await reconcile(host)).toEqual({
       code: 0,
-      stdout: "",
+      stdout: ROLE_REPORT,
       stderr:
         "node: waited 30 s for hosts that were given a certificate to join\nnode: removed node left, which a failed join had left\n",
     });
@@ -138,7 +138,7 @@ describe("a node that was given a certificate, and has not reported", () => {
     host.engine.when(/^GET \/nodes$/, times => {
       if (times === 4) host.engine.node("left").Description.Hostname = "somebody";
     });
-    expect(await reconcile(host)).toEqual({ code: 0, stdout: "", stderr: "" });
+    expect(await reconcile(host)).toEqual({ code: 0, stdout: ROLE_REPORT, stderr: "" });
     expect(host.engine.changes).toEqual([]);
   });
 
@@ -147,7 +147,7 @@ describe("a node that was given a certificate, and has not reported", () => {
     host.engine.when(/^GET \/nodes$/, times => {
       if (times === 3) host.node("joining", UNHEARD);
     });
-    expect(await reconcile(host)).toEqual({ code: 0, stdout: "", stderr: "" });
+    expect(await reconcile(host)).toEqual({ code: 0, stdout: ROLE_REPORT, stderr: "" });
   });
 
   test("stays if the swarm does not answer", async () => {

@@ -2,7 +2,7 @@ import { createSocket, type Socket } from "node:dgram";
 import { type AddressInfo, createServer, type Server } from "node:net";
 
 import { FakeHost } from "./fake-host";
-import { roster, variables } from "./pool-input";
+import { ROLE_REPORT, roster, variables } from "./pool-input";
 
 /** An address at which only the ports that a test opens answer. */
 const NEW = "127.0.0.77";
@@ -45,7 +45,11 @@ function look(host: FakeHost, gossip: number, dataPath: number) {
 test("a new node passes if its ports answer; the manager itself and nodes with a name are not checked", async () => {
   const gossip = await tcp();
   await udp(gossip);
-  expect(await look(new FakeHost(), gossip, await udp())).toEqual({ code: 0, stdout: "", stderr: "" });
+  expect(await look(new FakeHost(), gossip, await udp())).toEqual({
+    code: 0,
+    stdout: ROLE_REPORT,
+    stderr: "",
+  });
 });
 
 describe("a closed port is a fault that names node and port", () => {

@@ -15,6 +15,9 @@ export const roster = (
     })),
   );
 
+/** Matches the output of reconcile-pool.py. */
+export const ROLE_REPORT = expect.stringMatching(/^\{"roles": \{.*\}\}\n$/) as string;
+
 /** Returns the input of reconcile-pool.py. */
 export const variables = (role: "manager" | "worker", nodes = roster()): Inputs["reconcile-pool"] => ({
   CLUSTER: "the-cluster",

@@ -1,8 +1,10 @@
+import { input } from "../../components/swarm/commands/script";
+import { roleWarnings } from "../../components/swarm/membership/roles";
 import { NO_LEADER, refuse } from "./engine-objects";
 import type { FakeEngine } from "./fake-engine";
 import { FakeHost } from "./fake-host";
 import { listen } from "./machine";
-import { roster, variables } from "./pool-input";
+import { ROLE_REPORT, roster, variables } from "./pool-input";
 
 const MANAGER = { Role: "manager", Reachability: "reachable" } as const;
 const one = roster({ nodeId: "m1" });
@@ -53,6 +55,20 @@ describe("managers", () => {
     expect(stderr).toMatch(/error: another change of nodes or volumes has not finished after 1 s.* 'fuser/);
     expect(host.engine.changes).toEqual([]);
   });
+});
+
+test("the script reports the roles that it leaves, and the program warns of a worker that stays promoted", async () => {
+  const host = new FakeHost().manager().node("m1", MANAGER);
+  const warningsAfter = async (values: ReturnType<typeof variables>) => {
+    const { code, stdout } = await host.run("reconcile-pool", values);
+    expect([code, stdout]).toEqual([0, ROLE_REPORT]);
+    return roleWarnings([{ hasRun: true, stdin: input(values), stdout }]);
+  };
+
+  const asWorker = variables("worker", one);
+  expect(await warningsAfter(asWorker)).toEqual([expect.stringMatching(/^node-0 is a manager in the swarm/)]);
+  expect(await warningsAfter({ ...asWorker, RECONCILE: "monday" })).toEqual([]);
+  expect(await warningsAfter(variables("manager", one))).toEqual([]);
 });
 
 describe("an ID that is another node's", () => {

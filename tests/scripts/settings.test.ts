@@ -1,6 +1,6 @@
 import { refuse } from "./engine-objects";
 import { FakeHost } from "./fake-host";
-import { variables } from "./pool-input";
+import { ROLE_REPORT, variables } from "./pool-input";
 
 describe("the swarm's settings", () => {
   const reconcile = (host: FakeHost, settings: object, role: "manager" | "worker" = "manager") =>
@@ -20,7 +20,7 @@ describe("the swarm's settings", () => {
     const wanted = { CERT_HOURS: 24, AUTOLOCK: "true", EXTERNAL_CAS: "https://a/sign https://b/sign" };
     expect(await reconcile(host, wanted)).toEqual({
       code: 0,
-      stdout: "",
+      stdout: ROLE_REPORT,
       stderr: "web-0: changed the swarm's settings\n",
     });
     expect(host.engine.changes).toEqual(["update swarm CAConfig EncryptionConfig"]);

@@ -15,6 +15,7 @@ import { admission, join, type Member } from "./join";
 import { knownMembers } from "./known-members";
 import { leave } from "./leave";
 import { type Pool, reconcilePool } from "./reconcile-pool";
+import { warnOfWrongRoles } from "./roles";
 
 /** A swarm whose hosts have all joined. */
 export interface Joined {
@@ -82,6 +83,7 @@ export function settle(
     ...pool,
     reconciled: reconcilePool(context, pool, clusterId, first.joined),
   }));
+  warnOfWrongRoles(context, pools);
   // Wait until the control endpoint points to the first manager, because `deleteData` is written and nodes are removed
   // through that endpoint. A new cluster skips this wait, because it removes no nodes.
   const afterAssignment = context.isNew
