@@ -104,7 +104,7 @@ test("commands can be copied as they are: without a prompt, and without comments
 });
 
 test("the guides use no key, file or stack of a clone", () => {
-  const guides = [...PAGES].filter(([page]) => /^docs\/(?!architecture|projects)/.test(page));
+  const guides = [...PAGES].filter(([page]) => /^docs\/(?!architecture|projects|swarm)/.test(page));
   expect(guides.length).toBeGreaterThan(20);
   const ofClone = /digitalocean-swarm:(?!index)\w+|Pulumi\.dev\.yaml|stacks\.hello/g;
   expect(

@@ -59,6 +59,8 @@ export class Reader {
   ]);
   /** The places of the blocks that `follow` has pasted. */
   public readonly followed = new Set<string>();
+  /** What the terminal has shown during the last `follow`. */
+  public shown = "";
 
   private constructor(
     private readonly world: World,
@@ -101,12 +103,13 @@ export class Reader {
 
   /** Pastes the commands of each `console run` of a page into the terminal, or only those below one heading. */
   public async follow(page: string, heading?: string, answers: Answers = []): Promise<void> {
+    this.shown = "";
     const blocks = runnableIn(page).filter(block => block.heading === (heading ?? block.heading));
     assert.ok(blocks.length > 0, `${page} has no such commands`);
     for (const { text, line } of blocks) {
       const start = Date.now();
       try {
-        await this.paste(this.adapted(text), answers);
+        this.shown += await this.paste(this.adapted(text), answers);
         this.followed.add(`${page}:${line}`);
       } catch (error) {
         throw new Error(`${page}:${line} does not work as it is written`, { cause: error });

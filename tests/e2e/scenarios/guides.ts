@@ -13,6 +13,7 @@ import { provide } from "../images/images";
 import { blockOf, runnableIn, VALUE } from "../reader";
 import { inLongGate, type Scenario } from "../scenario";
 import { addToCompose, REPOSITORY, type Tutorial, withTutorial } from "../tutorial";
+import { SWARM_PAGE } from "./plain-swarm";
 import {
   databasePassword,
   existingDump,
@@ -166,6 +167,8 @@ function nothingIsLeft({ reader }: Tutorial): void {
   const pages = readdirSync(path.join(__dirname, "../../../docs")).filter(name => name.endsWith(".md"));
   const left = pages
     .map(name => `docs/${name}`)
+    // That page does not continue from the tutorial, and its own scenario makes this check.
+    .filter(page => page !== SWARM_PAGE)
     .flatMap(page =>
       runnableIn(page)
         .filter(({ line }) => !reader.followed.has(`${page}:${line}`))
