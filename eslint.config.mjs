@@ -9,6 +9,7 @@ const LAYERS = [
   "last-state",
   "account",
   "network",
+  "testing",
   "ssh",
   "nodes",
   "swarm",

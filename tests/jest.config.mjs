@@ -37,8 +37,9 @@ export default {
     "global",
   ],
   moduleNameMapper: {
-    // tsconfig.json has the same path.
+    // tsconfig.json has the same paths.
     "^digitalocean-swarm$": "<rootDir>/components/index.ts",
+    "^digitalocean-swarm/testing$": "<rootDir>/components/testing/index.ts",
     "^\\./(automation|closure/codePaths|v8Hooks)$": "<rootDir>/tests/left-out.ts",
     ...(sdk ? { "^@pulumi/pulumi$": sdk, "^@pulumi/pulumi/(.*)$": `${sdk}/$1` } : {}),
   },

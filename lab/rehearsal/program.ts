@@ -41,6 +41,8 @@ export async function runProgram(stack: Stack, options: ProgramOptions): Promise
   const requests = new Map<string, Omit<Registration, "inputs">>();
   await pulumi.runtime.setMocks(
     {
+      // Without this, the components would take the rehearsal for a unit test.
+      ...{ simulatesAccount: true },
       call: ({ token, inputs }) =>
         stack.call(token, inputs as Props).catch((error: unknown) => {
           // Pulumi's SDK reads the error message from the `details` property.

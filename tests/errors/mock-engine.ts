@@ -6,7 +6,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { EngineClient } from "@pulumi/pulumi/proto/engine_grpc_pb";
 import type { LogRequest } from "@pulumi/pulumi/proto/engine_pb";
 
-import { ANSWERS, idOf, outputs } from "../unit/mock-cloud";
+import { accountMocks } from "../unit/mock-cloud";
 
 Object.assign(EngineClient.prototype, {
   log(request: LogRequest, done: () => void) {
@@ -20,20 +20,14 @@ Object.assign(EngineClient.prototype, {
 });
 
 void pulumi.runtime.setMocks(
-  {
-    call: ({ token, inputs }) => {
-      const name = token.split(":").at(-1) ?? "";
-      // The SDK looks in `details` for the engine's message.
-      if (name === "getDomains") throw Object.assign(new Error(), { details: "403 no scope for domains" });
-      const answer = ANSWERS[name];
-      if (!answer) throw new Error(`no stub for the call of ${token}`);
-      return answer(inputs as Record<string, unknown>);
+  accountMocks({
+    answers: {
+      getDomains: () => {
+        // The SDK looks in `details` for the engine's message.
+        throw Object.assign(new Error(), { details: "403 no scope for domains" });
+      },
     },
-    newResource: ({ type, name, inputs }) => {
-      const given = inputs as Record<string, unknown>;
-      return { id: idOf(type, name, {}), state: { ...given, ...outputs(type, name, given, {}) } };
-    },
-  },
+  }),
   "digitalocean-swarm",
   "test",
   true,

@@ -8,7 +8,7 @@ import { pathToFileURL } from "node:url";
 
 import * as pulumi from "@pulumi/pulumi";
 
-import { ANSWERS, idOf, outputs } from "../unit/mock-cloud";
+import { accountMocks } from "../unit/mock-cloud";
 import { unwrap } from "../unit/unwrap";
 
 /** A resource as the program registered it, with its secrets unwrapped. */
@@ -29,17 +29,13 @@ async function main(program: string): Promise<Graph> {
   // Without an engine, Pulumi logs to stdout, which is for the result.
   console.log = console.error;
   const resources: Asked[] = [];
+  const mocks = accountMocks();
   await pulumi.runtime.setMocks(
     {
-      call: ({ token, inputs }) => {
-        const answer = ANSWERS[token.split(":").at(-1) ?? ""];
-        if (!answer) throw new Error(`no stub for the call of ${token}`);
-        return answer(inputs as Record<string, unknown>);
-      },
-      newResource: ({ type, name, inputs }) => {
-        const given = inputs as Record<string, unknown>;
-        resources.push({ type, name, inputs: unwrap(given, "", []) });
-        return { id: idOf(type, name, {}), state: { ...given, ...outputs(type, name, given, {}) } };
+      ...mocks,
+      newResource: args => {
+        resources.push({ type: args.type, name: args.name, inputs: unwrap(args.inputs, "", []) });
+        return mocks.newResource(args);
       },
     },
     "consumer",

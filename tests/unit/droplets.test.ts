@@ -167,7 +167,11 @@ describe("warnings", () => {
     expect(world.warnings).toEqual([]);
     expect(world.get("demo-manager-0").inputs.image).toBe("195932981");
     expect(world.get("demo-web-0").inputs.image).toBe("195932982");
-    expect(world.get("demo-web-0").inputs.sshKeys).toEqual(["fingerprint-demo-ssh", "512190", "12:34"]);
+    expect(world.get("demo-web-0").inputs.sshKeys).toEqual([
+      "00:65:da:53:c9:7e:fe:77:a8:61:59:3e:ab:d5:2f:95",
+      "512190",
+      "12:34",
+    ]);
   });
 });
 

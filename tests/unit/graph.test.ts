@@ -69,7 +69,7 @@ test("the user's own keys take the place of generated ones", async () => {
   expect(world.get("demo-ssh").inputs.publicKey).toBe(publicKey.trim());
   expect(world.get("demo-ssh").secrets).toEqual([]);
   expect(world.get("demo-web-1").inputs).toMatchObject({
-    sshKeys: ["fingerprint-demo-ssh", "12:34"],
+    sshKeys: ["00:65:da:53:c9:7e:fe:77:a8:61:59:3e:ab:d5:2f:95", "12:34"],
     tags: ["demo-tag", "prod"],
   });
   expect(world.get("demo-bootstrap").inputs.connection).toMatchObject({ privateKey });

@@ -1,4 +1,8 @@
-import { unwrap } from "./unwrap";
+import type * as pulumi from "@pulumi/pulumi";
+
+import { swarmMocks } from "../../components/testing";
+
+type Values = Record<string, unknown>;
 
 export interface MockOptions {
   readonly preview?: boolean;
@@ -58,7 +62,7 @@ export const RUNNING = {
 };
 
 /** The default results of provider functions. */
-export const ANSWERS: NonNullable<MockOptions["answers"]> = {
+const ANSWERS: NonNullable<MockOptions["answers"]> = {
   getVpc: ({ id = "the-default" }) => ({ id, region: "fra1", ipRange: "10.114.0.0/20" }),
   getReservedIp: () => ({ region: "fra1" }),
   // The cluster is new.
@@ -79,52 +83,52 @@ export const ANSWERS: NonNullable<MockOptions["answers"]> = {
   readStackResourceOutputs: () => ({ outputs: {} }),
 };
 
-/** Returns the node ID of the host with this address. */
-export const nodeIdOf = (address: string) => address.replaceAll(".", "x").padStart(25, "0");
-
 /** Returns a droplet's number, which its id and addresses are made from. */
 export function serial(name: string, generation = 0): number {
   const [, pool = "", index = "0"] = /^.*?-([a-z]+)-(\d+)/.exec(name) ?? [];
   return (pool === "manager" ? 10 : 60) + Number(index) + 100 * generation;
 }
 
-export function idOf(type: string, name: string, { generations }: MockOptions): string {
+/** Returns the package's own mocks, with an account that the components can check, and with values that a test can predict or change. */
+export function accountMocks(options: MockOptions = {}): pulumi.runtime.Mocks & { simulatesAccount: true } {
+  const mocks = swarmMocks({
+    newResource: ({ type, name, inputs }) =>
+      options.preview
+        ? undefined
+        : { id: idOf(type, name, options), state: fixedOutputs(type, name, inputs as Values, options) },
+    call: ({ token, inputs }) => {
+      const answer = { ...ANSWERS, ...options.answers }[token.split(":").at(-1) ?? ""];
+      if (!answer) throw new Error(`no stub for the call of ${token}`);
+      return answer(inputs as Values);
+    },
+  });
+  return {
+    ...mocks,
+    simulatesAccount: true,
+    async newResource(args) {
+      const { id, state } = await mocks.newResource(args);
+      if (args.type !== COMMAND || !id) return { id, state };
+      const { before = "", after = "" } = options.shell ?? {};
+      return {
+        id,
+        state: { ...state, stdout: before + fixedStdout(args.name, String(state.stdout), options) + after },
+      };
+    },
+  };
+}
+
+function idOf(type: string, name: string, { generations }: MockOptions): string {
   return type === DROPLET ? String(7000 + serial(name, generations?.[name])) : `${name}-id`;
 }
 
-/** Returns the outputs that a resource has in addition to its inputs. */
-export function outputs(
-  type: string,
-  name: string,
-  given: Record<string, unknown>,
-  options: MockOptions,
-): Record<string, unknown> {
+function fixedOutputs(type: string, name: string, given: Values, options: MockOptions): Values {
   switch (type) {
-    case "tls:index/privateKey:PrivateKey":
-      return {
-        publicKeyOpenssh: `ssh-ed25519 PUBLIC-${name}\n`,
-        privateKeyOpenssh: `PRIVATE-${name}\n`,
-        privateKeyPem: `KEY-${name}`,
-      };
-    case "tls:index/certRequest:CertRequest":
-      return { certRequestPem: `REQUEST-${name}` };
-    case "tls:index/selfSignedCert:SelfSignedCert":
-    case "tls:index/locallySignedCert:LocallySignedCert":
-      return { certPem: `CERTIFICATE-${name}` };
-    case "digitalocean:index/sshKey:SshKey":
-      return { fingerprint: `fingerprint-${name}`, name };
-    case "digitalocean:index/volume:Volume":
-      return { name, volumeUrn: `do:volume:${name}` };
-    case "digitalocean:index/tag:Tag":
-      return { name: `${name}-tag` };
     case "digitalocean:index/vpc:Vpc":
-      return { ipRange: "10.116.0.0/20", default: false, ...given, ...options.vpc };
+      return { ...options.vpc };
     case "digitalocean:index/reservedIp:ReservedIp":
-      return { ipAddress: "198.51.100.1" };
+      return { ipAddress: `198.51.100.${/-\d+$/.test(name) ? serial(name) : 1}` };
     case "digitalocean:index/loadBalancer:LoadBalancer":
       return { ip: "198.51.100.9" };
-    case "digitalocean:index/certificate:Certificate":
-      return { name };
     case "digitalocean:index/containerRegistry:ContainerRegistry":
       return { endpoint: `registry.digitalocean.com/${String(given.name)}` };
     case "digitalocean:index/containerRegistryDockerCredentials:ContainerRegistryDockerCredentials":
@@ -138,7 +142,6 @@ export function outputs(
       const last = serial(name, generation);
       return {
         name: `${name}-${String(generation).padStart(7, "0")}`,
-        dropletUrn: `do:droplet:${idOf(type, name, options)}`,
         ipv4Address: `203.0.113.${last}`,
         ipv4AddressPrivate: `10.110.0.${last}`,
         ipv6Address: given.ipv6 === true ? `2001:db8::${last}` : "",
@@ -146,49 +149,31 @@ export function outputs(
         ...options.droplets?.[name],
       };
     }
-    case COMMAND: {
-      const { before, after } = options.shell ?? { before: "", after: "" };
-      return { stdout: before + stdout(name, given, options) + after };
-    }
     default:
       return {};
   }
 }
 
-function stdout(
+function fixedStdout(
   name: string,
-  inputs: Record<string, unknown>,
-  { bootstrapped, bornAt, bornOn, members = '[{"id":"stranger"}]' }: MockOptions,
+  stdout: string,
+  { bootstrapped, bornAt, bornOn, members }: MockOptions,
 ): string {
-  if (/-bootstrap(-g\d+)?$/.test(name)) {
-    const {
-      workerRotation = 0,
-      managerRotation = 0,
-      caRotation = 0,
-      isOfEarlierRelease,
-    } = bootstrapped ?? {};
-    const { advertise, report } = JSON.parse(plain(inputs.stdin)) as { advertise: string; report: string };
-    const address = bornAt ?? advertise;
-    const hostname = bornOn ?? (JSON.parse(report) as { host: string }).host;
-    return JSON.stringify({
-      clusterId: CLUSTER_ID,
-      hostname,
-      address,
-      workerRotation,
-      managerRotation,
-      caRotation,
-      ...(isOfEarlierRelease ? {} : { tokens: FIRST_TOKENS }),
-    });
-  }
-  if (name.endsWith("-rotation")) return JSON.stringify(SECOND_TOKENS);
-  if (name.endsWith("-members")) return members;
-  if (name.endsWith("-stack-deploy")) return JSON.stringify([{ name, image: "web", replicas: 1, ports: [] }]);
+  if (name.endsWith("-rotation")) return stdout && JSON.stringify(SECOND_TOKENS);
+  if (name.endsWith("-members")) return members ?? stdout;
   if (name.endsWith("-unlock-key")) return "SWMKEY-1-demo";
-  if (name.endsWith("-join"))
-    return nodeIdOf(
-      (JSON.parse(plain(inputs.stdin)) as { advertise: string }).advertise.replace(/:\d+$/, ""),
-    );
-  return "";
-}
+  if (!/-bootstrap(-g\d+)?$/.test(name)) return stdout;
 
-const plain = (value: unknown) => String(unwrap(value, "", []));
+  const report = JSON.parse(stdout) as Values;
+  const { isOfEarlierRelease, ...rotations } = bootstrapped ?? {};
+  return JSON.stringify({
+    clusterId: CLUSTER_ID,
+    hostname: bornOn ?? report.hostname,
+    address: bornAt ?? report.address,
+    workerRotation: 0,
+    managerRotation: 0,
+    caRotation: 0,
+    ...rotations,
+    tokens: isOfEarlierRelease ? undefined : FIRST_TOKENS,
+  });
+}

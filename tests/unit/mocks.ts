@@ -5,17 +5,17 @@ import * as pulumi from "@pulumi/pulumi";
 
 import * as git from "../../components/common/git";
 import * as silence from "../../components/ssh/silence";
-import { ANSWERS, COMMAND, idOf, type MockOptions, outputs } from "./mock-cloud";
+import { accountMocks, COMMAND, type MockOptions } from "./mock-cloud";
 import { Stillness } from "./stillness";
 import { unwrap } from "./unwrap";
 
+export { nodeIdOf } from "../../components/testing/scripts";
 export {
   CLUSTER_ID,
   COMMAND,
   DROPLET,
   FIRST_TOKENS,
   type MockOptions,
-  nodeIdOf,
   RUNNING,
   SECOND_TOKENS,
 } from "./mock-cloud";
@@ -32,6 +32,8 @@ export interface Recorded {
   readonly secrets: readonly string[];
   /** Types and names of the resources that it depends on, through inputs or `dependsOn`. */
   readonly dependencies: readonly string[];
+  /** The dependencies of each input. */
+  readonly inputDependencies: Readonly<Record<string, readonly string[]>>;
   readonly ignoreChanges: readonly string[];
   readonly additionalSecretOutputs: readonly string[];
   readonly replaceOnChanges: readonly string[];
@@ -72,6 +74,7 @@ interface Request {
   getParent(): string;
   getObject(): { toJavaScript(): Record<string, unknown> };
   getDependenciesList(): string[];
+  getPropertydependenciesMap(): { entries(): Iterable<[string, { getUrnsList(): string[] }]> };
   getIgnorechangesList(): string[];
   getAdditionalsecretoutputsList(): string[];
   getReplaceonchangesList(): string[];
@@ -102,8 +105,14 @@ let ownOrigin: git.Origin | undefined;
 const originOnce = (folder: string) =>
   path.relative(ROOT, folder).startsWith("..") ? originOf(folder) : (ownOrigin ??= originOf(ROOT));
 
+/** Decides a resource's ID and outputs in place of Pulumi's engine. `create` returns those of a new resource. */
+export type Engine = (
+  resource: Recorded,
+  create: () => Promise<pulumi.runtime.MockResourceResult>,
+) => Promise<pulumi.runtime.MockResourceResult>;
+
 /** Starts a new recording of the resources that are made from now on. */
-export async function startRecording(options: MockOptions = {}): Promise<Recording> {
+export async function startRecording(options: MockOptions = {}, engine?: Engine): Promise<Recording> {
   // Pulumi takes a stack trace for every promise and resource, and Jest maps each to its source. That takes two thirds of the time.
   Error.stackTraceLimit = 0;
   Object.assign(pulumi.Resource, { callsites: () => [] });
@@ -112,23 +121,19 @@ export async function startRecording(options: MockOptions = {}): Promise<Recordi
   const resources: Recorded[] = [];
   const calls: Recording["calls"] = [];
   const stillness = new Stillness(options.slow ?? []);
+  const mocks = accountMocks(options);
   await pulumi.runtime.setMocks(
     {
+      ...mocks,
       newResource: async args => {
-        const { type, name } = args;
-        const inputs = args.inputs as Record<string, unknown>;
-        if (options.slow?.includes(name)) await stillness.reached(name);
-        if (options.preview) return { id: undefined, state: inputs };
-        return {
-          id: idOf(type, name, options),
-          state: { ...inputs, ...outputs(type, name, inputs, options) },
-        };
+        const resource = resources.findLast(({ type, name }) => type === args.type && name === args.name);
+        if (options.slow?.includes(args.name)) await stillness.reached(args.name);
+        const create = async () => mocks.newResource(args);
+        return engine && resource && args.custom ? engine(resource, create) : create();
       },
-      call: ({ token, inputs, provider = "" }) => {
-        calls.push({ name: short(token), provider: label(provider) });
-        const answer = { ...ANSWERS, ...options.answers }[short(token)];
-        if (!answer) throw new Error(`no stub for the call of ${token}`);
-        return answer(inputs as Record<string, unknown>);
+      call: args => {
+        calls.push({ name: short(args.token), provider: label(args.provider ?? "") });
+        return mocks.call(args);
       },
     },
     "digitalocean-swarm",
@@ -188,6 +193,12 @@ function record(
       inputs: unwrap(request.getObject().toJavaScript(), "", secrets) as Record<string, unknown>,
       secrets,
       dependencies: [...new Set(request.getDependenciesList().map(label))].sort(),
+      inputDependencies: Object.fromEntries(
+        [...request.getPropertydependenciesMap().entries()].map(([key, urns]) => [
+          key,
+          urns.getUrnsList().map(label).sort(),
+        ]),
+      ),
       ignoreChanges: request.getIgnorechangesList(),
       additionalSecretOutputs: request.getAdditionalsecretoutputsList(),
       replaceOnChanges: request.getReplaceonchangesList(),

@@ -1,0 +1,113 @@
+/** Simulates the providers of DigitalOcean, TLS and Commands, for an account that has only a default VPC. */
+import type * as pulumi from "@pulumi/pulumi";
+
+import { referencedCluster } from "./referenced-cluster";
+import { digitsOf, type Values } from "./values";
+
+const DROPLET = "digitalocean:index/droplet:Droplet";
+const DEFAULT_VPC = { id: "default-vpc-id", ipRange: "10.114.0.0/20" };
+
+interface MockResource {
+  readonly type: string;
+  readonly name: string;
+  readonly inputs: Values;
+  /** The ID of an existing resource that the program reads. Empty or missing for a new resource. */
+  readonly id?: string;
+}
+
+export class MockCloud {
+  private droplets = 0;
+  private otherAddresses = 0;
+  private readonly vpcRanges = new Map<unknown, string>();
+
+  /** Returns the ID of a resource, and the outputs that its provider adds to its inputs. */
+  public create(resource: MockResource, givenId?: string): { id: string; outputs: Values } {
+    const newId = resource.type === DROPLET ? String(400_000_000 + ++this.droplets) : `${resource.name}-id`;
+    // The components pass a droplet's ID on as a number.
+    const isUsable = resource.type !== DROPLET || /^\d+$/.test(givenId ?? "");
+    const id = [isUsable ? givenId : undefined, resource.id].find(Boolean) ?? newId;
+    return { id, outputs: this.outputsOf(resource, id) };
+  }
+
+  /** Returns the result of a provider function. A function that this package does not use returns its inputs. */
+  public call({ token, inputs }: pulumi.runtime.MockCallArgs): Values {
+    const { id = DEFAULT_VPC.id } = inputs as Values;
+    const results: Record<string, Values> = {
+      "digitalocean:index/getDomains:getDomains": { domains: [] },
+      "digitalocean:index/getDroplets:getDroplets": { droplets: [] },
+      "digitalocean:index/getRecords:getRecords": { records: [] },
+      "digitalocean:index/getVpc:getVpc": { id, ipRange: this.rangeOf(id) },
+    };
+    return { ...(inputs as Values), ...results[token] };
+  }
+
+  private outputsOf({ type, name, inputs, id: existingId }: MockResource, id: string): Values {
+    switch (type) {
+      case "pulumi:pulumi:StackReference":
+        return referencedCluster(name);
+      case "command:remote:Command":
+        return { stdout: "", stderr: "" };
+      case "tls:index/privateKey:PrivateKey":
+        return {
+          publicKeyOpenssh: `ssh-ed25519 PUBLIC-${name}\n`,
+          privateKeyOpenssh: `PRIVATE-${name}\n`,
+          privateKeyPem: `KEY-${name}`,
+        };
+      case "tls:index/certRequest:CertRequest":
+        return { certRequestPem: `REQUEST-${name}` };
+      case "tls:index/selfSignedCert:SelfSignedCert":
+      case "tls:index/locallySignedCert:LocallySignedCert":
+        return { certPem: `CERTIFICATE-${name}` };
+      case "digitalocean:index/sshKey:SshKey":
+        return { name, fingerprint: digitsOf(name, 32).replace(/..(?!$)/g, "$&:") };
+      case "digitalocean:index/volume:Volume":
+        return { name, volumeUrn: `do:volume:${name}` };
+      case "digitalocean:index/volumeSnapshot:VolumeSnapshot":
+        return { minDiskSize: 10 };
+      case "digitalocean:index/tag:Tag":
+        return { name: `${name}-tag` };
+      case "digitalocean:index/certificate:Certificate":
+        return { name };
+      case "digitalocean:index/vpc:Vpc":
+        this.vpcRanges.set(id, typeof inputs.ipRange === "string" ? inputs.ipRange : "10.116.0.0/20");
+        return { ipRange: this.rangeOf(id), default: false };
+      case "digitalocean:index/reservedIp:ReservedIp":
+        // The ID of a reserved IP is its address.
+        return { ipAddress: [existingId].find(Boolean) ?? this.nextAddress() };
+      case "digitalocean:index/loadBalancer:LoadBalancer":
+        return { ip: this.nextAddress() };
+      case DROPLET:
+        return this.droplet(name, id, inputs);
+      default:
+        return {};
+    }
+  }
+
+  private droplet(name: string, id: string, inputs: Values): Values {
+    const { vpcUuid = DEFAULT_VPC.id, ipv6, publicNetworking } = inputs;
+    const hostNumber = 9 + this.droplets;
+    return {
+      name: `${name}-${digitsOf(name, 7)}`,
+      dropletUrn: `do:droplet:${id}`,
+      ipv4Address: publicNetworking === false ? "" : addressIn("203.0.113.0/24", hostNumber),
+      ipv4AddressPrivate: addressIn(this.rangeOf(vpcUuid), hostNumber),
+      ipv6Address: ipv6 === true ? `2001:db8::${hostNumber}` : "",
+      vpcUuid,
+    };
+  }
+
+  private nextAddress(): string {
+    return addressIn("198.51.100.0/24", ++this.otherAddresses);
+  }
+
+  private rangeOf(vpcId: unknown): string {
+    return this.vpcRanges.get(vpcId) ?? DEFAULT_VPC.ipRange;
+  }
+}
+
+/** Returns the address that is `offset` addresses after the start of a CIDR range. */
+function addressIn(range: string, offset: number): string {
+  const bytes = Buffer.from(range.split(".").map(part => parseInt(part)));
+  bytes.writeUInt32BE(bytes.readUInt32BE() + offset);
+  return bytes.join(".");
+}

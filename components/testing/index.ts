@@ -1,0 +1,2 @@
+/** The module `digitalocean-swarm/testing`, for unit tests of programs that use this package. */
+export { type OtherMocks, swarmMocks } from "./mocks";

@@ -1,0 +1,61 @@
+/** Combines a unit test's own mocks with the outputs that this package's resources need. */
+import * as pulumi from "@pulumi/pulumi";
+
+import { isUnitTest, mockMonitor } from "../common/run";
+import { MockCloud } from "./cloud";
+import { scriptOutput } from "./scripts";
+import { revealed, type Values } from "./values";
+
+/** Your own mocks. They have the form of Pulumi's mocks, but a function may be missing, or return nothing. */
+export interface OtherMocks {
+  /** Is called for every resource, including the resources of this package. */
+  newResource?(
+    args: pulumi.runtime.MockResourceArgs,
+  ): OptionalResult<Partial<pulumi.runtime.MockResourceResult>>;
+  /** Is called for every provider function. */
+  call?(args: pulumi.runtime.MockCallArgs): OptionalResult<object>;
+}
+
+// eslint-disable-next-line @typescript-eslint/no-invalid-void-type -- A mock that only records has no `return`.
+type OptionalResult<Result> = Result | void | Promise<Result | void>;
+
+const completeMocks = new WeakSet<pulumi.runtime.Mocks>();
+
+/**
+ * Returns mocks for `pulumi.runtime.setMocks` that simulate the first deployment of `SwarmCluster`, `SwarmIngress` and
+ * `SwarmStack`. The IDs and outputs that your own mocks return take precedence.
+ *
+ * @example
+ * await pulumi.runtime.setMocks(swarmMocks({ newResource: resource => void resources.push(resource) }));
+ */
+export function swarmMocks(other: OtherMocks = {}): pulumi.runtime.Mocks {
+  const cloud = new MockCloud();
+  const mocks: pulumi.runtime.Mocks = {
+    async newResource(args) {
+      const given = (await other.newResource?.(args)) ?? {};
+      const inputs = args.inputs as Values;
+      const isPending = pulumi.runtime.isDryRun() && !given.id && !args.id;
+      if (isPending) return { id: undefined, state: { ...inputs, ...given.state } };
+
+      const plainInputs = revealed(inputs) as Values;
+      const { id, outputs } = cloud.create({ ...args, inputs: plainInputs }, given.id);
+      const state: Values = { ...outputs, ...inputs, ...given.state };
+
+      // Mocks that give every Command the same `stdout` must not hide the result of a script.
+      const result = args.type === "command:remote:Command" ? scriptOutput(plainInputs) : undefined;
+      if (result) state.stdout = [result, revealed(state.stdout)].filter(Boolean).join("\n");
+      return { id, state };
+    },
+    async call(args) {
+      return { ...cloud.call(args), ...((await other.call?.(args)) ?? {}) };
+    },
+  };
+  completeMocks.add(mocks);
+  return mocks;
+}
+
+/** Applies {@link swarmMocks} in a unit test that has set plain mocks, which would leave a cluster without addresses and keys. */
+export function completePlainMocks(): void {
+  const monitor = mockMonitor();
+  if (monitor && isUnitTest() && !completeMocks.has(monitor.mocks)) monitor.mocks = swarmMocks(monitor.mocks);
+}
