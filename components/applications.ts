@@ -2,8 +2,10 @@
 import * as pulumi from "@pulumi/pulumi";
 
 import { describesChanges, log } from "./common/log";
+import { orLastValue } from "./common/skipped";
 import type { ClusterConfig } from "./config";
 import { SwarmIngress } from "./ingress/swarm-ingress";
+import { lastOutput } from "./last-state/outputs";
 import { hasUrl, urlAt } from "./network/ports";
 import { savedValues } from "./saved-config";
 import type * as SharedEnvFiles from "./shared-env-files";
@@ -30,16 +32,20 @@ export function applicationsOn(
       ([key, value]) => [key, asSaved(value, name, "variables", key)] as const,
     );
     const own = { compose: asSaved(compose, name, "compose"), variables: Object.fromEntries(values) };
-    return [
-      name,
-      new SwarmStack(name, { ...args, ...own, cluster: (ingress ?? cluster).access }).services,
-    ] as const;
+    const { services } = new SwarmStack(name, { ...args, ...own, cluster: (ingress ?? cluster).access });
+    // A new stack that Pulumi skips has no services, and must not hide the URLs of the other stacks.
+    const lastServices = lastOutput("SwarmStack", name, "services").then(last => last ?? []);
+    return [name, orLastValue(services, lastServices)] as const;
   });
   const all = pulumi.all(made.map(([, services]) => services)).apply(lists => lists.flat());
   const urls = ingress
     ? all.apply(services => services.flatMap(service => service.urls))
     : urlsOfPorts(cluster, all);
-  return { services: Object.fromEntries(made), ...(ingress && { ingressAddress: ingress.address }), urls };
+  return {
+    services: Object.fromEntries(made),
+    ...(ingress && { ingressAddress: ingress.address }),
+    urls,
+  };
 }
 
 function warnOfSharedEnvFiles(): void {

@@ -6,6 +6,7 @@ import { otherClusters } from "./ssh/access";
 import type { SshProxyOutput } from "./ssh/args";
 import type { DockerApiOutput } from "./swarm/docker-api/docker-api";
 import type { SwarmCluster } from "./swarm-cluster";
+import { completePlainMocks } from "./testing/mocks";
 
 /**
  * The outputs of a cluster in another Pulumi stack, under the same names as in `SwarmCluster`. Each output is looked up
@@ -45,6 +46,7 @@ const EVERY: Readonly<Record<Exclude<keyof ClusterOutputs, "access">, Presence>>
  * @throws UserError that names the stack and the output, if you use an output that the stack does not have.
  */
 export function clusterFromStack(reference: pulumi.StackReference): ClusterOutputs {
+  completePlainMocks();
   const outputs = {};
   for (const [name, presence] of Object.entries(EVERY))
     Object.defineProperty(outputs, name, {

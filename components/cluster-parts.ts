@@ -2,6 +2,7 @@
 import * as pulumi from "@pulumi/pulumi";
 
 import type { ClusterGates } from "./cluster-gates";
+import { ifCreated } from "./common/skipped";
 import { warnOfAddress, warnOfFirewall } from "./guards/console-changes";
 import { requireRunning } from "./guards/lost-managers";
 import { refuseUncheckedDataLoss, releaseVolumes } from "./guards/lost-volumes";
@@ -95,8 +96,9 @@ export function createSwarm(context: ClusterContext, network: Network, key: Logi
     {
       nodes: [first, ...[managers, ...workers].flatMap(({ nodes }) => nodes).slice(1)],
       ssh: { ...settings.ssh, privateKey: key.privateKey },
-      controlAddress:
-        network.reservedIp?.ipAddress ?? firstManager.host.apply(({ publicAddress }) => publicAddress),
+      controlAddress: network.reservedIp
+        ? ifCreated(network.reservedIp, network.reservedIp.ipAddress)
+        : firstManager.host.apply(({ publicAddress }) => publicAddress),
       reservedIp: network.reservedIp,
       deletedWith: network.tag,
       dockerApi: settings.dockerApi,

@@ -4,6 +4,7 @@ import type { SwarmClusterArgs } from "./args";
 import { readArguments } from "./common/arguments";
 import { STORE_PORT } from "./common/image-store";
 import { checkTrigger, integer, map, Reader, type Report } from "./common/reader";
+import { isUnitTest } from "./common/run";
 import type { Wanted } from "./guards/wanted";
 import { REPORT_PORT } from "./network/ports";
 import { resolveNetwork } from "./network/resolve";
@@ -114,7 +115,7 @@ export function resolve(name: string, given: SwarmClusterArgs): ClusterSettings 
   const volumeBackups =
     args.volumeBackups && resolveVolumeBackups(reader, name, args.volumeBackups, args.backup);
   checkPrivatePools(reader, args);
-  reader.errors.push(...machineErrors());
+  if (!isUnitTest()) reader.errors.push(...machineErrors());
   reader.raise();
   return {
     subject,

@@ -3,11 +3,14 @@ import * as pulumi from "@pulumi/pulumi";
 import type { SwarmClusterArgs } from "./args";
 import { ClusterGates } from "./cluster-gates";
 import { assignWorkerAddresses, createNetwork, createPools, createSwarm, type Pools } from "./cluster-parts";
+import { ClusterResources } from "./cluster-resources";
 import { warnOfUnknownKeys } from "./common/arguments";
 import { log } from "./common/log";
 import { known } from "./common/run";
+import { orLastValue } from "./common/skipped";
 import { DeletionProtection } from "./guards/deletion-protection";
 import { STATE_FORMAT } from "./last-state/format";
+import { lastOutput } from "./last-state/outputs";
 import { isWorld } from "./network/cidr";
 import { openPorts } from "./network/firewall";
 import { cutsConnections } from "./network/mesh";
@@ -24,6 +27,7 @@ import { loginKey } from "./ssh/login-key";
 import { proxyOutput } from "./ssh/resolve";
 import type { DockerApiOutput } from "./swarm/docker-api/docker-api";
 import type { Swarm } from "./swarm/swarm";
+import { completePlainMocks } from "./testing/mocks";
 
 /** A Docker Swarm on DigitalOcean. This repository's own Pulumi program exports this component's outputs as stack outputs. */
 export class SwarmCluster extends pulumi.ComponentResource {
@@ -91,8 +95,10 @@ export class SwarmCluster extends pulumi.ComponentResource {
    */
   public constructor(name: string, args: SwarmClusterArgs, opts?: pulumi.ComponentResourceOptions) {
     const settings = resolve(name, args);
+    completePlainMocks();
     const gates = new ClusterGates();
-    super("digitalocean-swarm:index:SwarmCluster", name, {}, gates.afterPreflight(opts));
+    const resources = new ClusterResources();
+    super("digitalocean-swarm:index:SwarmCluster", name, {}, resources.collect(gates.afterPreflight(opts)));
     gates.startPreflight(name, settings, this);
     // Log the warnings only after the cluster is registered. If a preflight check refuses the cluster, it never gets a
     // URN, and a warning that waits for that URN would block all later log messages.
@@ -107,12 +113,17 @@ export class SwarmCluster extends pulumi.ComponentResource {
 
     const { user, port, proxy } = settings.ssh;
     const vpc = network.vpc ?? vpcOf(pools.managers.vpcId, gates.found);
+    const orLast = <T>(key: keyof SwarmCluster, output: pulumi.Output<T>): pulumi.Output<T> =>
+      orLastValue(output, lastOutput("SwarmCluster", name, key));
+    const controlEndpoint = pulumi
+      .all([swarm.controlAddress, swarm.firstManager])
+      .apply(([address]) => address);
     this.clusterId = swarm.clusterId;
     this.managers = swarm.managers;
     this.workers = swarm.workers;
-    this.controlEndpoint = swarm.firstManager.apply(() => swarm.controlAddress);
-    this.workerToken = swarm.workerToken;
-    this.managerToken = swarm.managerToken;
+    this.controlEndpoint = orLast("controlEndpoint", controlEndpoint);
+    this.workerToken = orLast("workerToken", swarm.workerToken);
+    this.managerToken = orLast("managerToken", swarm.managerToken);
     if (swarm.unlockKey) this.unlockKey = swarm.unlockKey;
     this.sshUser = pulumi.output(user);
     this.sshPort = pulumi.output(port);
@@ -123,27 +134,27 @@ export class SwarmCluster extends pulumi.ComponentResource {
     this.dockerHost = pulumi.interpolate`ssh://${user}@${this.controlEndpoint}${port === 22 ? "" : `:${port}`}`;
     if (swarm.dockerApi) this.dockerApi = swarm.dockerApi;
     this.tag = network.tag.name;
-    this.firewallId = network.firewall.id;
+    this.firewallId = orLast("firewallId", network.firewall.id);
     this.openPorts = openPorts(settings.network.firewall);
-    this.vpcId = vpc.id;
-    this.vpcRange = vpc.range;
+    this.vpcId = orLast("vpcId", vpc.id);
+    this.vpcRange = orLast("vpcRange", vpc.range);
 
-    this.recordForStacks(name, settings, pools, swarm);
+    this.recordForStacks(name, settings, pools, swarm, resources);
     this.registerOutputs({ ...outputsOf(this), stateFormat: STATE_FORMAT });
   }
 
   /** Builds `access`. It is secret as a whole, because Pulumi YAML loses a secret that is nested in a plain output. */
   private accessTo(swarm: Swarm): pulumi.Output<AccessOutput> {
-    // A stack is deployed only once its backups, alerts and image store are known to work. A preview may not know those Commands.
+    // A stack is deployed only once its backups, alerts and image store are known to work.
     const { volumeBackups, alertUrl, settings } = swarm.context.args;
-    const waits = (volumeBackups ?? alertUrl ?? settings.ports.store) && !pulumi.runtime.isDryRun();
+    const waits = volumeBackups ?? alertUrl ?? settings.ports.store;
     const backups = waits ? [known(swarm.scheduled.apply(all => pulumi.all(all.map(({ urn }) => urn))))] : [];
     return pulumi.secret({
-      // Wait for the Commands' URNs rather than their results. URNs and the reserved IP are known in a preview, so
+      // Wait for the URN of the Command that follows all pools, rather than its result. URNs and the reserved IP are known in a preview, so
       // `host` stays known when nodes are added or removed, and the preview shows no change to a `SwarmStack`.
       host: pulumi
-        .all([[...swarm.settled, swarm.recorded].map(({ urn }) => urn), backups])
-        .apply(() => pulumi.output(swarm.context.controlAddress)),
+        .all([swarm.context.controlAddress, swarm.recorded.urn, backups])
+        .apply(([address]) => address),
       port: this.sshPort,
       user: this.sshUser,
       privateKey: this.sshPrivateKey,
@@ -158,11 +169,14 @@ export class SwarmCluster extends pulumi.ComponentResource {
     settings: ClusterSettings,
     { managers, firstManager }: Pools,
     swarm: Swarm,
+    resources: ClusterResources,
   ): void {
     const { deletionProtection = false } = settings.args;
+    const constructed = [this.access, swarm.scheduled];
     recordCluster(this.access, this.sshHostKey, {
       resource: this,
-      protection: new DeletionProtection(name, this, deletionProtection, [this.access, swarm.scheduled]),
+      dependencies: () => resources.dependencies(constructed),
+      protection: new DeletionProtection(name, this, deletionProtection, constructed),
       privateKey: this.sshPrivateKey,
       ports: settings.swarm.ports,
       openPorts: this.openPorts,

@@ -6,6 +6,7 @@ import type { Findings } from "../account/findings";
 import { UserError } from "../common/errors";
 import { log } from "../common/log";
 import { known } from "../common/run";
+import { wasSkipped } from "../common/skipped";
 import type { LastCluster } from "../last-state/cluster";
 import { deletedVolume, type MissingVolume } from "../nodes/missing-volumes";
 import { ofNode, type WantedNode } from "../nodes/node";
@@ -64,6 +65,7 @@ export async function warnOfFirewall(
   firewall: digitalocean.Firewall,
   last: Promise<LastCluster>,
 ): Promise<void> {
+  if (await wasSkipped(firewall)) return;
   const [{ firewallId }, id] = await Promise.all([last, known(firewall.id)]);
   if (firewallId !== undefined && id !== firewallId)
     void log.warn(
@@ -77,6 +79,7 @@ export async function warnOfAddress(
   assignment: digitalocean.ReservedIpAssignment,
   last: Promise<LastCluster>,
 ): Promise<void> {
+  if (await wasSkipped(assignment)) return;
   const [{ addresses }, ip, dropletId, id] = await Promise.all([
     last,
     known(assignment.ipAddress),

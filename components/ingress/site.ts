@@ -46,11 +46,12 @@ export function siteOf(access: SwarmIngressArgs["cluster"], isBalanced: boolean,
   });
   // Make the four Outputs below wait for the check that an active manager can run the proxy. Every resource of the ingress
   // depends on one of them, so no resource is created if the check fails.
+  const afterCheck = <T>(value: pulumi.Output<T>) => pulumi.all([value, checked]).apply(([known]) => known);
   return {
     ...site,
-    tag: checked.apply(() => site.tag),
-    firstManager: checked.apply(() => site.firstManager),
-    firstManagerId: checked.apply(() => site.firstManagerId),
-    vpcRange: checked.apply(() => site.vpcRange),
+    tag: afterCheck(site.tag),
+    firstManager: afterCheck(site.firstManager),
+    firstManagerId: afterCheck(site.firstManagerId),
+    vpcRange: afterCheck(site.vpcRange),
   };
 }

@@ -5,7 +5,9 @@ import { readArguments, warnOfUnknownKeys } from "../common/arguments";
 import { log } from "../common/log";
 import { Reader } from "../common/reader";
 import { deferred, known } from "../common/run";
+import { ifCreated, orLastValue, wasSkipped } from "../common/skipped";
 import { balancerWithoutProxyProtocol } from "../last-state/ingress";
+import { lastOutput } from "../last-state/outputs";
 import { type AccessOutput, recordIngress, withOwnCluster } from "../ssh/access";
 import { proxyStacks, registerIngress } from "../stack/own-ingress";
 import { SwarmStack } from "../stack/swarm-stack";
@@ -69,24 +71,27 @@ export class SwarmIngress extends pulumi.ComponentResource {
       certificateName === undefined
         ? undefined
         : makeBalancer(name, site, { certificateName, timeoutSeconds }, { parent: this, dependsOn });
-    this.address = balancer?.ip ?? site.controlAddress;
+    const balancerAddress = balancer && ifCreated(balancer, balancer.ip);
+    const wantedAddress = balancerAddress ?? site.controlAddress;
+    this.address = orLastValue(wantedAddress, lastOutput("SwarmIngress", name, "address"));
     const firewall = this.firewall(name, site, balancer);
     const isOpen = known(firewall.id);
-    const switched = switchOf(name, site.controlAddress, balancer?.ip).then(change => {
-      if (!change) return [];
+    const switched = switchOf(name, site.controlAddress, balancerAddress).then(async change => {
+      if (!change || (balancer && (await wasSkipped(balancer)))) return [];
       void log.warn(interruptionOf(change, hasDns, read.letsEncrypt?.retrySeconds), this);
       const deployment = { ready: Promise.all([known(args.cluster), isOpen]), ended: proxyDeployed };
       return hasDns ? untilProxySwitches(change, deployment, this) : [];
     });
     const records = zones.flatMap(({ names, zone }) =>
-      makeRecords(owner, names, zone, this.address, switched),
+      makeRecords(owner, names, zone, wantedAddress, switched),
     );
     if (!hasDns) this.logRecords(domains.flatMap(({ names }) => names));
 
     // The proxy gives up its old ports only once the new ones are open.
     const address = pulumi.output(
       formerAddress.then(
-        async (former): Promise<pulumi.Input<string>> => (balancer && former) ?? (await isOpen, this.address),
+        async (former): Promise<pulumi.Input<string>> =>
+          (balancer && former) ?? (await isOpen, wantedAddress),
       ),
     );
     const form: pulumi.Output<Form> = balancer
@@ -98,7 +103,9 @@ export class SwarmIngress extends pulumi.ComponentResource {
     const isReady = Promise.all(
       [proxy.services, firewall.id, ...records.map(({ id }) => id)].map(output => known<unknown>(output)),
     );
-    this.access = pulumi.secret(args.cluster).apply(async access => (await isReady, access as AccessOutput));
+    this.access = pulumi
+      .secret(pulumi.all([args.cluster, isReady]))
+      .apply(([access]) => access as AccessOutput);
     recordIngress(this, this.access, args.cluster);
     withOwnCluster(args.cluster, cluster => {
       cluster?.protection.include(name, this);

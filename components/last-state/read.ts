@@ -10,7 +10,7 @@ import * as pulumi from "@pulumi/pulumi";
 
 import { reasonOf, UserError } from "../common/errors";
 import { log } from "../common/log";
-import { hasEngine, oncePerRun } from "../common/run";
+import { isStartedByCli, oncePerRun } from "../common/run";
 import { revealSecrets } from "./secrets";
 import { byUrn, type Exported, type LastResource, LastState, type OutputsByUrn } from "./state";
 
@@ -27,7 +27,7 @@ export const lastState = oncePerRun(async (): Promise<LastState> => {
     return new LastState(await read(fromEngine));
   } catch (refused) {
     try {
-      if (!hasEngine()) throw refused;
+      if (!isStartedByCli()) throw refused;
       return new LastState(await read(fromExport));
     } catch (error) {
       const reasons = [...new Set([refused, error].map(reasonOf))].join("; ");
@@ -41,10 +41,11 @@ export const lastState = oncePerRun(async (): Promise<LastState> => {
 
 /**
  * Returns the remote Commands that were replaced, and that a failed `pulumi up` has not deleted yet. The engine's function
- * omits them, so they are read from an export. Their secrets stay encrypted.
+ * omits them, so they are read from an export. Their secrets stay encrypted. An inline program cannot export its state, and
+ * gets an empty list.
  */
 export const pendingCommands = oncePerRun(async (): Promise<readonly LastResource<object>[]> => {
-  if (!hasEngine() || (await lastState()).all("Command").length === 0) return [];
+  if (!isStartedByCli() || (await lastState()).all("Command").length === 0) return [];
   try {
     return (await read(stack => exported(stack, false)))
       .filter(resource => resource.delete)
@@ -118,7 +119,12 @@ async function exported(stack: string, withSecrets: boolean): Promise<Exported[]
     "--stack",
     stack,
   ];
-  const { stdout } = await promisify(execFile)("pulumi", args, { maxBuffer: Infinity, timeout: EXPORT_MS });
+  const { stdout } = await promisify(execFile)("pulumi", args, {
+    // With `main` in Pulumi.yaml, the program may run in the folder of another project, which can name another backend.
+    cwd: pulumi.runtime.getRootDirectory() || undefined,
+    maxBuffer: Infinity,
+    timeout: EXPORT_MS,
+  });
   const { deployment } = JSON.parse(stdout, revealSecrets) as {
     deployment?: { resources?: Exported[] };
   };

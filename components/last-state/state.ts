@@ -25,7 +25,7 @@ export class LastState {
 
   /** @param readError - Why the state could not be read. If this is set, `resources` is empty. */
   public constructor(
-    resources: OutputsByUrn,
+    private readonly resources: OutputsByUrn,
     public readonly readError?: string,
   ) {
     for (const [urn, { outputs = {} }] of Object.entries(resources)) {
@@ -50,6 +50,10 @@ export class LastState {
   /** Returns the outputs of this package's resources of one type, keyed by resource name. */
   public byName<Outputs>(type: string): ReadonlyMap<string, Partial<Outputs>> {
     return new Map(this.all<Outputs>(type).map(({ name, outputs }) => [name, outputs]));
+  }
+
+  public has(urn: string): boolean {
+    return urn in this.resources;
   }
 
   /** The outputs of the stack. */

@@ -4,6 +4,7 @@ import * as pulumi from "@pulumi/pulumi";
 import type { Findings } from "../account/findings";
 import { raise } from "../common/errors";
 import { formerly } from "../common/former-urns";
+import { isUnitTest } from "../common/run";
 
 interface ControlArgs {
   readonly subject: string;
@@ -27,7 +28,7 @@ export function controlAddress(
       { parent, ignoreChanges: ["dropletId"], aliases: [formerly("reservedIp", name, parent)] },
     );
   const checked = pulumi.all([reservedIp, region]).apply(async ([ipAddress, wanted]) => {
-    if ((await (await found).account.regionOf(ipAddress)) !== wanted)
+    if (!isUnitTest() && (await (await found).account.regionOf(ipAddress)) !== wanted)
       raise(subject, [
         {
           path: "reservedIp",

@@ -4,6 +4,7 @@ import * as pulumi from "@pulumi/pulumi";
 import type { Findings } from "../account/findings";
 import { raise } from "../common/errors";
 import { isPlain, map } from "../common/reader";
+import { known } from "../common/run";
 import { ControlEndpoint } from "./args";
 import { controlAddress } from "./control-address";
 import { type Firewall, inboundRules, outboundRules, type Peers, type Rule } from "./firewall";
@@ -51,7 +52,8 @@ export class Network extends pulumi.ComponentResource {
     // to it.
     const tagName = found.then(({ last }) => last.tag) as Promise<string>;
     this.tag = new digitalocean.Tag(name, { name: tagName }, { ...child, ignoreChanges: ["name"] });
-    const first = this.tag.name.apply(async tag => (await found).droplets(tag)[0]);
+    // A preview may not know the name of a new tag, but must still know whether the cluster is new.
+    const first = pulumi.output(known(this.tag.name).then(async tag => (await found).droplets(tag)[0]));
     this.isNew = first.apply(async droplet => !droplet && (await found).isComplete);
     if (vpc) this.vpc = vpcFor({ ...args, ...vpc }, this);
     const kept = vpc && vpc.id === undefined ? [] : found.then(all => keepOwnVpc(all, this));

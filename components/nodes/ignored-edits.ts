@@ -2,9 +2,9 @@ import type * as digitalocean from "@pulumi/digitalocean";
 import * as pulumi from "@pulumi/pulumi";
 
 import { log } from "../common/log";
-import type { MissingVolume } from "./missing-volumes";
-import type { WantedNode } from "./node";
+import { ofNode, type WantedNode } from "./node";
 import { DROPLET } from "./table";
+import type { VolumeSite } from "./volumes";
 
 /**
  * The settings that a running droplet keeps even if they are edited, because applying the edit would replace or reboot
@@ -17,11 +17,12 @@ type Settings = Readonly<Record<string, string | boolean | readonly string[] | u
 
 /** Warns about edits that are not applied to a running droplet, because they would replace or reboot the droplet. */
 export function warnOfIgnoredEdits(
-  { name, droplet: wanted, volumes }: WantedNode,
+  node: WantedNode,
   droplet: digitalocean.Droplet,
   disks: readonly digitalocean.Volume[],
-  missing: Promise<readonly MissingVolume[]>,
+  site: VolumeSite,
 ): void {
+  const { name, droplet: wanted, volumes } = node;
   const names = volumes && Object.keys(volumes);
   const attached =
     names &&
@@ -38,13 +39,28 @@ export function warnOfIgnoredEdits(
         ...(attached ? { volumes: attached } : {}),
       },
       { ...of(wanted), publicAddress: wanted.publicNetworking ?? true, ...(names ? { volumes: names } : {}) },
+      droplet.id,
     ])
-    .apply(async ([is, asked]) => {
+    .apply(async ([is, asked, id]) => {
+      const isReplacementPending = (await revisionOf(node, id, site)) !== node.revision;
+      if (isReplacementPending) return;
+
       const edits = ignoredEdits(name, is, asked);
       // Skip the warning if the node's volume was detached or deleted: that case has its own error, with different
       // advice.
-      if (edits && !(await missing).some(({ node }) => node.name === name)) void log.warn(edits, droplet);
+      if (edits && !(await site.missing).some(volume => volume.node.name === name))
+        void log.warn(edits, droplet);
     });
+}
+
+/** Returns the `revision` of a node's droplet. It differs from the node's `revision` if Pulumi has skipped the replacement. */
+export async function revisionOf(
+  node: WantedNode,
+  dropletId: string,
+  { cluster, last }: VolumeSite,
+): Promise<string> {
+  const recorded = ofNode((await last).nodeRecords, cluster, node);
+  return (recorded?.dropletId === dropletId ? recorded.revision : undefined) ?? node.revision;
 }
 
 /**

@@ -3,10 +3,11 @@ import * as pulumi from "@pulumi/pulumi";
 import * as tls from "@pulumi/tls";
 
 import { UserError } from "../common/errors";
+import { ifCreated } from "../common/skipped";
 import { SLOW_DELETES } from "../common/slow-deletes";
 import type { NodeRecord } from "../last-state/cluster";
 import type { SwarmPorts } from "../network/ports";
-import { KEPT, warnOfIgnoredEdits } from "./ignored-edits";
+import { KEPT, revisionOf, warnOfIgnoredEdits } from "./ignored-edits";
 import { withoutVolume } from "./missing-volumes";
 import { ofNode, type SwarmNode, type WantedNode } from "./node";
 import { reserveAddress, type ReservedAddress, withAddress } from "./reserved-ips";
@@ -72,12 +73,12 @@ export class NodePool extends pulumi.ComponentResource {
       { ...child, aliases: formerly("host-key") },
     );
     const dockerVolumes = Object.keys(wanted ?? {}).find(volume => wanted?.[volume]?.docker);
-    this.hostKey = key.publicKeyOpenssh;
+    this.hostKey = ifCreated(key, key.publicKeyOpenssh);
     const dataWith = (disks: readonly Disk[]): pulumi.Output<string> => {
       const mounts = pulumi.all(disks.map(disk => pulumi.interpolate`${disk.name}=${disk.volume.name}`));
       return pulumi.secret(
         pulumi
-          .all([key.privateKeyOpenssh, key.publicKeyOpenssh, pulumi.output(args.software), args.user, mounts])
+          .all([key.privateKeyOpenssh, this.hostKey, pulumi.output(args.software), args.user, mounts])
           .apply(([hostPrivateKey, hostPublicKey, software, user, volumes]) =>
             userData({
               ...software,
@@ -113,7 +114,8 @@ export class NodePool extends pulumi.ComponentResource {
       droplet.dropletUrn,
       ...disks.filter(({ isOwn }) => isOwn).map(({ volume }) => volume.volumeUrn),
     ]);
-    this.vpcId = droplets[0]?.droplet.vpcUuid;
+    const first = droplets[0]?.droplet;
+    this.vpcId = first && ifCreated(first, first.vpcUuid);
     const notes = droplets.map(({ node, droplet, disks }) => [
       `${args.cluster}-${node.name}`,
       wanted && recordOf(node, droplet, disks, args),
@@ -194,7 +196,7 @@ export class NodePool extends pulumi.ComponentResource {
       node,
       droplet,
       disks.map(({ volume }) => volume),
-      args.missing,
+      args,
     );
     return droplet;
   }
@@ -218,17 +220,17 @@ function recordOf(
   node: WantedNode,
   droplet: digitalocean.Droplet,
   disks: readonly Disk[],
-  { missing }: VolumeSite,
+  site: VolumeSite,
 ): pulumi.Output<NodeRecord> {
   const volumes = pulumi.all(disks.map(({ resource, volume: { id, name } }) => ({ resource, id, name })));
   const dropletId = droplet.id.apply(async id => {
-    const lacking = (await missing).filter(volume => volume.dropletId === id);
+    const lacking = (await site.missing).filter(volume => volume.dropletId === id);
     if (lacking.length > 0) throw new UserError(lacking.map(withoutVolume).join("\n"));
     return id;
   });
-  return pulumi.all([dropletId, droplet.volumeIds, volumes]).apply(([id, attached, all]) => ({
+  return pulumi.all([dropletId, droplet.volumeIds, volumes]).apply(async ([id, attached, all]) => ({
     dropletId: id,
-    revision: node.revision,
+    revision: await revisionOf(node, id, site),
     volumes: all.filter(volume => attached.includes(volume.id)),
   }));
 }

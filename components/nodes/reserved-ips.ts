@@ -1,5 +1,5 @@
 import * as digitalocean from "@pulumi/digitalocean";
-import type * as pulumi from "@pulumi/pulumi";
+import * as pulumi from "@pulumi/pulumi";
 
 import type { SwarmNode } from "./node";
 
@@ -48,6 +48,6 @@ export function withAddress(node: SwarmNode, address?: ReservedAddress): SwarmNo
   if (!address) return node;
   return {
     ...node,
-    host: node.host.apply(facts => address.ip.apply(reservedIp => ({ ...facts, reservedIp }))),
+    host: pulumi.all([node.host, address.ip]).apply(([facts, reservedIp]) => ({ ...facts, reservedIp })),
   };
 }

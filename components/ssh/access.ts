@@ -56,6 +56,8 @@ export interface ClusterSite {
 /** A cluster that this Pulumi program creates, as opposed to one referenced from another stack. */
 export interface OwnCluster {
   readonly resource: pulumi.Resource;
+  /** Waits for all of the cluster's resources, and returns the `dependsOn` of a stack's deployment. */
+  readonly dependencies: () => Promise<pulumi.Resource[]>;
   /** The private SSH key. Unlike `access`, this Output does not depend on the node pools. */
   readonly privateKey: pulumi.Output<string>;
   readonly ports: SwarmPorts;

@@ -4,6 +4,8 @@ import * as tls from "@pulumi/tls";
 
 import { requiredQuery } from "../account/account";
 import { raise } from "../common/errors";
+import { isUnitTest } from "../common/run";
+import { ifCreated } from "../common/skipped";
 import type { SshOptions } from "./args";
 import { isFingerprint, keyErrors, type KnownKeys, unknownToAccount } from "./keys";
 
@@ -21,12 +23,18 @@ export interface LoginKey {
 export function loginKey(name: string, ssh: SshOptions = {}, opts: { parent: pulumi.Resource }): LoginKey {
   if (ssh.privateKey === undefined) {
     const pair = new tls.PrivateKey(`${name}-ssh`, { algorithm: "ED25519" }, opts);
-    return upload(name, pair.publicKeyOpenssh, pulumi.secret(pair.privateKeyOpenssh), opts);
+    return upload(
+      name,
+      ifCreated(pair, pair.publicKeyOpenssh),
+      pulumi.secret(ifCreated(pair, pair.privateKeyOpenssh)),
+      opts,
+    );
   }
   const { publicKey, privateKey, existingKey } = ssh;
   // Keys that are plain values were validated with the other arguments. Keys that are Outputs are validated here.
   const checked = pulumi.output({ publicKey, privateKey, existingKey }).apply(keys => {
-    raise(`SwarmCluster "${name}"`, keyErrors(keys));
+    // A key that a mock has returned is no real key.
+    if (!isUnitTest()) raise(`SwarmCluster "${name}"`, keyErrors(keys));
     return keys;
   });
   const secret = pulumi.secret(checked.privateKey);
@@ -53,6 +61,8 @@ function upload(
 /** Looks up `existingKey` in the DigitalOcean account, and returns the key's fingerprint. */
 async function lookUp(name: string, keys: KnownKeys, opts: pulumi.InvokeOptions): Promise<string> {
   const wanted = String(keys.existingKey);
+  if (isUnitTest()) return wanted;
+
   const filter = isFingerprint(wanted)
     ? { key: "fingerprint", values: [wanted.toLowerCase()] }
     : { key: "id", values: [wanted] };

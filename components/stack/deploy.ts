@@ -36,6 +36,12 @@ const ALL_PORTS = { toAll: ["1-65535/tcp"], toSome: [] };
  */
 type VersionOf = (value: unknown) => string;
 
+export interface DeployCommand {
+  readonly command: remote.Command;
+  /** The trigger that changes with any input. The Command's outputs lack this trigger if Pulumi has skipped the deployment. */
+  readonly attempt: pulumi.Output<string>;
+}
+
 /**
  * Creates the Command that deploys the stack. Every change replaces the Command, and Pulumi deletes the old one first.
  * A failed deployment therefore leaves no Command in the state, so the next `pulumi up` deploys again, even if the user
@@ -43,7 +49,7 @@ type VersionOf = (value: unknown) => string;
  *
  * @param removal - The Command that removes the stack. It must be in Pulumi's state before anything is deployed.
  */
-export function deploy(context: StackContext, plan: Plan, removal: pulumi.Resource): remote.Command {
+export function deploy(context: StackContext, plan: Plan, removal: pulumi.Resource): DeployCommand {
   const { resourceName, name, args, parent, connection, seconds } = context;
   const { real, shown, upload } = plan;
   const { redeploy = "", prune = true, rollback = true } = args;
@@ -74,30 +80,26 @@ export function deploy(context: StackContext, plan: Plan, removal: pulumi.Resour
   // editing the files in a local folder whose bind mount was replaced by a volume.
   const { release, plain, imageSources, origin } = real;
   const mounts = real.apply(async ({ file }) => mountsOf(name, file, await context.history));
+  const details = {
+    release,
+    plain,
+    built: imageSources.apply(Object.keys),
+    sources: imageSources,
+    // Not a trigger either: a commit that changes no input deploys nothing.
+    origin,
+    // Without an ingress, these are the stack's URLs.
+    address: connection.host,
+    http_ranges: pulumi.output(context.openPorts).apply(open => httpRanges(open ?? ALL_PORTS)),
+    setting_prefix: context.settingPrefix,
+    // The record of a release stores only values that these files show. The second is that of the last deployment.
+    shown: shown.apply(async ({ file }) => [
+      file,
+      ...((await context.history).deployedFor ?? []).slice(0, 1),
+    ]),
+  };
   const stdin = pulumi
-    .all([asked, real.apply(compose => foldersForManager(name, compose)), mounts])
-    .apply(([values, folders, knownMounts]) =>
-      pulumi.jsonStringify({
-        ...values,
-        ...folders,
-        ...knownMounts,
-        release,
-        plain,
-        built: imageSources.apply(Object.keys),
-        sources: imageSources,
-        // Not a trigger either: a commit that changes no input deploys nothing.
-        origin,
-        // Without an ingress, these are the stack's URLs.
-        address: connection.host,
-        http_ranges: pulumi.output(context.openPorts).apply(open => httpRanges(open ?? ALL_PORTS)),
-        setting_prefix: context.settingPrefix,
-        // The record of a release stores only values that these files show. The second is that of the last deployment.
-        shown: shown.apply(async ({ file }) => [
-          file,
-          ...((await context.history).deployedFor ?? []).slice(0, 1),
-        ]),
-      }),
-    );
+    .all([asked, real.apply(compose => foldersForManager(name, compose)), mounts, details])
+    .apply(parts => JSON.stringify(Object.assign({}, ...parts)));
   // The hashes in the triggers are keyed with the SSH private key. If the cluster is in this program, read that key directly
   // from the cluster. The cluster's `access` output also has the key, but depends on the node pools, so using `access`
   // would redeploy the stack whenever a pool changes.
@@ -157,7 +159,7 @@ export function deploy(context: StackContext, plan: Plan, removal: pulumi.Resour
     deployed,
     context.history.then(last => last.deployedFor),
   );
-  return deployed;
+  return { command: deployed, attempt };
 }
 
 /**
@@ -257,6 +259,6 @@ function copyScripts(
       remotePath: `${folderOf(name)}/${ARCHIVE}`,
       triggers: [attempt],
     },
-    { parent, protect: false, dependsOn: cluster?.resource, replaceOnChanges: onMove(cluster) },
+    { parent, protect: false, dependsOn: cluster?.dependencies(), replaceOnChanges: onMove(cluster) },
   );
 }

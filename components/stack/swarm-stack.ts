@@ -1,16 +1,16 @@
 import { isDeepStrictEqual } from "node:util";
 
-import type { remote } from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
 
 import { readArguments, warnOfUnknownKeys } from "../common/arguments";
 import { log } from "../common/log";
 import { integer, Reader } from "../common/reader";
-import { known } from "../common/run";
+import { isUnitTest, known } from "../common/run";
 import { historyOf, registerStack } from "../last-state/stacks";
 import { otherClusters, withOwnCluster } from "../ssh/access";
 import { machineErrors } from "../ssh/machine";
 import { resultOf } from "../swarm/commands/result";
+import { completePlainMocks } from "../testing/mocks";
 import { STACK, type SwarmStackArgs } from "./args";
 import { connectionTo, type StackContext } from "./context";
 import type * as Deployments from "./deploy";
@@ -59,8 +59,9 @@ export class SwarmStack extends pulumi.ComponentResource {
         'a stack\'s name may contain only letters, digits, "-" and "_", and at most 40 characters',
       );
     integer(read.timeoutSeconds, [10, 86_400], reader.at("timeoutSeconds"));
-    reader.errors.push(...machineErrors());
+    if (!isUnitTest()) reader.errors.push(...machineErrors());
     reader.raise();
+    completePlainMocks();
     super("digitalocean-swarm:index:SwarmStack", name, {}, opts);
     warnOfUnknownKeys(ignored, this);
 
@@ -102,14 +103,18 @@ export class SwarmStack extends pulumi.ComponentResource {
 function servicesOf(
   context: StackContext,
   plan: Plans.Plan,
-  command: remote.Command,
+  { command, attempt }: Deployments.DeployCommand,
 ): pulumi.Output<ServiceOutput[]> {
   const printed = pulumi.all([resultOf(command, "list of services"), command.stdout]);
   return pulumi.unsecret(printed).apply(async ([answer, stdout]) => {
     // States written by older versions of this package have no `urls`.
     const listed = JSON.parse(answer) as Omit<ServiceOutput, "urls">[];
     const services = listed.map(service => ({ urls: [], ...service }));
-    const isNew = !isDeepStrictEqual((await context.history).deployedFor, await known(command.triggers));
+    const triggers = await known(command.triggers);
+    const isSkipped = !triggers?.includes(await known(attempt));
+    if (isSkipped) return services;
+
+    const isNew = !isDeepStrictEqual((await context.history).deployedFor, triggers);
     const releases = isNew ? [] : Object.entries((await known(plan.real.release)) ?? {});
     const unchecked = releases.filter(([, { always_pull }]) => always_pull).map(([key]) => `services.${key}`);
     if (unchecked.length > 0)

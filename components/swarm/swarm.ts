@@ -2,9 +2,13 @@ import * as pulumi from "@pulumi/pulumi";
 
 import { readArguments, warnOfUnknownKeys } from "../common/arguments";
 import { Reader } from "../common/reader";
+import { isUnitTest, known } from "../common/run";
+import { orLastValue } from "../common/skipped";
+import { lastOutput } from "../last-state/outputs";
 import type { HostFacts, NodeOutput, Role } from "../nodes/node";
 import { machineErrors } from "../ssh/machine";
 import { resolveSsh } from "../ssh/resolve";
+import { completePlainMocks } from "../testing/mocks";
 import type { SwarmArgs } from "./args";
 import { backUp } from "./backup/backup";
 import { resolveBackup } from "./backup/resolve";
@@ -93,6 +97,7 @@ export class Swarm extends pulumi.ComponentResource {
   ) {
     const ignored: string[] = [];
     const resolved = "settings" in args ? args : resolveArgs(name, args, ignored);
+    completePlainMocks();
     super("digitalocean-swarm:index:Swarm", name, {}, opts);
     warnOfUnknownKeys(ignored, this);
     const { software, timers, copyOf } = planUpdates(name, resolved, this);
@@ -131,17 +136,29 @@ export class Swarm extends pulumi.ComponentResource {
         .filter(pool => pool.role === role)
         .flatMap(pool => pool.members.map(member => nodeOutput(member, pool.reconciled)));
     this.context = context;
-    this.clusterId = clusterId;
+    this.clusterId = orLastValue(clusterId, lastOutput("Swarm", name, "clusterId"));
     this.workerToken = joined.tokens.worker;
     this.managerToken = joined.tokens.manager;
     this.firstManager = joined.firstHost;
     this.controlAddress = joined.controlAddress;
-    this.managers = pulumi.output(nodesOf("manager"));
-    this.workers = pulumi.output(nodesOf("worker"));
+    this.managers = existingNodes(nodesOf("manager"), lastOutput("Swarm", name, "managers"));
+    this.workers = existingNodes(nodesOf("worker"), lastOutput("Swarm", name, "workers"));
     this.recorded = recorded;
     if (api.output) this.dockerApi = whenServed(api.output, served);
-    this.registerOutputs({ clusterId, managers: this.managers, workers: this.workers });
+    this.registerOutputs({ clusterId: this.clusterId, managers: this.managers, workers: this.workers });
   }
+}
+
+/** Lists the nodes. If Pulumi has skipped a node, lists the nodes of the last update, and the nodes that have joined since. */
+function existingNodes(
+  nodes: pulumi.Output<NodeOutput>[],
+  last: Promise<unknown>,
+): pulumi.Output<NodeOutput[]> {
+  return orLastValue(pulumi.output(nodes), async () => {
+    const former = (await last) as NodeOutput[] | undefined;
+    const joined = (await Promise.all(nodes.map(known))).flatMap(node => node ?? []);
+    return former && [...new Map([...former, ...joined].map(node => [node.name, node])).values()];
+  });
 }
 
 /**
@@ -164,7 +181,7 @@ function resolveArgs(name: string, given: SwarmArgs, ignored: string[]): Resolve
   const settings = resolveSwarm(reader, args.options, args.timeouts, ssh.port);
   const nodes = resolveSwarmNodes(reader, args.nodes);
   const backup = resolveBackup(reader, name, args.backup, settings.autolock ?? false);
-  reader.errors.push(...machineErrors());
+  if (!isUnitTest()) reader.errors.push(...machineErrors());
   reader.raise();
   return { ...args, nodes, settings, backup, ssh: { ...ssh, privateKey: args.ssh.privateKey } };
 }

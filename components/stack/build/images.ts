@@ -7,7 +7,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { type Fault, raise } from "../../common/errors";
 import { CLUSTER_REPOSITORY, storeRepository } from "../../common/image-store";
 import { describesChanges, log } from "../../common/log";
-import { hasEngine, stackChecks } from "../../common/run";
+import { hasEngine, isUnitTest, stackChecks } from "../../common/run";
 import type { OwnCluster } from "../../ssh/access";
 import type { Compose } from "../compose/compose";
 import { HIDDEN } from "../compose/load/variables";
@@ -53,7 +53,7 @@ export interface ProvidedImages {
 
 /**
  * Writes the names of the built images into both copies of the stack (with real and with masked secrets). Except in a
- * preview, also builds and pushes the images that their registry lacks.
+ * preview or a unit test, also builds and pushes the images that their registry lacks.
  * @throws UserError if an image cannot be built or pushed.
  */
 export async function provideImages(
@@ -68,6 +68,7 @@ export async function provideImages(
   const sources = Object.fromEntries(
     runs.map(({ image, build }) => [image, hasher.sourceOf(build, building.commit)]),
   );
+  if (isUnitTest()) return { sources };
 
   const changed = runs.filter(({ image }) => !deployed.includes(`"${image}"`));
   const usesStore = repository === CLUSTER_REPOSITORY;

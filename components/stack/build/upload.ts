@@ -6,6 +6,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { ALLOW_ACCESS } from "../../common/advice";
 import { type Fault, reasonOf, UserError } from "../../common/errors";
 import { log } from "../../common/log";
+import { isUnitTest } from "../../common/run";
 import type { OwnCluster } from "../../ssh/access";
 import { type Login, NO_CONNECTION, RemoteError } from "../../ssh/remote-program";
 import type { Compose } from "../compose/compose";
@@ -26,7 +27,7 @@ export function storeErrors(builds: Compose["builds"], cluster?: OwnCluster): Fa
   const path = "build.repository";
   if (cluster && !cluster.ports.store)
     faults.push({ path, reason: "`cluster` needs the cluster's `imageStore: true`" });
-  if (spawnSync("ssh", ["-V"], { env: process.env, timeout: 30_000 }).error)
+  if (!isUnitTest() && spawnSync("ssh", ["-V"], { env: process.env, timeout: 30_000 }).error)
     faults.push({ path, reason: "`cluster` sends images with `ssh`; install OpenSSH's client" });
   return faults;
 }

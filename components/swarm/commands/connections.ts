@@ -50,14 +50,12 @@ export class Connections {
   ): pulumi.Output<Connection> {
     if (typeof seconds !== "number") return seconds.apply(known => this.to(address, hostKey, known));
     const dialLimits = dialLimitsFor(seconds);
-    return pulumi.output(address).apply(host =>
-      this.login(hostKey).apply(({ proxy, ...who }) => ({
-        host,
-        ...who,
-        ...(proxy ? { proxy: { ...proxy, ...dialLimits } } : {}),
-        ...dialLimits,
-      })),
-    );
+    return pulumi.all([address, this.login(hostKey)]).apply(([host, { proxy, ...login }]) => ({
+      host,
+      ...login,
+      ...(proxy ? { proxy: { ...proxy, ...dialLimits } } : {}),
+      ...dialLimits,
+    }));
   }
 
   private login(hostKey: SwarmNode["hostKey"]): pulumi.Output<Login> {

@@ -131,7 +131,11 @@ export class SwarmContext {
         connection: this.to(on, at),
         [at]: line,
         ...(run.alsoOnCreate
-          ? { create: run.alsoOnCreate.apply(wanted => (wanted ? line : undefined)) as pulumi.Output<string> }
+          ? {
+              create: pulumi
+                .all([run.alsoOnCreate, line])
+                .apply(([wanted, text]) => (wanted ? text : undefined)) as pulumi.Output<string>,
+            }
           : {}),
         stdin: run.stdin,
         ...(run.triggers ? { triggers: run.triggers } : {}),

@@ -6,6 +6,7 @@ import * as pulumi from "@pulumi/pulumi";
 
 import { UserError } from "../../common/errors";
 import { log } from "../../common/log";
+import { ifCreated } from "../../common/skipped";
 
 /**
  * Regular expressions that match each kind of result at the end of a line of a script's output. Node IDs have 25
@@ -21,9 +22,16 @@ const RESULTS = {
 } as const;
 type ResultKind = keyof typeof RESULTS;
 
-/** Returns the result, such as a node ID, that a Command's script printed. */
-export function resultOf({ urn, stdout }: remote.Command, what: ResultKind): pulumi.Output<string> {
-  return urn.apply(urn => stdout.apply(text => resultIn(text, what, urn.split("::").at(-1) ?? "")));
+/** Returns the result, such as a node ID, that a Command's script printed. The result is unknown if the Command was skipped. */
+export function resultOf(command: remote.Command, what: ResultKind): pulumi.Output<string> {
+  return command.urn.apply(urn =>
+    stdoutOf(command).apply(text => resultIn(text, what, urn.split("::").at(-1) ?? "")),
+  );
+}
+
+/** Returns all that a Command has printed on stdout. The text is unknown if the Command was skipped. */
+export function stdoutOf(command: remote.Command): pulumi.Output<string> {
+  return ifCreated(command, command.stdout);
 }
 
 /**
@@ -33,8 +41,8 @@ export function resultOf({ urn, stdout }: remote.Command, what: ResultKind): pul
  * @param command - The Command's name.
  * @throws UserError if the result is missing. The message does not quote stdout, which may be secret.
  */
-export function resultIn(stdout: string, what: ResultKind, command: string): string {
-  const result = stdout.match(RESULTS[what])?.at(-1);
+export function resultIn(stdout: string | undefined, what: ResultKind, command: string): string {
+  const result = stdout?.match(RESULTS[what])?.at(-1);
   if (result === undefined)
     throw new UserError(
       `${command}: the host returned no ${what}. Something on the host, such as ~/.bashrc, aborts SSH commands or hides their output: remove it, then run \`pulumi up --replace '**::${command}'\``,

@@ -1,5 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import * as tls from "@pulumi/tls";
+import { ifCreated } from "../../common/skipped";
 
 /** A private key and its certificate, in PEM format. */
 export interface KeyPair {
@@ -25,7 +26,7 @@ export class Authority {
     private readonly opts: pulumi.CustomResourceOptions,
   ) {
     this.key = this.privateKey("ca");
-    this.certificate = new tls.SelfSignedCert(
+    const root = new tls.SelfSignedCert(
       `${prefix}-ca`,
       {
         privateKeyPem: this.key.privateKeyPem,
@@ -37,7 +38,8 @@ export class Authority {
         allowedUses: ["cert_signing", "crl_signing"],
       },
       opts,
-    ).certPem;
+    );
+    this.certificate = ifCreated(root, root.certPem);
   }
 
   /** Issues a certificate for a server with these names and addresses. */
@@ -59,13 +61,13 @@ export class Authority {
     use: "server_auth" | "client_auth",
     subject: Pick<tls.CertRequestArgs, "dnsNames" | "ipAddresses">,
   ): KeyPair {
-    const { privateKeyPem } = this.privateKey(name);
+    const key = this.privateKey(name);
     const request = new tls.CertRequest(
       `${this.prefix}-${name}`,
-      { privateKeyPem, subject: { commonName: name }, ...subject },
+      { privateKeyPem: key.privateKeyPem, subject: { commonName: name }, ...subject },
       this.opts,
     );
-    const { certPem } = new tls.LocallySignedCert(
+    const signed = new tls.LocallySignedCert(
       `${this.prefix}-${name}`,
       {
         certRequestPem: request.certRequestPem,
@@ -77,7 +79,10 @@ export class Authority {
       },
       this.opts,
     );
-    return { certificate: certPem, key: pulumi.secret(privateKeyPem) };
+    return {
+      certificate: ifCreated(signed, signed.certPem),
+      key: pulumi.secret(ifCreated(key, key.privateKeyPem)),
+    };
   }
 
   private privateKey(name: string): tls.PrivateKey {

@@ -1,6 +1,8 @@
 import * as pulumi from "@pulumi/pulumi";
 
 import { formerly } from "../../common/former-urns";
+import { orLastValue } from "../../common/skipped";
+import { lastOutput } from "../../last-state/outputs";
 import { DOCKER_API_PORT } from "../../network/ports";
 import type { SwarmNode } from "../../nodes/node";
 import type { SwarmContext } from "../commands/context";
@@ -66,10 +68,18 @@ export class DockerApi extends pulumi.ComponentResource {
           .apply(([CA, CERTIFICATE, KEY]) => ({ CA, CERTIFICATE, KEY }));
         this.files.set(node, pulumi.secret(files));
       }
+      const client = authority.client("client");
+      const last = lastOutput("DockerApi", name, "output") as Promise<Record<string, string> | undefined>;
+      const orLast = (field: keyof DockerApiOutput, value: pulumi.Output<string>): pulumi.Output<string> =>
+        orLastValue(
+          value,
+          last.then(output => output?.[field]),
+        );
       this.output = {
         host: pulumi.interpolate`tcp://${context.controlAddress}:${DOCKER_API_PORT}`,
-        ca: authority.certificate,
-        ...authority.client("client"),
+        ca: orLast("ca", authority.certificate),
+        certificate: orLast("certificate", client.certificate),
+        key: orLast("key", client.key),
       };
     }
     this.registerOutputs({ output: this.output });

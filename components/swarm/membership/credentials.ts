@@ -2,6 +2,7 @@
 import type { remote } from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
 
+import { known } from "../../common/run";
 import type { Role } from "../../nodes/node";
 import type { SwarmContext } from "../commands/context";
 import { resultOf } from "../commands/result";
@@ -33,28 +34,39 @@ export function joinTokens(
       // so the script must report an error if the user resets an option such as `caRotation` to its original value.
       !hasRotated,
   );
+  const stdin = bootstrapped.clusterId.apply(CLUSTER =>
+    input({
+      CLUSTER,
+      CA_ROTATION: caRotation,
+      WORKER_TOKEN_ROTATION: workerTokenRotation,
+      MANAGER_TOKEN_ROTATION: managerTokenRotation,
+      ROTATE_SECONDS,
+    } satisfies Inputs["rotate"]),
+  );
   const rotation = context.apply({
     name: "rotation",
     script: "rotate",
     alsoOnCreate: isFirst.apply(same => !same),
     about: "control endpoint",
     on: "control",
-    stdin: bootstrapped.clusterId.apply(CLUSTER =>
-      input({
-        CLUSTER,
-        CA_ROTATION: caRotation,
-        WORKER_TOKEN_ROTATION: workerTokenRotation,
-        MANAGER_TOKEN_ROTATION: managerTokenRotation,
-        ROTATE_SECONDS,
-      } satisfies Inputs["rotate"]),
-    ),
+    stdin,
     // The time limit includes waiting for the swarm's membership lock.
     seconds: 2 * BOUNDS.LOCK_SECONDS + ROTATE_SECONDS + 4 * BOUNDS.WAIT_SECONDS,
     secret: true,
   });
-  const tokens = isFirst.apply(same =>
-    same ? firstTokens : resultOf(rotation, "join tokens").apply(text => JSON.parse(text) as JoinTokens),
-  );
+
+  const keepsFirstTokens = async (): Promise<boolean> => {
+    if ((await context.last).hasRotated) return false;
+    // A preview does not know the report of a new swarm, which needs no rotation.
+    if ((await known(isFirst)) ?? true) return true;
+    const isSkipped = !pulumi.runtime.isDryRun() && (await known(rotation.stdin)) !== (await known(stdin));
+    return isSkipped;
+  };
+  const tokens = pulumi
+    .output(keepsFirstTokens())
+    .apply(keeps =>
+      keeps ? firstTokens : resultOf(rotation, "join tokens").apply(text => JSON.parse(text) as JoinTokens),
+    );
   return {
     worker: pulumi.secret(tokens.apply(({ worker }) => worker)),
     manager: pulumi.secret(tokens.apply(({ manager }) => manager)),

@@ -8,7 +8,7 @@ import { lastMounts } from "../../last-state/stacks";
 import type { LastLeave } from "../../last-state/swarm";
 import type { SwarmNode } from "../../nodes/node";
 import type { SwarmContext } from "../commands/context";
-import { relayWarnings, resultIn } from "../commands/result";
+import { relayWarnings, resultIn, stdoutOf } from "../commands/result";
 import { BOUNDS, type DiskReport, input, type Inputs } from "../commands/script";
 import { digest } from "../updates/software";
 import type { Member } from "./join";
@@ -20,7 +20,7 @@ import type { Member } from "./join";
 export function permitDeletion(
   context: SwarmContext,
   clusterId: pulumi.Output<string>,
-  after: pulumi.Input<pulumi.Resource[]>,
+  after: pulumi.Input<pulumi.Resource>[],
 ): remote.Command {
   const { deleteData: NAMES = [], cluster } = context.args;
   const IS_PROTECTED = cluster?.isProtected ?? false;
@@ -59,7 +59,7 @@ export function recordData(
   const nodes = members.map(({ node }) => node);
   const known = pulumi.all([
     clusterId,
-    pulumi.all(members.map(({ joined }) => joined.stdout)),
+    pulumi.all(members.map(({ joined }) => stdoutOf(joined))),
     pulumi.all(nodes.map(({ identity }) => identity)),
     pulumi.all(nodes.map(node => node.lastingPaths ?? (node.leavesFirst ? ["/mnt"] : []))),
   ]);

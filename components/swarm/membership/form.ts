@@ -2,12 +2,13 @@
 import type { remote } from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
 
+import { known } from "../../common/run";
 import type { HostFacts, Role } from "../../nodes/node";
 import type { SwarmContext } from "../commands/context";
 import type { DockerApi } from "../docker-api/docker-api";
 import { joinsAgainFor } from "../released-states";
 import type { SoftwareChange } from "../updates/software";
-import { bootstrap } from "./bootstrap";
+import { type Bootstrap, bootstrap } from "./bootstrap";
 import { assignToFirstManager } from "./control-endpoint";
 import { joinTokens } from "./credentials";
 import { permitDeletion, recordData } from "./data";
@@ -50,25 +51,38 @@ export function joinAll(context: SwarmContext, api: DockerApi, software?: Softwa
   // first manager. Either it initialised the swarm and is a member already, or it is a replacement host.
   const first = join(context, node, {
     admission: admission(context, bootstrapped, tokens.manager),
-    known: () => pulumi.output({ KNOWN: "manager" }),
+    known: () => ({ KNOWN: "manager" }),
     triggers,
     server: api.filesOf(node),
   });
-  // The host that initialised the swarm is already a member, so there is no need to wait for its join Command.
-  const firstHost = node.host.apply(facts =>
-    bootstrapped.apply(({ hostname }) =>
-      facts.hostname === hostname ? pulumi.output(facts) : first.id.apply(() => facts),
-    ),
-  );
+  const firstHost = hostOnceJoined(first, bootstrapped);
   const controlAddress = assignToFirstManager(context, firstHost);
-  const known = knownMembers(context, clusterId, first.joined);
+  const membershipOf = knownMembers(context, clusterId, first.joined);
   const asWorker = admission(context, bootstrapped, tokens.worker);
   const members = args.nodes.map(other =>
     other === node
       ? first
-      : join(context, other, { admission: asWorker, known, triggers, server: api.filesOf(other) }),
+      : join(context, other, {
+          admission: asWorker,
+          known: membershipOf,
+          triggers,
+          server: api.filesOf(other),
+        }),
   );
   return { clusterId, tokens, first, firstHost, controlAddress, members };
+}
+
+/** Returns the first manager's host once it is in the swarm. The host that initialised the swarm need not wait for its `join`. */
+function hostOnceJoined(
+  { node, id }: Member,
+  bootstrapped: pulumi.Output<Bootstrap>,
+): pulumi.Output<HostFacts> {
+  // A preview does not know the report if this host is about to initialise the swarm.
+  const mustJoin = Promise.all([known(bootstrapped), known(node.host)]).then(
+    ([report, host]) => report !== undefined && report.hostname !== host?.hostname,
+  );
+  const joined = pulumi.output(mustJoin).apply(waits => pulumi.output(waits ? id : ""));
+  return pulumi.all([node.host, bootstrapped, joined]).apply(([host]) => host);
 }
 
 /**
@@ -88,8 +102,8 @@ export function settle(
   // through that endpoint. A new cluster skips this wait, because it removes no nodes.
   const afterAssignment = context.isNew
     .apply(isNew => (isNew ? pulumi.output("") : controlAddress))
-    .apply(() => [first.joined]);
-  const permitted = permitDeletion(context, clusterId, afterAssignment);
+    .apply(() => first.joined);
+  const permitted = permitDeletion(context, clusterId, [first.joined, afterAssignment]);
   context.args.cluster?.onPermitted(permitted);
   const recorded = recordData(context, members, clusterId, [
     ...pools.map(pool => pool.reconciled),

@@ -40,53 +40,47 @@ export interface JoinDetails {
 /**
  * Joins a host to the swarm, once. The host joins again only if `generation` or `reconcile` changes. A new join token or a
  * new version of the script does not affect a host that has already joined.
- *
- * The `apply` calls are nested because `pulumi.all` would create five Outputs instead of two. With a thousand nodes, that
- * would cost a tenth of the program's memory.
  */
 export function join(context: SwarmContext, node: SwarmNode, details: JoinDetails): Member {
   const { settings } = context;
   const { timeouts } = settings;
   const { imageCleanup } = context.args;
   const { admission, known, triggers, server } = details;
-  const stdin = (files?: ServerFiles) =>
-    admission.apply(({ clusterId, token, peers: addresses }) =>
-      node.host.apply(facts =>
-        known(node).apply(membership => {
-          const engine = engineAddresses(facts, settings);
-          const others = addresses.filter(address => address !== engine.advertise);
-          return input({
-            CLUSTER: clusterId,
-            ROLE: node.role,
-            MANAGERS: others.join(" "),
-            TOKEN: token,
-            ADVERTISE: engine.advertise,
-            LISTEN: engine.listen,
-            DATA_PATH: engine.dataPath,
-            DATA_PATH_PORT: settings.ports.dataPath,
-            BOOT_SECONDS: timeouts.boot,
-            JOIN_SECONDS: timeouts.join,
-            GENERATION: settings.generation,
-            RECONCILE: settings.reconcile,
-            ...membership,
-            ...(imageCleanup ? { IMAGE_DAYS: imageCleanup.days } : {}),
-            ...(settings.ports.store ? { STORE_PORT: settings.ports.store } : {}),
-            ...files,
-          } satisfies Inputs["join"]);
-        }),
-      ),
-    );
+  const stdin = pulumi
+    .all([admission, node.host, known(node), server])
+    .apply(([{ clusterId, token, peers }, facts, membership, files]) => {
+      const engine = engineAddresses(facts, settings);
+      const others = peers.filter(address => address !== engine.advertise);
+      return input({
+        CLUSTER: clusterId,
+        ROLE: node.role,
+        MANAGERS: others.join(" "),
+        TOKEN: token,
+        ADVERTISE: engine.advertise,
+        LISTEN: engine.listen,
+        DATA_PATH: engine.dataPath,
+        DATA_PATH_PORT: settings.ports.dataPath,
+        BOOT_SECONDS: timeouts.boot,
+        JOIN_SECONDS: timeouts.join,
+        GENERATION: settings.generation,
+        RECONCILE: settings.reconcile,
+        ...membership,
+        ...(imageCleanup ? { IMAGE_DAYS: imageCleanup.days } : {}),
+        ...(settings.ports.store ? { STORE_PORT: settings.ports.store } : {}),
+        ...files,
+      } satisfies Inputs["join"]);
+    });
   const joined = context.run(
     {
       name: `${node.name}-join`,
       script: "join",
       about: node.name,
       on: node,
-      stdin: server ? server.apply(stdin) : stdin(),
+      stdin,
       // The extra five minutes let the engine load its swarm state, restart with the TLS API, and finish the last join
       // attempt.
       seconds: timeouts.boot + timeouts.join + 5 * 60,
-      triggers: triggers.apply(words => [node.identity, ...words]),
+      triggers: pulumi.all([node.identity, triggers]).apply(values => values.flat()),
     },
     // A new token, address or script version does not make a host join again. If the host joins again for another reason, it
     // uses the current values.

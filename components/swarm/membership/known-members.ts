@@ -17,7 +17,7 @@ export interface Membership {
 }
 
 /** Returns the swarm's records about a node's host, as reported by the managers. */
-export type MembershipOf = (node: SwarmNode) => pulumi.Output<Membership>;
+export type MembershipOf = (node: SwarmNode) => Membership | pulumi.Output<Membership>;
 
 /** How long to wait for the first manager's replacement to boot and join the swarm. */
 const JOIN_SECONDS = 900;
@@ -34,7 +34,7 @@ export function knownMembers(
   joined: pulumi.Resource,
 ): MembershipOf {
   const { generation, reconcile } = context.settings;
-  if (generation === 0 && reconcile === "") return () => pulumi.output({ KNOWN: "" });
+  if (generation === 0 && reconcile === "") return () => ({ KNOWN: "" });
   const query = context.apply(
     {
       name: "members",
@@ -54,9 +54,9 @@ export function knownMembers(
   );
   const list = pulumi.all([resultOf(query, "list of nodes"), query.stdout.apply(pathsIn)]);
   return ({ name, host }) =>
-    list.apply(([text, paths]) =>
-      host.apply(({ hostname }) => ({ KNOWN: knownOf(text, hostname, name), ...paths })),
-    );
+    pulumi
+      .all([list, host])
+      .apply(([[text, paths], { hostname }]) => ({ KNOWN: knownOf(text, hostname, name), ...paths }));
 }
 
 function pathsIn(stdout: string): Pick<Membership, "PATHS"> {

@@ -1,4 +1,4 @@
-import type * as pulumi from "@pulumi/pulumi";
+import * as pulumi from "@pulumi/pulumi";
 
 import type { SwarmContext } from "../commands/context";
 import { BOUNDS, input, type Inputs } from "../commands/script";
@@ -25,16 +25,14 @@ export function leave(
       at: "delete",
       about: node.name,
       on: "control",
-      stdin: clusterId.apply(CLUSTER =>
-        id.apply(NODE_ID =>
-          input({
-            CLUSTER,
-            GENERATION: generation,
-            NODE_ID,
-            DRAIN_SECONDS: drain,
-            ...(node.leavesFirst ? { LEAVES_FIRST: "true" } : {}),
-          } satisfies Inputs["leave"]),
-        ),
+      stdin: pulumi.all([clusterId, id]).apply(([CLUSTER, NODE_ID]) =>
+        input({
+          CLUSTER,
+          GENERATION: generation,
+          NODE_ID,
+          DRAIN_SECONDS: drain,
+          ...(node.leavesFirst ? { LEAVES_FIRST: "true" } : {}),
+        } satisfies Inputs["leave"]),
       ),
       seconds: BOUNDS.LOCK_SECONDS + 2 * drain + 300,
       triggers: [node.identity, id],

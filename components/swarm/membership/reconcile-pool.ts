@@ -68,16 +68,14 @@ export function reconcilePool(
  */
 export function nodeOutput({ node, id }: Member, reconciled: remote.Command): pulumi.Output<NodeOutput> {
   return reconciled.urn.apply(() =>
-    id.apply(nodeId =>
-      pulumi.all([node.host, node.hostKey]).apply(([facts, hostKey]) => ({
-        ...facts,
-        name: node.name,
-        role: node.role,
-        pool: node.pool,
-        nodeId,
-        ...(hostKey === undefined ? {} : { sshHostKey: hostKey.trim() }),
-      })),
-    ),
+    pulumi.all([id, node.host, node.hostKey]).apply(([nodeId, facts, hostKey]) => ({
+      ...facts,
+      name: node.name,
+      role: node.role,
+      pool: node.pool,
+      nodeId,
+      ...(hostKey === undefined ? {} : { sshHostKey: hostKey.trim() }),
+    })),
   );
 }
 

@@ -2,6 +2,7 @@
 import * as pulumi from "@pulumi/pulumi";
 
 import { log } from "../../common/log";
+import { known } from "../../common/run";
 import type { LastNode, LastSwarm } from "../../last-state/swarm";
 import { loginAddress, type SwarmNode } from "../../nodes/node";
 import { isPortOpen } from "../../ssh/silence";
@@ -25,13 +26,13 @@ export interface NodeSetting {
 
 /** Describes the Command that applies a setting on one node. */
 interface Step {
-  readonly version: string;
+  readonly version: pulumi.Input<string>;
   /** Whether the Command runs in this `pulumi up`. If not, it only stays in the state to record the node's version. */
   readonly runs: boolean;
 }
 
-/** Most nodes need no Command. They get a plain `undefined` instead of an Output, because Outputs slow down a large cluster. */
-type NeededStep = Promise<pulumi.Output<Step | undefined> | undefined>;
+/** A promise rather than an Output, because a preview must also register the Commands of a node whose ID it does not know. */
+type NeededStep = Promise<Step | undefined>;
 
 export interface PlannedSetting extends NodeSetting {
   readonly steps: ReadonlyMap<SwarmNode, NeededStep>;
@@ -48,27 +49,30 @@ export function planSetting(
     const { join } = (await last).node(node.name);
     const [appliedTo, applied] = (await last).triggersOf(`${node.name}-${setting.script}`) ?? [];
     if (applied === undefined && setting.version === setting.initial(join)) return undefined;
-    return pulumi
-      .all([node.identity, node.host, setting.version])
-      .apply(async ([identity, host, version]) => {
-        const joined = identity === join?.identity ? join : undefined;
-        const kept =
-          identity === appliedTo && applied !== undefined ? { version: applied, runs: false } : undefined;
-        if (version === (kept?.version ?? setting.initial(joined))) return kept;
-        // Behind a bastion, the program cannot check whether a node is down.
-        const isDown =
-          joined &&
-          !ssh.proxy &&
-          !pulumi.runtime.isDryRun() &&
-          !(await isPortOpen(loginAddress(host), ssh.port));
-        const exemption = kept ? undefined : setting.exemption?.(joined);
-        const warning = isDown
-          ? `does not respond to SSH, so a later \`pulumi up\` will apply \`${setting.argument}\` to it`
-          : exemption;
-        if (warning === undefined) return { version, runs: true };
-        void log.warn(`${node.name} ${warning}`, parent);
-        return kept;
-      });
+
+    const [identity, host, version] = await Promise.all([
+      known(node.identity),
+      known(node.host),
+      known(setting.version),
+    ]);
+    const joined = identity === join?.identity ? join : undefined;
+    const kept =
+      identity === appliedTo && applied !== undefined ? { version: applied, runs: false } : undefined;
+    if (version === (kept?.version ?? setting.initial(joined))) return kept;
+    // Behind a bastion, the program cannot check whether a node is down.
+    const isDown =
+      joined &&
+      host &&
+      !ssh.proxy &&
+      !pulumi.runtime.isDryRun() &&
+      !(await isPortOpen(loginAddress(host), ssh.port));
+    const exemption = kept ? undefined : setting.exemption?.(joined);
+    const warning = isDown
+      ? `does not respond to SSH, so a later \`pulumi up\` will apply \`${setting.argument}\` to it`
+      : exemption;
+    if (warning === undefined) return { version: setting.version, runs: true };
+    void log.warn(`${node.name} ${warning}`, parent);
+    return kept;
   };
   return { ...setting, steps: new Map(nodes.map(node => [node, stepOf(node)])) };
 }
@@ -109,7 +113,8 @@ function applySetting(
           },
           { ignoreChanges: ["connection", "create", "stdin"] },
         );
-      return (await steps.get(node))?.apply(step => (step ? [create(step)] : [])) ?? [];
+      const step = await steps.get(node);
+      return step ? [create(step)] : [];
     });
     return pulumi.output(Promise.all(made)).apply(all => all.flat());
   };

@@ -1,9 +1,10 @@
 /** Decides which updates must run on hosts that have already joined, and which hosts need a copy of the scripts for them. */
 import * as pulumi from "@pulumi/pulumi";
 
+import { known } from "../../common/run";
 import { lastSwarm } from "../../last-state/swarm";
 import type { SwarmNode } from "../../nodes/node";
-import type { Copies, CopyOf } from "../commands/context";
+import type { CopyOf } from "../commands/context";
 import { COPY, PLACE } from "../commands/script-copy";
 import type { ResolvedSwarmArgs } from "../resolved";
 import { type PlannedSetting, planSetting } from "./node-settings";
@@ -33,20 +34,14 @@ export function planUpdates(stem: string, args: ResolvedSwarmArgs, parent: pulum
   const { id, isApplied = false } = software ?? {};
   const change = id ? [id] : [];
 
-  const ofWorker = async (
-    node: SwarmNode,
-    copy: () => pulumi.Resource[],
-  ): Promise<Copies | pulumi.Resource[]> => {
+  const ofWorker = async (node: SwarmNode, copy: () => pulumi.Resource[]): Promise<pulumi.Resource[]> => {
     const { join, copiedTo, updatedFor } = (await last).node(node.name);
     if (!join || copiedTo === COPY) return copy();
     const needed = await Promise.all(timers.map(async ({ steps }) => steps.get(node)));
-    return pulumi
-      .all([node.identity, change, isApplied, needed])
-      .apply(([identity, update, hasChange, steps]) => {
-        const isJoined = join.identity === identity && join.asked === asked;
-        const isUpdated = hasChange || update.every(changeId => updatedFor.includes(changeId));
-        return isJoined && isUpdated && !steps.some(step => step?.runs) ? [] : copy();
-      });
+    const isJoined = join.identity === (await known(node.identity)) && join.asked === asked;
+    const isUpdated =
+      !id || (await known(isApplied)) === true || updatedFor.includes((await known(id)) ?? "");
+    return isJoined && isUpdated && !needed.some(step => step?.runs) ? [] : copy();
   };
   const copyOf: CopyOf = (node, copy) =>
     node.role === "manager"
