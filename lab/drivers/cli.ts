@@ -82,10 +82,10 @@ export class CliDriver implements Driver {
   ) {}
 
   public async up(config: StackConfig, options: UpOptions = {}): Promise<UpResult> {
-    const { refresh, parallel, replace = [], env } = options;
+    const { refresh, parallel, replace = [], env, flags } = options;
     const stack = await this.open(config, env);
     const { outcome, ...result } = await this.run("up", options, common =>
-      stack.up({ ...common, refresh, parallel, replace: replace.map(name => `**::${name}`) }),
+      stack.up({ ...common, ...flags, refresh, parallel, replace: replace.map(name => `**::${name}`) }),
     );
     const outputs = Object.entries(outcome.outputs);
     return {
@@ -95,9 +95,12 @@ export class CliDriver implements Driver {
     };
   }
 
-  public async preview(config: StackConfig, { env }: Pick<UpOptions, "env"> = {}): Promise<RunResult> {
+  public async preview(
+    config: StackConfig,
+    { env, flags }: Pick<UpOptions, "env" | "flags"> = {},
+  ): Promise<RunResult> {
     const stack = await this.open(config, env);
-    return this.run("preview", {}, common => stack.preview({ ...common, diff: true }));
+    return this.run("preview", {}, common => stack.preview({ ...common, ...flags, diff: true }));
   }
 
   public async destroy(options: RunOptions = {}): Promise<RunResult> {

@@ -70,6 +70,14 @@ export const LONGEST_RUN = 40 * 60;
 
 /** Options of one `up`. */
 export interface UpOptions extends RunOptions {
+  /** Flags that only the Pulumi CLI has. A preview saves the file `plan`, and an update follows that file. */
+  readonly flags?: {
+    readonly plan?: string;
+    readonly target?: string[];
+    readonly targetDependents?: boolean;
+    readonly exclude?: string[];
+    readonly excludeDependents?: boolean;
+  };
   /** Logical names of resources to replace even if they have not changed, like `pulumi up --replace`. */
   readonly replace?: readonly string[];
   /** Additional environment variables. */
@@ -84,7 +92,7 @@ export interface Driver {
   /** Creates or updates the cluster so that it matches `config`. @throws RunFailed */
   up(config: StackConfig, options?: UpOptions): Promise<UpResult>;
   /** Shows what `up` would do. @throws RunFailed */
-  preview(config: StackConfig, options?: Pick<UpOptions, "env">): Promise<RunResult>;
+  preview(config: StackConfig, options?: Pick<UpOptions, "env" | "flags">): Promise<RunResult>;
   /** Deletes all resources of the stack. @throws RunFailed */
   destroy(options?: RunOptions): Promise<RunResult>;
   /** Refreshes the state from the actual resources. The result's `changes` counts the resources that differed. */

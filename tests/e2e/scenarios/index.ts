@@ -50,6 +50,7 @@ import { MESH } from "./mesh";
 import { NEW_DROPLETS } from "./new-droplets";
 import { NODE_VOLUMES } from "./node-volumes";
 import { ORDINARY_RELEASES } from "./ordinary-releases";
+import { PLANS } from "./plans";
 import { POOLS } from "./pools";
 import { PREPARED_IMAGE } from "./prepared-image";
 import { PROJECTS } from "./projects";
@@ -148,7 +149,7 @@ export const GROUPS: readonly (readonly Scenario[])[] = [
   ...inParts(DATA, 1),
   ...inParts(BLOCK_DATA, 1),
   ...inParts(VOLUME_COMMANDS, 1),
-  ...inParts([...FIXED_SETTINGS, ...NEW_DROPLETS, ...CONSOLE, ...LAST_STATE, ...ADVICE], 1),
+  ...inParts([...FIXED_SETTINGS, ...NEW_DROPLETS, ...CONSOLE, ...LAST_STATE, ...ADVICE, PLANS], 1),
   ...inParts(POOLS, 1),
   VOLUME_SNAPSHOTS,
   IMAGE_CLEANUP,

@@ -29,6 +29,7 @@ const STEPS: Readonly<Record<string, Step>> = {
   connect,
   joinByHand,
   stackReference,
+  unitTest,
   destroy,
 };
 
@@ -194,6 +195,16 @@ async function stackReference(reader: Reader): Promise<void> {
     workerAddresses: workers.map(({ privateAddress }) => privateAddress),
     workerToken: "[secret]",
   });
+}
+
+async function unitTest(reader: Reader): Promise<void> {
+  await reader.save("index.test.ts", blockOf(SWARM_PAGE, "swarmMocks"));
+  await reader.follow(SWARM_PAGE, "Test your program");
+  assert.match(reader.shown, /pass 1\b/);
+
+  await reader.run("sed -i /node:test/d index.test.ts");
+  await reader.follow(SWARM_PAGE, "With Jest");
+  assert.match(stripVTControlCharacters(reader.shown), /Tests: +1 passed, 1 total/);
 }
 
 async function destroy(reader: Reader, world: World): Promise<void> {
