@@ -45,6 +45,7 @@ export class MockCloud {
     switch (type) {
       case "pulumi:pulumi:StackReference":
         return referencedCluster(name);
+      case "command:local:Command":
       case "command:remote:Command":
         return { stdout: "", stderr: "" };
       case "tls:index/privateKey:PrivateKey":

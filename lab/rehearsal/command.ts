@@ -45,7 +45,7 @@ export const copyToRemote: Handler = {
   create: async (inputs, name) => {
     const [source, target] = [asString(inputs.source) ?? "", asString(inputs.remotePath) ?? ""];
     await withConnection(inputs, client => copyFile(client, source, target));
-    return { id: newId(name), outputs: {} };
+    return { id: newId(name), outputs: { stdout: "", stderr: "" } };
   },
 };
 
@@ -78,7 +78,7 @@ export const localCommand: Handler = {
       throw new Unsupported("supports a local Command only if `triggers` and `stdin` are its only inputs");
     return Promise.resolve({ id: newId(name), outputs: {} });
   },
-  update: () => Promise.resolve({}),
+  update: () => Promise.resolve({ stdout: "", stderr: "" }),
 };
 
 /** Returns a resource ID with a random suffix, as Pulumi's command provider does. */

@@ -34,6 +34,7 @@ export function whilePacking<T>(act: () => Promise<T>): Promise<T> {
 export const pack = (into: string): Promise<Packed> => whilePacking(() => makePackage(into));
 
 async function makePackage(into: string): Promise<Packed> {
+  await mkdir(into, { recursive: true });
   const { stdout } = await execa(
     "npm",
     ["pack", "--ignore-scripts=false", "--json", "--pack-destination", into],

@@ -36,8 +36,9 @@ export function testPlansAndTargets(settings: Settings): void {
     });
 
     test("can stay pending: it causes no advice, keeps the outputs, and does not block a release", async () => {
+      const preview = await runUpdate(program, { last, skips: () => true, preview: true });
       const update = await runUpdate(program, { last, skips: () => true });
-      expect(update.warnings).toEqual([]);
+      expect([...preview.warnings, ...update.warnings]).toEqual([]);
 
       const { workers, ...others } = outputsOfCluster(last);
       expect(outputsOfCluster(update)).toMatchObject(others);

@@ -38,6 +38,7 @@ export async function runUpdate(
     if (operation === "update")
       return { id, state: resource.type === COMMAND ? (await create()).state : state };
     const created = await create();
+    if (preview && resource.type.endsWith(":Command")) return { ...created, id: "invented by the provider" };
     return { ...created, id: created.id && operation === "replace" ? `${created.id}1` : created.id };
   };
   // The droplets of a later update get other IDs and addresses than the first droplets.

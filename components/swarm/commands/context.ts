@@ -9,6 +9,7 @@ import { SilenceWatch, type SshAddress } from "../../ssh/silence";
 import { DEFAULT_TIMEOUTS, type SwarmSettings } from "../resolve";
 import type { ResolvedSwarmArgs } from "../resolved";
 import { type Connection, Connections } from "./connections";
+import { idOf } from "./result";
 import { command, commandAtDeletion, type ScriptName } from "./script";
 import { copyScripts } from "./script-copy";
 
@@ -230,5 +231,5 @@ export function recordSettings(
   settings: readonly unknown[],
   parent: pulumi.Resource,
 ): pulumi.Output<string> {
-  return new local.Command(`${name}-settings`, { triggers: [...settings] }, { parent, protect: false }).id;
+  return idOf(new local.Command(`${name}-settings`, { triggers: [...settings] }, { parent, protect: false }));
 }

@@ -1,7 +1,7 @@
 /** Extracts results and warnings from the output of a Command's script. */
 import { isDeepStrictEqual } from "node:util";
 
-import type { remote } from "@pulumi/command";
+import type { local, remote } from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
 
 import { UserError } from "../../common/errors";
@@ -32,6 +32,14 @@ export function resultOf(command: remote.Command, what: ResultKind): pulumi.Outp
 /** Returns all that a Command has printed on stdout. The text is unknown if the Command was skipped. */
 export function stdoutOf(command: remote.Command): pulumi.Output<string> {
   return ifCreated(command, command.stdout);
+}
+
+/**
+ * Returns a Command's ID. The provider invents an ID in a preview, which the update does not keep. So the ID counts as
+ * unknown for as long as the Command's output is unknown.
+ */
+export function idOf(command: local.Command | remote.Command): pulumi.Output<string> {
+  return pulumi.unsecret(command.stdout).apply(() => command.id);
 }
 
 /**

@@ -5,7 +5,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { known } from "../../common/run";
 import type { Role } from "../../nodes/node";
 import type { SwarmContext } from "../commands/context";
-import { resultOf } from "../commands/result";
+import { idOf, resultOf } from "../commands/result";
 import { BOUNDS, input, type Inputs } from "../commands/script";
 import type { Initialised, JoinTokens } from "./bootstrap";
 
@@ -59,8 +59,9 @@ export function joinTokens(
     if ((await context.last).hasRotated) return false;
     // A preview does not know the report of a new swarm, which needs no rotation.
     if ((await known(isFirst)) ?? true) return true;
-    const isSkipped = !pulumi.runtime.isDryRun() && (await known(rotation.stdin)) !== (await known(stdin));
-    return isSkipped;
+    // A rotation that Pulumi has skipped still has its former input.
+    const applied = await known(rotation.stdin);
+    return applied !== undefined && applied !== (await known(stdin));
   };
   const tokens = pulumi
     .output(keepsFirstTokens())
@@ -89,7 +90,7 @@ export function unlockKey(
     about: "control endpoint",
     on: "control",
     stdin: clusterId.apply(CLUSTER => input({ CLUSTER, ROTATION } satisfies Inputs["unlock-key"])),
-    triggers: [managersReconciled.id, String(ROTATION)],
+    triggers: [idOf(managersReconciled), String(ROTATION)],
     seconds: BOUNDS.LOCK_SECONDS + 60,
     secret: true,
   });

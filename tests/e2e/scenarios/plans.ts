@@ -8,7 +8,6 @@ import execa from "execa";
 import { CliDriver } from "../../../lab/drivers/cli";
 import type { UpOptions } from "../../../lab/drivers/driver";
 import { sleeper } from "../app-stack";
-import { cli } from "../commands";
 import type { Scenario } from "../scenario";
 import { wellFormed } from "../swarm";
 import type { World } from "../world";
@@ -23,6 +22,7 @@ const ONE_NODE = { managers: managers(1), workers: workers(0), logRetention: { d
 const FIRST = { ...ONE_NODE, ...release("1") };
 const SECOND = { ...ONE_NODE, ...release("2") };
 const THIRD = { ...ONE_NODE, ...release("3") };
+const LAST = { ...THIRD, managers: managers(1, { revision: "b" }), stacks: {} };
 
 const STEPS: Readonly<Record<string, (world: World) => Promise<void>>> = {
   create: world => applyPlan(world, FIRST),
@@ -38,7 +38,7 @@ const STEPS: Readonly<Record<string, (world: World) => Promise<void>>> = {
       managers: managers(1, { revision: "b" }),
       workers: workers(1, { revision: "b" }),
     }),
-  remove: world => applyPlan(world, { ...THIRD, managers: managers(1, { revision: "b" }), stacks: {} }),
+  remove: world => applyPlan(world, LAST),
   inline,
 };
 
@@ -88,11 +88,16 @@ async function targets(world: World): Promise<void> {
 }
 
 async function inline(world: World): Promise<void> {
+  await world.ensure(LAST);
   assert.ok(world.driver instanceof CliDriver);
   const otherBackend = path.join(world.dir, "other-backend");
   await mkdir(otherBackend, { recursive: true });
 
-  const program = cli(path.resolve(__dirname, "../programs/inline.ts"));
+  const program = [
+    "--require",
+    require.resolve("../../../lab/drivers/register.cjs"),
+    path.resolve(__dirname, "../programs/inline.ts"),
+  ];
   const { stdout } = await execa(process.execPath, [...program, JSON.stringify(world.driver.place)], {
     cwd: otherBackend,
     env: { PULUMI_BACKEND_URL: `file://${otherBackend}`, SSH_AUTH_SOCK: "" },
