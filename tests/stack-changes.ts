@@ -51,7 +51,7 @@ export const SERVICE_VALUES: Readonly<Record<string, readonly [unknown, unknown]
     {
       labels: { a: "1" },
       update_config: { parallelism: 2, order: "start-first" },
-      rollback_config: { parallelism: 2 },
+      rollback_config: { parallelism: 2, order: "stop-first" },
       placement: {
         constraints: ["node.role == worker"],
         preferences: [{ spread: "node.labels.tier" }],

@@ -6,11 +6,12 @@ from typing import Optional
 
 from client.inspect import list_of_stack
 from client.unavailable import before_route_change
-from client.update import restore_service, update_service
+from client.update import prepare_rollback, restore_service, update_service
 from deploy.console import Console
 from deploy.model.logins import auth_header
 from deploy.model.request import CONTENT_KINDS, Request
 from deploy.plan.operations import Action, Content, ServicePlan
+from deploy.plan.outages import with_rollback_order
 from model.spec import ServiceSpec
 from model.swarm import ContentKind, Network
 from release.attempt import AttemptStore
@@ -41,13 +42,16 @@ class StackClient:
     def deploy(self, service: ServicePlan) -> None:
         """Creates or updates a service with its complete spec. An update keeps the service's current
         ForceUpdate counter, because a changed counter would restart the tasks."""
-        spec = self.with_content_ids(service.spec)
+        # `rollback` and `restart` reuse the running spec, which may have no rollback order yet.
+        spec = self.with_content_ids(with_rollback_order(service.spec))
         login = auth_header(spec.template.image, self.request.registries) if service.gets_login else None
 
         def with_force_count(current: ServiceSpec) -> ServiceSpec:
             return spec.with_force_count(current.template.force_count + service.is_forced)
 
         try:
+            if service.action is Action.RESTART:
+                prepare_rollback(self.who, spec)
             if service.action is Action.CREATE:
                 self.call("POST", "/services/create", spec.body, login)
             else:

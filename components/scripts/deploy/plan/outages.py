@@ -10,19 +10,23 @@ from model.swarm import Swarm
 from model.traefik import routed_ports, urls_of
 from shared.service_labels import INGRESS_LABEL
 
+START_FIRST = {"Parallelism": 1, "Order": "start-first"}
+
 
 def with_order(spec: ServiceSpec, lifecycle: Lifecycle) -> ServiceSpec:
     """Makes `start-first` the default update order for a server, if a health check shows when the new task is
-    ready and two tasks can run at once."""
-    if lifecycle is Lifecycle.ONE_OFF or "Order" in spec.update_config:
+    ready and two tasks can run at once. A rollback gets the same order."""
+    is_checked_server = lifecycle is not Lifecycle.ONE_OFF and spec.takes_requests and spec.waits_until_ready
+    if is_checked_server and not any(exclusive_resources(spec)):
+        spec = spec.changed(UpdateConfig={**START_FIRST, **spec.update_config})
+    return with_rollback_order(spec)
+
+
+def with_rollback_order(spec: ServiceSpec) -> ServiceSpec:
+    """Makes the update's order the default for a rollback. Docker's default is always `stop-first`."""
+    if not spec.starts_first:
         return spec
-    if not (spec.takes_requests and spec.waits_until_ready) or any(exclusive_resources(spec)):
-        return spec
-    default = {"Parallelism": 1, "Order": "start-first"}
-    rollback = spec.body.get("RollbackConfig") or {}
-    return spec.changed(
-        UpdateConfig={**default, **spec.update_config}, RollbackConfig={**default, **rollback}
-    )
+    return spec.changed(RollbackConfig={**START_FIRST, **(spec.body.get("RollbackConfig") or {})})
 
 
 def may_get_readiness_check(spec: ServiceSpec) -> bool:
