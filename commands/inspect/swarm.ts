@@ -82,6 +82,8 @@ export interface SwarmView extends ServiceList, JobList {
   readonly releases?: readonly Release[];
   readonly raft: Raft;
   readonly violations: readonly Violation[];
+  /** Warnings of services whose replicas all run on one node. */
+  readonly placement?: readonly Finding[];
 }
 
 interface Views {

@@ -66,6 +66,8 @@ export interface StatusReport {
   readonly anonymous: readonly AnonymousVolume[];
   /** Databases and uploads outside volumes. They do not affect `healthy`. */
   readonly files: FilesView;
+  /** Services whose replicas all run on one node, although another node has room. They do not affect `healthy`. */
+  readonly placement: readonly Finding[];
   readonly raft?: Raft;
   /** ISO time of the last backup of the swarm's state. */
   readonly backup?: string;
@@ -105,6 +107,7 @@ export function reportOn(
     })),
     anonymous: anonymousOf(cluster, inspection),
     files: swarm?.files ?? { warnings: [], unchecked: [] },
+    placement: swarm?.placement ?? [],
     ...(swarm
       ? {
           releases: swarm.releases,
@@ -168,7 +171,7 @@ function statusOf(
 
 /** Formats the report as text: a summary, tables of the nodes and the services, and each problem with its fix. */
 export function textOf(report: StatusReport, now = new Date()): string {
-  const { nodes, findings, files } = report;
+  const { nodes, findings, files, placement } = report;
   const engines = [...new Set(nodes.flatMap(({ engine }) => engine ?? []))].sort();
   const runtimes = new Set(nodes.flatMap(({ containerd }) => (containerd ? [containerd] : [])));
   const rows = nodes.map(node => [
@@ -211,9 +214,10 @@ export function textOf(report: StatusReport, now = new Date()): string {
     ...(files.warnings.length > 0
       ? ["Warning: files can be lost.", ...files.warnings.map(paragraphOf), ""]
       : []),
+    ...(placement.length > 0 ? ["Warning: replicas share a node.", ...placement.map(paragraphOf), ""] : []),
     ...(notes.length > 0 ? ["If a site does not answer:", ...notes.map(paragraphOf), ""] : []),
     ...(findings.length === 0
-      ? [`Nothing ${notes.length + files.warnings.length > 0 ? "else " : ""}is wrong.`]
+      ? [`Nothing ${notes.length + files.warnings.length + placement.length > 0 ? "else " : ""}is wrong.`]
       : [
           findings.length === 1 ? "One thing is wrong:" : `${findings.length} things are wrong:`,
           ...findings.map(paragraphOf),

@@ -18,6 +18,8 @@ class Rule(Enum):
     LISTENING = "listening"
     # Only some tasks of a service respond with a server error.
     REPLICA = "replica"
+    # All replicas of a service run on one node, although another node has room.
+    SPREAD = "spread"
     # A service of a stack was removed by hand.
     REMOVED = "removed"
     STACK = "stack"

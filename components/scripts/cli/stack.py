@@ -11,11 +11,12 @@ from pathlib import Path
 from typing import Optional
 
 from cli.dialog import COMMAND, Refusal, keep_waiting, reply
-from client.inspect import inspect_networks, inspect_swarm, list_objects
+from client.inspect import inspect_networks, inspect_swarm, list_objects, poll_stack
 from client.listening import record_listening
 from client.observed import watch_nodes
 from deploy.apply.client import StackClient
 from deploy.apply.covered import COPY_SECONDS
+from deploy.apply.extra_replica import remove_extra_replicas
 from deploy.apply.locks import DeploymentLock, SwarmLock, return_to_user
 from deploy.apply.logins import read_logins
 from deploy.apply.readiness import add_readiness_checks
@@ -62,6 +63,7 @@ class LiveStack:
         return_to_user(Path("../.deploying"))
         if store.is_installed():
             store.keep_files(COMMAND)
+        remove_extra_replicas(self.console, poll_stack(COMMAND, self.request.name)[0])
         return lock
 
     def run(self, lock: DeploymentLock, plan: Plan, images: Mapping[str, ImageConfig]) -> Outcome:

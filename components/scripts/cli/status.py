@@ -6,6 +6,7 @@ from dataclasses import asdict, replace
 from alerts import URLS_CONFIG
 from alerts.stacks import has_alerts, missing_stacks, stack_records
 from checks.backups import volume_backups
+from checks.spread import replicas_on_one_node
 from checks.swarm import check_swarm
 from checks.tasks import probes_on, task_problems
 from checks.urls import served_ports, served_routes
@@ -69,6 +70,10 @@ def status() -> None:
             "routes": [route.as_json for route in served_routes(swarm)],
             "raft": {"voters": quorum.voters, "reachable": quorum.reachable, "mayFail": quorum.may_fail},
             "violations": list(map(describe_violation, problems)),
+            "placement": [
+                {"about": warning.about, "what": warning.what, "todo": warning.todo}
+                for warning in replicas_on_one_node(swarm, swarm.services.values())
+            ],
         }
     )
 

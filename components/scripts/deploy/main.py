@@ -21,6 +21,7 @@ from data.inventory import Inventory, take_inventory
 from deploy.apply.aliases import remove_aliases
 from deploy.apply.client import StackClient
 from deploy.apply.covered import resume_copies
+from deploy.apply.extra_replica import remove_extra_replicas
 from deploy.apply.jobs import job_refusals, with_logins
 from deploy.apply.locks import DeploymentLock, SwarmLock, claim, claims_of_others, placement_lock
 from deploy.apply.readiness import add_readiness_checks
@@ -123,6 +124,7 @@ class Preparation:
         remove_leftovers()
         watch_nodes(stack, request.name)
         resume_copies(client, stack)
+        remove_extra_replicas(client.console, stack)
 
         running = stack.services
         self.lookups = look_up_tags(tags_to_look_up(request, running), request.registries)

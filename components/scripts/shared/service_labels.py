@@ -22,6 +22,8 @@ NO_SHELL_LABEL = "digitalocean-swarm.no-shell"
 # The reason for the service's replica count, as a value of the enum `Scale`. If the label is absent, a
 # deployment keeps a number that was set by hand.
 SCALE_LABEL = "digitalocean-swarm.scale"
+# While the service has an extra replica: its original replica count and placement, as JSON.
+EXTRA_REPLICA_LABEL = "digitalocean-swarm.extra-replica"
 # Whether the service is a long-running server or a one-off, as a value of the enum `Lifecycle`. Users may set
 # this label.
 LIFECYCLE_LABEL = "digitalocean-swarm.lifecycle"

@@ -204,7 +204,7 @@ class Scheduler:
             self.result.nodes[draft.key] = node
             before = draft.running.spec if draft.running else None
             was_told = before is not None and before.replicas > 1 and before.is_pinned
-            if draft.spec.replicas > 1 and not was_told:
+            if draft.spec.replicas > 1 and len(self.swarm.nodes) > 1 and not was_told:
                 self.result.warnings.append(
                     Notice(
                         f"all {draft.spec.replicas} replicas of {draft.name} run on {node.title}, which has"

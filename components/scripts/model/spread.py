@@ -1,0 +1,35 @@
+"""Decides whether a service's replicas share a node needlessly."""
+
+from collections.abc import Sequence
+
+from model.capacity import Capacity
+from model.service import Lifecycle, Service
+from model.spec import Mode
+from model.swarm import Node, Swarm
+
+
+def occupied_node_ids(service: Service) -> set[str]:
+    return {task.node_id for task in service.tasks if task.is_running}
+
+
+def spare_nodes(swarm: Swarm, service: Service) -> Sequence[Node]:
+    """If some replicas of a service share a node, returns the nodes that have no replica and could run one.
+    A service with data has no spare nodes, and neither has a service whose tasks are still changing."""
+    spec = service.spec
+    if spec.mode is not Mode.REPLICATED or spec.data or service.lifecycle is Lifecycle.ONE_OFF:
+        return []
+    if not (service.update.is_over and service.is_started(Lifecycle.SERVER)):
+        return []
+
+    occupied = occupied_node_ids(service)
+    # Preferences can ask for several replicas on a node, for example on the only node of a zone.
+    may_be_intended = len(occupied) > 1 and spec.template.placement.get("Preferences")
+    if len(occupied) >= spec.replicas or may_be_intended:
+        return []
+
+    candidates = [
+        node
+        for node in swarm.fitting(spec.template.constraints)
+        if node.takes_tasks and not node.is_retiring and node.id not in occupied
+    ]
+    return Capacity(swarm.services.values()).with_room([spec.with_replicas(1)], candidates)
