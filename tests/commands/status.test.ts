@@ -266,3 +266,13 @@ test("a service's usage is the sum of its tasks, and unknown if one of them was 
   const view = found({ services: [service("api"), service("db")], tasks }, { "web-0": { ...HOST, usage } });
   expect(textOf(reportOn(CLUSTER, view, NOW))).toMatch(/^api .* 120 % +2.0 MiB\ndb .* unknown +unknown$/m);
 });
+
+test("replicas on one node are a warning, which does not fail `status`", () => {
+  const placement = [{ about: "shop_web", what: "all 2 replicas run on web-0", todo: "Restart them" }];
+  const report = reportOn(CLUSTER, found({ placement }), NOW);
+
+  expect(report).toMatchObject({ healthy: true, placement });
+  expect(textOf(report, NOW)).toMatch(
+    /Warning: replicas share a node[^]*Restart them[^]*Nothing else is wrong/,
+  );
+});

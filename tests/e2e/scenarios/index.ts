@@ -76,6 +76,7 @@ import { SECRETS } from "./security-secrets";
 import { SITE } from "./site";
 import { SMOKE } from "./smoke";
 import { SPECS } from "./specs";
+import { SPREAD } from "./spread";
 import { STACK_CHANGES } from "./stack-changes";
 import { STACKS } from "./stacks";
 import { STOCK } from "./stock";
@@ -112,6 +113,7 @@ export const GROUPS: readonly (readonly Scenario[])[] = [
     inLongGate(FORWARD),
     ...[RELEASE_ORDER, RELEASE_FAILURES, ...VOLUME_RULES, ...LIFECYCLE_RULES].map(inLongGate),
     ...ROOM_AND_DRAINS,
+    SPREAD,
     ...RULES_IN_PULUMI,
   ],
   ...inParts([...GUIDES, ...FIRST_EXAMPLE, ...DEVELOPMENT_FILES, ...DOCS], 1),
