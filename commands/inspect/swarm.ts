@@ -65,6 +65,14 @@ export interface JobList {
   readonly removedJobs?: readonly Pick<JobStatus, "name" | "service" | "log">[];
 }
 
+/** A page whose scripts and styles fail, or could not be checked. */
+export interface AssetProblem {
+  readonly url: string;
+  readonly mostlyFail: boolean;
+  readonly what: string;
+  readonly todo: string;
+}
+
 /** The state of the swarm, and the results of its checks. */
 export interface SwarmView extends ServiceList, JobList {
   readonly clusterId: string;
@@ -76,6 +84,7 @@ export interface SwarmView extends ServiceList, JobList {
   readonly routes: readonly Route[];
   /** Their published ports, if the swarm has no ingress. */
   readonly ports?: readonly PortRoute[];
+  readonly assets?: readonly AssetProblem[];
   /** Whether `volumeBackups` and `backup` are set. */
   readonly backsUp?: { readonly volumes: boolean; readonly swarm: boolean };
   /** The live release of each stack. */

@@ -7,7 +7,7 @@ import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import * as path from "node:path";
 
-import { causesOfUrls, urlTable } from "../../commands/verbs/status/urls";
+import { causesOfUrls, urlTable, withAssetProblem } from "../../commands/verbs/status/urls";
 import { lookUp } from "../../components/network/name-lookup";
 import { httpRanges } from "../../components/network/ports";
 import { checkPort, checkUrl } from "../../components/network/url-check";
@@ -118,6 +118,19 @@ test("status lists a URL, and fails only for what nobody can have meant", async 
   expect(urlTable([await checkUrl(ROUTE, address())], new Date())).toMatch(
     /api +shop_web +200 +\d+ ms +[\d-]{10} \(in 59 days\)/,
   );
+});
+
+test.each([
+  [200, true, [false]],
+  [200, false, [true]],
+  [undefined, false, []],
+])("the assets of a page with status %s, if most of them fail: %s", (status, mostlyFail, mayBeMeant) => {
+  const assets = [
+    { url: "https://*.example.org", mostlyFail: true, what: "another page", todo: "" },
+    { url: ROUTE.url, mostlyFail, what: "this page", todo: "" },
+  ];
+  const page = withAssetProblem({ ...ROUTE, status, problems: [] }, assets);
+  expect(causesOfUrls([page]).map(cause => cause.mayBeMeant)).toEqual(mayBeMeant);
 });
 
 test("a host's problems are reported once, and each path's own", async () => {

@@ -8,13 +8,20 @@ from threading import Thread
 from unittest.mock import MagicMock
 
 import pytest
+from cluster import Cluster, request, service
 
+from checks.assets import load_assets
+from checks.proxy import Problem
 from checks.urls import visitor_at
+from cli.assets import Site, problem_of
 from deploy.inspect.urls import Url
-from deploy.plan.operations import Plan
-from deploy.verify import assets, statuses, waiting
+from deploy.plan.operations import Kind, Plan
+from deploy.verify import assets, downtime, routes, statuses, waiting
+from deploy.verify.not_undone import not_undone
 from model.traefik import Route
 from release.record import Attempt
+
+HEADERS = "Location: /\r\nContent-Type: text/html"
 
 
 @contextmanager
@@ -24,7 +31,7 @@ def site(respond, **labels):
     class Handler(BaseHTTPRequestHandler):
         def do_GET(self):
             status, body = respond(self.path)
-            self.wfile.write(f"HTTP/1.0 {status} X\r\nLocation: /\r\n\r\n{body}".encode())
+            self.wfile.write(f"HTTP/1.0 {status} X\r\n{HEADERS}\r\n\r\n{body}".encode())
 
     with HTTPServer(("127.0.0.1", 0), Handler) as server:
         Thread(target=server.serve_forever, args=[0.01], daemon=True).start()
@@ -66,11 +73,12 @@ def test_statuses(monkeypatch, before, after, is_strict, labels, fails):
     [
         ('<script src=app.js></script><script src="//cdn.example.org/gone.js"></script>', ""),
         ('<link rel=icon href=gone.ico><!-- <script src="gone.js"></script> -->', ""),
-        ('<LINK REL="Stylesheet" href="/gone.css?v=1">', "gone.css, which responds with 404"),
-        ('<base href="/old/"><script src=app.js></script>', "old/app.js, which responds with 404"),
+        ('<LINK REL="Stylesheet" href="/gone.css?v=1">', "gone.css responds with 404"),
+        ('<base href="/old/"><script src=app.js></script>', "old/app.js responds with 404"),
         ("<script src=fallback.js></script>", "an HTML page"),
         ('<script type=module src="http://localhost:5173/app.js"></script>', "own machine"),
-        ('<script src="http://shop/app.js"></script>', "browsers block"),
+        ('<script src="http://shop/app.js"></script>', "blocked by browsers"),
+        ('<meta content=upgrade-insecure-requests><script src="http://shop/app.js"></script>', ""),
         ("<script src=api.js></script>", "http://localhost:3000"),
     ],
 )
@@ -81,7 +89,95 @@ def test_scripts_and_styles(html, problem):
         "/api.js": "fetch('http://localhost:3000/api')",
         "/fallback.js": "<!DOCTYPE html>",
     }
-    addresses = set()
     with site(lambda path: (200, files[path]) if path in files else (404, "")) as url:
-        found = " ".join([*assets.problems_of(url, addresses), *addresses])
+        page = load_assets(url.visitor(), url.test_url)
+    addresses = " ".join(address for asset in page.checked for address in asset.local_addresses)
+    found = page.symptom if page.failing else addresses
     assert problem in found if problem else not found
+
+
+def page_with(scripts, path):
+    """Serves a page with some scripts. A script whose name begins with `gone` is missing."""
+    if path == "/":
+        return 200, "".join(f"<script src={name}></script>" for name in scripts.split())
+    return (404 if path.startswith("/gone") else 200), ""
+
+
+@pytest.mark.parametrize(
+    ("before", "after", "options", "outcome"),
+    [
+        ("a b", "c d", {}, ""),
+        ("a b", "", {}, ""),
+        ("a b", "gone1 gone2 c", {}, "error"),
+        ("a b gone", "gone1 gone2 gone", {}, "error"),
+        ("a", "http://shop/a", {}, "error"),
+        ("a b", "a gone", {}, "warning"),
+        ("", "gone", {}, "warning"),
+        ("gone1", "gone2", {}, "warning"),
+        ("a b gone", "//cdn/a //cdn/b gone", {}, "warning"),
+        ("gone", "gone", {"interrupted": ["https://shop"]}, "error"),
+        ("a", "gone", {"readiness_check": False}, "warning"),
+        ("a", "gone", {"kind": Kind.ROLLBACK}, "warning"),
+        ("a", "gone", {"kind": Kind.RESTART}, "warning"),
+        ("a", "gone", {"allows_5xx": True}, ""),
+    ],
+)
+def test_assets_before_and_after_a_release(monkeypatch, before, after, options, outcome):
+    attempt = Attempt(pages_with_assets=frozenset(options.get("interrupted", [])))
+    monkeypatch.setattr(statuses, "AttemptStore", lambda *_: MagicMock(read=lambda: attempt))
+    monkeypatch.setattr(statuses, "changed_servers", lambda *_: [])
+    monkeypatch.setattr(waiting, "time", MagicMock(monotonic=count(step=5).__next__))
+    web = Cluster().plan(request({"web": service()})).services["shop_web"]
+    plan = Plan(kind=options.get("kind", Kind.UP), services={"web": web})
+    console = MagicMock()
+
+    scripts = before
+    with site(lambda path: page_with(scripts, path), allows_5xx="allows_5xx" in options) as url:
+        urls = MagicMock(before=lambda: [url], after=lambda *_: [url], swarm=Cluster().swarm)
+        urls.request = request({}, readiness_check=options.get("readiness_check", True))
+        status_check = statuses.StatusCheck(console, urls, plan, is_takeover=False, recorded=())
+        check = assets.AssetCheck(status_check)
+
+        scripts = after
+        assert not status_check.errors(MagicMock(), lambda: None)
+        errors = check.errors(MagicMock(), lambda: None)
+        assert bool(check.after_rollback(lambda: None)) is bool(errors)
+        check.report()
+    assert ("error" if errors else "warning" if console.warn.called else "") == outcome
+
+
+@pytest.mark.parametrize(("scripts", "mostly_fail"), [("a", None), ("a gone", False), ("gone", True)])
+def test_status_reports_failing_assets(scripts, mostly_fail):
+    with site(partial(page_with, scripts)) as url:
+        problem = problem_of(Site(url.text, url.test_url, url.key, url.service, url.visitor()))
+    assert (problem and problem["mostlyFail"]) is mostly_fail
+
+
+@pytest.mark.parametrize(
+    ("with_token", "for_visitors", "is_down"),
+    [
+        (Problem.TIMEOUT, Problem.TIMEOUT, True),
+        (Problem.NO_ROUTE, Problem.NO_ROUTE, True),
+        (Problem.NO_ROUTE, None, False),
+        (Problem.OTHER_SERVICE, Problem.OTHER_SERVICE, False),
+    ],
+)
+def test_downtime_counts_only_what_visitors_see(monkeypatch, with_token, for_visitors, is_down):
+    clock = MagicMock(monotonic=count(step=14).__next__)
+    monkeypatch.setattr(routes, "time", clock)
+    monkeypatch.setattr(downtime, "time", clock)
+    proxy = MagicMock(problem_of=lambda route: with_token if route.token else for_visitors)
+    route = Route("shop", "web", (), "token")
+
+    seen = downtime.Downtime()
+    for _ in range(2):
+        assert routes.timed_problems(proxy, seen, [route]) == {route: with_token}
+    assert ["fail for 42 s" in note for note in seen.notes(["https://shop"])] == [True] * is_down
+    assert not list(seen.notes([]))
+
+
+def test_a_rollback_names_only_the_volumes_that_could_be_written():
+    web = service("storage", "/srv/cache", "public:ro", "/var/run/docker.sock")
+    spec = Cluster().plan(request({"web": web})).services["shop_web"].spec
+    assert "could write to /srv/cache, shop_storage. " in not_undone([spec])
+    assert "could write" not in not_undone([])

@@ -5,7 +5,7 @@ import { checkPort, checkUrl, unreported, type UrlStatus } from "../../../compon
 import { eachOf } from "../../common/process";
 import { table } from "../../common/table";
 import { span } from "../../inspect/facts";
-import type { SwarmView } from "../../inspect/swarm";
+import type { AssetProblem, SwarmView } from "../../inspect/swarm";
 import type { Cluster } from "../../pulumi/cluster";
 import type { Cause } from "./ports";
 
@@ -16,7 +16,7 @@ const REQUESTS = 10;
 /** Checks the URLs of all services that have at least one desired task. */
 export async function checkUrls(
   { openPorts, controlEndpoint }: Cluster,
-  { services, routes, ports = [], releases = [] }: SwarmView,
+  { services, routes, ports = [], releases = [], assets = [] }: SwarmView,
 ): Promise<UrlStatus[]> {
   const address = services.map(({ Spec }) => Spec.Labels?.[ADDRESS_LABEL]).find(Boolean);
   const pages = new Map(releases.flatMap(release => Object.entries(release.pages ?? {})));
@@ -33,7 +33,16 @@ export async function checkUrls(
       checkUrl({ ...route, needsPage: pages.get(route.url) }, address, new Date(), REQUESTS),
     )),
     ...ofPorts.flat(),
-  ];
+  ].map(page => withAssetProblem(page, assets));
+}
+
+/** Adds what the manager has found about a page's scripts and styles, unless the page itself fails. */
+export function withAssetProblem(page: UrlStatus, assets: readonly AssetProblem[]): UrlStatus {
+  const found = assets.find(({ url }) => url === page.url);
+  if (!found || page.status === undefined || page.status >= 400) return page;
+
+  const { mostlyFail, what, todo } = found;
+  return { ...page, problems: [...page.problems, { kind: mostlyFail ? "status" : "setup", what, todo }] };
 }
 
 /**

@@ -42,6 +42,8 @@ class Proxy:
     spec: ServiceSpec
     # An address that serves the URLs on port 443. By default, requests go to the proxy on this manager.
     via: str = ""
+    # The timeout of a request.
+    seconds: int = REQUEST_SECONDS
 
     @property
     def is_direct(self) -> bool:
@@ -103,9 +105,7 @@ class Proxy:
 
     def connect(self, host: str) -> socket.socket:
         port = max(int(port.name.partition("/")[0]) for port in self.spec.ports)
-        plain = socket.create_connection(
-            (self.via, 443) if self.via else ("127.0.0.1", port), REQUEST_SECONDS
-        )
+        plain = socket.create_connection((self.via, 443) if self.via else ("127.0.0.1", port), self.seconds)
         if not self.is_direct and not self.via:
             return plain
         return unverified_tls().wrap_socket(plain, server_hostname=host)

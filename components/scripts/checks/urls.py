@@ -55,9 +55,7 @@ class UrlCheck:
         self.http_ports &= {route.key for route in ports}
         checks = [self.of_port(host_of(swarm, own), own) for own in ports if own.service not in starting]
         if ingress := swarm.ingress:
-            local, node = Proxy(ingress.spec), swarm.data_node(ingress)
-            # A droplet may not reach its own reserved IP.
-            proxy = Proxy(ingress.spec, node.address if local.is_direct and node else local.address)
+            proxy = proxy_of(swarm, ingress)
             routes = (route for route in served_routes(swarm) if route.service not in starting)
             checks += [self.of_route(proxy, route, swarm.now) for route in routes]
         with ThreadPoolExecutor(32) as pool:
@@ -100,6 +98,14 @@ class UrlCheck:
         # A slow URL has no time for a second failure.
         if count < MORE_SAMPLES or len(failures) > 1 or self.failing.get(url):
             yield from failures[-1:]
+
+
+def proxy_of(swarm: Swarm, ingress: Service) -> Proxy:
+    """Returns the proxy at an address that any manager reaches."""
+    local = Proxy(ingress.spec)
+    node = swarm.data_node(ingress)
+    # A droplet may not reach its own reserved IP.
+    return Proxy(ingress.spec, node.address if local.is_direct and node else local.address)
 
 
 def host_of(swarm: Swarm, route: PortRoute) -> str:

@@ -11,6 +11,7 @@ from checks.swarm import check_swarm
 from checks.tasks import probes_on, task_problems
 from checks.urls import served_ports, served_routes
 from checks.violation import Violation
+from cli.assets import asset_problems
 from cli.containers import NodeReport
 from cli.dialog import COMMAND, reply
 from cli.jobs import describe_jobs
@@ -54,13 +55,16 @@ def status() -> None:
     subjects = subjects_of(swarm, swarm.services.values())
     others = other_nodes(swarm, subjects)
     problems = [*check_swarm(swarm, quorum, backups), *([] if others else task_problems(swarm)), *stacks]
+    releases = [release for release in list_releases(COMMAND) if release["live"]]
+    pages = {url for release in releases for url in release.get("pages", {})}
     reply(
         {
             "clusterId": settings["ID"],
             "nodes": nodes,
             "services": without_runs(services),
             **describe_jobs(swarm),
-            "releases": [release for release in list_releases(COMMAND) if release["live"]],
+            "releases": releases,
+            "assets": asset_problems(swarm, pages),
             "backsUp": {"volumes": has_volume_backups(), "swarm": timer_of("backup").exists()},
             "ports": [{**route.as_json, "isHttp": route.key in http_ports} for route in served_ports(swarm)],
             "tasks": [task for task in tasks if task["DesiredState"] == "running"],

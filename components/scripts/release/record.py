@@ -157,6 +157,8 @@ class Attempt:
     begun_steps: frozenset[str] = frozenset()
     # The URLs that worked before a deployment, until a deployment or its rollback ends with them working.
     working_urls: frozenset[str] = frozenset()
+    # The URLs whose scripts and styles loaded before a deployment, until it succeeds or is rolled back.
+    pages_with_assets: frozenset[str] = frozenset()
     # `SERVICE:HASH:PATH` for some files of an image that are not live, because a volume hides them.
     hidden_files: frozenset[str] = frozenset()
     # The addresses of localhost in the sites' scripts of which a deployment has warned.

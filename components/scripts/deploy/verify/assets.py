@@ -1,80 +1,121 @@
-"""Loads the scripts and styles of a stack's pages, as far as they are on the page's own host."""
+"""Compares the scripts and styles of a stack's pages before and after a deployment."""
 
-import re
 import time
-from collections.abc import Iterator, Sequence
-from dataclasses import replace
-from html.parser import HTMLParser
-from typing import Optional
-from urllib.parse import urljoin
+from collections.abc import Callable, Mapping, Sequence
 
-from checks.visit import SHORT_SECONDS, on_same_host
-from deploy.apply.client import StackClient
+from checks.assets import MOST_BYTES, PageAssets, is_html, load_assets
+from deploy.apply.monitor import Monitor
 from deploy.inspect.urls import Url, for_each
-from shared.words import printable
-
-MOST_ASSETS = 20
-MOST_BYTES = 5 * 2**20
-LOCALHOST = r"(?:(?:http|ws)s?:)?//(?:localhost|127\.0\.0\.1|0\.0\.0\.0|\[::1\])"
+from deploy.plan.operations import Kind
+from deploy.verify.statuses import ERROR_SECONDS, StatusCheck, if_intended
+from deploy.verify.waiting import overdue_problems
 
 
-class Assets(HTMLParser):
-    def __init__(self, url: str) -> None:
-        super().__init__()
-        self.base = url
-        self.urls: list[str] = []
-
-    def handle_starttag(self, tag: str, attrs: Sequence[tuple[str, Optional[str]]]) -> None:
-        values = {name: (value or "").strip() for name, value in attrs}
-        is_style = tag == "link" and "stylesheet" in values.get("rel", "").lower().split()
-        is_script = tag == "script" and re.search("^$|module|script", values.get("type", ""))
-        reference = values.get("src" if is_script else "href")
-        if reference and tag == "base":
-            self.base = urljoin(self.base, reference)
-        elif reference and (is_style or is_script):
-            self.urls.append(urljoin(self.base, reference))
+def assets_of(url: Url) -> PageAssets:
+    return load_assets(url.visitor(), url.test_url)
 
 
-def report_assets(client: StackClient, urls: Sequence[Url]) -> None:
-    known = client.attempt.read().local_addresses
-    found: set[str] = set()
-    for url, problems in for_each(urls, lambda url: list(problems_of(url, found))).items():
-        if problems:
-            more = f" (and {len(problems) - 1} more)" if problems[1:] else ""
-            client.console.warn(f"{url.text} loads {printable(problems[0])}{more}")
+class AssetCheck:
+    """Create this object before changing any service, so that it can see which pages load their assets."""
 
-    # Libraries have such addresses as defaults, so each is named only once.
-    if new := found - known:
-        client.console.warn(
-            f"the site's scripts or styles name {', '.join(sorted(new)[:3])}. If they send requests there,"
-            " build them with the public address"
+    def __init__(self, statuses: StatusCheck) -> None:
+        self.statuses = statuses
+        self.console = statuses.console
+        self.attempt = statuses.attempt
+        self.plan = statuses.plan
+        # The pages that have failed the deployment.
+        self.failed: Mapping[Url, PageAssets] = {}
+        # The pages that must keep loading their assets, each with the assets that were already failing.
+        self.required: Mapping[str, set[str]] = {}
+        if statuses.is_strict and self.plan.kind is Kind.UP:
+            self.required = self.working_pages()
+            self.attempt.replace(pages_with_assets=self.required)
+
+    def working_pages(self) -> Mapping[str, set[str]]:
+        urls = [url for url, page in self.statuses.before.items() if is_html(page)]
+        working = {
+            url.text: {asset.name for asset in assets.failing}
+            for url, assets in for_each(urls, assets_of).items()
+            if assets.checked and not assets.mostly_fail
+        }
+
+        # A deployment that was interrupted, or was not rolled back, may have broken a page already.
+        for text in self.attempt.read().pages_with_assets:
+            working.setdefault(text, set())
+        return working
+
+    def changed_pages(self) -> list[Url]:
+        seen = self.statuses.seen.items()
+        return [url for url, page in seen if is_html(page) and self.statuses.changes_behind(url.service)]
+
+    def errors(self, monitor: Monitor, poll: Callable[[], None]) -> list[str]:
+        """Returns an error for each page whose assets loaded before, and now mostly fail. Call this once all
+        tasks are new, because an old task lacks the files that a new page names."""
+        timeout = self.statuses.timeouts(monitor, time.time())
+        self.failed = self.await_assets(
+            [url for url in self.changed_pages() if not url.route.allows_5xx],
+            lambda url, assets: max(ERROR_SECONDS, timeout(url, assets.failing[0].status)),
+            poll,
         )
-        client.attempt.add(local_addresses=new)
 
+        errors = []
+        for url, assets in self.failed.items():
+            advice = self.statuses.advice[url.text] = f"  {if_intended(url)}."
+            errors += [
+                f"{url.text} {assets.symptom}",
+                "  The page's scripts and styles loaded before this release. Check that the image has these"
+                " files, and that no volume hides them.",
+                advice,
+            ]
+        return errors
 
-def problems_of(url: Url, local_addresses: set[str]) -> Iterator[str]:
-    visitor = replace(url.visitor(), body_bytes=MOST_BYTES)
-    page = visitor.visit(url.test_url)
-    assets = Assets(page.url)
-    try:
-        assets.feed(page.last.body.decode(errors="replace"))
-    except (AssertionError, NotImplementedError, ValueError):
-        yield "HTML that could not be read, so not all its scripts and styles were checked"
+    def after_rollback(self, poll: Callable[[], None]) -> Mapping[str, str]:
+        """Returns the symptom of each page whose assets the rollback has not brought back, by its URL."""
+        self.attempt.replace(pages_with_assets=[])
+        urls = [url for url in self.statuses.old if not url.route.allows_5xx]
+        failed = self.await_assets(urls, lambda *_: ERROR_SECONDS, poll)
+        return {url.text: assets.symptom for url, assets in failed.items()}
 
-    deadline = time.monotonic() + SHORT_SECONDS
-    for asset in list(dict.fromkeys(assets.urls))[:MOST_ASSETS]:
-        name = asset.partition("?")[0][:200]
-        target = on_same_host(page.url, asset)
-        if not target and re.match(rf"{LOCALHOST}[:/]", asset):
-            yield f"{name}, which is on the visitor's own machine. Give the application its public address"
-        elif target and asset.startswith("http:") and page.url.startswith("https:"):
-            yield f"{name}, which browsers block on HTTPS. Let the application trust X-Forwarded-Proto"
-        elif target and time.monotonic() < deadline:
-            loaded = visitor.visit(target)
-            text = loaded.last.body.decode(errors="replace")
-            if loaded.fails(had_page=True):
-                yield f"{name}, which {loaded.symptom}"
-            elif loaded.is_shown and re.match(r"\s*<(!doctype|html)", text, re.IGNORECASE):
-                yield f"{name}, which responds with an HTML page"
-            else:
-                local_addresses.update(re.findall(rf"{LOCALHOST}:\d{{2,5}}", text))
+    def await_assets(
+        self, urls: Sequence[Url], timeout: Callable[[Url, PageAssets], float], poll: Callable[[], None]
+    ) -> Mapping[Url, PageAssets]:
+        """Waits until the required pages load their assets. Returns the first pages that run out of time."""
+
+        def broken(pending: Sequence[Url]) -> Mapping[Url, PageAssets]:
+            return {
+                url: assets
+                for url, assets in for_each(pending, assets_of).items()
+                if assets.mostly_fail and {asset.name for asset in assets.failing} - self.required[url.text]
+            }
+
+        def progress(url: Url, _: PageAssets, seconds: float) -> str:
+            return f"waits for the scripts and styles of {url.text}, for up to {seconds} s"
+
+        required = [url for url in urls if url.text in self.required]
+        return next(overdue_problems(self.console, required, broken, timeout, progress, poll), {})
+
+    def report(self) -> None:
+        """Warns of the failing assets of a successful deployment."""
+        if self.plan.kind is not Kind.RESTART:
+            self.attempt.replace(pages_with_assets=[])
+
+        pages = for_each(
+            self.changed_pages(), lambda url: load_assets(url.visitor(), url.test_url, MOST_BYTES)
+        )
+        for url, assets in pages.items():
+            if assets.failing and not url.route.allows_5xx:
+                self.console.warn(f"{url.text} {assets.symptom}")
+            if not assets.is_html_readable:
+                self.console.warn(
+                    f"the HTML of {url.text} could not be read, so not all scripts and styles were checked"
+                )
+
+        # Libraries have such addresses as defaults, so each is named only once.
+        checked = (asset for assets in pages.values() for asset in assets.checked)
+        addresses = {address for asset in checked for address in asset.local_addresses}
+        if new := addresses - self.attempt.read().local_addresses:
+            self.console.warn(
+                f"the site's scripts or styles name {', '.join(sorted(new)[:3])}. If they send requests"
+                " there, build them with the public address"
+            )
+            self.attempt.add(local_addresses=new)

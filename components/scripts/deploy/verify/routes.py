@@ -3,12 +3,13 @@
 import socket
 import time
 from collections.abc import Callable, Mapping, Sequence
+from concurrent.futures import ThreadPoolExecutor
 from contextlib import suppress
 from dataclasses import replace
 from functools import partial
 from typing import Optional
 
-from checks.proxy import Problem, Proxy, addresses_of
+from checks.proxy import AT_A_TIME, Problem, Proxy, addresses_of
 from checks.visit import SHORT_SECONDS
 from client.inspect import local_node_id, poll_stack
 from deploy.apply.monitor import Monitor, Watched
@@ -17,6 +18,7 @@ from deploy.console import Console
 from deploy.model.request import Request
 from deploy.plan.operations import Plan
 from deploy.plan.traefik_labels import route_id
+from deploy.verify.downtime import Downtime
 from deploy.verify.statuses import StatusCheck
 from deploy.verify.suspects import changed_servers, logs_of, may_be_behind, may_be_starting
 from deploy.verify.waiting import overdue_problems
@@ -34,6 +36,23 @@ SYMPTOMS = {
     Problem.BAD_GATEWAY: "the backend does not respond",
     Problem.TIMEOUT: "its requests hang",
 }
+
+
+def timed_problems(proxy: Proxy, downtime: Downtime, routes: Sequence[Route]) -> Mapping[Route, Problem]:
+    """Returns the problems of the routes, and adds the failures that visitors see to `downtime`."""
+
+    def problem_of(route: Route) -> Optional[Problem]:
+        sent_at = time.monotonic()
+        problem = proxy.problem_of(route)
+
+        # Until the proxy has read the new labels, the old route or the old service may serve the visitors.
+        for_visitors = proxy.problem_of(replace(route, token="")) if problem is Problem.NO_ROUTE else problem
+        if for_visitors not in (None, Problem.OTHER_SERVICE):
+            downtime.add_failure(f"https://{route.url}", sent_at)
+        return problem
+
+    with ThreadPoolExecutor(AT_A_TIME) as pool:
+        return {route: problem for route, problem in zip(routes, pool.map(problem_of, routes)) if problem}
 
 
 class RouteCheck:
@@ -98,9 +117,8 @@ class RouteCheck:
         self.began = time.time()
         patience = partial(self.patience, monitor, statuses)
         progress = partial(self.progress, monitor)
-        for overdue in overdue_problems(
-            self.console, self.routes, self.proxy.problems, patience, progress, poll
-        ):
+        problems = partial(timed_problems, self.proxy, statuses.downtime)
+        for overdue in overdue_problems(self.console, self.routes, problems, patience, progress, poll):
             excuses = {route: self.excuse(statuses, route, problem) for route, problem in overdue.items()}
             if failed := {route: problem for route, problem in overdue.items() if not excuses[route]}:
                 self.console.say(

@@ -12,6 +12,7 @@ from deploy.apply.monitor import Monitor
 from deploy.console import Console
 from deploy.inspect.urls import Url, Urls, for_each
 from deploy.plan.operations import Kind, Plan, Role, ServicePlan
+from deploy.verify.downtime import Downtime
 from deploy.verify.suspects import changed_servers, logs_of, may_be_behind, may_be_starting, responding_since
 from deploy.verify.waiting import overdue_problems
 from model.traefik import objects_of
@@ -46,11 +47,15 @@ class StatusCheck:
         self.recorded = recorded
         self.is_strict = urls.request.readiness_check
         self.responding: Sequence[Url] = []
+        self.downtime = Downtime()
+        # By URL: the line of the error that says how to accept the URL's failure.
+        self.advice: dict[str, str] = {}
 
         self.attempt = AttemptStore(console.who, console.stack)
         self.old = urls.before()
         earlier = self.attempt.read().working_urls
         before = for_each([] if plan.kind is Kind.TAKEOVER else self.old, lambda url: url.usual_page(3))
+        self.before = before
         failing = {url.text for url in self.old if url not in before or before[url].fails()}
         self.had_page = {url.text for url, page in before.items() if page.is_shown}
         self.had_page |= earlier.intersection(recorded)
@@ -109,12 +114,12 @@ class StatusCheck:
         self.attempt.replace(working_urls={url.text for url in self.failed})
         return errors
 
-    def after_rollback(self, poll: Callable[[], None]) -> list[str]:
-        """Returns a line for each URL that worked before the deployment, and fails after its rollback."""
+    def after_rollback(self, poll: Callable[[], None]) -> Mapping[str, str]:
+        """Returns the symptom of each URL that worked before the deployment, and fails after its rollback."""
         urls = [url for url in self.old if url.text in self.working]
         failed = self.await_pages(urls, lambda *_: min(self.seconds, WAIT_SECONDS), poll)
         self.attempt.replace(working_urls={*self.unrepaired, *(url.text for url in failed)})
-        return [f"After the rollback, {url.text} still {page.symptom}." for url, page in failed.items()]
+        return {url.text: page.symptom for url, page in failed.items()}
 
     def still_failing(self, monitor: Monitor) -> list[str]:
         """Returns a line for each URL that failed before, and that this change has not repaired."""
@@ -146,14 +151,6 @@ class StatusCheck:
                 pages[url.text] = self.is_strict and page.status not in NO_PAGE
         return pages
 
-    def changed_html(self) -> list[Url]:
-        return [
-            url
-            for url, page in self.seen.items()
-            if page.is_shown and page.last.headers.get_content_type() == "text/html"
-            if self.plan.kind is Kind.UP and self.changes_behind(url.service)
-        ]
-
     def planned(self, monitor: Monitor, texts: Collection[str]) -> list[Url]:
         return [url for url in self.urls.after(self.plan, monitor.swarm) if url.text in texts]
 
@@ -164,14 +161,15 @@ class StatusCheck:
         needs_page = self.is_strict and self.plan.kind is Kind.UP and not url.route.allows_4xx
         return page.fails(url.route.allows_5xx, needs_page and url.text in self.had_page)
 
-    def check(self, monitor: Monitor, urls: Sequence[Url], poll: Callable[[], None], why: str) -> list[str]:
-        began = time.time()
+    def timeouts(self, monitor: Monitor, began: float) -> Callable[[Url, Optional[int]], float]:
+        """Returns a function that says for how many seconds a URL may fail with a status. began: the Unix
+        time at which the wait begins."""
         start = time.monotonic()
 
-        def patience(url: Url, page: Page) -> float:
+        def timeout(url: Url, status: Optional[int]) -> float:
             servers = changed_servers(monitor, may_be_behind(self.plan, url.service))
             usual = min(self.seconds, WAIT_SECONDS)
-            if page.status in STARTING_STATUSES:
+            if status in STARTING_STATUSES:
                 return self.seconds if may_be_starting(servers, began) else usual
             # The program's own error can still mean that its database is upgrading its files.
             if may_be_starting([server for server in servers if is_pulled_database(server.plan)], began):
@@ -179,15 +177,21 @@ class StatusCheck:
             since = responding_since(monitor, servers, url.service, start) if self.is_strict else None
             return usual if since is None else min(usual, round(since + ERROR_SECONDS - start))
 
-        self.failed = self.await_pages(urls, patience, poll)
+        return timeout
+
+    def check(self, monitor: Monitor, urls: Sequence[Url], poll: Callable[[], None], why: str) -> list[str]:
+        began = time.time()
+        timeout = self.timeouts(monitor, began)
+        self.failed = self.await_pages(urls, lambda url, page: timeout(url, page.status), poll)
+
         behind = [service for url in self.failed for service in may_be_behind(self.plan, url.service)]
         errors = []
         for url, page in self.failed.items():
-            errors += [
-                f"{url.text} {page.symptom}, {why}",
+            self.advice[url.text] = (
                 "  If it only needs longer to warm up, set its server's `deploy.update_config.monitor` to"
-                f" that time. {if_intended(url, page)}.",
-            ]
+                f" that time. {if_intended(url, page)}."
+            )
+            errors += [f"{url.text} {page.symptom}, {why}", self.advice[url.text]]
         return [*errors, *logs_of(self.console, monitor, changed_servers(monitor, behind), began)]
 
     def await_pages(
@@ -198,11 +202,14 @@ class StatusCheck:
         doubtful: set[Url] = set()
 
         def failure_of(url: Url) -> Optional[Page]:
+            sent_at = time.monotonic()
             for page in samples(url.visit, MORE_SAMPLES if url in doubtful else SAMPLES):
                 self.seen[url] = page
                 if self.fails(url, page):
                     doubtful.add(url)
+                    self.downtime.add_failure(url.text, sent_at)
                     return page
+                sent_at = time.monotonic()
             return None
 
         def failures(pending: Sequence[Url]) -> Mapping[Url, Page]:
@@ -265,6 +272,6 @@ def is_pulled_database(service: ServicePlan) -> bool:
     return service.role is Role.DATABASE and not service.is_built
 
 
-def if_intended(url: Url, page: Page) -> str:
-    label = ALLOW_4XX_LABEL if page.status in NO_PAGE else ALLOW_5XX_LABEL
+def if_intended(url: Url, page: Optional[Page] = None) -> str:
+    label = ALLOW_4XX_LABEL if page and page.status in NO_PAGE else ALLOW_5XX_LABEL
     return f'If this is intended, add `{label}: "{url.key}"` to the `deploy.labels` of {url.service}'
