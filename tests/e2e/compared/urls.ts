@@ -1,6 +1,7 @@
 /** A URL that worked before a release must work after it. */
 import * as assert from "node:assert/strict";
 
+import { run } from "../commands";
 import { deployDirectly, type DirectStack } from "../direct-stack";
 import { onNode, shell } from "../workloads";
 import { assertStatus, forwardingTo, limit, READY, routed, serving, servingFrom } from "./app";
@@ -90,12 +91,52 @@ export async function codeInVolume(stack: DirectStack): Promise<void> {
   await stack.deploy(file(200));
   assert.match(
     await stack.fails(file(500), limit(stack)),
-    /was rolled back.\nAfter the rollback, https\S+ still responds with 500.\n.*runs the `pre_start` of \S+_a again/,
+    /was rolled back.\nAfter the rollback, https\S+ still responds with 500.\n.*could write to \S+_code.*\n.*runs the `pre_start` of \S+_a again/,
   );
 
   assert.match(await stack.deploy(file(200)), /plan: run \S+-pre-start-1/);
   await assertStatus(stack, "a", 200);
   assert.match(await stack.deploy(file(200)), /no task changes/);
+}
+
+/** Like Laravel with its templates, the application keeps the newest version that it has compiled in a volume. */
+export async function cacheInVolume(stack: DirectStack): Promise<void> {
+  const file = (status: number) => ({
+    services: {
+      a: shell(`grep -q 500 /storage/view || echo ${status} >/storage/view ${servingFrom("/storage/view")}`, {
+        ...routed(stack),
+        volumes: ["storage:/storage"],
+        labels: { "digitalocean-swarm.role": "application" },
+      }),
+      b: shell(serving(200), { volumes: ["rows:/rows"] }),
+    },
+    volumes: { storage: null, rows: null },
+  });
+  const args = { ...READY, ...limit(stack) };
+  const explanation = /still responds with 500[^]*migrations were not rolled back.* write to \S+_storage\. /;
+  await stack.deploy(file(200), args);
+
+  const log = await stack.fails(file(500), args);
+  assert.match(log, explanation);
+  assert.doesNotMatch(log, /allow-5xx|warm up/);
+
+  await stack.exec("a", "echo 200 >/storage/view");
+  await stack.deploy(file(202), args);
+  await stack.exec("a", "echo 500 >/storage/view");
+  assert.match(await run(stack.world, `rollback ${stack.name} --yes`, 1), explanation);
+}
+
+/** The new version fails until five seconds after its first request. */
+export async function reportedDowntime(stack: DirectStack): Promise<void> {
+  const file = (script: string) => ({ services: { a: shell(script, routed(stack)) } });
+  const warmingUp = (status: number) => `echo ${status} >/status
+    (until [ -e /requested ]; do sleep 1; done; sleep 5; echo 200 >/status) &
+    ${servingFrom("/status; touch /requested")}`;
+  assert.doesNotMatch(await stack.deploy(file(warmingUp(502))), /seen to fail/);
+
+  for (const status of [500, 504])
+    assert.match(await stack.deploy(file(warmingUp(status))), /note: https\S+ was seen to fail for \d+ s/);
+  assert.doesNotMatch(await stack.deploy(file(warmingUp(504))), /seen to fail/);
 }
 
 /** Without an ingress, a published port is the URL. A kernel without IPVS has no routing mesh. */
@@ -134,7 +175,7 @@ export async function brokenPages(stack: DirectStack): Promise<void> {
     [403, /responds with 403, but it worked[^]*allow-4xx/],
   ] as const)
     assert.match(await stack.fails(file(status), READY), error);
-  assert.match(first, /warning: \S+ loads \S+gone.js, which responds with 404/);
+  assert.match(first, /warning: \S+ fails to load 1 of 1 .*gone.js responds with 404/);
 
   assert.match(await stack.deploy(file(404)), /warning: .*404, but it showed a page before/);
   await stack.deploy(file(200), READY);

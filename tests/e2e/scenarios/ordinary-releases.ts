@@ -5,9 +5,11 @@ import { ask } from "../account-api";
 import { sleeper } from "../app-stack";
 import { run } from "../commands";
 import { assertStatus, limit, routed, serving } from "../compared/app";
+import { assetWarnings, lostAssets } from "../compared/assets";
 import * as causes from "../compared/causes";
 import * as images from "../compared/images";
 import * as ready from "../compared/readiness";
+import { rollbackOrder, rollbackOrderAfterUpgrade } from "../compared/rollback-order";
 import { hangingReleases, layouts, pushLayoutImages } from "../compared/rollbacks";
 import * as tasks from "../compared/tasks";
 import * as urls from "../compared/urls";
@@ -89,6 +91,12 @@ export async function comparedReleases(world: World, outside: Outside): Promise<
     recycling: causes.recyclingWorker,
     stopped: urls.stoppedBackend,
     code: urls.codeInVolume,
+    cache: urls.cacheInVolume,
+    downtime: urls.reportedDowntime,
+    assets: lostAssets,
+    "asset-warnings": assetWarnings,
+    order: rollbackOrder,
+    "upgraded-order": rollbackOrderAfterUpgrade,
     allowed: urls.allowedError,
     login: urls.errorBehindLogin,
     checked: tasks.checkedBackend,
