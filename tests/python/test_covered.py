@@ -7,9 +7,11 @@ import pytest
 from cluster import Cluster, request, said, service
 
 from deploy import deployment
+from deploy.apply.covered import current_copies
 from deploy.plan.owners import new_owners
 from model.covered import Content, Covered
 from model.labels import IMPORTED_LABEL
+from shared.engine import EngineError
 
 
 def plan_with_files(after, room=100, is_expendable=False):
@@ -34,8 +36,9 @@ def test_the_volume_is_created_beside_the_container():
 
 
 def test_a_deployment_makes_the_planned_copy(monkeypatch):
-    for name in ("new_owners", "set_owners", "require_same_containers", "copy_into_volumes"):
-        monkeypatch.setattr(deployment, name, Mock())
+    for name in ("new_owners", "set_owners", "copy_into_volumes"):
+        monkeypatch.setattr(deployment, name, Mock(return_value=[]))
+    monkeypatch.setattr(deployment, "current_copies", lambda _, copies: copies)
     plan = plan_with_files({"web": service("notes")})
     running = Mock(plan=plan, fallback={})
 
@@ -56,6 +59,25 @@ def test_files_that_cannot_be_copied_refuse_the_deployment_unless_they_are_expen
     assert reason in plan_with_files(after, room).refusals[0]
     plan = plan_with_files(after, room, is_expendable=True)
     assert (plan.refusals, plan.copies) == ([], [])
+
+
+def test_an_expendable_copy_leaves_its_room_to_a_needed_copy():
+    cluster = Cluster(1)
+    cluster.deploy(request({"web": service()}))
+    after = request({"web": service("notes", "queue")})
+    covered = [
+        Covered(source, Content(source.path, 10, is_expendable=source.volume == "shop_queue"), room=15)
+        for source in cluster.plan(after).sources_to_read
+    ]
+    plan = cluster.plan(after, covered=covered)
+    assert (plan.refusals, [copy.volume for copy in plan.copies]) == ([], ["shop_notes"])
+
+
+def test_a_replaced_container_stops_the_deployment_only_if_it_had_files():
+    [copy] = plan_with_files({"web": service("notes")}).copies
+    assert list(current_copies(Cluster().swarm, [replace(copy, is_unwritten=True)])) == []
+    with pytest.raises(EngineError, match="has restarted"):
+        list(current_copies(Cluster().swarm, [copy]))
 
 
 def test_an_ignored_path_starts_empty():

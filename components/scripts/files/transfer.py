@@ -29,7 +29,7 @@ SPARE_BYTES = 128 * 2**20
 
 
 def content_at(container: str, path: str, ignored: Sequence[str]) -> Optional[Content]:
-    """Describes what a container has written at a path. None if that is nothing."""
+    """Describes what a container has written at a path. None if there is nothing to copy."""
     if is_deleted(container):
         return None
     files = ContainerFiles(container)
@@ -55,7 +55,10 @@ def content_at(container: str, path: str, ignored: Sequence[str]) -> Optional[Co
                 if counts and not is_needed and files.is_changed(inner, entry):
                     is_written = True
                     is_needed = not any(map(is_expendable, inner.removeprefix(path).split("/")))
-    return Content(path, size, is_expendable=not is_needed) if is_written else None
+
+    if is_written or (files.pid and path in files.anonymous_volumes):
+        return Content(path, size, is_expendable=not is_needed, is_unwritten=not is_written)
+    return None
 
 
 def lasting_mounts(files: ContainerFiles) -> set[str]:
@@ -78,9 +81,13 @@ def room_in(volume: str) -> Optional[int]:
 def measure(source: Source, ignored: Sequence[str], is_mounted: bool) -> Measurement:
     room = 0 if is_mounted else room_in(source.volume)
     content = None if room is None else content_at(source.container, source.path, ignored)
+    if content and content.is_unwritten and source.is_moved:
+        return Measurement(room, None)
+
     if room and content and source.image:
         # For a moment, the image's files exist in the copy, and in the folders of both images.
-        room -= 3 * size_in_image(ContainerFiles(source.container), content.path)
+        files = ContainerFiles(source.container)
+        room -= 3 * (content.size if content.is_unwritten else size_in_image(files, content.path))
     return Measurement(room, content)
 
 
@@ -147,7 +154,10 @@ def copy_folder(files: ContainerFiles, source: Source, target: Path, seconds: fl
         f"--exclude=.{path.removeprefix(folder)}" for path in lasting_mounts(files) if covers(folder, path)
     ]
     extract(f"{files.id}:{folder}/.", target, seconds, "--anchored", "--no-wildcards", *inner)
-    if not source.image or any(covers(mount, folder) for mount in files.mounts):
+
+    is_in_volume = any(covers(mount, folder) for mount in files.mounts)
+    is_still_unwritten = source.is_unwritten and not has_written_files(files, folder)
+    if not source.image or (is_in_volume and not is_still_unwritten):
         return
 
     mounts = [target / os.path.relpath(mount, folder) for mount in files.mounts if covers(folder, mount)]
@@ -161,6 +171,13 @@ def copy_folder(files: ContainerFiles, source: Source, target: Path, seconds: fl
                 raise
             return
         rebase(target, old, new, mounts)
+
+
+def has_written_files(files: ContainerFiles, folder: str) -> bool:
+    entries = files.written(folder, lambda _: False)
+    return any(
+        entry.is_file(follow_symlinks=False) and files.is_changed(path, entry) for path, entry in entries
+    )
 
 
 def extract_from_image(image: str, folder: str, target: Path, seconds: float) -> None:

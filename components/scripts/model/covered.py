@@ -12,8 +12,10 @@ class Content:
     path: str
     size: int
     is_file: bool = False
-    # Whether it is only caches, logs and temporary files.
+    # Whether it has nothing but caches, logs and temporary files.
     is_expendable: bool = False
+    # Whether it is an anonymous volume without written files. The service may write files while it stops.
+    is_unwritten: bool = False
 
 
 @dataclass(frozen=True)
@@ -32,6 +34,8 @@ class Source:
     is_file: bool = False
     # The new image, if its files replace those of the old one.
     image: str = ""
+    # Whether the path had no written files when the copy was planned.
+    is_unwritten: bool = False
 
 
 @dataclass(frozen=True)

@@ -66,14 +66,17 @@ def kept_sources(swarm: Swarm, plan: Plan, service: str) -> list[Source]:
     return [source for source in (*plan.copies, *imported) if source.service == service]
 
 
-def require_same_containers(swarm: Swarm, copies: Sequence[Source]) -> None:
+def current_copies(swarm: Swarm, copies: Sequence[Source]) -> Iterator[Source]:
+    """Yields the copies whose containers were not replaced. Fails if a replaced container had files."""
     for source in copies:
         tasks = (
             swarm.latest_containers(swarm.services[source.service])
             if source.service in swarm.services
             else []
         )
-        if all(task.container_id != source.container for task in tasks):
+        if any(task.container_id == source.container for task in tasks):
+            yield source
+        elif not source.is_unwritten:
             raise EngineError(0, f"{source.service} has restarted before its files were copied. Try again.")
 
 

@@ -18,7 +18,7 @@ ALREADY_MOUNTED = f"`{MOVE_FILES_LABEL}` only fills a new volume. Add one at ano
 
 
 def read_covered(swarm: Swarm, plan: Plan) -> list[Covered]:
-    """Leaves out the paths without files, and the volumes that have files of their own."""
+    """Leaves out the paths with nothing to copy, and the volumes that have files of their own."""
     with ThreadPoolExecutor(len(plan.sources_to_read) or 1) as pool:
         return list(filter(None, pool.map(partial(read, swarm, plan), plan.sources_to_read)))
 
@@ -56,5 +56,8 @@ def read(swarm: Swarm, plan: Plan, source: Source) -> Optional[Covered]:
     if answer.room is None:
         return None
     if content:
-        return Covered(replace(source, path=content.path, is_file=content.is_file), content, room=answer.room)
+        source = replace(
+            source, path=content.path, is_file=content.is_file, is_unwritten=content.is_unwritten
+        )
+        return Covered(source, content, room=answer.room)
     return Covered(source, fix=NOTHING_TO_MOVE) if source.is_moved else None

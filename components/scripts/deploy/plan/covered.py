@@ -87,10 +87,12 @@ def plan_copies(
 
     copies: list[Source] = []
     refusals = []
-    size = sum(found.content.size for found in covered if found.content)
+    contents = [found.content for found in covered if found.content]
     for volume, everything in by_volume.items():
         needed = [found for found in everything if not (found.content and found.content.is_expendable)]
         chosen = needed or everything
+        # An expendable copy is made only if all copies fit, so it never takes the room of a needed copy.
+        size = sum(content.size for content in contents if not (needed and content.is_expendable))
         problem = next((found.fix for found in chosen if found.fix), "")
         if not problem and (obstacle := next(obstacles(swarm, chosen, specs, placement), "")):
             problem = manual_copy(swarm, chosen, obstacle, placement.locations.get(volume, []))

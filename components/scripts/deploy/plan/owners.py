@@ -29,7 +29,7 @@ def user_of(spec: ServiceSpec, images: Mapping[str, ImageConfig]) -> str:
 
 def new_owners(request: Request, swarm: Swarm, plan: Plan, images: Mapping[str, ImageConfig]) -> list[Owner]:
     """If several users write to a volume, a built service comes first: the others usually serve its files."""
-    copied = {source.volume for source in plan.copies}
+    copied = {source.volume for source in plan.copies if not source.is_unwritten}
     folders = {request.scoped(key) for key in request.folders}
     owners: dict[str, Owner] = {}
     for service in sorted(
