@@ -1,5 +1,6 @@
-"""Runs on every manager each minute, and lists its data on its disk. The leader starts the jobs that are due,
-updates the routes that respond with 503, records which services listen, and reports to `alerts.url`."""
+"""Runs on every manager each minute, and lists its data on its disk. The leader marks abandoned copies,
+starts the jobs that are due, updates the routes that respond with 503, records which services listen, and
+reports to `alerts.url`."""
 
 import json
 import sys
@@ -8,8 +9,9 @@ from contextlib import suppress
 
 from alerts import URL_FILE
 from data.local_records import save_local_records
+from model.labels import ABANDONED_ON_DISK_LABEL, name_in
 from shared.engine import EngineError, Json, ask
-from shared.progress import fail
+from shared.progress import fail, say
 from shared.reserve import keep_reserve
 from shared.service_labels import ASKED_BY_LABEL, INGRESS_LABEL, JOB_LABEL, OWNER_LABEL, RUN_LABEL
 
@@ -18,9 +20,17 @@ def services_with(label: str) -> list[Json]:
     return list(ask("GET", "/services", filters=json.dumps({"label": [label]})))
 
 
-def constraints_of(services: list[Json]) -> set[str]:
-    placements = (service["Spec"]["TaskTemplate"].get("Placement") or {} for service in services)
-    return {text for placement in placements for text in placement.get("Constraints") or []}
+def mark_copies(node: str, entry: Json) -> None:
+    """The leader marks the abandoned copies of all nodes. Any other manager marks the copies on its disk,
+    because the leader cannot start a task on a drained manager."""
+    is_leader = entry["ManagerStatus"].get("Leader")
+    entries = ask("GET", "/nodes") if is_leader else [entry]
+    keys = (key for listed in entries for key in listed["Spec"].get("Labels") or {})
+    if any(name_in(key) or key == ABANDONED_ON_DISK_LABEL for key in keys):
+        from data.abandoned import mark_abandoned_copies
+
+        for warning in mark_abandoned_copies(node, None if is_leader else entry["ID"]):
+            say(node, f"warning: {warning}")
 
 
 def main(node: str) -> None:
@@ -38,8 +48,12 @@ def main(node: str) -> None:
         with suppress(EngineError):
             remove_leftovers()
     entry = ask("GET", f"/nodes/{here['NodeID']}")
-    deployed = services_with(OWNER_LABEL)
-    save_local_records(node, entry["Spec"].get("Labels") or {}, constraints_of(deployed))
+    try:
+        mark_copies(node, entry)
+        save_local_records(node, entry["Spec"].get("Labels") or {})
+    except EngineError as error:
+        # Jobs and alerts must go on.
+        say(node, f"warning: could not update the lists of data: {error}")
     if not entry["ManagerStatus"].get("Leader"):
         return
     # Most runs have nothing to do, and the imports would take most of their time.
@@ -52,7 +66,7 @@ def main(node: str) -> None:
             from client.unavailable import update_unavailable_routes
 
             update_unavailable_routes(node)
-        if deployed:
+        if services_with(OWNER_LABEL):
             from client.listening import record_all
 
             if URL_FILE.exists():

@@ -18,6 +18,7 @@ start_seconds: how long to wait for services whose data is available again.
 from collections import defaultdict
 
 from client.inspect import inspect_swarm
+from data.abandoned import record_reported_marks
 from data.former import guard_earlier_versions, record_former_members, refuse_unchecked
 from data.inventory import Inventory
 from data.leaving import data_in_the_way
@@ -36,6 +37,9 @@ from shared.leftovers import take_out
 from shared.progress import WAIT_SECONDS, fail, run_step, say, wait_until
 from shared.settings import label_swarm
 from shared.swarm import require_manager_of
+
+# Precedes the name of an abandoned copy in a host's report. See shared/disk.sh.
+MARKED = "abandoned:"
 
 
 def main(
@@ -160,7 +164,11 @@ def record_findings(inventory: Inventory, reports: list[tuple[Node, Json]], aske
     for node, disk in reports:
         if disk["found"] and node.labels.get(labels.REPORTED_LABEL) != asked:
             inventory.label(node, labels.REPORTED_LABEL, asked)
-            for name in sorted(set(filter(None, map(name_in_report, disk["found"])))):
+            marked = {line.removeprefix(MARKED) for line in disk["found"] if line.startswith(MARKED)}
+            lines = (line for line in disk["found"] if not line.startswith(MARKED))
+            found = set(filter(None, map(name_in_report, lines)))
+            record_reported_marks(inventory, node, marked, found)
+            for name in sorted(found):
                 if name not in inventory.current(node).records and not needs_no_record(inventory.swarm, name):
                     finders[name].append(node)
     for name, nodes in finders.items():

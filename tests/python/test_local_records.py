@@ -1,7 +1,7 @@
 """A manager lists its data on its own disk."""
 
 from data import local_records
-from model.labels import key_of, pin_to_mark
+from model.labels import key_of
 
 
 def test_the_list_has_only_originals(monkeypatch, tmp_path):
@@ -20,21 +20,6 @@ def test_the_list_has_only_originals(monkeypatch, tmp_path):
 
     local_records.save_local_records("n1", {key_of("rows"): "moved"})
     assert file.read_text() == ""
-
-
-def test_the_list_lacks_an_original_whose_services_use_another_copy(monkeypatch, tmp_path):
-    file = tmp_path / "recorded"
-    monkeypatch.setattr(local_records, "RECORDED", file)
-    labels = {key_of(name): "here" for name in ("/abandoned", "/shared", "/srv", "/unused")}
-    pins = [
-        ("/abandoned", "n2"),
-        ("/shared", "n2"),
-        ("/shared", "here"),
-        ("/srv", "here"),
-        ("/unused2", "n2"),
-    ]
-    local_records.save_local_records("n1", labels, [pin_to_mark(*pin) for pin in pins])
-    assert file.read_text() == "/shared\n/srv\n/unused\n"
 
 
 def test_the_list_from_a_former_swarm_stays_until_the_node_has_its_labels_again(monkeypatch, tmp_path):

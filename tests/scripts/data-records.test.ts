@@ -62,6 +62,23 @@ test.each<[string, string[], string[]]>([
   expect(records(host)).toHaveLength(finders.length);
 });
 
+test("a service that waits for its data gets the copy that is not abandoned", async () => {
+  const host = swarmWith();
+  host.engine.specs.add("shop_db", { ...DB, constraints: [PIN] });
+  const marks = ["shop_rows", "/srv", "deleted"].map(name => `abandoned:${name}`);
+  const DISKS = [
+    disk("web-0", { found: [...marks, "shop_rows", "bound\t/srv/\tbind"] }),
+    disk("web-1", { found: ["shop_rows"] }),
+  ];
+  await record(host, { DISKS });
+  expect(records(host).sort()).toEqual([
+    "web-0 /srv=abandoned",
+    "web-0 shop_rows=abandoned",
+    "web-1 shop_rows=here",
+  ]);
+  expect(host.engine.specs.placesOf("shop_db")).toEqual(["web-1"]);
+});
+
 test("what a join has found counts once, and not if it is a cache", async () => {
   const host = swarmWith();
   host.engine.specs.add("cache", { mounts: ["cache"], labels: DISPOSABLE });

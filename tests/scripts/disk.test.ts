@@ -40,6 +40,15 @@ test("a join reports a manager's recorded data, also if its containers are gone"
   );
 });
 
+test("a join reports the marks of abandoned copies, and looks for the marked paths", async () => {
+  const host = new FakeHost().is({ state: "active", nodeId: "me" }).write("my files/file", "");
+  const folder = host.path("my files");
+  host.write("abandoned", `${folder}\nshop_rows\n`);
+  expect((await host.run("join", JOIN)).stdout).toBe(
+    `disk: found ${folder}\ndisk: found abandoned:${folder}\ndisk: found abandoned:shop_rows\nme\n`,
+  );
+});
+
 test.each([
   [100, false],
   [101, true],

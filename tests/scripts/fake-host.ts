@@ -212,6 +212,7 @@ export class FakeHost {
         MEMBERSHIP: this.path("membership"),
         WRITTEN: this.path("written"),
         RECORDED: this.path("recorded"),
+        ABANDONED_LIST: this.path("abandoned"),
         INITIALISING: this.path("initialising"),
         FSTAB: this.path("fstab"),
         CLOUD: this.path("cloud"),

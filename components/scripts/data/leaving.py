@@ -27,10 +27,12 @@ def data_in_the_way(swarm: Swarm, node: Node, leaves_first: bool = False) -> str
         )
     first = shlex.quote(names[0])
     source = f" --from {node.hostname}" if len(swarm.holders(names[0])) > 1 else ""
-    targets = [successor.hostname for successor in successors(swarm, node)]
+    target = next((successor.hostname for successor in successors(swarm, node)), "NODE")
     before = " Deploy that label first, without the edit that removes this node." if leaves_first else ""
     lines += [
-        f"  - Move it: digitalocean-swarm volumes move {first} {targets[0] if targets else 'NODE'}{source}",
+        f"  - Remove the abandoned copy: digitalocean-swarm volumes remove {first} --from {node.hostname}"
+        if node.has_abandoned(names[0])
+        else f"  - Move it: digitalocean-swarm volumes move {first} {target}{source}",
         f"  - If it is a cache, give the volume or its service the label {DISPOSABLE_LABEL}=true.{before}",
         f"  - Allow its deletion: add {first} to the cluster's deleteData",
     ]
@@ -44,6 +46,8 @@ def use_of(swarm: Swarm, node: Node, name: str) -> str:
             "which was moved to a node where its service does not run yet: deploy a constraint that matches"
             " that node"
         )
+    if node.has_abandoned(name):
+        return "which is an abandoned copy"
     if value.startswith(HELD):
         return "which is being copied"
     return f"of the service {', '.join(users)}" if users else "which no service mounts there now"

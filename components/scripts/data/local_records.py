@@ -1,29 +1,44 @@
-"""Keeps a list of a manager's data on its own disk, from which shared/disk.sh reports it to a new swarm.
+"""Keeps lists of a node's data on its disk, which shared/disk.sh reports to a new swarm.
 
 The node's labels are lost with the swarm, and Docker may delete the containers of tasks when it stops.
 """
 
-from collections.abc import Collection, Mapping
+import os
+from collections.abc import Mapping, Sequence
 from pathlib import Path
 
-from model.labels import HERE, mark_in, name_in, pin_to_mark
+from model.labels import HERE, mark_in, name_in
 from shared.progress import say
 
 RECORDED = Path("/var/lib/digitalocean-swarm/recorded")
+ABANDONED_LIST = Path(os.environ.get("ABANDONED_LIST", "/var/lib/digitalocean-swarm/abandoned"))
 
 
-def is_abandoned(name: str, constraints: Collection[str]) -> bool:
-    """Returns whether all pins to this data require another copy than the original. That happens if
-    `deleteData` let its services start empty on another node. The original's node keeps its label."""
-    pins = {text for text in constraints if text.startswith(pin_to_mark(name, ""))}
-    return bool(pins) and pin_to_mark(name, HERE) not in pins
+def save_abandoned(names: Sequence[str]) -> None:
+    """Replaces the list of this node's abandoned copies atomically. See data/abandoned.py."""
+    ABANDONED_LIST.parent.mkdir(parents=True, exist_ok=True)
+    # A deployment and the timer may write at the same time.
+    temporary = ABANDONED_LIST.with_suffix(f".{os.urandom(6).hex()}")
+    try:
+        with temporary.open("wb") as file:
+            file.write("".join(f"{name}\n" for name in names).encode())
+            file.flush()
+            os.fsync(file.fileno())
+        temporary.replace(ABANDONED_LIST)
+    finally:
+        temporary.unlink(missing_ok=True)
+
+    folder = os.open(ABANDONED_LIST.parent, os.O_RDONLY)
+    try:
+        os.fsync(folder)
+    finally:
+        os.close(folder)
 
 
-def save_local_records(node: str, labels: Mapping[str, str], constraints: Collection[str] = ()) -> None:
-    """Lists only current originals, because a new swarm would take any other copy for one. `constraints` are
-    those of all stacks' services."""
+def save_local_records(node: str, labels: Mapping[str, str]) -> None:
+    """Lists only a manager's originals, because a new swarm would take any other copy for an original."""
     marks = {name: mark_in(value) for key, value in labels.items() if (name := name_in(key))}
-    current = (name for name in sorted(marks) if marks[name] == HERE and not is_abandoned(name, constraints))
+    current = (name for name in sorted(marks) if marks[name] == HERE)
     content = "".join(f"{name}\n" for name in current).encode()
     try:
         # Once the node has its labels again, the list from its former swarm would only become outdated.

@@ -25,6 +25,10 @@ REPORTED_LABEL = f"{PREFIX}reported"
 RETIRING_LABEL = f"{PREFIX}retiring"
 # Node label, followed by a volume's name: the volume was imported, and no service has mounted it yet.
 IMPORTED_LABEL = f"{PREFIX}imported."
+# Node label: the node's abandoned copies, as JSON. See model/abandoned.py.
+ABANDONED_LABEL = f"{PREFIX}abandoned"
+# Node label: the names of the abandoned copies that the node has listed on its disk, as JSON.
+ABANDONED_ON_DISK_LABEL = f"{PREFIX}abandoned-on-disk"
 # Swarm label: set once LASTING_LABEL is up to date on all nodes.
 KNOWN_LABEL = f"{PREFIX}known"
 # Swarm label: the cluster's `deleteData` argument, as JSON.
@@ -58,6 +62,9 @@ HELD = "held:"
 # The values of a node's data label for copies that no service may use. INCOMING: the copy is incomplete.
 # MOVED: a newer copy is on another node.
 INCOMING, MOVED = "incoming", "moved"
+# The value of a node's data label for a copy that was marked as abandoned when the host joined. The copy is
+# protected like other data, but no service may use it.
+ABANDONED = "abandoned"
 
 
 def key_of(name: str) -> str:
@@ -76,7 +83,7 @@ def name_in(key: str) -> Optional[str]:
 
 
 def mark_in(record: Optional[str]) -> Optional[str]:
-    return None if record is None or record in (INCOMING, MOVED) else record.removeprefix(HELD)
+    return None if record is None or record in (INCOMING, MOVED, ABANDONED) else record.removeprefix(HELD)
 
 
 def pin_to_mark(name: str, mark: str) -> str:

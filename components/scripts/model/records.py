@@ -30,7 +30,8 @@ def at_stake(swarm: Swarm, node: Node) -> list[str]:
             # The old copy is protected until a service is running with the new one.
             running = [service.is_running for service in swarm.writers(name)]
             return not swarm.holders(name) or (bool(running) and not any(running))
-        return node.mark(name) not in (None, MEMORY) and not is_disposable(swarm, name)
+        has_files = node.mark(name) not in (None, MEMORY) or node.has_abandoned(name)
+        return has_files and not is_disposable(swarm, name)
 
     return [name for name in sorted(node.records) if counts(name) and not node.is_persistent(name)]
 

@@ -9,7 +9,7 @@ from functools import cached_property
 from typing import Literal, Optional
 
 from model.constraints import matches
-from model.labels import ALL_VOLUMES, HELD, LASTING_LABEL, MEMORY, RETIRING_LABEL, mark_in, name_in
+from model.labels import ABANDONED, ALL_VOLUMES, HELD, LASTING_LABEL, MEMORY, RETIRING_LABEL, mark_in, name_in
 from model.mounts import is_path
 from model.service import Service, Task
 from shared.service_labels import INGRESS_LABEL
@@ -83,6 +83,9 @@ class Node:
 
     def mark(self, name: str) -> Optional[str]:
         return mark_in(self.records.get(name))
+
+    def has_abandoned(self, name: str) -> bool:
+        return self.records.get(name) == ABANDONED
 
     def is_copying(self, name: str) -> bool:
         return self.records.get(name, "").startswith(HELD)

@@ -7,6 +7,8 @@ FSTAB=${FSTAB:-/etc/fstab}
 WRITTEN=${WRITTEN:-/var/lib/digitalocean-swarm/written}
 # A manager's data according to its node labels, one name per line. See data/local_records.py.
 RECORDED=${RECORDED:-/var/lib/digitalocean-swarm/recorded}
+# The volumes and paths whose copies on this host are abandoned, one per line. See data/abandoned.py.
+ABANDONED_LIST=${ABANDONED_LIST:-/var/lib/digitalocean-swarm/abandoned}
 
 # Adds the writable mounts of this host's replicated tasks to WRITTEN. Call it before the host leaves a swarm, which removes
 # the containers. A replicated task has a slot number in its name, where a global task has the node's ID.
@@ -26,12 +28,14 @@ save_mounts() {
 
 # report_data PATHS: prints "disk: found NAME" for each named local volume, and for each non-empty path in PATHS (one per
 # line) or in the lists that save_mounts has kept. model/mounts.py decides which of them are data. Prints "disk: lasting
-# volumes" if the engine stores its volumes on a block volume.
+# volumes" if the engine stores its volumes on a block volume. Each name in ABANDONED_LIST gets a further "disk: found" line,
+# in which "abandoned:" precedes the name.
 report_data() {
   local path volumes name folder device options
   while IFS= read -r path; do
     [[ ! $path || ! $(ls -A "$path" 2>/dev/null) ]] || echo "disk: found $path"
-  done <<<"$1"$'\n'"$(grep -sh ^/ "$WRITTEN" "$RECORDED.old" | sort -u)"
+  done <<<"$1"$'\n'"$(grep -sh ^/ "$WRITTEN" "$RECORDED.old" "$ABANDONED_LIST" | sort -u)"
+  [[ ! -e $ABANDONED_LIST ]] || while IFS= read -r name; do echo "disk: found abandoned:$name"; done <"$ABANDONED_LIST"
   ! volumes_are_persistent || echo "disk: lasting volumes"
   # Most hosts have no volumes. Check that with curl, which starts faster than the docker CLI.
   volumes=$(curl --silent --show-error --fail --max-time 60 --unix-socket "$DOCKER_SOCKET" http://docker/volumes)

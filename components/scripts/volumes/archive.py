@@ -4,6 +4,7 @@ from collections.abc import Iterator, Mapping
 from typing import Optional
 
 from cli.dialog import COMMAND, Refusal, expect, reply
+from data.abandoned import unmark_copies
 from data.inventory import take_inventory
 from data.pins import pin_services
 from model.labels import IMPORTED_LABEL, INCOMING, MOVED, key_of
@@ -132,6 +133,7 @@ def receive(name: str, to: str, is_upload: bool = False) -> None:
             )
         pin_services(inventory)
         restart([service for group in groups for service in group.due])
+        unmark_copies(COMMAND, target, [name])
         reply({})
 
 

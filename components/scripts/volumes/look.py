@@ -10,7 +10,7 @@ from files.subjects import keeps_files
 from model import records
 from model.backups import not_backed_up
 from model.health import task_counts
-from model.labels import INCOMING, MEMORY, MOVED
+from model.labels import ABANDONED, INCOMING, MEMORY, MOVED
 from model.service import Service
 from model.swarm import Node, Swarm
 from model.volume_templates import is_template, patterns_of
@@ -56,7 +56,7 @@ def describe_data(swarm: Swarm, backups: Sequence[BackupState]) -> Json:
 
 def describe_copy(swarm: Swarm, node: Node, name: str) -> Json:
     users = records.writers_on(swarm, node, name)
-    states = {INCOMING: "incomplete", MOVED: "old"}
+    states = {INCOMING: "incomplete", MOVED: "old", ABANDONED: "old"}
     return {
         "name": name,
         "hostname": node.hostname,

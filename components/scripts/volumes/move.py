@@ -6,6 +6,7 @@ from collections.abc import Collection, Sequence
 from dataclasses import dataclass, field
 
 from cli.dialog import COMMAND, Refusal, expect, reply
+from data.abandoned import unmark_copies
 from data.inventory import Inventory, take_inventory
 from drain.prepare import prepare_drain
 from model.health import STEADY_SECONDS, follows_failure, most_of_one_replica
@@ -37,6 +38,11 @@ def move(name: str, to: str, source: str) -> None:
         inventory = take_inventory(COMMAND)
         swarm = inventory.swarm
         refuse_tmpfs(swarm, name)
+        for node in swarm.nodes:
+            # If no other copy is left, a move to the node of an abandoned copy chooses that copy.
+            if node.hostname == to and node.has_abandoned(name) and not swarm.holders(name):
+                inventory.record(node, name)
+        swarm = inventory.swarm
         if not swarm.holders(name) and any(template_of(swarm, node, name) for node in swarm.nodes):
             raise Refusal(obstacles.template_refusal(name))
         is_lost = any(name in user.spec.pins for user in swarm.users(name))
@@ -47,6 +53,7 @@ def move(name: str, to: str, source: str) -> None:
         origin = target if not source and is_chosen(swarm, target, name) else find_origin(swarm, name, source)
         adopt(inventory, swarm, origin, name)
         if origin is target:
+            unmark_copies(COMMAND, target, [name])
             stale = [node for node in swarm.nodes if node.records.get(name) in (MOVED, INCOMING)]
             old = [node.hostname for node in stale if name not in at_stake(inventory.swarm, node)]
             reply({"isThere": True, "old": old})
@@ -134,6 +141,7 @@ def switch(inventory: Inventory, group: Group, target: Node, copied: Collection[
     earlier = {task.id for service in poll(due) for task in service.tasks if task.node_id}
     give_marks(inventory, group, target, group.node, copied)
     restart(due)
+    unmark_copies(COMMAND, target, group.marks)
     awaited = [service for service in due if not was_failing(inventory.swarm, service)]
     start = await_start(target, awaited, earlier)
     writers = [service for service in awaited if service.spec.data & group.marks.keys()]
@@ -143,6 +151,7 @@ def switch(inventory: Inventory, group: Group, target: Node, copied: Collection[
     if rolls_back:
         give_marks(inventory, group, group.node, target, copied)
         restart(group.due)
+        unmark_copies(COMMAND, group.node, group.marks)
     return {
         "excluded": [service.name for service in group.due if service not in due],
         "failures": start.failures,

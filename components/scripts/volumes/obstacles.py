@@ -7,6 +7,7 @@ from collections.abc import Iterable, Iterator, Mapping
 from cli.dialog import Refusal
 from model.capacity import Capacity
 from model.health import unfinished_tasks
+from model.labels import INCOMING, MOVED
 from model.mounts import is_path
 from model.service import Lifecycle, Service, State
 from model.swarm import Availability, Node, Swarm, titles
@@ -143,7 +144,7 @@ def against_overwriting(
     for name, found in disk.items():
         # An old or incomplete copy on the target may be overwritten, but only if the data exists on the
         # source node.
-        is_leftover = name in target.records and not target.mark(name) and found.content is Content.FILES
+        is_leftover = target.records.get(name) in (INCOMING, MOVED) and found.content is Content.FILES
         if found.writers:
             yield f"{found.writers[0].title} writes to another {name} on {target.title}. Stop it first"
         elif not found.is_vacant and not (is_leftover and source[name].content is not Content.MISSING):

@@ -6,6 +6,7 @@ from dataclasses import dataclass, replace
 
 from cli.dialog import COMMAND, expect, reply
 from client.update import update_service
+from data.abandoned import unmark_copies
 from data.inventory import Inventory, take_inventory
 from data.pins import pin_services
 from model.labels import HELD, key_of
@@ -134,6 +135,7 @@ def stop_for_swap(places: Places) -> None:
                     update_service(COMMAND, service.id, ServiceSpec.forced)
         for users, names in zip(found, places.values()):
             record_missing(inventory, users.group.node, names)
+            unmark_copies(COMMAND, users.group.node, names)
 
 
 @contextmanager

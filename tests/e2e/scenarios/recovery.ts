@@ -240,43 +240,74 @@ const DAMAGED: Scenario = {
 };
 
 const WORKER_PATHS: Scenario = {
-  name: "recovery: a worker's host path is found by its container, or recorded by the advised command",
+  name: "recovery: a worker's host path is found by its container or by the advised command, and no abandoned copy is used",
   async run(world) {
     const onWorker = on("node.role==worker");
-    const withMediaOn = (placement: object) => ({
-      managers: managers(1),
-      workers: workers(1),
-      ...stacks({
-        store: {
-          compose: { services: { kept: keeper("/srv", onWorker), pruned: keeper("/media", placement) } },
-        },
-      }),
-    });
-    const listedByManager = () =>
-      world.onControl(
-        "systemctl start digitalocean-swarm-minute.service && cat /var/lib/digitalocean-swarm/recorded",
-      );
+    const onManager = on("node.role==manager");
+    const placed = (media: object, others: object) => {
+      const services = {
+        kept: keeper("/srv", onWorker),
+        pruned: keeper("/media", media),
+        stopped: keeper("/var/opt", others),
+        named: keeper("rows", others),
+      };
+      const compose = { services, volumes: { rows: null } };
+      return { managers: managers(1), workers: workers(1), ...stacks({ store: { compose } }) };
+    };
     await world.use(WITH_STACKS);
-    await world.up(withMediaOn(on("node.role==manager")));
-    assert.equal(await listedByManager(), "/media");
-    // A new swarm must not take the manager's abandoned files for the current ones.
-    const config = withMediaOn(onWorker);
-    await world.up({ ...config, deleteData: ["/media"] });
-    assert.equal(await listedByManager(), "");
+    await world.up(placed(onManager, onWorker));
+    const manager = world.node("manager-0");
+    const worker = world.node("worker-0");
+    const list = "/var/lib/digitalocean-swarm/abandoned";
+    const marksOn = (node: OutputNode) => must(world, node, `[ ! -e ${list} ] || cat ${list}`);
+    const runTimer = () => must(world, manager, "systemctl start digitalocean-swarm-minute.service");
 
-    const writers = ["store_kept", "store_pruned"];
+    for (const service of ["store_pruned", "store_stopped", "store_named"])
+      await inContainer(world, service, "echo outdated >/data/file");
+    await runTimer();
+    const deleteData = ["/media", "/var/opt", "store_rows"];
+    await world.up({ ...placed(onWorker, onManager), deleteData });
+    const marksOfDeployment = [await marksOn(manager), await marksOn(worker)];
+    const writers = ["store_kept", "store_pruned", "store_stopped"];
     for (const service of writers) await write(world, service);
-    await lose(world, "manager-0");
-    await must(world, world.node("worker-0"), "docker ps -aq -f name=store_pruned | xargs docker rm --force");
 
-    const next = nextGeneration(config);
-    const refusal = await world.upFails(next, REFRESH);
+    // Version 0.9.0 gave copies up without these labels and this list. The timer must mark those copies.
+    await must(world, manager, "systemctl stop digitalocean-swarm-minute.timer");
+    await runTimer();
+    await must(world, worker, `rm -f ${list}`);
+    await world.onControl(
+      `docker node inspect ${worker.hostname} | grep -o 'digitalocean-swarm.data.abandoned[a-z-]*' |
+        xargs -I KEY docker node update --label-rm KEY ${worker.hostname}`,
+    );
+    await runTimer();
+
+    // The new swarm finds only abandoned copies: in the manager's list, in a stopped container, and as a named volume.
+    assert.ok(await damage(world, manager));
+    await must(world, manager, "docker ps -aq | xargs -r docker rm --force && docker volume rm store_rows");
+    await must(world, worker, "docker ps -aq -f name=store_pruned | xargs docker rm --force");
+    assert.ok(await must(world, worker, "docker ps -q -f status=exited -f name=store_stopped"));
+
+    const next = nextGeneration(placed({}, {}));
+    const refusal = await world.upFails(next);
+    const namesAfter = (words: string) => deleteData.filter(name => refusal.includes(`${words} ${name},`));
+    assert.deepEqual(namesAfter("waits for"), deleteData);
+    assert.deepEqual(namesAfter("has an abandoned copy of"), deleteData);
     assert.doesNotMatch(refusal, /waits for \/srv/);
-    const [, record] =
-      /current files of \/media.*\n +(docker node update .*) HOSTNAME/.exec(refusal) ?? assert.fail(refusal);
-    await command(world, `ssh manager-0 ${record} ${world.node("worker-0").hostname}`);
+    assert.deepEqual(marksOfDeployment, ["/media", "/var/opt\nstore_rows"]);
+
+    const advice = (pattern: string) => new RegExp(pattern).exec(refusal)?.[1] ?? assert.fail(refusal);
+    for (const [folder, node] of Object.entries({ "/media": worker, "/var/opt": manager })) {
+      const label = advice(`current files of ${folder}.*\\n +(docker node update .*) HOSTNAME`);
+      await command(world, `ssh manager-0 ${label} ${node.hostname}`);
+    }
+    assert.ok((await exported(world, advice("(volumes export /media --from \\S+)"))).includes("outdated"));
+    await command(world, advice("(volumes move store_rows \\S+)"));
+    assert.equal(await marksOn(worker), "/var/opt");
+
     await world.up(next);
     for (const service of writers) await hasFile(world, service);
+    assert.equal(await inContainer(world, "store_named", "cat /data/file"), "outdated");
+    await command(world, `${advice("(volumes remove /media --from \\S+)")} --yes`);
   },
 };
 

@@ -37,6 +37,7 @@ def find_templated(inventory: Inventory, names: Collection[str]) -> None:
         nodes = [
             node
             for node in inventory.swarm.nodes
+            if not node.has_abandoned(template)
             if any(
                 re.match(pattern_of(template, node, None), name) for name in filter(node.mark, node.records)
             )

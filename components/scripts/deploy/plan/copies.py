@@ -266,7 +266,8 @@ class CopyFinder:
 
     def searched(self, name: str) -> Sequence[Node]:
         search = self.searches.get(name)
-        return [node for node in self.swarm.nodes if node.id in search.found_on] if search else []
+        nodes = [node for node in self.swarm.nodes if node.id in search.found_on] if search else []
+        return [node for node in nodes if not node.has_abandoned(name)]
 
     def fitting(self, draft: Draft) -> Sequence[Node]:
         return self.swarm.fitting(draft.spec.own_constraints)

@@ -155,9 +155,12 @@ class Scheduler:
         if not any(draft.spec.replicas for draft in group.drafts):
             return None
         specs = group.concurrent_specs
-        nodes = self.with_paths(group, self.obstacles.with_room(group, self.obstacles.common_nodes(group)))
-        # A volume is created beside the container whose files it gets.
         names = {copy.name for copy in group.copies}
+        nodes = self.obstacles.with_room(group, self.obstacles.common_nodes(group))
+        # If only nodes with an abandoned copy are available, abandoned.py refuses the deployment.
+        others = [node for node in nodes if not any(map(node.has_abandoned, names))]
+        nodes = self.with_paths(group, others if any(node.takes_tasks for node in others) else nodes)
+        # A volume is created beside the container whose files it gets.
         origins = {source.node_id for source in self.sources if source.volume in names}
         nodes = [node for node in nodes if node.id in origins] or nodes
         # A group that shares only tmpfs volumes has no data on disk, so its services stay on their current
@@ -182,7 +185,10 @@ class Scheduler:
         has_steps = any(
             self.services[draft.key].get("pre_start") or draft.spec.defines_job for draft in group.drafts
         )
-        if not has_steps and sum(draft.spec.replicas for draft in group.drafts) == 1:
+        has_abandoned = any(
+            node.has_abandoned(copy.name) for node in self.swarm.nodes for copy in group.copies
+        )
+        if not (has_steps or has_abandoned) and sum(draft.spec.replicas for draft in group.drafts) == 1:
             # For a single task, let the swarm try nodes until it finds the path. The service is pinned once
             # its task is running.
             return []

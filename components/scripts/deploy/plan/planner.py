@@ -7,6 +7,7 @@ from dataclasses import replace
 from deploy.model import compose
 from deploy.model.facts import Facts
 from deploy.model.request import Request
+from deploy.plan.abandoned import abandoned_refusals
 from deploy.plan.actions import plan_service, with_changing_dependencies
 from deploy.plan.aliases import isolate, plan_isolation
 from deploy.plan.conflicts import conflicts, foreign_services, ignored_volume_labels
@@ -85,6 +86,7 @@ def plan_deployment(
     copies, uncopied = plan_copies(swarm, facts.covered, placement)
     refusals = [
         *recovery_refusals(swarm, drafts, facts, lost, placement),
+        *abandoned_refusals(swarm, drafts, facts, placement, lost.keys() - swarm.may_be_deleted),
         *unchecked_data(new - swarm.may_be_deleted, facts),
         *resolved.refusals,
         *route_refusals(request, swarm, written, others),

@@ -1,0 +1,93 @@
+"""Marks abandoned copies in a list on their node's disk, because node labels are lost with the swarm.
+
+One node label says what the list should contain, and another says what the node has written. The leader
+compares both labels each minute, so a node that was down gets its list when it returns.
+"""
+
+import json
+from collections.abc import Collection, Mapping
+from functools import partial
+from typing import Optional
+
+from client.inspect import inspect_swarm
+from data.inventory import Inventory
+from data.local_records import save_abandoned
+from model.abandoned import abandoned_copies, known_abandoned
+from model.labels import ABANDONED, ABANDONED_LABEL, ABANDONED_ON_DISK_LABEL
+from model.swarm import Node
+from model.volume_templates import is_template
+from nodes import CannotAnswerError, NodeError
+from shared.progress import say
+
+# These time limits are short, because jobs and alerts run afterwards in the same minute.
+START_SECONDS = 20
+WRITE_SECONDS = 10
+UNKNOWN = "unknown"
+
+
+def mark_abandoned_copies(who: str, node_id: Optional[str] = None, chosen: Collection[str] = ()) -> list[str]:
+    """Updates the list of one node, or of all nodes, and returns warnings about lists that remain outdated.
+    chosen: the volumes and paths whose copy on that node the user has just made the current copy."""
+    inventory = Inventory(who, inspect_swarm(who))
+    swarm = inventory.swarm
+
+    outdated = {}
+    for node in (node for node in swarm.nodes if node_id in (None, node.id)):
+        known = {name: copy_id for name, copy_id in known_abandoned(node).items() if name not in chosen}
+        copies = abandoned_copies(swarm, node, known)
+        inventory.label(node, ABANDONED_LABEL, label_value(copies))
+        if node.labels.get(ABANDONED_ON_DISK_LABEL) != label_value(sorted(copies)):
+            # After an interruption, the node may have either the old list or the new list.
+            inventory.label(node, ABANDONED_ON_DISK_LABEL, UNKNOWN)
+            outdated[node] = sorted(copies)
+    inventory.save()
+
+    return write_lists(inventory, outdated) if outdated else []
+
+
+def write_lists(inventory: Inventory, lists: Mapping[Node, list[str]]) -> list[str]:
+    # The timer rarely needs this slow import.
+    from nodes.ask import ask_nodes
+
+    calls = {node.id: partial(save_abandoned, names) for node, names in lists.items()}
+    results = ask_nodes(calls, WRITE_SECONDS, START_SECONDS)
+
+    warnings = []
+    for node, names in lists.items():
+        result = results[node.id]
+        # A node may be unavailable for a long time, so that causes a warning only while data is given up.
+        is_unavailable = isinstance(result, CannotAnswerError) or not node.takes_tasks
+        if not isinstance(result, NodeError):
+            inventory.label(node, ABANDONED_ON_DISK_LABEL, label_value(names))
+        elif not is_unavailable or inventory.swarm.may_be_deleted.intersection(names):
+            warnings.append(
+                f"could not update the list of abandoned copies ({', '.join(names) or 'none'}) on"
+                f" {node.title}: {result}. The leader tries again each minute. If you must form a new swarm"
+                ' before that succeeds, first read "Abandoned copies" in docs/recovery.md'
+            )
+    inventory.save()
+    return warnings
+
+
+def unmark_copies(who: str, node: Node, names: Collection[str]) -> None:
+    """Removes the marks of copies that a move, an import or a restore has made the current copies."""
+    for warning in mark_abandoned_copies(who, node.id, names):
+        say(who, f"warning: {warning}")
+
+
+def record_reported_marks(
+    inventory: Inventory, node: Node, marked: Collection[str], found: Collection[str]
+) -> None:
+    """Restores the labels of a host that has joined with marks on its disk. found: the data on that disk."""
+    for name in marked:
+        if (name in found or is_template(name)) and name not in inventory.current(node).records:
+            inventory.set_records(node, {name: ABANDONED})
+
+    if marked:
+        copies = {name: inventory.current(node).mark(name) or "" for name in sorted(marked)}
+        inventory.label(node, ABANDONED_LABEL, label_value(copies))
+        inventory.label(node, ABANDONED_ON_DISK_LABEL, label_value(sorted(marked)))
+
+
+def label_value(copies: Collection[str]) -> Optional[str]:
+    return json.dumps(copies) if copies else None

@@ -1,0 +1,48 @@
+"""Refuses to start a service on a copy that was abandoned in an earlier swarm."""
+
+import shlex
+from collections.abc import Collection, Iterator, Sequence
+
+from deploy.model.facts import Facts
+from deploy.plan.drafts import Draft
+from deploy.plan.obstacles import MOVE
+from deploy.plan.placement import Placement
+from model.mounts import is_path
+from model.swarm import Node, Swarm
+
+
+def abandoned_refusals(
+    swarm: Swarm, drafts: Sequence[Draft], facts: Facts, placement: Placement, awaited: Collection[str]
+) -> Iterator[str]:
+    """awaited: the missing data that the stack waits for. An abandoned copy may be all that is left of that
+    data, so such a copy is named even if no service would start on it."""
+    for draft in drafts:
+        for name in sorted(draft.spec.data):
+            nodes = swarm.nodes if name in awaited else possible_nodes(swarm, draft, facts, placement, name)
+            yield from (refusal(swarm, node, name) for node in nodes if node.has_abandoned(name))
+
+
+def possible_nodes(
+    swarm: Swarm, draft: Draft, facts: Facts, placement: Placement, name: str
+) -> Sequence[Node]:
+    """Returns the nodes on which this deployment may make a service write to `name`."""
+    if draft.key in placement.nodes:
+        return [placement.nodes[draft.key]]
+
+    # The deployment is planned again once the nodes have been searched for the path.
+    if name in placement.paths_to_search and name not in facts.paths:
+        return []
+    return swarm.fitting(draft.spec.own_constraints) if draft.is_edited else []
+
+
+def refusal(swarm: Swarm, node: Node, name: str) -> str:
+    word = shlex.quote(name)
+    removal = "empty that folder on the node, and run" if is_path(name) else "run"
+    lines = [
+        f"{node.title} has an abandoned copy of {name}, on which no service may start.",
+        f"To save that copy: digitalocean-swarm volumes export {word} --from {node.hostname} >abandoned.tar",
+        f"To delete that copy, {removal}: digitalocean-swarm volumes remove {word} --from {node.hostname}",
+    ]
+    if not swarm.holders(name):
+        lines.append(f"To use that copy, although its files may be outdated: {MOVE} {word} {node.hostname}")
+    return "\n    ".join(lines)

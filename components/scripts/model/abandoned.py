@@ -1,0 +1,61 @@
+"""Decides which copies of a volume or host path are abandoned.
+
+If `deleteData` lets a service start empty on another node, the old node keeps its copy and its volume label,
+so that a failed deployment can go back. Only the services' pins show that the old copy is abandoned.
+"""
+
+import json
+from collections.abc import Mapping
+
+from model.labels import ABANDONED, ABANDONED_LABEL, HERE, INCOMING, MEMORY
+from model.mounts import is_path
+from model.service import Lifecycle, Service
+from model.swarm import Node, Swarm
+
+
+def known_abandoned(node: Node) -> dict[str, str]:
+    """Returns the last result of `abandoned_copies` that was saved for a node."""
+    return dict(json.loads(node.labels.get(ABANDONED_LABEL, "{}")))
+
+
+def abandoned_copies(swarm: Swarm, node: Node, known: Mapping[str, str]) -> dict[str, str]:
+    """Returns the names of a node's abandoned copies, each with its copy ID, if the node has a copy ID.
+
+    A copy in `known` stays abandoned after its services are removed. The copy counts as current again if a
+    service writes to it, or if the copy gets a different copy ID."""
+    abandoned = {}
+    for name in sorted({*node.records, *known}):
+        writers = current_writers(swarm, name)
+        if any(node in swarm.nodes_used(writer, name) for writer in writers):
+            continue
+
+        # `volumes remove` removes the label of a host path, but leaves the files.
+        exists = name in node.records or is_path(name)
+        stays_abandoned = exists and name in known and node.mark(name) in (None, known[name])
+        if stays_abandoned or node.records.get(name) == ABANDONED or is_replaced(swarm, node, name, writers):
+            abandoned[name] = node.mark(name) or ""
+    return abandoned
+
+
+def is_replaced(swarm: Swarm, node: Node, name: str, writers: list[Service]) -> bool:
+    """Returns whether another copy has taken the place of a copy to which no service writes."""
+    if node.records.get(name) in (None, INCOMING) or node.mark(name) == MEMORY:
+        return False
+
+    pinned = [writer for writer in writers if name in writer.spec.pins or writer.spec.pinned_to]
+    if any(swarm.nodes_used(writer, name) for writer in pinned):
+        return True
+    # The services wait for a missing copy. Any copy except the original may be that copy under a new ID.
+    return node.mark(name) == HERE and any(name in writer.spec.pins for writer in pinned)
+
+
+def current_writers(swarm: Swarm, name: str) -> list[Service]:
+    """Leaves out the one-offs of a stack that has other writers, because a one-off keeps its old pin."""
+
+    def is_one_off(service: Service) -> bool:
+        runs_once = service.lifecycle is Lifecycle.ONE_OFF or service.has_completed
+        return runs_once and not service.spec.defines_job
+
+    writers = swarm.writers(name)
+    stacks = {writer.spec.stack for writer in writers if not is_one_off(writer)}
+    return [writer for writer in writers if not (is_one_off(writer) and writer.spec.stack in stacks)]
