@@ -185,7 +185,7 @@ export class FakeServices {
   ): unknown {
     if (name === "create") {
       const { ID } = this.accept({
-        Name: "unnamed",
+        Name: `unnamed-${this.made++}`,
         ...(JSON.parse(body) as Partial<ServiceSpec>),
       } as ServiceSpec);
       this.changed(`create ${ID}`);
@@ -269,7 +269,10 @@ export class FakeServices {
   /** Gives each node one task that fails for lack of its command, unless the node rejects the image. */
   private pull(service: Service, nodes: readonly EngineNode[]): void {
     if (this.tasks.some(({ ServiceID }) => ServiceID === service.ID)) return;
+    const { length } = this.events;
     for (const [i, { ID }] of nodes.entries()) this.start(service, i + 1, ID);
+    // No container starts.
+    this.events.length = length;
     for (const task of this.toRun(service.ID)) stop(task, "failed");
   }
 

@@ -1,48 +1,57 @@
-"""Shortens the time between an old task's stop and its successor's start, by pulling the image beforehand."""
+"""Ensures that a task is stopped only once every node that may get its replacement has the image."""
 
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Callable, Iterator, Mapping
 
 from deploy.apply.client import StackClient
-from deploy.apply.helpers import run_helpers
+from deploy.apply.handover import port_names
 from deploy.apply.monitor import Monitor
-from deploy.apply.report import explain_pull
-from deploy.plan.operations import Plan, ServicePlan
-from model.service import Lifecycle, Service, State
-from model.spec import ServiceSpec
+from deploy.apply.pulls import available_nodes, pull_errors, pull_images
+from deploy.plan.operations import Action, Plan
+from model.service import Lifecycle, Service
+
+# A task with a command that does not exist pulls its image, and runs nothing of that image.
+NO_COMMAND = ["/dev/null/pull"]
 
 
-def interrupted(plan: Plan, running: Mapping[str, Service]) -> list[tuple[ServiceSpec, ServicePlan]]:
-    """Returns the running services that stop before their successors start, each with its successor."""
-    return [
-        (old.spec, new)
-        for new in plan.services.values()
-        if new.action.changes_tasks and new.spec.replicas and new.lifecycle is not Lifecycle.ONE_OFF
-        for name in (new.name, *plan.removals)
-        if (old := running.get(name)) and old.is_running
-        if (not new.spec.starts_first if name == new.name else old.spec.data & new.spec.data)
+def starting_after_a_stop(plan: Plan, services: Mapping[str, Service]) -> Iterator[str]:
+    """Yields the names of the services whose new tasks start only after a running task has stopped serving.
+    In any other update, the old task keeps serving if the pull fails."""
+    yield from (source.service for source in plan.copies)
+
+    final = {**plan.unpruned, **{name: service.spec for name, service in plan.services.items()}}
+    changing = {
+        name: service
+        for name, service in plan.services.items()
+        if service.action.changes_tasks and service.spec.replicas
+    }
+    for name, old in services.items():
+        if not old.is_running or old.lifecycle is Lifecycle.ONE_OFF:
+            continue
+        new = changing.get(name)
+        if new and new.action is Action.RESTART and (new.misplaced or not new.spec.starts_first):
+            yield name
+
+        # handover.py takes these volumes and ports from the old service before another service gets them.
+        data = old.spec.data - (final[name].mounted if name in final else frozenset())
+        ports = port_names(old.spec) - port_names(final.get(name))
+        for successor in changing.values():
+            if data & successor.spec.data or ports & port_names(successor.spec):
+                yield from changing.keys() & {name, successor.name}
+
+
+def require_images(
+    client: StackClient, monitor: Monitor, plan: Plan, before_poll: Callable[[], None]
+) -> list[str]:
+    """Returns errors if a task would stop for an image that a node cannot get. An unchanged image counts too,
+    because the new task may start on another node."""
+    specs = [plan.services[name].spec for name in sorted(set(starting_after_a_stop(plan, monitor.services)))]
+    running = {(task.template.image, task.node_id): task for task in monitor.tasks() if task.is_running}
+    known = {**plan.pulls, **running}
+    unchecked = [
+        spec
+        for spec in specs
+        if any((spec.template.image, node.id) not in known for node in available_nodes(monitor.swarm, spec))
     ]
 
-
-def pull_images(
-    client: StackClient, monitor: Monitor, specs: Sequence[ServiceSpec], before_poll: Callable[[], None]
-) -> list[str]:
-    """Pulls each service's image on the nodes that may run it. Returns an error for an image that none of
-    them could pull. A task with a command that does not exist pulls its image, and runs nothing of it."""
-    specs = list({(spec.template.image, *spec.template.constraints): spec for spec in specs}.values())
-    for spec in specs:
-        client.console.say(f"pulls the image of {spec.name}")
-    helpers = [(spec, {"Command": ["/dev/null/pull"]}) for spec in specs]
-    results = run_helpers(client, monitor, helpers, "the nodes to pull the images", before_poll)
-
-    errors = []
-    for spec, tasks in zip(specs, results):
-        if all(task.state is State.REJECTED for task in tasks):
-            limit = client.request.setting("timeoutSeconds")
-            reason = tasks[0].error if tasks else f"no node has finished within `{limit}`"
-            errors.append(f"{spec.name} was not stopped, because its new image could not be pulled: {reason}")
-            errors += [
-                f"  {explain_pull(client.console, monitor, task)}"
-                for task in tasks[:1]
-                if task.lacks_its_image
-            ]
-    return errors
+    pulls = {**pull_images(client, monitor, unchecked, NO_COMMAND, before_poll), **known}
+    return [line for spec in specs for line in pull_errors(client.console, monitor, spec, pulls)]

@@ -1,11 +1,12 @@
 """Adds the readiness check to a plan, after it has tried whether the images can run it."""
 
 from collections.abc import Callable
+from dataclasses import replace
 
 from deploy.apply.client import StackClient
-from deploy.apply.helpers import run_helpers
 from deploy.apply.monitor import Monitor
-from deploy.plan.operations import Plan
+from deploy.apply.pulls import pull_images
+from deploy.plan.operations import Plan, Pulls
 from deploy.plan.readiness import SHELL, candidates, with_readiness_checks
 from model.service import State
 from model.swarm import Swarm
@@ -22,18 +23,16 @@ def add_readiness_checks(
     with_shell = {
         task.template.image for task in tasks if task.template.readiness_ports and task.state is State.RUNNING
     }
-    unknown = {spec.template.image: spec for spec in specs if spec.template.image not in with_shell}
-    if unknown:
-        client.console.say(f"pulls the image of {', '.join(spec.name for spec in unknown.values())}")
-        helpers = [(spec, {"Command": [SHELL, "-c", "true"]}) for spec in unknown.values()]
+    if unknown := [spec for spec in specs if spec.template.image not in with_shell]:
         monitor = Monitor(client.who, client.request.name)
-        results = run_helpers(client, monitor, helpers, "the nodes to pull the images", before_poll)
-        # The deployment reports an image that cannot be pulled.
-        with_shell |= {
-            image
-            for image, tried in zip(unknown, results)
-            if any(task.state is State.COMPLETE or task.lacks_its_image for task in tried)
-        }
-    return with_readiness_checks(
-        plan, swarm, {spec.name for spec in specs if spec.template.image in with_shell}
-    )
+        plan = replace(plan, pulls=pull_images(client, monitor, unknown, [SHELL, "-c", "true"], before_poll))
+
+    checked = {spec.name for spec in specs if not lacks_shell(spec.template.image, plan.pulls)}
+    return with_readiness_checks(plan, swarm, checked)
+
+
+def lacks_shell(image: str, pulls: Pulls) -> bool:
+    """Only a task in the state `failed` has had its image, and could not run the shell. A task that was
+    rejected, or has not finished, shows nothing about the image."""
+    states = {task.state for (pulled, _), task in pulls.items() if pulled == image and task}
+    return State.FAILED in states and State.COMPLETE not in states

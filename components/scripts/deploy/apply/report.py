@@ -14,7 +14,7 @@ from deploy.apply.monitor import Monitor
 from deploy.apply.ports import describe, how_to_bind
 from deploy.apply.slow_stops import KILLED
 from deploy.console import Console
-from deploy.inspect.health import health_check_of, pull_error
+from deploy.inspect.health import health_check_of, is_rejected_for_its_image, pull_error
 from deploy.plan.pre_start import has_run_other_steps
 from images import PREFIX
 from model.health import STEADY_SECONDS
@@ -68,7 +68,7 @@ def explain(console: Console, monitor: Monitor, failures: Sequence[Failure], sec
         )
         if task and monitor.is_unhealthy(task) and failure.reason is not Reason.WRONG_ADDRESS:
             lines += describe_health_check(console, monitor, task)
-        if task and task.lacks_its_image:
+        if task and is_rejected_for_its_image(task):
             lines.append(f"  {explain_pull(console, monitor, task)}")
         if task and task.has_no_node and "insufficient resources" in task.error:
             lines.append(

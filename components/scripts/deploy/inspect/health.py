@@ -1,5 +1,6 @@
 """Reads what only a task's node knows: its health check's output, or a pull's error."""
 
+import json
 import re
 import shlex
 import subprocess
@@ -8,7 +9,7 @@ from dataclasses import dataclass, replace
 from functools import partial
 from typing import Optional
 
-from model.service import Task
+from model.service import State, Task
 from nodes import NodeError
 from nodes.ask import ask_node
 from shared.engine import Json, ask
@@ -53,6 +54,14 @@ def read_health_check(container_id: str, with_command: bool) -> HealthCheck:
 def command_of(config: Json) -> str:
     kind, *words = (config.get("Healthcheck") or {}).get("Test") or [""]
     return " ".join(words) if kind == "CMD-SHELL" else shlex.join(words)
+
+
+def is_rejected_for_its_image(task: Task) -> bool:
+    """A node also rejects a task for its mounts or networks. Since Docker 29.7, a task without its image has
+    the pull's error, which can be any text, so this compares it with the error that the node has logged."""
+    if task.state is not State.REJECTED or task.is_evicted or task.lacks_a_path:
+        return False
+    return task.lacks_its_image or f'"{pull_error(task)}"' == json.dumps(task.error, ensure_ascii=False)
 
 
 def pull_error(task: Task) -> str:

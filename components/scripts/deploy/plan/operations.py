@@ -7,7 +7,7 @@ from typing import Optional
 
 from model.covered import Source
 from model.exposure import Exposure
-from model.service import Lifecycle
+from model.service import Lifecycle, Task
 from model.spec import ServiceSpec
 from model.swarm import ContentKind, Network, Node
 from model.traefik import Route
@@ -66,6 +66,8 @@ class Role(Enum):
 
 
 Needs = Mapping[str, Condition]
+# The task that has tried to pull an image, keyed by the image and the node's ID. None after a timeout.
+Pulls = Mapping[tuple[str, str], Optional[Task]]
 
 
 @dataclass(frozen=True)
@@ -237,6 +239,8 @@ class Plan:
     # The seconds added to `timeoutSeconds` for delays that the services' own settings cause, such as
     # `stop_grace_period`.
     extra_seconds: float = 0
+    # The pulls that were made for the readiness check. They are not repeated before a task is stopped.
+    pulls: Pulls = field(default_factory=dict)
 
 
 def with_dependencies(names: Iterable[str], services: Mapping[str, ServicePlan]) -> frozenset[str]:
