@@ -11,7 +11,7 @@ from deploy.plan.describe import deployed_version, describe_release, is_one_off,
 from deploy.plan.hold import with_hold, with_kept_hold, without_services
 from deploy.plan.operations import Kind, Plan
 from deploy.plan.pre_start import postponed_steps
-from deploy.plan.restore import may_be_application
+from deploy.plan.shared_images import partial_services
 from model.service import Lifecycle, Service
 from model.swarm import Swarm
 from release.history import timestamp, write_release
@@ -149,7 +149,7 @@ class Recorder:
 
         # Undoing a rollback must not downgrade them.
         hold = without_services(live.hold, changed)
-        partial = sorted(name for name in changed if may_be_application(services[name].spec, live))
+        partial = partial_services([services[name].spec for name in changed], live)
         summary = replace(
             live.summary,
             number=live.summary.number + 1,

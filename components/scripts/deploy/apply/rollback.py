@@ -1,9 +1,10 @@
-"""Restores the previous specs of the services after a failed deployment. There are five exceptions:
+"""Restores the previous specs of the services after a failed deployment. There are six exceptions:
 
 - A one-off is never run again. If it has failed it is removed, so that the swarm does not retry it.
 - A one-off that is still running is left alone, and so are the services that it depends on.
 - A database, or any pulled image with data, is not downgraded once its new image has started, unless it has
   failed itself or serves a failing URL. The label for its role outranks both guesses.
+- A job or service that shares its image with such a database keeps its new version too.
 - A new database is not stopped unless it has exited, because it may be initializing its volume.
 - A service with data gets its new version back if the old one no longer starts.
 """
@@ -19,6 +20,7 @@ from deploy.apply.handover import release_for
 from deploy.apply.monitor import Health, Monitor
 from deploy.apply.report import explain
 from deploy.plan.operations import Action, Kind, Plan, Role, ServicePlan, with_dependencies
+from deploy.plan.shared_images import databases_sharing_image
 from model.service import Lifecycle, Service, State
 from model.spec import ServiceSpec
 from shared.engine import EngineError
@@ -84,6 +86,8 @@ class Rollback:
         databases = {name for name in sound if may_be_database(self.plan.services[name])} - self.protected
         new_databases = set(filter(self.is_new_database, services)) - self.protected
         self.kept = {*self.protected, *databases, *new_databases}
+        sharing = self.sharing_images()
+        self.kept.update(sharing)
         renamed = {old.name for name, old in self.predecessors.items() if name in self.kept} - self.kept
         removed = stopped | (services.keys() - self.fallback.keys() - self.kept)
         restorable = services.keys() - one_offs - self.kept - renamed
@@ -100,6 +104,7 @@ class Rollback:
             for name in sorted(new_databases)
         ]
         try:
+            self.keep_with_databases(sharing, services)
             errors = self.restore(restored, stopped, removed, sound)
         except EngineError as error:
             errors = [str(error)]
@@ -152,9 +157,60 @@ class Rollback:
                     f"{name} has its new version again. The old one fails{' too' * (name not in sound)}, and"
                     " may not be able to read data that the new one has changed."
                 )
+            sharing = self.sharing_images()
+            self.keep_with_databases(sharing, services)
+            monitor.watch(self.as_plan(services[name].spec, self.fallback[name]) for name in sharing)
         for name in sorted((removed & self.predecessors.keys()) - self.kept):
             client.remove(name)
         return errors
+
+    def sharing_images(self) -> Mapping[str, Sequence[str]]:
+        """Maps each further job or service that must keep its new version to the databases with its image."""
+        services = self.failed.services
+        upgraded = (self.plan.services[name] for name in self.kept & self.predecessors.keys())
+        databases = [services[planned.name].spec for planned in upgraded if may_be_database(planned)]
+        return {
+            name: shared_with
+            for name, planned in sorted(self.plan.services.items())
+            if name in services and name not in self.kept and self.may_keep_new_image(planned)
+            if (shared_with := databases_sharing_image(planned.spec, databases))
+        }
+
+    def may_keep_new_image(self, planned: ServicePlan) -> bool:
+        name = planned.name
+        image = planned.spec.template.image
+        if name not in self.fallback or self.fallback[name].template.image == image:
+            return False
+        # A job's configs and secrets exist once the deployment has sent any service.
+        if planned.spec.defines_job and self.failed.watched:
+            return True
+        # A service that the deployment has not reached may need a migration that has not run.
+        if self.failed.services[name].spec.template.image != image or self.is_one_off(name):
+            return False
+
+        # The rollback must still repair the site.
+        culprits = (self.plan.services[culprit] for culprit in self.plan.services.keys() & self.culprits)
+        is_behind_failure = any(name in culprit.behind for culprit in culprits)
+        is_unready_site = planned.spec.takes_requests and not self.failed.health(name).is_started
+        return not (self.has_failed_itself(name) or is_behind_failure or is_unready_site)
+
+    def keep_with_databases(
+        self, sharing: Mapping[str, Sequence[str]], deployed: Mapping[str, Service]
+    ) -> None:
+        """deployed: the services as the failed deployment has left them."""
+        for name, databases in sharing.items():
+            planned = self.plan.services[name]
+            if deployed[name].spec.template.image == planned.spec.template.image:
+                self.client.restore(deployed[name].spec)
+            else:
+                # The deployment has not reached this job. Updating a job starts no task.
+                self.client.attempt.add(unproven=[name])
+                self.client.deploy(planned)
+
+            self.kept.add(name)
+            self.lines.append(
+                f"{name} keeps its new version, because it shares its image with {' and '.join(databases)}."
+            )
 
     @property
     def seconds(self) -> float:

@@ -12,6 +12,7 @@ from deploy.plan.operations import Kind, Notice, Plan
 from deploy.plan.outages import rollback_outages
 from deploy.plan.partial import plan_partial
 from deploy.plan.restore import Restored, may_be_application, may_be_database, restore
+from deploy.plan.shared_images import databases_sharing_image, partial_services
 from deploy.plan.targets import (
     CHOOSE,
     REVERT,
@@ -26,7 +27,7 @@ from model.labels import INCOMING
 from model.service import Service
 from model.spec import ServiceSpec
 from model.swarm import Swarm
-from release.parts import IMAGE, changed_parts, differing, without_tag
+from release.parts import IMAGE, changed_parts, differing, is_same_image, without_tag
 from release.record import Hold, ReleaseRecord, Summary, Version, Versions
 from shared.service_labels import MOVE_FILES_LABEL, ROLE_LABEL
 
@@ -120,12 +121,13 @@ class Return:
             name for name in self.live.services if name in self.running and not is_one_off(self.running[name])
         )
         self.databases = frozenset(filter(self.is_database, names))
+        self.upgraded_databases = [
+            self.running[name].spec for name in self.databases if self.has_new_image(name)
+        ]
         self.undecided: dict[str, str] = {}
         self.left_new: set[str] = set()
         self.services = {name: self.decide(self.running[name].spec) for name in names}
-        self.partial = sorted(
-            name for name in self.left_new if may_be_application(self.running[name].spec, self.live)
-        )
+        self.partial = partial_services([self.running[name].spec for name in self.left_new], self.live)
 
     def obstacles(self) -> Iterator[str]:
         for name in self.choices.included:
@@ -156,6 +158,23 @@ class Return:
         records = (record.services[name] for record in (self.live, self.target) if name in record.services)
         return any(may_be_database(self.running[name].spec, record) for record in records)
 
+    def has_new_image(self, name: str) -> bool:
+        old = self.target.versions.get(name)
+        return old is not None and not is_same_image(self.describe(self.running[name].spec), old)
+
+    def stays_with(self, spec: ServiceSpec) -> list[str]:
+        """Returns the databases whose new image a job or service shares, and therefore keeps."""
+        if spec.name in {*self.databases, *self.choices.included} or not self.has_new_image(spec.name):
+            return []
+        return databases_sharing_image(spec, self.upgraded_databases)
+
+    def explain_shared_image(self, name: str, databases: Sequence[str]) -> str:
+        line = f"{name}, which shares its image with {' and '.join(databases)}"
+        if any(self.running[database].spec.declared_role for database in databases):
+            return line
+        flags = " ".join(f"--include {database}" for database in databases)
+        return f"{line}. `{flags}` takes them back together"
+
     def describe(self, spec: ServiceSpec) -> Version:
         known = (
             versions[spec.name]
@@ -169,8 +188,10 @@ class Return:
         now = self.describe(spec)
         unchanged = Restored(spec, replace(self.live.services[name], version=now))
         base = (self.choices.fallback or {}).get(name, spec)
+        shared_with = self.stays_with(spec)
+        goes_back = name not in self.databases and not shared_with
         # A running migration may need its database, and an old image may not read what a new one has written.
-        may_undo = name not in self.databases or not (self.migrations or self.has_other_image(base))
+        may_undo = goes_back or not (self.migrations or self.has_other_image(base))
         if may_undo:
             unchanged = Restored(base, replace(unchanged.record, version=self.describe(base)))
         if name not in self.target.services:
@@ -179,7 +200,7 @@ class Return:
             return replace(unchanged, stays=[f"{name}, which was added later"], warnings=warnings)
 
         restored = self.restore(base, now)
-        if name not in self.databases:
+        if goes_back:
             return restored
 
         # Before the question, the deployment's own changes still look like differences.
@@ -188,6 +209,8 @@ class Return:
         if not parts:
             return unchanged
         self.left_new.add(name)
+        if shared_with:
+            return replace(unchanged, stays=[self.explain_shared_image(name, shared_with)])
         if spec.declared_role:
             return replace(unchanged, stays=[f"{name}, which is declared a database"])
         if IMAGE in parts or may_be_application(spec, self.live):

@@ -4,7 +4,7 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
 from deploy.model.facts import Facts
-from release.parts import IMAGE, changed_parts, differing
+from release.parts import IMAGE, changed_parts, differing, is_same_image
 from release.record import ReleaseRecord, Version, pre_start_of
 
 REVERT = "Use `git revert` and `pulumi up` instead"
@@ -58,7 +58,19 @@ def find_release(history: History, number: int) -> ReleaseRecord:
         # It has new code, beside settings that were rolled back.
         return replace(record, summary=replace(record.summary, restores=None))
 
-    missed = {name: service for name, service in original.services.items() if name in record.summary.partial}
+    # The services that have stayed new in a partial rollback, and the services that share their new images.
+    partial = record.summary.partial
+    kept = [version for name, version in record.versions.items() if name in partial]
+    missed = {
+        name: service
+        for name, service in original.services.items()
+        if (version := record.versions.get(name))
+        if name in partial
+        or (
+            not is_same_image(version, service.version)
+            and any(is_same_image(version, other) for other in kept)
+        )
+    }
     return replace(record, summary=original.summary, services={**record.services, **missed})
 
 
