@@ -3,12 +3,14 @@ import * as assert from "node:assert/strict";
 
 import { ask } from "../account-api";
 import { AppStack, sleeper } from "../app-stack";
+import { SHARED_IMAGES } from "../compared/shared-images";
 import { type DirectStack, sideBySide } from "../direct-stack";
 import { failuresDuring, labAuthority, pageOf, provideProxy, PROXY } from "../https";
 import { awaiting } from "../images/images";
 import { DOMAIN } from "../ingress/app";
 import { say } from "../make-world";
 import { removeDroplets } from "../prepared-droplet";
+import { FAILING_PULLS, rollbackWithoutRegistry } from "../pulls/cases";
 import { onRegistry, privateRegistry } from "../registry";
 import { ofItsOwnCluster, type Scenario } from "../scenario";
 import { FOREVER, onNode, shell } from "../workloads";
@@ -64,6 +66,8 @@ export const RELEASE_VISITORS: Scenario = ofItsOwnCluster(
       room,
     });
     await sideBySide(world, RELEASES_ON_WORKER);
+    await sideBySide(world, { ...FAILING_PULLS, ...SHARED_IMAGES });
+    await sideBySide(world, { "registry-down": rollbackWithoutRegistry });
     await sideBySide(world, { site: stack => outages(stack, images) });
     await removeDroplets(world, ["registry"]);
     await world.destroy();
