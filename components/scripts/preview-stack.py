@@ -4,7 +4,7 @@ also from a later version, and changes nothing in the stack."""
 import json
 import sys
 from collections.abc import Iterator
-from dataclasses import fields
+from dataclasses import fields, replace
 
 from client.listening import read_record
 from data.inventory import take_inventory
@@ -22,8 +22,8 @@ from files.across_nodes import scan_nodes
 from files.advice import warnings_of
 from files.archives import ARCHIVES
 from files.scan import scan
-from files.subjects import subjects_of
-from model.mounts import covers, has_disposable_label
+from files.subjects import Subject, subjects_of
+from model.mounts import has_disposable_label
 from model.swarm import Swarm
 from release.attempt import AttemptStore
 from release.history import read_releases
@@ -55,17 +55,16 @@ def dropped_files(swarm: Swarm, plan: Plan) -> Iterator[str]:
     """Names the files that the replaced containers have, as far as their nodes tell in time."""
     replaced = {name: own.spec for name, own in plan.services.items() if own.action.changes_tasks}
     services = [swarm.services[name] for name in (*replaced, *plan.removals) if name in swarm.services]
-    subjects = [subject for subject in subjects_of(swarm, services) if subject.is_live]
-    scans = scan_nodes(subjects, scan, SCAN_SECONDS, start_seconds=SCAN_SECONDS)
 
-    for found in scans:
-        name = found.subject.service
+    def without_handled_paths(subject: Subject) -> Subject:
+        name = subject.service
         handled = [source.path for source in plan.sources_to_read if source.service == name]
         if name in replaced:
             handled += ["/"] if has_disposable_label(replaced[name].body) else replaced[name].ignored_paths
-        found.findings = [
-            own for own in found.findings if not any(covers(path, own.path) for path in handled)
-        ]
+        return replace(subject, ignored=[*subject.ignored, *handled])
+
+    subjects = [without_handled_paths(subject) for subject in subjects_of(swarm, services) if subject.is_live]
+    scans = scan_nodes(subjects, scan, SCAN_SECONDS, start_seconds=SCAN_SECONDS)
     for subject, what, todo in warnings_of(scans):
         if subject.service in replaced:
             yield f"this release drops files: {what}. {todo}"

@@ -16,6 +16,7 @@ from data.pins import announce_drains, require_pins
 from drain.prepare import prepare_drain
 from drain.tasks import engine_clients, global_services, incomplete_services, left_worse_off, running_counts
 from drain.tasks import runs_nothing
+from drain.written_files import save_files_on
 from model.quorum import REMOVE_VOTER
 from model.swarm import Swarm
 from shared.engine import Json
@@ -145,6 +146,8 @@ def drain(node: Json, seconds: int) -> None:
         )
     if is_manager(node):
         require_all_managers(name)
+    if errors := save_files_on(name, node_id):
+        give_up(node, "\n".join(["not all files outside volumes could be saved:", *errors, "Fix that"]))
     reasons = prepare_drain(name, [node_id], seconds)
     if reasons:
         give_up(node, f"{'; '.join(reasons)}. Fix that")

@@ -25,7 +25,6 @@ export DEBIAN_FRONTEND=noninteractive
 main() {
   # If the host's first boot was interrupted, wait until the host is fully provisioned before changing anything.
   [[ ! $(what_is_lacking) ]] || wait_for_host "$PATIENCE"
-  save_files
   # The functions that this script shares with prepare-host.sh rely on the ERR trap to stop at their first failure.
   set -E
   trap give_up ERR
@@ -63,9 +62,17 @@ require_drained() {
     fail "runs tasks, so its host is not updated: drain it ('docker node update --availability drain'), and run 'pulumi up' again. Then restore the node's previous availability"
 }
 
+# Saves the files of the stopped containers, before the first restart of the engine deletes them.
+ARE_FILES_SAVED=
+save_files_once() {
+  [[ $ARE_FILES_SAVED ]] || save_files --drained
+  ARE_FILES_SAVED=true
+}
+
 # begin_change STEP: begins a step that restarts the engine.
 begin_change() {
   require_drained
+  save_files_once
   read_swarm_state
   WAS_MANAGER=$SWARM_MANAGER
   step "$1"
@@ -184,6 +191,7 @@ update_runtime() {
 # stops SSH, so that the next Pulumi Command cannot log in before the reboot.
 reboot_host() {
   require_drained
+  save_files_once
   step "rebooting, as an update requires it"
   systemctl stop docker.socket docker.service
   allow_start

@@ -16,8 +16,9 @@ from checks.violation import Rule
 from cli.containers import NodeReport
 from cli.status import check_tasks, other_nodes
 from client.containers import Container
+from files.findings import Finding
 from files.kinds import Kind
-from files.scan import Finding, Scan
+from files.scan import Scan
 from files.subjects import subjects_of
 from nodes.messages import encode
 

@@ -21,9 +21,11 @@ from deploy.inspect.volumes import volumes_here
 from deploy.model.facts import ImageConfig
 from files.access import Access, access_of
 from files.archives import scan_and_save
+from files.findings import Finding
 from files.images import hidden_in
 from files.kinds import Kind
-from files.scan import Finding, Scan, scan
+from files.node_update import save_before_drain
+from files.scan import Scan, scan
 from files.transfer import fill_volume, measure, run_on_volume
 from model.covered import Content, Measurement, Source
 from model.sockets import Socket
@@ -108,6 +110,7 @@ def test_a_long_answer_is_refused(capsys):
         partial(run_on_volume, "shop_data", "true", ["a"], 1),
         partial(scan, [SUBJECT]),
         partial(scan_and_save, [SUBJECT]),
+        partial(save_before_drain, [SUBJECT]),
         partial(statuses_of, [Probe("c0ffee", 80, "a.test")]),
         partial(volumes_here, ["shop_data"]),
         partial(watch_containers, "shop"),

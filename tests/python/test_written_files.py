@@ -2,6 +2,9 @@
 
 import os
 import sqlite3
+import subprocess
+import sys
+import tarfile
 import time
 from dataclasses import replace
 from unittest.mock import Mock
@@ -9,10 +12,11 @@ from unittest.mock import Mock
 import pytest
 
 from client.parse import iso_time
-from files import UnsupportedStorageError, layers
-from files.advice import archive_name, unchecked, warnings_of
+from files import UnsupportedStorageError, archives, layers, node_update, transfer
+from files.advice import archive_name, download, unchecked, warnings_of
 from files.scan import scan, scans_of
 from files.subjects import Subject
+from model.covered import Source
 
 PNG = b"\x89PNG\r\n\x1a\n"
 SQLITE = None
@@ -101,9 +105,35 @@ def test_only_the_ignored_path_is_silenced(found):
     assert "/app/ab/x" in warning
 
 
-def test_the_node_learns_that_a_service_is_disposable(found, tmp_path):
+def test_only_a_recent_check_before_a_drain_tells_the_node_what_to_ignore(found, tmp_path):
     assert found({"app/a/x": SQLITE}, keeps_files=False) == []
-    assert (tmp_path / layers.IGNORED).read_text() == "/"
+    assert node_update.ignored_before_drain("c0ffee") == []
+
+    node_update.save_before_drain([replace(SUBJECT, keeps_files=False)])
+    assert node_update.ignored_before_drain("c0ffee") == ["/"]
+    os.utime(tmp_path / node_update.IGNORED, (0, 0))
+    assert node_update.ignored_before_drain("c0ffee") == []
+
+
+def test_a_download_that_fails_keeps_the_earlier_archive(tmp_path):
+    line = download(SUBJECT, "/app").strip("`")
+    for program, status in (("echo files", 0), ("echo half; false", 1)):
+        script = f"digitalocean-swarm() {{ {program}; }}; {line}"
+        assert subprocess.run(["bash", "-c", script], cwd=tmp_path).returncode == status
+        assert (tmp_path / archive_name(SUBJECT, "/app")).read_text() == "files\n"
+
+
+@pytest.mark.usefixtures("found")
+def test_an_empty_anonymous_volume_is_copied_but_refuses_nothing(tmp_path, monkeypatch):
+    details = layers.ask()
+    details["State"]["Pid"] = os.getpid()
+    details["Mounts"] = [{"Destination": "/queue", "RW": True, "Name": "a" * 64, "Source": f"{tmp_path}/v"}]
+    monkeypatch.setattr(transfer, "is_deleted", lambda _: False)
+
+    assert transfer.content_at("c0ffee", "/queue", []).is_expendable
+    assert transfer.content_at("c0ffee", "/other", []) is None
+    moved = Source("shop_queue", "shop_web", "n0", "c0ffee", "/queue", "/new", is_moved=True)
+    assert transfer.measure(moved, [], is_mounted=True).content is None
 
 
 @pytest.mark.parametrize(
@@ -133,11 +163,60 @@ def test_a_file_name_stays_text(found):
     assert """'"'"'c0ffee:/app/$(x)'"'"'""" in warning
 
 
-@pytest.mark.parametrize(("name", "is_complete"), [("/app/{}.db", True), ("/app/{}/db", False)])
-def test_the_first_database_beyond_the_limit_is_named(found, name, is_complete):
-    last = found({name[1:].format(number): SQLITE for number in range(10, 22)})[-1]
-    assert f"such as {name.format(20)}" in last
-    assert ("not all files" not in last) == is_complete
+def many(name, content, count=12):
+    return {name.format(number): content for number in range(count)}
+
+
+@pytest.mark.parametrize(
+    ("image", "written", "parent", "is_volume_advised"),
+    [
+        (many("app/blog/{}/page.meta", b""), many("app/blog/{}/x", PNG), "/app/blog", False),
+        ({"app/blog/page.js": b""}, many("app/blog/{}/x", PNG, 4), "/app/blog", False),
+        ({}, many("app/b/{}/x", PNG, 300), "/app/b", True),
+        ({}, many("tenant-{}/x", PNG), "/", False),
+        ({}, many("app/{}.db", SQLITE), "/app", False),
+        ({}, many("app/tenants/{}/db", SQLITE), "/app/tenants", True),
+    ],
+)
+def test_many_places_get_one_warning(found, tmp_path, image, written, parent, is_volume_advised):
+    save(tmp_path / "lower", image)
+    [warning] = found(written)
+    assert f"at {len(written)} paths in {parent} " in warning
+    assert ("add `- " in warning) == is_volume_advised
+    assert f"ignore-files: {parent}`" in warning
+    assert found({}, ignored=[parent]) == []
+
+
+def test_many_pictures_hide_neither_a_database_nor_uploads_elsewhere(found):
+    database, uploads, pictures = found({**many("app/b/{}/x", PNG), "app/b/db": SQLITE, "app/a/x": PNG})
+    assert "a database (/app/b/db)" in database
+    assert "`- web-app-a:/app/a`" in uploads
+    assert "12 paths in /app/b " in pictures
+
+
+def test_the_pictures_of_one_container_do_not_hide_the_database_of_another(found):
+    found({"app/a/x": PNG})
+    stopped = scan([replace(SUBJECT, is_live=False)])
+    found({"app/a/db": SQLITE})
+    assert "a database (/app/a/db)" in str(list(warnings_of([*stopped, *scan([SUBJECT])])))
+
+
+def test_no_volume_is_advised_for_code_below_many_pictures(found, tmp_path):
+    save(tmp_path / "lower", {**many("app/b/{}.png", PNG, 150), "app/b/js/app.js": b""})
+    [warning] = found({"app/b/x": PNG})
+    assert "make the program write to /uploads" in warning
+
+
+@pytest.mark.skipif(sys.platform != "linux", reason="needs GNU tar")
+def test_many_folders_get_one_archive_whose_warning_names_the_databases(found, tmp_path, monkeypatch):
+    written = {**many("app/{}/x", PNG), **many("app/{}.db", SQLITE)}
+    found(written)
+    monkeypatch.setattr(archives, "ARCHIVES", tmp_path / "archives")
+
+    [warning], errors = archives.describe_archives(archives.scan_and_save([SUBJECT]))
+    assert "/app/0.db" in warning and not errors
+    with tarfile.open(tmp_path / "archives" / archive_name(SUBJECT, "/app")) as archive:
+        assert {os.path.normpath(member.name) for member in archive if member.isfile()} == written.keys()
 
 
 def test_the_time_limit_is_reported(found):

@@ -9,7 +9,7 @@ const withFindings =
   (...findings: object[]) =>
   ({ host }: Shop) =>
     host.engine.asks.answers.set(WORKER, (name, [subjects]) =>
-      name.startsWith("scan") ? (subjects as object[]).map(subject => ({ subject, findings })) : {},
+      /^(scan|save)/.test(name) ? (subjects as object[]).map(subject => ({ subject, findings })) : {},
     );
 
 const STATES = {
@@ -97,3 +97,25 @@ test.each([
   shop.specs.fateOf = ({ ForceUpdate }) => (ForceUpdate === 2 ? "fails" : "runs");
   expect(await restart(true)).toContain("the restart of shop_web has failed");
 });
+
+test.each([
+  ["cannot save it", "active", /not updated[^]*could not be saved: disk full/],
+  ["has a database", "drain", /has saved files[^]*is drained/],
+  ["lacks Python", "drain", /cannot be checked before the drain[^]*is drained/],
+] as const)(
+  "if the worker %s, its update leaves its availability at %s",
+  async (state, availability, text) => {
+    const { host } = await shopWhoseWorker(state);
+    const { stderr } = await host.run("rollout", {
+      CLUSTER: "the-cluster",
+      VERSION: "any",
+      DAEMON: "",
+      MAINTENANCE: "spring",
+      NAMES: WORKER,
+      READY_SECONDS: 60,
+      DRAIN_SECONDS: 60,
+    });
+    expect(stderr).toMatch(text);
+    expect(host.engine.node(WORKER).Spec.Availability).toBe(availability);
+  },
+);

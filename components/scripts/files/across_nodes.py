@@ -3,7 +3,7 @@
 from collections.abc import Callable, Sequence
 from functools import partial
 
-from files.scan import Scan, scan, scans_of
+from files.scan import Scan, scans_of
 from files.subjects import Subject
 from nodes import CannotAnswerError, NodeError
 from nodes.ask import SECONDS, ask_nodes
@@ -21,14 +21,13 @@ def scan_nodes(
     """Returns a scan for each subject, also if its node has not answered."""
     by_node: dict[str, list[Subject]] = {}
     for subject in subjects:
-        # An ordinary scan also tells the node what to skip in save-files.py.
-        if search is scan or "/" not in subject.skipped:
+        if "/" not in subject.skipped:
             by_node.setdefault(subject.node_id, []).append(subject)
     calls = {node_id: partial(search, asked) for node_id, asked in by_node.items()}
 
     scans: list[Scan] = []
     for node_id, answer in ask_nodes(calls, seconds, start_seconds).items():
-        asked = [subject for subject in by_node[node_id] if "/" not in subject.skipped]
+        asked = by_node[node_id]
         answered = [] if isinstance(answer, NodeError) else scans_of(asked, answer)
         if len(answered) == len(asked):
             scans += answered

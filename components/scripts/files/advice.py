@@ -7,43 +7,54 @@ import zlib
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Sequence
 
+from files.findings import Finding
 from files.kinds import Kind
-from files.scan import Finding, Scan
+from files.scan import Scan
 from files.subjects import Subject
 from model.mounts import covers
 from shared.service_labels import IGNORE_FILES_LABEL, MOVE_FILES_LABEL
-from shared.words import on_node, printable
+from shared.words import on_node, printable, to_file
 
 
 def warnings_of(scans: Sequence[Scan]) -> Iterator[tuple[Subject, str, str]]:
     """Yields a problem and its fix for each place of a service: for its running and its stopped tasks."""
-    places: dict[tuple[str, bool, str], list[tuple[Subject, Finding]]] = defaultdict(list)
-    next_paths: dict[tuple[str, str], str] = {}
+    places: dict[tuple[str, bool, Kind, str], list[tuple[Subject, Finding]]] = defaultdict(list)
     for scan in scans:
+        subject = scan.subject
         for finding in scan.findings:
-            places[scan.subject.service, scan.subject.is_live, finding.place].append((scan.subject, finding))
-            if finding.next_path:
-                next_paths[scan.subject.service, finding.place] = finding.next_path
+            places[subject.service, subject.is_live, finding.kind, finding.place].append((subject, finding))
 
-    for (service, is_live, place), found in places.items():
+    for (service, is_live, kind, place), found in places.items():
         # The message about the stopped container names the volume too.
-        if is_live and (service, False, place) in places:
+        if is_live and (service, False, kind, place) in places:
             continue
         subject, finding = found[0]
         subjects = list({subject.container: subject for subject, _ in found}.values())
         what, todo = at_risk(subject, finding) if subject.is_live else left_behind(subjects, finding)
-        if unlisted := next_paths.get((service, place)):
-            todo += f". {finding.folder} has more data than these warnings list, such as {unlisted}"
         yield subject, printable(what), printable(todo)
+
+
+def describe(finding: Finding) -> str:
+    if not finding.is_merged:
+        return f"{finding.kind.value} ({finding.path})"
+
+    what = "databases" if finding.kind is Kind.DATABASE else finding.kind.value
+    return f"{what} at {finding.count} paths in {finding.folder} (such as {', '.join(finding.examples)})"
 
 
 def at_risk(subject: Subject, finding: Finding) -> tuple[str, str]:
     return (
-        f"{subject.service} has {finding.kind.value} ({finding.path}) that no named volume protects. Each"
+        f"{subject.service} has {describe(finding)} that no named volume protects. Each"
         " release, restart or crash starts without these files",
-        f"{how_to_keep(subject, finding)}. If they do not matter, add"
-        f" `{IGNORE_FILES_LABEL}: {finding.place}` to the service's `deploy.labels`",
+        f"{how_to_keep(subject, finding)}. {how_to_ignore(finding)}",
     )
+
+
+def how_to_ignore(finding: Finding) -> str:
+    condition = (
+        f"no file that is written in {finding.folder} matters" if finding.is_merged else "they do not matter"
+    )
+    return f"If {condition}, add `{IGNORE_FILES_LABEL}: {finding.place}` to the service's `deploy.labels`"
 
 
 def how_to_keep(subject: Subject, finding: Finding) -> str:
@@ -52,6 +63,13 @@ def how_to_keep(subject: Subject, finding: Finding) -> str:
         frozen = ". Releases then no longer update the image's own files there" * finding.has_image_files
         mount = add_mount(subject.key, finding.folder, finding.kind is Kind.ANONYMOUS)
         return f"To keep them, {mount}. {copies}{frozen}"
+
+    if finding.is_merged:
+        return (
+            f"A volume at {finding.folder} could hide code. To keep them, mount a volume at each folder that"
+            " has only data, or make the program write to a new folder with a volume (see docs/files.md)."
+            f" This saves today's files: {download(subject, finding.folder)}"
+        )
 
     reason = f"A volume at {finding.folder} would keep releases from updating the image's files there"
     if finding.kind is not Kind.DATABASE:
@@ -85,7 +103,7 @@ def left_behind(subjects: Sequence[Subject], finding: Finding) -> tuple[str, str
         until = f"until a release, restart or crash has replaced the task {times}, or {until}"
     downloads = " and ".join(download(subject, finding.folder) for subject in subjects)
     return (
-        f"a stopped container of {newest.service} has {finding.kind.value} ({finding.path}) that its"
+        f"a stopped container of {newest.service} has {describe(finding)} that its"
         f" successor did not get. The files stay {until}",
         f"This saves them: {downloads}. {how_to_put_back(newest, finding, len(subjects) > 1)}",
     )
@@ -94,7 +112,7 @@ def left_behind(subjects: Sequence[Subject], finding: Finding) -> tuple[str, str
 def how_to_put_back(subject: Subject, finding: Finding, has_others: bool) -> str:
     folder = finding.folder
     is_mounted = any(covers(path, folder) for path in subject.mounted)
-    ignore = f"If they do not matter, add `{IGNORE_FILES_LABEL}: {finding.place}` to its `deploy.labels`"
+    ignore = how_to_ignore(finding)
     if finding.must_move:
         return f"{how_to_keep(subject, finding)}. docs/files.md shows how to put saved files back. {ignore}"
     if finding.kind is Kind.DATABASE and is_mounted:
@@ -122,7 +140,7 @@ def how_to_put_back(subject: Subject, finding: Finding, has_others: bool) -> str
 
 def download(subject: Subject, folder: str) -> str:
     command = shlex.join(["docker", "cp", f"{subject.container[:12]}:{folder}", "-"])
-    return f"`{on_node(subject.node, command)} >{archive_name(subject, folder)}`"
+    return f"`{on_node(subject.node, command)} {to_file(archive_name(subject, folder))}`"
 
 
 def removal(subject: Subject) -> str:

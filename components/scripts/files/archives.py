@@ -1,36 +1,72 @@
 """Saves the databases and uploads of containers that are about to be deleted."""
 
+import posixpath
 import shlex
+import shutil
 from collections.abc import Sequence
 from dataclasses import replace
 from pathlib import Path
 
 from files import FilesError
-from files.advice import archive_name, download, removal
-from files.scan import Finding, Scan, scan_thoroughly
+from files.advice import archive_name, describe, download, removal
+from files.findings import Finding
+from files.layers import ContainerFiles
+from files.scan import Scan, scan_thoroughly
 from files.subjects import Subject
-from files.transfer import save_archive
-from shared.words import on_node, printable
+from files.transfer import run_script
+from shared.engine import EngineError
+from shared.words import on_node, printable, to_file
 
 ARCHIVES = Path("/var/backups/digitalocean-swarm")
 ARCHIVE_SECONDS = 600
+
+COPY_FOLDER = 'docker cp "$2" - >"$1"'
+# overlayfs marks a deleted file with a character device. tar exits with 1 if a file changes meanwhile.
+PACK_WRITTEN_FILES = """cd "$2" && find "./$3" -ignore_readdir_race ! -type c ! -type s -print0 |
+  { tar -cf "$1" --numeric-owner --ignore-failed-read --no-recursion --null -T - || [ $? = 1 ]; }"""
 
 
 def scan_and_save(subjects: Sequence[Subject]) -> list[Scan]:
     scans = scan_thoroughly(subjects)
     for found in scans:
-        by_folder = {finding.folder: finding for finding in found.findings}
+        # A folder has one archive. Its first finding names a database, if the folder has any.
+        by_folder: dict[str, Finding] = {}
+        for finding in found.findings:
+            by_folder.setdefault(finding.folder, finding)
         found.findings = [saved(found.subject, finding) for finding in by_folder.values()]
     return scans
 
 
 def saved(subject: Subject, finding: Finding) -> Finding:
+    archive = ARCHIVES / archive_name(subject, finding.folder)
     try:
-        archive = ARCHIVES / archive_name(subject, finding.folder)
-        save_archive(subject.container, finding.folder, archive, ARCHIVE_SECONDS)
-    except (FilesError, OSError) as error:
+        if finding.is_merged:
+            # `docker cp` would add the image's files and all volumes below the common parent.
+            parent, name = posixpath.split(finding.folder)
+            save_archive(
+                archive, PACK_WRITTEN_FILES, ContainerFiles(subject.container).layers[0] + parent, name
+            )
+        else:
+            save_archive(archive, COPY_FOLDER, f"{subject.container}:{finding.folder}")
+    except (EngineError, FilesError, OSError) as error:
         return replace(finding, save_error=str(error))
     return finding
+
+
+def save_archive(archive: Path, script: str, *arguments: str) -> None:
+    """Writes a tar file that only root can read. The script gets the file to write as its first argument."""
+    archive.parent.mkdir(mode=0o700, parents=True, exist_ok=True)
+    # The archive may take half of the free space. An earlier version counts as free, because it is replaced.
+    free = shutil.disk_usage(archive.parent).free
+    earlier = archive.stat().st_size if archive.exists() else 0
+    limit = min((free + earlier) // 2, free)
+
+    partial = archive.with_suffix(".partial")
+    try:
+        run_script(f"ulimit -c 0 -f {limit // 1024}; {script}", ARCHIVE_SECONDS, str(partial), *arguments)
+        partial.rename(archive)
+    finally:
+        partial.unlink(missing_ok=True)
 
 
 def describe_archives(scans: Sequence[Scan]) -> tuple[list[str], list[str]]:
@@ -46,7 +82,7 @@ def describe_archives(scans: Sequence[Scan]) -> tuple[list[str], list[str]]:
 
 
 def describe_archive(subject: Subject, finding: Finding) -> str:
-    what = f"a container of {subject.service} may be deleted with {finding.kind.value} ({finding.path})"
+    what = f"a container of {subject.service} may be deleted with {describe(finding)}"
     if finding.save_error:
         return printable(
             f"{what}, which could not be saved: {finding.save_error}. Run {download(subject, finding.folder)}"
@@ -55,4 +91,4 @@ def describe_archive(subject: Subject, finding: Finding) -> str:
 
     name = archive_name(subject, finding.folder)
     command = on_node(subject.node, shlex.join(["sudo", "cat", str(ARCHIVES / name)]))
-    return printable(f"{what}. A copy stays until you delete it: `{command} >{name}`")
+    return printable(f"{what}. A copy stays until you delete it: `{command} {to_file(name)}`")

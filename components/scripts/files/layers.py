@@ -23,8 +23,6 @@ from shared.engine import ask
 
 # Lists a container's paths that were copied into volumes. commands/remote/scripts/inventory.sh reads it too.
 COPIED = "digitalocean-swarm-copied"
-# The paths that its service ignores. A node cannot read the labels of services.
-IGNORED = "digitalocean-swarm-ignored"
 # A cache of the folders of its layers.
 LAYERS = "digitalocean-swarm-layers"
 # How many entries of a folder are read before the other folders get their turn.

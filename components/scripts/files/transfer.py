@@ -1,4 +1,4 @@
-"""Copies files out of a container: into a volume that is about to cover them, or into an archive."""
+"""Copies files out of a container into a volume that is about to cover them."""
 
 import os
 import shutil
@@ -203,19 +203,6 @@ def copy_file(files: ContainerFiles, source: Source, target: Path, seconds: floa
 def extract(source: str, target: Path, seconds: float, *options: str) -> None:
     script = 'docker cp "$1" - | tar --extract --numeric-owner --same-permissions --xattrs -C "$2" "${@:3}"'
     run_script(script, seconds, source, str(target), *options)
-
-
-def save_archive(container: str, folder: str, archive: Path, seconds: float) -> None:
-    """Writes a container's folder to a tar file that only root can read."""
-    archive.parent.mkdir(mode=0o700, parents=True, exist_ok=True)
-    # It may take half of the free space, which `ulimit` counts in KiB.
-    script = f'ulimit -c 0 -f {shutil.disk_usage(archive.parent).free // 2048}; docker cp "$1" - >"$2"'
-    partial = archive.with_suffix(".partial")
-    try:
-        run_script(script, seconds, f"{container}:{folder}", str(partial))
-        partial.rename(archive)
-    finally:
-        partial.unlink(missing_ok=True)
 
 
 def run_on_volume(volume: str, script: str, arguments: Sequence[str], seconds: float) -> None:

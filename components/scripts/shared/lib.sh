@@ -83,11 +83,12 @@ require_python() {
     fail "${1:-a manager} needs python3, 3.9 or newer, which this host ($(hostname)) does not have: install it, then run 'pulumi up' again"
 }
 
-# Runs save-files.py, unless no container of a stack can be listed.
+# save_files [--drained]: runs save-files.py, unless no container of a stack can be listed.
+# shellcheck disable=SC2120 # the argument is optional
 save_files() {
   [[ $(timeout 30 docker ps --all --quiet --filter label=com.docker.stack.namespace 2>/dev/null) ]] || return 0
   if has_python; then
-    python3 -ES save-files.py "$NODE" </dev/null || exit
+    python3 -ES save-files.py "$NODE" "$@" </dev/null || exit
   else
     say "warning: without Python 3.9, files outside volumes are unchecked, and may be deleted"
   fi

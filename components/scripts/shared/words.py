@@ -8,6 +8,12 @@ def on_node(node: str, command: str) -> str:
     return f"digitalocean-swarm ssh {node} {shlex.quote(command)}"
 
 
+def to_file(name: str) -> str:
+    """Returns the end of a command that saves its output. A plain redirection would empty the file of an
+    earlier attempt, even if the command then fails. components/common/advice.ts has the same function."""
+    return f">{name}.part && mv {name}.part {name}"
+
+
 def printable(text: str) -> str:
     """A visitor may have chosen a file's name, which must not start a line or control the terminal."""
     return "".join(character if character.isprintable() else "?" for character in text)

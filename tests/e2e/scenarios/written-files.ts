@@ -6,6 +6,7 @@ import { DirectStack, onWorker, sideBySide } from "../direct-stack";
 import { say } from "../make-world";
 import type { Scenario } from "../scenario";
 import type { World } from "../world";
+import * as archives from "../written/archives";
 import * as copies from "../written/copies";
 import { buildNotes, Notes } from "../written/notes";
 import * as owners from "../written/owners";
@@ -30,6 +31,9 @@ export const ON_ANY_NODE = {
   uploads: copies.uploadsPutBack,
   database: copies.databasePutBack,
   anonymous: copies.anonymousVolume,
+  stopping: copies.writtenWhileStopping,
+  unwritten: copies.unwrittenVolumes,
+  regenerated: archives.regeneratedPages,
   forced: copies.forcedRestart,
   outgoing: copies.outgoingContainers,
   incomplete: copies.incompleteCheck,
@@ -84,6 +88,7 @@ export const WRITTEN_FILES: readonly Scenario[] = [
         python: worker.withoutPython,
         malformed: worker.malformedAnswer,
         off: worker.poweredOff,
+        unignored: archives.noLongerIgnored,
         silent: stack => worker.silentServer(stack, WITH_WORKER),
         updated: stack => worker.updatedAndMoved(stack, WITH_WORKER),
       });

@@ -7,6 +7,7 @@ import { run } from "../commands";
 import { command, on } from "../data";
 import { advised, DirectStack } from "../direct-stack";
 import type { World } from "../world";
+import { shell } from "../workloads";
 import { Notes, paste } from "./notes";
 
 const BROKEN = { command: "missing.py" };
@@ -26,7 +27,7 @@ export const upload = (stack: DirectStack, name: string) =>
 
 /** Lists the archive of the first download command in a log. */
 export const savedFiles = ({ world }: DirectStack, log: string) =>
-  paste(world, `${advised(log, /`(digitalocean-swarm ssh [^`]*) >\S+`/)} | tar -t`);
+  paste(world, `${advised(log, /`(digitalocean-swarm ssh [^`]*) >[^`]+`/)} | tar -t`);
 
 export async function assertNothingTemporary(world: World): Promise<void> {
   assert.equal(await world.onControl(`docker service ls ${ASKING} && docker config ls ${ASKING}`), "");
@@ -212,6 +213,33 @@ export async function anonymousVolume(stack: DirectStack): Promise<void> {
   assert.equal(await stack.exec("web", "cat /notes/1"), "mine");
 }
 
+/** Like Redis, the service saves its data when it stops. */
+export async function writtenWhileStopping(stack: DirectStack): Promise<void> {
+  const saver = shell("trap 'echo saved >>/notes/dump; exit' TERM; sleep 100000 & wait", {
+    stop_signal: "SIGTERM",
+  });
+  await stack.deploy(server({ ...saver, volumes: ["/notes"] }));
+  await stack.deploy(server(MOUNT));
+  assert.match(await stack.exec("web", "cat /notes/dump"), /saved/);
+}
+
+/** The volumes that replace unwritten anonymous volumes are like any other new volume. */
+export async function unwrittenVolumes(stack: DirectStack): Promise<void> {
+  await buildPages(stack);
+  const file = (version: number, mount: (name: string) => string) => ({
+    services: {
+      web: sleeper({ restart: "always", image: `${stack.name}:${version}`, volumes: [mount("notes")] }),
+      user: sleeper({ restart: "always", user: "1234", volumes: [mount("state")] }),
+      two: sleeper({ restart: "always", deploy: { replicas: 2 }, volumes: [mount("shared")] }),
+    },
+    volumes: { notes: null, state: null, shared: null },
+  });
+  await stack.deploy(file(1, name => `/${name}`));
+  await stack.deploy(file(2, name => `${name}:/${name}`));
+  assert.equal(await stack.exec("web", "cat /notes/index /notes/app-*"), "2\n2");
+  await stack.exec("user", "touch /state/written");
+}
+
 export async function forcedRestart(stack: DirectStack): Promise<void> {
   await stack.deploy(server());
   await upload(stack, "first");
@@ -236,28 +264,33 @@ export async function outgoingContainers(stack: DirectStack): Promise<void> {
   assert.match(await savedFiles(stack, removal), /^notes\/2027\/second$/m);
 }
 
-/** Writes uploads into more folders than one check reports. */
-export const scatterUploads = (stack: DirectStack) =>
-  stack.exec("web", "for i in $(seq 11); do mkdir /tenant-$i; echo %PDF-1.7 >/tenant-$i/invoice; done");
+/** Makes each check of the container incomplete, with a path that fits into PATH_MAX only inside the container. */
+export const writeUnreadablePath = (stack: DirectStack) =>
+  stack.exec("web", `mkdir -p ${`/${"x".repeat(253)}`.repeat(16)}`);
 
 export async function incompleteCheck(stack: DirectStack): Promise<void> {
   const renamed = { services: { renamed: sleeper() } };
   await stack.deploy(server());
-  await scatterUploads(stack);
+  await upload(stack, "first");
+  await writeUnreadablePath(stack);
   const log = await stack.fails(renamed);
-  await paste(
-    stack.world,
-    `${advised(log, /save the files with `([^`]*) >\S+`/)} | tar -t | grep tenant-11/invoice`,
-  );
+  const download = advised(log, /save the files with `([^`]*)`/);
+  await paste(stack.world, download);
 
-  await paste(stack.world, advised(log, /would be deleted, but more than 10 paths.* run `(.*)`/));
+  const { id } = await stack.container("web");
+  await paste(stack.world, advised(log, /would be deleted, but .*File name too long.* run `(.*)`/));
   await stack.deploy(renamed);
+  await stack.world.eventually(60, "the container's deletion", () => stack.onHost(`! docker inspect ${id}`));
+
+  const archive = advised(download, /([\w.-]+)$/);
+  await assert.rejects(paste(stack.world, download), /No such container/);
+  await paste(stack.world, `tar -tf ${archive} | grep notes/2027/first && rm ${archive}*`);
 }
 
 /** Downloads each archive that a log names, and unpacks it as the log says. Returns the service's uploads. */
 async function putBack(stack: DirectStack, log: string): Promise<string[]> {
   const unpack = advised(log, /`(digitalocean-swarm exec [^`]*) <\S+`/);
-  for (const [, download, archive] of log.matchAll(/`(digitalocean-swarm ssh [^`]* >(\S+))`/g))
+  for (const [, download, archive] of log.matchAll(/`(digitalocean-swarm ssh [^`]* && mv \S+ (\S+))`/g))
     await paste(stack.world, `${download} && ${unpack} <${archive} && rm ${archive}`);
   return stack.execInAll("web", "echo $(ls /notes/2027)");
 }
@@ -300,16 +333,21 @@ export async function replicasWithoutPause(stack: DirectStack): Promise<void> {
   await stack.world.onControl(`docker service rm ${stack.name}_web`);
 }
 
-export async function volumeOverImage(stack: DirectStack): Promise<void> {
+/** Builds versions 1 and 2 of an image that has the name of the stack. */
+async function buildPages(stack: DirectStack): Promise<void> {
   for (const version of [1, 2]) {
     const fill = `mkdir /notes; cd /notes; echo ${version} | tee index edited deleted app-${version}`;
     await stack.onHost(
-      `id=$(docker create lab/workload:1 sh -c '${fill}') && docker start --attach $id && docker commit $id pages:${version}`,
+      `id=$(docker create lab/workload:1 sh -c '${fill}') && docker start --attach $id && docker commit $id ${stack.name}:${version}`,
     );
   }
-  await stack.deploy(server({ image: "pages:1" }));
+}
+
+export async function volumeOverImage(stack: DirectStack): Promise<void> {
+  await buildPages(stack);
+  await stack.deploy(server({ image: `${stack.name}:1` }));
   await stack.exec("web", "cd /notes; echo mine | tee edited written; rm deleted");
-  await stack.deploy(server({ image: "pages:2", ...MOUNT }));
+  await stack.deploy(server({ image: `${stack.name}:2`, ...MOUNT }));
   assert.equal(await stack.exec("web", "cd /notes; grep . *"), "app-2:2\nedited:mine\nindex:2\nwritten:mine");
 }
 

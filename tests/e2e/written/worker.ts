@@ -10,7 +10,7 @@ import { must } from "../faults/fault";
 import { withHeartbeat } from "../heartbeat";
 import { lose } from "../swarm";
 import { FOREVER, onNode, shell } from "../workloads";
-import { assertNothingTemporary, MOUNT, savedFiles, scatterUploads, server, upload } from "./copies";
+import { assertNothingTemporary, MOUNT, savedFiles, server, upload, writeUnreadablePath } from "./copies";
 import { paste } from "./notes";
 
 const HOST_IMAGE = "127.0.0.1:1/digitalocean-swarm-host:1";
@@ -134,14 +134,23 @@ export async function updatedAndMoved(stack: DirectStack, cluster: Config): Prom
   const updated = { ...cluster, daemon: { labels: { zone: "a" } } };
   await stack.deploy(server({ volumes: ["/anonymous"] }));
   await stack.exec("web", "echo 1 >/anonymous/kept");
-  await scatterUploads(stack);
+  await writeUnreadablePath(stack);
   await stack.deploy(server({ environment: { RELEASE: 2 } }));
   await upload(stack, "first");
+  await stack.exec("web", "mkdir /previews; echo GIF89a >/previews/1");
+  const container = await stack.container("web");
   const refusal = await world.upFails(updated);
-  const download = advised(refusal, /more than 10 paths.* save all its files with `([^`]*) >\S+`/);
+  assert.deepEqual(await stack.containers("web"), [container]);
+
+  const download = advised(refusal, /File name too long.* save all its files with `([^`]*) >[^`]+`/);
   await paste(world, `${download} | tar -t | grep anonymous/kept`);
   await paste(world, advised(refusal, /then delete it with `([^`]*)`/));
-  assert.match(await saved(await world.up(updated)), UPLOAD);
+  await world.onControl(
+    `docker service update --detach --label-add digitalocean-swarm.ignore-files=/previews ${name}_web`,
+  );
+  const update = await world.up(updated);
+  assert.match(await saved(update), UPLOAD);
+  assert.doesNotMatch(update.log, /\/previews/);
 
   await stack.container("web");
   await upload(stack, "second");

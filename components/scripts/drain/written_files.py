@@ -1,0 +1,40 @@
+"""Saves a node's files outside volumes before its update drains it, so that a refusal causes no outage.
+save-files.py repeats that once the containers have stopped."""
+
+from functools import partial
+
+from client.inspect import inspect_swarm
+from files.archives import ARCHIVE_SECONDS, ARCHIVES
+from files.node_update import refusals, save_before_drain
+from files.scan import scans_of
+from files.subjects import subjects_of
+from nodes import NodeError
+from nodes.ask import ask_node
+from shared.progress import say
+from shared.service_labels import IGNORE_FILES_LABEL
+
+
+def save_files_on(who: str, node_id: str) -> list[str]:
+    """Returns the lines of an error if the node must not be drained."""
+    swarm = inspect_swarm(who)
+    subjects = [
+        subject for subject in subjects_of(swarm, swarm.services.values()) if subject.node_id == node_id
+    ]
+    if not subjects:
+        return []
+
+    try:
+        scans = scans_of(subjects, ask_node(node_id, partial(save_before_drain, subjects), ARCHIVE_SECONDS))
+    except NodeError as error:
+        # save-files.py comes over SSH, so it also reaches a node that starts no task.
+        say(who, f"note: its files outside volumes cannot be checked before the drain: {error}")
+        return []
+
+    if errors := refusals(scans):
+        ignore = (
+            f"If the files do not matter, list their folders in the service's label `{IGNORE_FILES_LABEL}`."
+        )
+        return [*errors, f"{ignore} Deploy that label before you update the nodes."]
+    if any(found.findings for found in scans):
+        say(who, f"has saved files outside volumes in {ARCHIVES}")
+    return []

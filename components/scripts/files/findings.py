@@ -1,0 +1,154 @@
+"""Groups a container's databases and uploads by the folders at which volumes could protect them."""
+
+from collections import defaultdict
+from collections.abc import Collection, Iterable, Iterator, Sequence
+from dataclasses import dataclass, replace
+from posixpath import dirname
+
+from files.kinds import CODE_EXTENSIONS, UPLOAD_EXTENSIONS, Kind
+from files.layers import ContainerFiles
+from model.mounts import covers
+
+# If a folder contains more findings of one kind, they are merged into one finding.
+MOST_FINDINGS = 10
+# The limit for uploads, except in the working directory and general folders, whose subfolders are unrelated.
+MOST_RELATED_UPLOADS = 3
+# Folders of the file system hierarchy that are too general for a mount, even if the image has them empty.
+GENERAL_FOLDERS = ("/home", "/mnt", "/opt", "/root", "/srv", "/usr", "/var", "/var/lib", "/var/www")
+
+
+@dataclass(frozen=True)
+class Finding:
+    kind: Kind
+    # The database, or one of the files.
+    path: str
+    # Where a volume would protect it.
+    folder: str
+    # Whether a volume there would also cover files of the image, which releases would then not update.
+    has_image_files: bool = False
+    # Whether the folder may contain code.
+    has_program: bool = False
+    # Why its folder could not be saved.
+    save_error: str = ""
+    # How many findings were merged into this finding, and the first of their places.
+    count: int = 1
+    examples: tuple[str, ...] = ()
+
+    @property
+    def is_merged(self) -> bool:
+        return self.count > 1
+
+    @property
+    def must_move(self) -> bool:
+        return self.has_program or (self.has_image_files and self.kind is Kind.DATABASE)
+
+    @property
+    def place(self) -> str:
+        """The path that stands for the finding, as in the label that silences it."""
+        is_file = self.must_move and self.kind is Kind.DATABASE and not self.is_merged
+        return self.path if is_file else self.folder
+
+
+def parents_of(path: str) -> Iterator[str]:
+    """Yields the folders above an absolute path, from the inside out."""
+    while path != "/":
+        path = dirname(path)
+        yield path
+
+
+def is_general(folder: str, working_dir: str) -> bool:
+    return folder in GENERAL_FOLDERS or covers(folder, working_dir)
+
+
+def mountable_parents(path: str, working_dir: str) -> Iterator[str]:
+    """Yields the folders that a volume could cover, from the inside out."""
+    for folder in parents_of(path):
+        if is_general(folder, working_dir):
+            return
+        yield folder
+
+
+@dataclass(frozen=True)
+class Grouping:
+    files: ContainerFiles
+    databases: Collection[str]
+    # The folders in or below which the container has written code.
+    code_folders: Collection[str]
+
+    def findings(self, uploads: Iterable[str]) -> list[Finding]:
+        """Databases come first, and are never merged with uploads."""
+        databases = self.findings_of(Kind.DATABASE, sorted(self.databases), [])
+        return [*databases, *self.findings_of(Kind.UPLOAD, uploads, databases)]
+
+    def findings_of(self, kind: Kind, paths: Iterable[str], earlier: Sequence[Finding]) -> list[Finding]:
+        """Leaves out the paths that the volume for another finding would protect."""
+        protected = {finding.folder for finding in earlier if not finding.must_move}
+        findings = []
+        for path in paths:
+            if protected.isdisjoint(parents_of(path)):
+                finding = self.finding_for(kind, path)
+                findings.append(finding)
+                if not finding.must_move:
+                    protected.add(finding.folder)
+        return self.merge_crowded(kind, findings)
+
+    def finding_for(self, kind: Kind, path: str) -> Finding:
+        folder = dirname(path)
+        # Redis keeps its log in a subfolder of its data.
+        if folder.endswith("/appendonlydir") and not self.has_image_files(dirname(folder)):
+            folder = dirname(folder)
+        if folder == "/" or self.has_image_files(folder):
+            has_program = covers(folder, self.files.working_dir) or any(
+                name.endswith(CODE_EXTENSIONS) for name in self.files.image_files(folder)
+            )
+            return Finding(kind, path, folder, has_image_files=True, has_program=has_program)
+
+        # Uploads are often sorted into subfolders, such as one for each month.
+        for outer in mountable_parents(folder, self.files.working_dir) if kind is Kind.UPLOAD else ():
+            if self.has_mount(outer) or outer in self.code_folders or self.has_image_files(outer):
+                break
+            folder = outer
+        return Finding(kind, path, folder)
+
+    def merge_crowded(self, kind: Kind, findings: Sequence[Finding]) -> list[Finding]:
+        """Merges from the inside out, so that a finding outside a crowded folder keeps its advice."""
+        by_folder: dict[str, list[Finding]] = defaultdict(list)
+        for finding in findings:
+            by_folder[finding.folder].append(finding)
+        folders = {*by_folder, *(parent for folder in by_folder for parent in parents_of(folder))}
+
+        for folder in sorted(folders, reverse=True):
+            inside = sorted(by_folder.pop(folder), key=lambda finding: finding.path)
+            are_related = kind is Kind.UPLOAD and not is_general(folder, self.files.working_dir)
+            if len(inside) > (MOST_RELATED_UPLOADS if are_related else MOST_FINDINGS):
+                inside = [self.merge(folder, inside)]
+            by_folder[dirname(folder)] += inside
+        return by_folder["/"]
+
+    def merge(self, folder: str, findings: Sequence[Finding]) -> Finding:
+        # Any file of the image may be part of the program, unless it looks like the data.
+        has_only_data = (
+            not is_general(folder, self.files.working_dir)
+            and folder not in self.code_folders
+            and not self.has_mount(folder)
+            and all(
+                path in self.databases or path.lower().endswith(UPLOAD_EXTENSIONS)
+                for path in self.files.image_files(folder)
+            )
+        )
+        is_database = findings[0].kind is Kind.DATABASE
+        examples = [finding.path if is_database else finding.folder for finding in findings]
+        return replace(
+            findings[0],
+            folder=folder,
+            has_image_files=self.has_image_files(folder),
+            has_program=not has_only_data,
+            count=sum(finding.count for finding in findings),
+            examples=tuple(examples[: MOST_FINDINGS if is_database else MOST_RELATED_UPLOADS]),
+        )
+
+    def has_mount(self, folder: str) -> bool:
+        return any(covers(folder, mount) for mount in self.files.mounts)
+
+    def has_image_files(self, folder: str) -> bool:
+        return any(path not in self.databases for path in self.files.image_files(folder))

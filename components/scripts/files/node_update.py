@@ -1,0 +1,48 @@
+"""The common parts of the two checks of a node's files in an update: before its drain, and after it."""
+
+import time
+from collections.abc import Sequence
+from contextlib import suppress
+
+from files.advice import download, removal
+from files.archives import describe_archives, scan_and_save
+from files.layers import ContainerFiles
+from files.scan import Scan
+from files.subjects import Subject
+from shared.engine import EngineError
+from shared.words import printable
+
+# A worker cannot read the labels of services, so the first check lists a container's ignored paths here.
+IGNORED = "digitalocean-swarm-ignored-in-update"
+# An older list is from an update that has stopped, and the labels may have changed since.
+IGNORED_SECONDS = 3600
+
+
+def save_before_drain(subjects: Sequence[Subject]) -> list[Scan]:
+    for subject in subjects:
+        # The container may be gone, or the disk full. Without a list, the second check ignores nothing.
+        with suppress(OSError, EngineError):
+            ContainerFiles(subject.container).note(IGNORED).write_text("\n".join(subject.skipped))
+    return scan_and_save(subjects)
+
+
+def ignored_before_drain(container: str) -> list[str]:
+    with suppress(FileNotFoundError, EngineError):
+        file = ContainerFiles(container).note(IGNORED)
+        if time.time() - file.stat().st_mtime < IGNORED_SECONDS:
+            return file.read_text().splitlines()
+    return []
+
+
+def refusals(scans: Sequence[Scan]) -> list[str]:
+    """Returns an error for each archive that has failed, and for each container with an incomplete check."""
+    _, errors = describe_archives(scans)
+    return errors + [
+        printable(
+            f"a container of {found.subject.service} would be deleted, but {found.error}. Run `pulumi up`"
+            f" again. If this repeats, save all its files with {download(found.subject, '/')}, and then"
+            f" delete it with {removal(found.subject)}."
+        )
+        for found in scans
+        if found.is_incomplete
+    ]
