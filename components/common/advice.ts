@@ -4,6 +4,12 @@ import { quote } from "./quote";
 export const ALLOW_ACCESS =
   'If `firewall.sshFrom` lacks this machine\'s address, run `digitalocean-swarm access allow "$(curl -s https://api.ipify.org)"`';
 
+/**
+ * Returns the end of a command that saves its output. A plain redirection would empty the file of an earlier attempt, even if
+ * the command then fails. scripts/shared/words.py has the same function.
+ */
+export const toFile = (name: string): string => `>${name}.part && mv ${name}.part ${name}`;
+
 /** The subcommands of Pulumi that act on one stack. */
 const PULUMI_VERBS = [
   "up|preview|refresh|destroy|cancel",

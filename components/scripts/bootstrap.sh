@@ -74,7 +74,7 @@ leave_lost_swarm() {
 # Fails if another manager is still running a swarm, because a new swarm would take over the nodes of that swarm.
 refuse_if_others_serve_swarm() {
   local name address
-  local how="add all lower manager numbers to managers.skip; that removes those managers, so first save each of their volumes to a separate file with 'digitalocean-swarm volumes export --stop --from NODE NAME >NODE-NAME.tar'"
+  local how="add all lower manager numbers to managers.skip; that removes those managers, so first save each of their volumes to a separate file with 'digitalocean-swarm volumes export --stop --from NODE NAME >NODE-NAME.tar.part && mv NODE-NAME.tar.part NODE-NAME.tar'"
   while read -r -u 3 name address; do
     [[ -n $address ]] || continue
     answers "$address" || continue

@@ -1,6 +1,7 @@
 /** Finds problems with a cluster's volumes, host paths and block volumes. */
 import { basename } from "node:path/posix";
 
+import { toFile } from "../../../components/common/advice";
 import type { Copy } from "../../inspect/data";
 import { percentUsed, stackOf } from "../../inspect/facts";
 import type { Finding } from "../../inspect/finding";
@@ -35,7 +36,7 @@ export function ofAnonymous(cluster: Cluster, inspection: ClusterView): Finding[
     const same = all.filter(other => other.service === service && other.path === path);
     if (same[0] !== volume) return [];
     const nodes = [...new Set(same.map(({ hostname }) => nodeName(cluster.nodes, hostname)))];
-    const save = `\`digitalocean-swarm volumes export ${name.slice(0, 12)} >data.tar\``;
+    const save = `\`digitalocean-swarm volumes export ${name.slice(0, 12)} ${toFile("data.tar")}\``;
     if (!volume.isCurrent && checked.find(found => found.name === service)?.namedPaths.includes(path))
       return {
         about: service,

@@ -2,6 +2,7 @@
 import { type Readable, Writable } from "node:stream";
 import { finished } from "node:stream/promises";
 
+import { toFile } from "../../../components/common/advice";
 import { CommandFailed } from "../../common/process";
 import { bytesText } from "../../common/table";
 
@@ -52,7 +53,7 @@ export function archiveOutput(out: Writable): End & { readonly stdin: Writable }
       else
         next(
           new CommandFailed(
-            "the export is incomplete, because the program that reads it has exited. Check that program, or write to a file: `>data.tar`",
+            `the export is incomplete, because the program that reads it has exited. Check that program, or write to a file: \`${toFile("data.tar")}\``,
           ),
         );
     },

@@ -1,4 +1,5 @@
 /** The `volumes` command and its subcommands, which docs/data.md describes. */
+import { toFile } from "../../../components/common/advice";
 import { type Json, show } from "../../common/print";
 import { CommandFailed } from "../../common/process";
 import type { Source } from "../../pulumi/cli";
@@ -28,7 +29,7 @@ export async function move(
 
 export async function exportArchive(source: Source, name: string, options: ExportOptions): Promise<void> {
   if (process.stdout.isTTY)
-    throw new CommandFailed("this command writes a tar archive to stdout: add `>data.tar`");
+    throw new CommandFailed(`this command writes a tar archive to stdout: add \`${toFile("data.tar")}\``);
   const cluster = await (options.stop ? clusterToChange : currentCluster)(source);
   await inSession(cluster, session => exportData(session, name, options, process.stdout));
 }

@@ -13,6 +13,7 @@ from model.labels import DELETE_LABEL, FORMER_LABEL
 from shared.progress import fail, retry
 from shared.settings import update_swarm
 from shared.swarm import labels_of, look_at_swarm, with_labels
+from shared.words import to_file
 
 # The entry of a former member whose removal loses no data. The entry of any other is its droplet's name.
 SAFE = ""
@@ -68,7 +69,7 @@ def refuse_unchecked(node: str, node_id: str, is_listed: bool = False) -> None:
         f"{droplet} may have data, so it is not deleted. It was a member, and the swarm has no record of what"
         " is on its disk.\n"
         "  - To copy its data, power it on if it is off, and run these commands for each volume or path:\n"
-        f"      digitalocean-swarm volumes export --stop --from {droplet} NAME >data.tar\n"
+        f"      digitalocean-swarm volumes export --stop --from {droplet} NAME {to_file('data.tar')} &&\n"
         "      digitalocean-swarm volumes import NAME <data.tar\n"
         f"    This lists its volumes: digitalocean-swarm ssh {droplet} docker volume ls\n"
         f"  - When you need nothing more from it, add {droplet} to the cluster's deleteData, and run"

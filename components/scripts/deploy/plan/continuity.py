@@ -17,6 +17,7 @@ from model.service import Service
 from model.spec import Mount, ServiceSpec
 from model.swarm import Node, Swarm
 from shared.service_labels import UNMOUNT_LABEL
+from shared.words import to_file
 
 
 def continuity_refusals(request: Request, swarm: Swarm, drafts: Sequence[Draft]) -> Iterator[str]:
@@ -90,8 +91,8 @@ def rename_or_copy(name: str, new: str) -> str:
     if not is_path(name) and not is_path(new):
         return f"give the new volume `name: {name}`"
     return (
-        f"copy it first: digitalocean-swarm volumes export --stop {shlex.quote(name)} >data.tar &&"
-        f" digitalocean-swarm volumes import {shlex.quote(new)} <data.tar, and then add the label below"
+        f"copy it first: digitalocean-swarm volumes export --stop {shlex.quote(name)} {to_file('data.tar')}"
+        f" && digitalocean-swarm volumes import {shlex.quote(new)} <data.tar, and then add the label below"
     )
 
 

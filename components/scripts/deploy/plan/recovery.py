@@ -14,6 +14,7 @@ from model.labels import HERE, key_of
 from model.mounts import is_path
 from model.swarm import Swarm
 from model.volume_templates import is_template
+from shared.words import to_file
 
 
 def new_data(swarm: Swarm, drafts: Sequence[Draft], facts: Facts) -> frozenset[str]:
@@ -109,7 +110,7 @@ def ways_back(targets: Mapping[str, str], off: Sequence[str], facts: Facts) -> I
         yield f"  digitalocean-swarm volumes import {word}{target} <data.tar"
     if targets.keys() - facts.in_bucket:
         yield "If its old droplet still exists, power that on, and export the data first:"
-        yield f"  digitalocean-swarm volumes export --stop --from DROPLET {word} >data.tar"
+        yield f"  digitalocean-swarm volumes export --stop --from DROPLET {word} {to_file('data.tar')}"
 
     yield f"{give_up(subject)} for one `pulumi up`. That deletes no backup"
 

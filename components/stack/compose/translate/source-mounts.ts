@@ -1,6 +1,7 @@
 /** Finds mounts that cover the code in a service's own image. This changes only the advice, never the deployment. */
 import * as path from "node:path";
 
+import { toFile } from "../../../common/advice";
 import { isIgnored } from "../../build/context";
 import { destinationsOf, imageOf } from "../../build/dockerfile";
 import { within } from "../load/disk";
@@ -15,7 +16,7 @@ export const REMOVE_SOURCE =
   "The service's image already contains this code, so remove the mount. Files that the service writes there are then lost at each release, unless their own folder is mounted";
 
 export const exportFirst = (volume: string): string =>
-  `First save what was written there: \`digitalocean-swarm volumes export ${volume} >${volume}.tar\``;
+  `First save what was written there: \`digitalocean-swarm volumes export ${volume} ${toFile(`${volume}.tar`)}\``;
 
 /** Returns the build of a service's image, which may belong to another service with the same `image`. */
 export function buildFor(
