@@ -9,6 +9,7 @@ from deploy.plan.obstacles import MOVE
 from deploy.plan.placement import Placement
 from model.mounts import is_path
 from model.swarm import Node, Swarm
+from shared.words import to_file
 
 
 def abandoned_refusals(
@@ -40,7 +41,8 @@ def refusal(swarm: Swarm, node: Node, name: str) -> str:
     removal = "empty that folder on the node, and run" if is_path(name) else "run"
     lines = [
         f"{node.title} has an abandoned copy of {name}, on which no service may start.",
-        f"To save that copy: digitalocean-swarm volumes export {word} --from {node.hostname} >abandoned.tar",
+        f"To save that copy: digitalocean-swarm volumes export {word} --from {node.hostname}"
+        f" {to_file('abandoned.tar')}",
         f"To delete that copy, {removal}: digitalocean-swarm volumes remove {word} --from {node.hostname}",
     ]
     if not swarm.holders(name):
