@@ -24,12 +24,13 @@ def save_files_on(who: str, node_id: str) -> list[str]:
         return []
 
     try:
-        scans = scans_of(subjects, ask_node(node_id, partial(save_before_drain, subjects), ARCHIVE_SECONDS))
+        answer = ask_node(node_id, partial(save_before_drain, subjects), ARCHIVE_SECONDS)
     except NodeError as error:
         # save-files.py comes over SSH, so it also reaches a node that starts no task.
         say(who, f"note: its files outside volumes cannot be checked before the drain: {error}")
         return []
 
+    scans = scans_of(subjects, answer)
     if errors := refusals(scans):
         ignore = (
             f"If the files do not matter, list their folders in the service's label `{IGNORE_FILES_LABEL}`."
