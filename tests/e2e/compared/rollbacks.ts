@@ -18,7 +18,8 @@ export const layouts = (outside: Outside) =>
     for (const version of [1, 2]) {
       const built: string[] = [];
       const file = mapValues(services(version, routed(stack)), (service, key) => {
-        const image = `${outside.repository}:${service.image.replace(/\/.*/, "")}-${key === "db" ? version : service.image.slice(-1)}`;
+        const tag = key === "db" ? `pulled-db-${version}` : service.image.replace(/[/:]/g, "-");
+        const image = `${outside.repository}:${tag}`;
         if (service.image.startsWith("built/")) built.push(image);
         return shell(serving(200), { ...service, image });
       });
@@ -40,8 +41,8 @@ export const layouts = (outside: Outside) =>
 
 export async function pushLayoutImages(outside: Outside): Promise<void> {
   await outside.run(`set -e; mkdir -p /tmp/login; echo '${outside.dockerConfig("me", "lab")}' >/tmp/login/config.json
-    for tag in {built,pulled}-{1,2}; do
-      docker commit --change "ENV VERSION=\${tag#*-}" "$(docker create lab/workload:1)" ${outside.repository}:$tag
+    for tag in {built-{app,front},pulled-{app,db}}-{1,2} pulled-nginx-1; do
+      docker commit --change "ENV VERSION=\${tag##*-} TAG=$tag" "$(docker create lab/workload:1)" ${outside.repository}:$tag
       docker --config /tmp/login push ${outside.repository}:$tag
     done`);
 }
