@@ -62,14 +62,18 @@ test("the advice saves all replicas before it removes their service", async () =
 });
 
 test("without an answer, a release may not delete containers, but a rollback may", async () => {
-  // A service that stops slowly is scaled down before its update.
+  // A service that has a volume and stops slowly is scaled down before its update.
   const slow = (version: number) =>
-    web(version, { stop_grace_period: "5m", deploy: { update_config: { order: "stop-first" } } });
+    web(version, {
+      volumes: ["files:/files"],
+      stop_grace_period: "5m",
+      deploy: { update_config: { order: "stop-first" } },
+    });
   const shop = await shopWhoseWorker("leaves the container out", [slow(1), slow(2)]);
   expect((await shop.deploy(slow(3))).stderr).toMatch(/would be deleted, but .*ignore-files: \//);
   expect(shop.images).toEqual({ web: "built/app:2" });
 
-  expect(await shop.rollBack()).toContain("containers may be deleted");
+  expect(await shop.rollBack({ include: ["shop_web"] })).toContain("containers may be deleted");
   expect(shop.images).toEqual({ web: "built/app:1" });
 });
 

@@ -2,13 +2,14 @@
 import * as assert from "node:assert/strict";
 
 import { PLACE } from "../../../components/swarm/commands/script-copy";
+import { sleeper } from "../app-stack";
 import { advised, type DirectStack } from "../direct-stack";
 import { FOREVER, shell } from "../workloads";
 import { savedFiles, server, upload } from "./copies";
 
 const IGNORE = "digitalocean-swarm.ignore-files";
 
-/** A framework writes a picture beside each prebuilt page. The service stops slowly, so a release deletes its container. */
+/** A framework writes a picture beside each prebuilt page. */
 export async function regeneratedPages(stack: DirectStack): Promise<void> {
   const eachPage = (command: string) => `for i in $(seq 12); do page=/app/blog/post-$i; ${command}; done`;
   const build = eachPage("mkdir -p $page; echo built >$page/meta");
@@ -24,18 +25,21 @@ export async function regeneratedPages(stack: DirectStack): Promise<void> {
         deploy: { labels, update_config: { order: "stop-first" } },
       }),
     );
+  const savedPictures = async (log: string) =>
+    (await savedFiles(stack, log)).match(/blog\/post-\d+\/picture/g)?.length;
 
   await stack.deploy(file(1));
   const log = await stack.deploy(file(2));
-  assert.deepEqual(log.match(/may be deleted with|no named volume protects|add `- /g), [
-    "may be deleted with",
-    "no named volume protects",
-  ]);
-  assert.equal((await savedFiles(stack, log)).match(/blog\/post-\d+\/picture/g)?.length, 12);
+  assert.equal(log.match(/warning: .*uploads/g)?.length, 1, log);
+  assert.doesNotMatch(log, /add `- /);
+  assert.equal(await savedPictures(log), 12);
 
   const folder = advised(log, /ignore-files: (\S+)`/);
   assert.equal(folder, "/app/blog");
   assert.doesNotMatch(await stack.deploy(file(3, { [IGNORE]: folder })), /uploads/);
+
+  await stack.deploy(file(3));
+  assert.equal(await savedPictures(await stack.deploy({ services: { renamed: sleeper() } })), 12);
 }
 
 /** A node saves its files as it does before it leaves its swarm. No check has run since the label was removed. */

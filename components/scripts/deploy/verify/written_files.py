@@ -72,7 +72,7 @@ class WrittenFiles:
             return service.name in self.plan.removals
         return new.action.changes_tasks and (
             new.spec.replicas < old.replicas
-            or may_overlap_new_task(old, new.spec)
+            or (bool(new.spec.data) and may_overlap_new_task(old, new.spec))
             or bool(old.data - new.spec.mounted)
             or self.swarm.task_history in (0, 1)
         )
