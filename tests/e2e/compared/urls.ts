@@ -126,12 +126,12 @@ export async function cacheInVolume(stack: DirectStack): Promise<void> {
   assert.match(await run(stack.world, `rollback ${stack.name} --yes`, 1), explanation);
 }
 
-/** The new version fails until five seconds after its first request. */
+/** The new version fails until 15 seconds after its first HEAD request, which only its own deployment sends. */
 export async function reportedDowntime(stack: DirectStack): Promise<void> {
   const file = (script: string) => ({ services: { a: shell(script, routed(stack)) } });
   const warmingUp = (status: number) => `echo ${status} >/status
-    (until [ -e /requested ]; do sleep 1; done; sleep 5; echo 200 >/status) &
-    ${servingFrom("/status; touch /requested")}`;
+    (until [ -e /got-HEAD ]; do sleep 1; done; sleep 15; echo 200 >/status) &
+    ${servingFrom("/status; touch /got-$REQUEST_METHOD")}`;
   assert.doesNotMatch(await stack.deploy(file(warmingUp(502))), /seen to fail/);
 
   for (const status of [500, 504])

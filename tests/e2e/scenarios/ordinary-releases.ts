@@ -96,7 +96,7 @@ export async function comparedReleases(world: World, outside: Outside): Promise<
     assets: lostAssets,
     "asset-warnings": assetWarnings,
     order: rollbackOrder,
-    "upgraded-order": rollbackOrderAfterUpgrade,
+    upgraded: rollbackOrderAfterUpgrade,
     allowed: urls.allowedError,
     login: urls.errorBehindLogin,
     checked: tasks.checkedBackend,
