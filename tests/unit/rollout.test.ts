@@ -48,6 +48,14 @@ test("all Commands of a rollout are there if the version is known only later", a
   expect(rolls).toHaveLength(1 + 2 * 5 + 1);
 });
 
+test("each node of a batch adds the time to save its files", async () => {
+  const { world } = await commandsOf({ maintenance: "spring", rollout: { parallel: 2 } }, USED);
+  const limitOf = (name: string) => Number(/timeout (\d+)/.exec(JSON.stringify(world.get(name).inputs))?.[1]);
+  const withoutNodes = limitOf("demo-rollout-end");
+  expect(limitOf("demo-manager-0-rollout")).toBeGreaterThan(withoutNodes + 600);
+  expect(limitOf("demo-web-0-rollout")).toBeGreaterThan(withoutNodes + 2 * 600);
+});
+
 test("a new cluster runs no Command of a rollout, and a rollout waits for the managers' Docker API", async () => {
   const { world, rolls } = await commandsOf({ maintenance: "spring", dockerVersion: "28.5.1" });
   for (const { name, inputs } of rolls) expect([name, inputs.create]).toEqual([name, undefined]);

@@ -11,6 +11,8 @@ import { digest, NO_SOFTWARE, poolDaemons, type SoftwareChange, softwareText } f
 
 /** Time to fetch and install packages, and for the engine to start. */
 const UPDATE_SECONDS = 1200;
+/** Time for a node to start a task and save its files before its drain. See scripts/drain/written_files.py. */
+const SAVE_SECONDS = 720;
 /**
  * The maximum number of batches that a pool is split into by default. Each batch has its own Commands, so more batches would
  * make a cluster of hundreds of nodes slow to create.
@@ -113,7 +115,11 @@ function rolloutScript(
           DRAIN_SECONDS: timeouts.drain,
         } satisfies Inputs["rollout"]),
       ),
-    seconds: BOUNDS.LOCK_SECONDS + (timeouts.boot + 3 * timeouts.drain) * Math.max(1, batch.length) + 300,
+    seconds:
+      BOUNDS.LOCK_SECONDS +
+      (timeouts.boot + 3 * timeouts.drain) * Math.max(1, batch.length) +
+      SAVE_SECONDS * batch.length +
+      300,
   };
 }
 
