@@ -36,7 +36,8 @@ export function ofAnonymous(cluster: Cluster, inspection: ClusterView): Finding[
     const same = all.filter(other => other.service === service && other.path === path);
     if (same[0] !== volume) return [];
     const nodes = [...new Set(same.map(({ hostname }) => nodeName(cluster.nodes, hostname)))];
-    const save = `\`digitalocean-swarm volumes export ${name.slice(0, 12)} ${toFile("data.tar")}\``;
+    const id = name.slice(0, 12);
+    const save = `\`digitalocean-swarm volumes export ${id} ${toFile(`${id}.tar`)}\``;
     if (!volume.isCurrent && checked.find(found => found.name === service)?.namedPaths.includes(path))
       return {
         about: service,
@@ -51,7 +52,7 @@ export function ofAnonymous(cluster: Cluster, inspection: ClusterView): Finding[
     );
     const keep = stack
       ? `add \`- ${key}:${path}\` to the service's \`volumes\`, and \`${key}:\` to the compose file's top-level \`volumes\`. \`pulumi up\` then copies the running task's files into the volume, or stops and says how to copy them. This saves them now: ${save}`
-      : `run ${save} and \`digitalocean-swarm volumes import ${key} ${nodeName(cluster.nodes, volume.hostname)} <data.tar\`. Then run \`docker service update --constraint-add node.labels.digitalocean-swarm.data.volume.${key}==here --mount-add source=${key},target=${path} ${service}\` on a manager`;
+      : `run ${save} and \`digitalocean-swarm volumes import ${key} ${nodeName(cluster.nodes, volume.hostname)} <${id}.tar\`. Then run \`docker service update --constraint-add node.labels.digitalocean-swarm.data.volume.${key}==here --mount-add source=${key},target=${path} ${service}\` on a manager`;
     return {
       about: service,
       what: `the service ${service} has files at ${path} in an anonymous volume on ${nodes.join(", ")}, and each new task starts with an empty volume`,

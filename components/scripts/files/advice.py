@@ -1,9 +1,7 @@
 """Says what a scan has found, and how to keep it. Deployments, `status` and `restart` use the same words."""
 
 import posixpath
-import re
 import shlex
-import zlib
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Sequence
 
@@ -13,7 +11,7 @@ from files.scan import Scan
 from files.subjects import Subject
 from model.mounts import covers
 from shared.service_labels import IGNORE_FILES_LABEL, MOVE_FILES_LABEL
-from shared.words import on_node, printable, to_file
+from shared.words import file_name, on_node, printable, slug, to_file
 
 
 def warnings_of(scans: Sequence[Scan]) -> Iterator[tuple[Subject, str, str]]:
@@ -148,16 +146,7 @@ def removal(subject: Subject) -> str:
 
 
 def archive_name(subject: Subject, folder: str) -> str:
-    text = printable(subject.service + folder)
-    name = slug(text)[:100]
-    # Two folders must not share an archive.
-    if name != text.replace("/", "-"):
-        name += f"-{zlib.crc32(text.encode()):x}"
-    return f"{name}-{subject.container[:12]}.tar"
-
-
-def slug(text: str) -> str:
-    return re.sub(r"[^\w.-]", "-", text, flags=re.ASCII)
+    return f"{file_name(subject.service + folder)}-{subject.container[:12]}.tar"
 
 
 def unchecked(scans: Iterable[Scan]) -> Iterator[str]:

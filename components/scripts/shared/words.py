@@ -1,6 +1,8 @@
 """Puts text from users and containers into messages."""
 
+import re
 import shlex
+import zlib
 
 
 def on_node(node: str, command: str) -> str:
@@ -12,6 +14,20 @@ def to_file(name: str) -> str:
     """Returns the end of a command that saves its output. A plain redirection would empty the file of an
     earlier attempt, even if the command then fails. components/common/advice.ts has the same function."""
     return f">{name}.part && mv {name}.part {name}"
+
+
+def file_name(path: str) -> str:
+    """Turns a path into a file name that needs no quotes."""
+    text = printable(path)
+    name = slug(text)[:100]
+    # Two paths must not share a file.
+    if name.replace("-", "/") != text:
+        name += f"-{zlib.crc32(text.encode()):x}"
+    return name
+
+
+def slug(text: str) -> str:
+    return re.sub(r"[^\w.-]", "-", text, flags=re.ASCII)
 
 
 def printable(text: str) -> str:

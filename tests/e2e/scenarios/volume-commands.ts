@@ -291,7 +291,7 @@ async function findsUnnamedVolumes(world: World): Promise<void> {
 
   const said = await command(world, "status", 1);
   const [, line = "", name = ""] =
-    /add `- (\S+)`.*volumes export (\w+) >data.tar/.exec(said) ?? assert.fail(said);
+    /add `- (\S+)`.*volumes export (\w+) >\2\.tar/.exec(said) ?? assert.fail(said);
   assert.match(
     await command(world, `volumes export --stop ${name}`, 2),
     /would start again with an empty one/,

@@ -9,7 +9,7 @@ from deploy.plan.obstacles import MOVE
 from deploy.plan.placement import Placement
 from model.mounts import is_path
 from model.swarm import Node, Swarm
-from shared.words import to_file
+from shared.words import file_name, to_file
 
 
 def abandoned_refusals(
@@ -38,11 +38,12 @@ def possible_nodes(
 
 def refusal(swarm: Swarm, node: Node, name: str) -> str:
     word = shlex.quote(name)
+    archive = file_name(f"{node.hostname}/{name}") + ".tar"
     removal = "empty that folder on the node, and run" if is_path(name) else "run"
     lines = [
         f"{node.title} has an abandoned copy of {name}, on which no service may start.",
         f"To save that copy: digitalocean-swarm volumes export {word} --from {node.hostname}"
-        f" {to_file('abandoned.tar')}",
+        f" {to_file(archive)}",
         f"To delete that copy, {removal}: digitalocean-swarm volumes remove {word} --from {node.hostname}",
     ]
     if not swarm.holders(name):
