@@ -1,6 +1,7 @@
 """A copy that `deleteData` has given up is marked on its node, and a new swarm starts nothing on it."""
 
-from contextlib import suppress
+import re
+from contextlib import nullcontext, suppress
 
 import pytest
 from cluster import Cluster, request, said, service
@@ -12,6 +13,9 @@ from data.leaving import data_in_the_way
 from deploy.apply.recovery import find_templated
 from deploy.model.facts import VolumeSearch
 from nodes import CannotAnswerError
+from volumes import archive, replace
+from volumes.disks import Content, OnDisk
+from volumes.records import find_origin
 
 KINDS = pytest.mark.parametrize(("source", "name"), [("rows", "shop_rows"), ("/srv/föto 1", "/srv/föto 1")])
 
@@ -106,6 +110,51 @@ def test_a_manual_label_or_a_command_removes_a_mark_before_any_service_runs(host
     assert hosts.marks() == {"n0": "shop_rows"}
     hosts.services.clear()
     assert hosts.marks("n0", ["shop_rows"]) == hosts.marks() == {}
+
+
+@KINDS
+def test_a_removed_stack_is_exported_from_its_current_copy_and_returns_to_that_copy(hosts, source, name):
+    hosts.start_on(source, name, "n0", "n1")
+    hosts.marks()
+    hosts.may_be_deleted = frozenset()
+    hosts.services.clear()
+    assert [find_origin(hosts.swarm, name, node).id for node in ("", "n0")] == ["n1", "n0"]
+
+    assert not hosts.deploy(request({"db": service(source)})).refusals
+    assert (hosts.nodes_of("shop_db"), hosts.marks()) == ({"n1"}, {"n0": name})
+
+
+@KINDS
+@pytest.mark.parametrize("command", [archive, replace])
+def test_an_import_or_a_restore_removes_a_mark(hosts, monkeypatch, command, source, name):
+    hosts.start_on(source, name, "n0", "n1")
+    assert hosts.marks() == {"n0": name}
+    hosts.services.clear()
+
+    for module in ("data.inventory", "volumes.hold"):
+        monkeypatch.setattr(f"{module}.inspect_swarm", lambda *_: hosts.swarm)
+    monkeypatch.setattr(command, "membership_lock", nullcontext)
+    monkeypatch.setattr(command, "expect", lambda _: None)
+    monkeypatch.setattr(command, "inspect_disk", lambda *_: {name: OnDisk(Content.EMPTY, [], 0, "/", 1)})
+    if command is archive:
+        archive.receive(name, "n0")
+    else:
+        replace.stop_for_swap({"n0": [name]})
+
+    assert (hosts.folder / "n0").read_text() == ""
+    assert hosts.marks() == {}
+
+
+def test_each_abandoned_copy_is_saved_to_a_separate_file():
+    cluster = Cluster()
+    paths = {"web": "/srv/a b", "api": "/srv/a-b", "db": "/srv/a/b"}
+    for path in paths.values():
+        cluster.record("n0", path, "abandoned")
+        cluster.record("n1", path, "abandoned")
+
+    services = {key: service(path) for key, path in paths.items()}
+    text = said(cluster.plan(request(services), before_recovery=frozenset(paths.values())))
+    assert len(set(re.findall(r"To save that copy: .* (\w[\w.-]*\.tar)\n", text))) == 6
 
 
 @KINDS

@@ -5,7 +5,7 @@ so that a failed deployment can go back. Only the services' pins show that the o
 """
 
 import json
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 
 from model.labels import ABANDONED, ABANDONED_LABEL, HERE, INCOMING, MEMORY
 from model.mounts import is_path
@@ -16,6 +16,11 @@ from model.swarm import Node, Swarm
 def known_abandoned(node: Node) -> dict[str, str]:
     """Returns the last result of `abandoned_copies` that was saved for a node."""
     return dict(json.loads(node.labels.get(ABANDONED_LABEL, "{}")))
+
+
+def not_abandoned(nodes: Sequence[Node], name: str) -> list[Node]:
+    """Of the nodes that have a volume or path, returns the nodes whose copy is not known to be abandoned."""
+    return [node for node in nodes if known_abandoned(node).get(name, "") != node.mark(name)]
 
 
 def abandoned_copies(swarm: Swarm, node: Node, known: Mapping[str, str]) -> dict[str, str]:

@@ -1,6 +1,7 @@
 """Finds the node that a request refers to."""
 
 from cli.dialog import Refusal
+from model.abandoned import not_abandoned
 from model.labels import HERE, MEMORY
 from model.swarm import Node, Swarm
 
@@ -17,7 +18,7 @@ def find_node(swarm: Swarm, hostname: str) -> Node:
 def find_origin(swarm: Swarm, name: str, source: str) -> Node:
     """Returns the node to read `name` from. In order of preference: the node named by `source`, the node
     on which services write to it, the node that had it first (label value `here`), or the only node that has
-    it."""
+    it. A copy that is abandoned comes last."""
     holders = swarm.holders(name)
     if not holders:
         raise Refusal(f"no node is known to have {name}; {LISTED}")
@@ -26,7 +27,8 @@ def find_origin(swarm: Swarm, name: str, source: str) -> Node:
         if not holders:
             raise Refusal(f"{source} has no {name}; `digitalocean-swarm volumes` shows which node has it")
     in_use = [node for node in holders if node in swarm.nodes_written(name)]
-    meant = in_use or [node for node in holders if node.mark(name) == HERE] or holders
+    current = not_abandoned(holders, name)
+    meant = in_use or [node for node in current if node.mark(name) == HERE] or current or holders
     if len(meant) > 1:
         places = " and on ".join(node.title for node in meant)
         raise Refusal(f"there is a {name} on {places}; choose a node with --from")

@@ -18,6 +18,7 @@ from deploy.model.facts import VolumeSearch
 from deploy.model.request import Request
 from deploy.plan.drafts import Draft
 from deploy.plan.operations import Notice
+from model.abandoned import not_abandoned
 from model.capacity import Capacity
 from model.labels import HERE
 from model.mounts import DISPOSABLE_LABEL, is_path
@@ -192,12 +193,13 @@ class CopyFinder:
         """Chooses the node whose volume or path `name` the service will use. holders: the nodes that have
         `name`. last: the nodes on which the service has written to `name`."""
         fitting = [node for node in holders if node in self.fitting(draft)]
-        first = [node for node in fitting if node.mark(name) == HERE]
+        current = not_abandoned(fitting, name)
+        first = [node for node in current if node.mark(name) == HERE]
         in_use = [node for node in fitting if node in self.swarm.nodes_written(name)]
         own = [node for node in last if node in holders]
         if name not in draft.spec.data and len(in_use) > 1:
             return Copy(name, Whereabouts.AMBIGUOUS)
-        for nodes in (own, in_use, first, fitting, holders):
+        for nodes in (own, in_use, first, current, fitting, holders):
             if len(nodes) == 1:
                 return found(name, nodes[0])
         if own or not fitting:
