@@ -27,16 +27,22 @@ export interface ClusterView {
   readonly hosts: ReadonlyMap<string, Inspected<HostView>>;
 }
 
-/** @param onSwarm - Gets the state of the swarm as soon as it is known. */
+interface InspectOptions {
+  /** Whether the manager also requests each page, with its scripts and styles. */
+  readonly checksAssets?: boolean;
+  /** Gets the state of the swarm as soon as it is known. */
+  readonly onSwarm?: (swarm: SwarmView) => void;
+}
+
 export async function inspectCluster(
   cluster: Cluster,
   access: Ssh,
-  onSwarm?: (swarm: SwarmView) => void,
+  { checksAssets, onSwarm }: InspectOptions = {},
 ): Promise<ClusterView> {
   const [done, began] = [new AbortController(), Date.now()];
   setMaxListeners(0, done.signal);
   const ssh = access.until(done.signal);
-  const { control, first } = querySwarm(cluster, ssh, "status");
+  const { control, first } = querySwarm(cluster, ssh, { action: "status", checks_assets: checksAssets });
   const hasSwarm = first.then(result =>
     "view" in result ? onSwarm?.(result.view) : new Promise(() => undefined),
   );

@@ -84,6 +84,7 @@ export interface SwarmView extends ServiceList, JobList {
   readonly routes: readonly Route[];
   /** Their published ports, if the swarm has no ingress. */
   readonly ports?: readonly PortRoute[];
+  /** Missing unless the request has `checks_assets`. */
   readonly assets?: readonly AssetProblem[];
   /** Whether `volumeBackups` and `backup` are set. */
   readonly backsUp?: { readonly volumes: boolean; readonly swarm: boolean };
@@ -124,7 +125,7 @@ export async function inspectSwarm<Action extends keyof Views>(
   preferred = CONTROL,
 ): Promise<Views[Action]> {
   const done = new AbortController();
-  const swarm = await querySwarm(cluster, ssh.until(done.signal), action, preferred).first.finally(() =>
+  const swarm = await querySwarm(cluster, ssh.until(done.signal), { action }, preferred).first.finally(() =>
     done.abort(),
   );
   if ("error" in swarm) throw new CommandFailed(`no manager could report the swarm's state: ${swarm.error}`);
@@ -138,12 +139,12 @@ export async function inspectSwarm<Action extends keyof Views>(
 export function querySwarm<Action extends keyof Views>(
   cluster: Cluster,
   ssh: Ssh,
-  action: Action,
+  request: { readonly action: Action; readonly checks_assets?: boolean },
   preferred = CONTROL,
 ): Record<"control" | "first", Promise<Inspected<Views[Action]>>> {
   const session = { cluster, ssh, report: () => undefined };
   const query = async (from: string): Promise<Views[Action]> => ({
-    ...(await Manager.request<Views[Action]>(session, { action }, from)),
+    ...(await Manager.request<Views[Action]>(session, request, from)),
     from,
   });
   const fallbacks = [CONTROL, ...managerNames(cluster)].filter(host => host !== preferred);

@@ -440,3 +440,11 @@ test.each([[replicas(1)], [{ Global: {} }]])(
     );
   },
 );
+
+test.each([
+  [{ action: "status" }, undefined],
+  [{ action: "status", checks_assets: true }, []],
+] as const)("the request %j gives the asset problems %j", async (request, assets) => {
+  const [view] = (await talk(swarmWith(), request)).answers as SwarmView[];
+  expect([view?.nodes.length, view?.assets]).toEqual([3, assets]);
+});

@@ -25,8 +25,11 @@ export async function main(source: Source, options: Json & { readonly watch?: bo
     do {
       let urls: ReturnType<typeof checkUrls> | undefined;
       const [inspection, account] = await Promise.all([
-        inspectCluster(cluster, ssh, swarm => {
-          urls = checkUrls(cluster, swarm);
+        inspectCluster(cluster, ssh, {
+          checksAssets: true,
+          onSwarm: swarm => {
+            urls = checkUrls(cluster, swarm);
+          },
         }),
         inspectAccount(),
       ]);

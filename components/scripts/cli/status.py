@@ -42,7 +42,7 @@ from shared.timers import has_volume_backups, timer_of
 from volumes.look import describe_data
 
 
-def status() -> None:
+def status(checks_assets: bool = False) -> None:
     with on_a_manager():
         settings = retry(COMMAND, look_at_swarm)
         nodes, services, tasks = (list_objects(COMMAND, kind) for kind in ("nodes", "services", "tasks"))
@@ -64,7 +64,7 @@ def status() -> None:
             "services": without_runs(services),
             **describe_jobs(swarm),
             "releases": releases,
-            "assets": asset_problems(swarm, pages),
+            **({"assets": asset_problems(swarm, pages)} if checks_assets else {}),
             "backsUp": {"volumes": has_volume_backups(), "swarm": timer_of("backup").exists()},
             "ports": [{**route.as_json, "isHttp": route.key in http_ports} for route in served_ports(swarm)],
             "tasks": [task for task in tasks if task["DesiredState"] == "running"],
