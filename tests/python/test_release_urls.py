@@ -14,6 +14,7 @@ from checks.assets import load_assets
 from checks.proxy import Problem
 from checks.urls import visitor_at
 from cli.assets import Site, problem_of
+from deploy import deployment
 from deploy.inspect.urls import Url
 from deploy.plan.operations import Kind, Plan
 from deploy.verify import assets, downtime, routes, statuses, waiting
@@ -181,3 +182,26 @@ def test_a_rollback_names_only_the_volumes_that_could_be_written():
     spec = Cluster().plan(request({"web": web})).services["shop_web"].spec
     assert "could write to /srv/cache, shop_storage. " in not_undone([spec])
     assert "could write" not in not_undone([])
+
+
+@pytest.mark.parametrize("kind", Kind)
+def test_the_advice_for_a_url_that_an_earlier_release_has_broken(monkeypatch, kind):
+    attempt = Attempt(working_urls=frozenset(["https://shop"]))
+    monkeypatch.setattr(statuses, "AttemptStore", lambda *_: MagicMock(read=lambda: attempt))
+    monkeypatch.setattr(statuses, "changed_servers", lambda *_: [])
+    monkeypatch.setattr(waiting, "time", MagicMock(monotonic=count(step=5).__next__))
+    for name in ("Monitor", "Recorder", "WrittenFiles", "Stages", "RouteCheck", "silent_servers"):
+        monkeypatch.setattr(deployment, name, MagicMock())
+    cluster = Cluster()
+    plan = Plan(kind=kind, services={"web": cluster.plan(request({"web": service()})).services["shop_web"]})
+
+    with site(lambda _: (500, "")) as url:
+        urls = MagicMock(before=lambda: [url], after=lambda *_: [url], swarm=cluster.swarm)
+        urls.request = request({})
+        monkeypatch.setattr(deployment, "Urls", lambda *_: urls)
+        lock = MagicMock(inherited=None)
+        change = deployment.Deployment(MagicMock(), lock, cluster.swarm, MagicMock(live=None), plan, {})
+        error = " ".join(change.remaining_errors())
+
+    is_rollback = kind in (Kind.ROLLBACK, Kind.TAKEOVER)
+    assert ("were not rolled back" in error, "allow-5xx" in error) == (is_rollback, not is_rollback)
