@@ -1,5 +1,5 @@
 /** A deployment whose image a node cannot pull, and the rollback of services that share a database's image. */
-import { swarmWith } from "./data-host";
+import { addNode, swarmWith } from "./data-host";
 import type { FakeHost } from "./fake-host";
 import type { Fate } from "./fake-services";
 import { deploy } from "./fake-stacks";
@@ -38,6 +38,26 @@ describe("if one node cannot pull", () => {
     expect(stderr).not.toContain("pulls the image");
     expect(code).toBe(0);
   });
+});
+
+test("a release needs no image on a node that is down", async () => {
+  const host = swarmWith();
+  expect(await deploy(host, { services: { api: { image: "api:1" } } })).toMatchObject({ code: 0 });
+
+  addNode(host, "web-1", { State: "down" }).engine.specs.rejecting.add("web-1");
+  expect(await deploy(host, { services: { api: { image: "api:2" } } })).toMatchObject({ code: 0 });
+  expect(imagesOf(host, "api")).toEqual(["api:2"]);
+});
+
+test("a service is not stopped if its only node is paused", async () => {
+  const host = swarmWith();
+  const placement = { constraints: ["node.hostname==host-web-1"] };
+  const release = (image: string) => deploy(host, { services: { api: { image, deploy: { placement } } } });
+  expect(await release("api:1")).toMatchObject({ code: 0 });
+
+  addNode(host, "web-1", { Availability: "pause" });
+  expect((await release("api:2")).stderr).toContain("was not stopped, because there is no suitable node");
+  expect(imagesOf(host, "api")).toEqual(["api:1"]);
 });
 
 test.each<[string, string[], string[]]>([
