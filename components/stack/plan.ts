@@ -11,6 +11,7 @@ import type { Upload } from "./build/upload";
 import { type Compose, inspectCompose, readCompose, type Sources } from "./compose/compose";
 import { folderOf } from "./compose/load/files";
 import { HIDDEN } from "./compose/load/variables";
+import { isRoutedUrl } from "./compose/translate/routes";
 import { mapValues } from "./compose/tree";
 import type { StackContext } from "./context";
 import { describeFolders } from "./folders";
@@ -111,7 +112,11 @@ export function planOf(context: StackContext): Plan {
     const inVolumes = real.hidden.filter(
       value => volumeNames.some(volume => volume.includes(value)) && !passwords.includes(value),
     );
-    const plain = [...real.plain, ...inNames, ...inVolumes].filter(value => !secrets.includes(value));
+    // Only `plain` may exempt further values: a change of `hidden` or `shown` would redeploy existing stacks.
+    const routed = real.hidden.filter(value => isRoutedUrl(value, masked.urls));
+    const plain = [...real.plain, ...inNames, ...inVolumes, ...routed].filter(
+      value => !secrets.includes(value),
+    );
     return { real: { ...real, hidden, plain, imageSources, origin }, shown, masked };
   });
   pulumi.all([both.masked, openPorts]).apply(([compose, open]) => {

@@ -6,6 +6,7 @@ import * as pulumi from "@pulumi/pulumi";
 
 import { SwarmCluster, SwarmStack, type SwarmStackArgs } from "../../components";
 import { applicationsOn } from "../../components/applications";
+import * as routing from "../../components/stack/compose/translate/routes";
 import { helloStack } from "../../lab/demo/hello";
 import { CLUSTER } from "./cluster";
 import { consume } from "./consume-stack";
@@ -159,3 +160,54 @@ test.each([(text: string) => text, (text: string) => pulumi.secret(text)])(
     expect(world.warnings).toEqual([]);
   },
 );
+
+describe("the address of a site in an env file", () => {
+  async function deployWith(value: string, variables = (): Record<string, pulumi.Input<string>> => ({})) {
+    const routes = ["${HOST:-shop.example.com}:80", "example.org/api:80"];
+    const world = await preview(() => ({
+      compose: JSON.stringify({ services: { web: { image: "web", env_file: "a.env", "x-ports": routes } } }),
+      variables: variables(),
+      storedFiles: { "a.env": `AUTH_URL=${value}\n` },
+    }));
+
+    const { inputs } = world.get("shop-stack-deploy");
+    const { hidden, plain } = JSON.parse(inputs.stdin as string) as Record<"hidden" | "plain", string[]>;
+    return {
+      isMasked: hidden.includes(value) && !plain.includes(value),
+      triggers: inputs.triggers as unknown[],
+    };
+  }
+
+  test.each([
+    ["https://shop.example.com", false],
+    ["http://Shop.example.com/", false],
+    ["shop.example.com", false],
+    ["https://example.org/api/", false],
+    ["https://me:hunter2@shop.example.com", true],
+    ["https://shop.example.com?token=hunter2", true],
+    ["https://shop.example.com/#hunter2", true],
+    ["https://shop.example.com/hooks/hunter2", true],
+    ["https://example.org/api/hunter2", true],
+    ["https://hunter2.shop.example.com", true],
+  ])("%s is masked: %s", async (value, isMasked) => {
+    expect(await deployWith(value)).toMatchObject({ isMasked });
+  });
+
+  test.each([
+    ["URL", "https://shop.example.com"],
+    ["HOST", "shop.example.com"],
+  ])("stays masked if the variable %s is secret", async (name, value) => {
+    const variables = () => ({ [name]: pulumi.secret(value) });
+    expect(await deployWith("https://shop.example.com", variables)).toMatchObject({ isMasked: true });
+  });
+
+  test("has the same triggers as when it was masked", async () => {
+    const shown = await deployWith("https://shop.example.com");
+    const spy = jest.spyOn(routing, "isRoutedUrl").mockReturnValue(false);
+    const masked = await deployWith("https://shop.example.com").finally(() => spy.mockRestore());
+
+    expect([shown.isMasked, masked.isMasked]).toEqual([false, true]);
+    expect(shown.triggers).toEqual(masked.triggers);
+    expect(shown.triggers.at(-1)).toMatch(/^[\da-f]{12} #/);
+  });
+});

@@ -107,6 +107,15 @@ export const routedPorts = (service: Service): number[] =>
     .map(parse)
     .flatMap(route => (typeof route === "string" ? [] : Number(route.port)));
 
+/** Returns whether a value is one of the keys of `Routes.urls`, with at most a scheme and a final slash added. */
+export function isRoutedUrl(value: string, urls: Routes["urls"]): boolean {
+  const url = value
+    .replace(/^https?:\/\//i, "")
+    .replace(/\/$/, "")
+    .replace(/^[^/]+/, host => host.toLowerCase());
+  return Object.hasOwn(urls, url);
+}
+
 /** Parses one entry of `x-ports`. Returns an error message if the entry is invalid. */
 function parse(text: string): Route | string {
   const [, written = "", folder = "", port = "", protocol = "https"] =
