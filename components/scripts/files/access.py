@@ -7,7 +7,9 @@ from dataclasses import dataclass
 from itertools import islice
 from pathlib import Path
 
+from files import UnsupportedStorageError
 from files.layers import BATCH, ContainerFiles
+from shared.engine import ask
 
 
 @dataclass(frozen=True)
@@ -44,8 +46,24 @@ def access_of(container: str, files_to_read: Sequence[str], volumes: Sequence[st
     return Access(
         f"{uid}:{groups[0]}",
         [path for path in files_to_read if not may(os.R_OK, files.root + files.resolve(path))],
-        unwritable,
+        {path: folder for path, folder in unwritable.items() if not is_filled_by_other_image(files, path)},
     )
+
+
+def is_filled_by_other_image(files: ContainerFiles, path: str) -> bool:
+    """Returns whether only another running container's image has files for the volume at `path`. Such a
+    volume shares those files, for example built assets, so this container need not write to the volume."""
+    volume = files.mounts[path]["Name"]
+    try:
+        return not any(files.image_files(path)) and any(
+            any(ContainerFiles(container["Id"]).image_files(mount["Destination"]))
+            for container in ask("GET", "/containers/json")
+            for mount in container.get("Mounts") or []
+            if mount.get("Name") == volume
+        )
+    except UnsupportedStorageError:
+        # The images cannot be read, so the volume is reported.
+        return False
 
 
 def status_of_program(files: ContainerFiles) -> dict[str, list[str]]:
