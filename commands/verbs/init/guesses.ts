@@ -100,6 +100,15 @@ export const MODES: readonly (readonly [RegExp, RegExp, string])[] = [
   [/^GIN_MODE$/, /^debug$/, "release"],
   [/^XDEBUG_MODE$/, /debug|develop/, "off"],
 ];
+/** Laravel's env file has addresses for every driver. An `address` is unused if a `selector` is set, and no variable has the `driver` as its value. */
+export const DRIVER_ADDRESSES = [
+  { address: /^MEMCACHED_HOST$/, selector: /^CACHE_(DRIVER|STORE)$/, driver: /^(memcached|failover)$/i },
+  {
+    address: /^MAIL_(HOST|PORT)$/,
+    selector: /^MAIL_(DRIVER|MAILER)$/,
+    driver: /^(smtp|failover|roundrobin)$/i,
+  },
+];
 export const OTHER_SWITCH = /(?<!(DISABLE|NO)_)DEBUG|_RELOAD$|^DISABLE_AUTH$/;
 export const SETTINGS_VARIABLE = /SETTINGS(_MODULE)?$|^FLASK_CONFIG$/;
 export const NO_PASSWORD = /_AUTH_METHOD=trust$|ALLOW_EMPTY_(ROOT_)?PASSWORD=(yes|true|1)$/;

@@ -172,6 +172,35 @@ volumes: { modules: , logs: }`,
     expect(printed).toMatch(warning);
   });
 
+  test.each([
+    ["CACHE_STORE=database, MAIL_MAILER=log", undefined],
+    ["CACHE_DRIVER=file, MAIL_MAILER=smtp", "MAIL_HOST"],
+    ["CACHE_STORE=file, SESSION_DRIVER=memcached, MAIL_MAILER=ses", "MEMCACHED_HOST"],
+    ["TZ=UTC", "MEMCACHED_HOST, MAIL_HOST"],
+  ])("with %s, the local addresses that need a warning are %s", async (drivers, names) => {
+    await interview({
+      "compose.yaml": built(`environment: [MEMCACHED_HOST=127.0.0.1, MAIL_HOST=127.0.0.1, ${drivers}]`),
+    });
+    expect(/local addresses in (.*)\./.exec(printed)?.[1]).toBe(names);
+  });
+
+  test.each([
+    [".env", "db://me:${PASSWORD}@db", false],
+    [".env.example", "db://me:${PASSWORD}@db", false],
+    [".env", "db://db", true],
+  ])("a migration beside %s with the URL %s needs a warning: %s", async (file, url, isWarned) => {
+    const services = {
+      web: { build: ".", env_file: ".env", ports: ["3000:3000"] },
+      migrate: { build: ".", command: "migrate", environment: { DATABASE_URL: url } },
+    };
+    await interview({
+      "compose.yaml": JSON.stringify({ services }),
+      ".dockerignore": ".env*",
+      [file]: "PASSWORD=Kq7vXw2mTz9Lp4Rd\nTITLE=Shop\nCURRENCY=EUR\n",
+    });
+    expect(/migrate:? does not get the settings/.test(printed)).toBe(isWarned);
+  });
+
   test.each<[Contents, RegExp]>([
     [
       { "compose.yaml": built("env_file: .env"), ".env.example": "A=1", ".env.sample": "A=2" },

@@ -185,10 +185,23 @@ function unreadFileOf(service: ServiceView, draft: Draft): string | undefined {
   return names.length > 0 && given.length <= names.length / 2 ? file : undefined;
 }
 
+/** Returns whether the compose file gives an env file to another service, and selects some of its values for this service. */
+function getsSelectedValues(service: ServiceView, file: string, draft: Draft): boolean {
+  const names = namesIn(file);
+  const isListed = draft.view.services
+    .flatMap(other => listedFilesOf(other, draft))
+    .some(listed => (isFile(listed) ? listed : sampleFor(listed, draft)) === file);
+  const references = settingsOf(draft)
+    .filter(setting => setting.service === service && setting.place === "environment")
+    .flatMap(setting => setting.references);
+
+  return isListed && references.some(name => names.includes(name));
+}
+
 export function* unreadEnvFiles(draft: Draft): Generator<Finding> {
   for (const service of draft.view.services) {
     const file = unreadFileOf(service, draft);
-    if (!file) continue;
+    if (!file || getsSelectedValues(service, file, draft)) continue;
 
     // A part of a long list would look complete.
     const names = namesIn(file).filter(

@@ -10,6 +10,7 @@ import { type Finding, namesOf } from "../draft/finding";
 import { servicesOf, type Setting, settingsOf } from "../draft/settings";
 import { hostNamesOf, type ServiceView } from "../draft/view";
 import {
+  DRIVER_ADDRESSES,
   LOCAL_ADDRESS,
   ON,
   OTHER_SWITCH,
@@ -61,6 +62,17 @@ const RULES: readonly Rule[] = [
 const isLocalAddress = ({ name, value }: Setting): boolean =>
   (ADDRESS_VARIABLE.test(name) || value.includes("://")) &&
   (LOCAL_ADDRESS.test(value) || value.includes("://0.0.0.0"));
+
+/** Returns whether a setting is the address for a driver that its service has not selected. */
+function isUnusedAddress(setting: Setting, settings: readonly Setting[]): boolean {
+  const others = settings.filter(other => other.service === setting.service && other !== setting);
+  return DRIVER_ADDRESSES.some(
+    ({ address, selector, driver }) =>
+      address.test(setting.name) &&
+      others.some(({ name, value }) => selector.test(name) && value !== "") &&
+      !others.some(({ value }) => driver.test(value)),
+  );
+}
 
 /** Returns the services that have a route or an open port. */
 const publicServices = ({ view }: Draft, { services, open }: Site): ServiceView[] =>
@@ -143,7 +155,7 @@ function rulesFor(draft: Draft, site: Site): Rule[] {
 
 export function* doubtfulValues(draft: Draft, site: Site): Generator<Finding> {
   const rules = rulesFor(draft, site);
-  const settings = settingsOf(draft);
+  const settings = settingsOf(draft).filter((setting, _, all) => !isUnusedAddress(setting, all));
   for (const rule of rules) {
     const found = settings.filter(setting => rules.find(({ test }) => test(setting)) === rule);
     // A database ignores most lines of an env file that it shares.
