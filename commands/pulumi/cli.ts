@@ -5,6 +5,7 @@ import { text } from "node:stream/consumers";
 import { announceStack } from "../common/print";
 import { CommandFailed, messageOf, type Result, run } from "../common/process";
 import { prompt } from "../common/prompt";
+import { adviceForLogin } from "./login";
 import { userPath } from "./project-folder";
 
 /** The stack or the file that outputs are read from. */
@@ -47,8 +48,11 @@ export async function pulumi(
     seconds: PULUMI_SECONDS,
   });
   if (result.code === 0) return result.stdout;
+
+  const advice = adviceFor(result);
   throw new CommandFailed(
-    `\`pulumi ${args.join(" ")}\` failed; ${adviceFor(result)}:\n${result.stderr.trim()}`.trimEnd(),
+    adviceForLogin(result.stderr) ??
+      `\`pulumi ${args.join(" ")}\` failed${advice ? `; ${advice}` : ""}:\n${result.stderr.trim()}`.trimEnd(),
   );
 }
 
@@ -61,14 +65,15 @@ export async function askedForPassphrase(error: string): Promise<boolean> {
   return true;
 }
 
-/** Returns what to do about a failed Pulumi CLI command. */
-function adviceFor({ code, stderr }: Result): string {
+/** Returns what to do about a failed Pulumi CLI command, if the cause is known. */
+function adviceFor({ code, stderr }: Result): string | undefined {
   if (code === null)
     return "it was killed before it finished. Run `pulumi stack` to check that this machine can read the stack, and then run this command again";
   if (stderr.includes("incorrect passphrase")) return "try again with the passphrase of this Pulumi stack";
-  return stderr.includes("PULUMI_CONFIG_PASSPHRASE")
-    ? NO_PASSPHRASE
-    : "run this in the directory of the Pulumi project, and select the stack with --stack";
+  if (stderr.includes("PULUMI_CONFIG_PASSPHRASE")) return NO_PASSPHRASE;
+  return /no (stack|(current )?project|Pulumi\.yaml)|fully qualified/i.test(stderr)
+    ? "run this in the directory of the Pulumi project, and select the stack with --stack"
+    : undefined;
 }
 
 /**

@@ -1,6 +1,7 @@
 import type { Command } from "commander";
 
 import type { Source } from "../pulumi/cli";
+import { preventSignUp } from "../pulumi/login";
 import { enterProject } from "../pulumi/project-folder";
 import type { Checked, Verbs } from "./handlers";
 import { withStack } from "./options";
@@ -17,6 +18,7 @@ export function verb<File extends keyof Verbs, Values extends unknown[], Name ex
 ): (...values: Values) => Checked<Verbs[File], Name, Values>;
 export function verb(file: string, name = "main"): unknown {
   return function (this: Command) {
+    preventSignUp();
     if (file !== "init/init") enterProject();
     // eslint-disable-next-line @typescript-eslint/no-require-imports
     const handler = (require(`../verbs/${file}`) as Partial<Record<string, Handler>>)[name];

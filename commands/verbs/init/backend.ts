@@ -10,11 +10,6 @@ import { type Flags, type Questions, refuse, say, warn } from "./questions";
 
 const HOME = "file://~";
 const CLOUD = "https://api.pulumi.com";
-/**
- * Without a valid login, Pulumi signs up for a temporary account if it sees one of these variables, which some editors set
- * in every terminal: https://github.com/pulumi/pulumi/tree/v3.259.0/sdk/go/common/util/agentdetect
- */
-const SIGN_UP_VARIABLE = /^(CURSOR|GEMINI|CODEX|OPENCODE|CLAUDE|COPILOT|GOOSE|REPL_ID$)|_AGENT$/;
 
 export interface Backend {
   readonly url: string;
@@ -29,10 +24,8 @@ export interface Backend {
 export const stackName = (typed: string): string =>
   /^\w[\w.-]*$/.test(typed) ? typed : refuse('--stack: use only letters, digits, "-", "_" and "."');
 
-/** Returns the state that Pulumi is logged in to, unless a flag names another. Call it before Pulumi reads any state. */
+/** Returns the state that Pulumi is logged in to, unless a flag names another. */
 export async function currentState({ state }: Flags): Promise<string | undefined> {
-  for (const name of Object.keys(process.env))
-    if (SIGN_UP_VARIABLE.test(name)) Reflect.deleteProperty(process.env, name);
   if (state !== undefined) return undefined;
   const { code, stdout, stderr } = await run("pulumi", ["whoami", "--json", "--non-interactive"]);
   if (code === 0) return (JSON.parse(stdout) as { url: string }).url;

@@ -27,13 +27,11 @@ test("without a domain, a port on 127.0.0.1 can be opened", async () => {
   expect(services.web?.ports).toMatchObject([{ published: 8080, target: 3000 }]);
 });
 
-test("a Pulumi without a login, whatever it prints, leads to the question and cannot sign up", async () => {
-  process.env.CURSOR_TRACE_ID = "1";
+test("a Pulumi without a login, whatever it prints, leads to the question", async () => {
   await interview(
     { ...PLAIN, "logged-out": "" },
     { "Where to store": ["https://state.fra1.digitaloceanspaces.com"], "S3 bucket": ["state", "none"] },
   );
-  expect(programs.read("editor")).toBe("\n");
   expect(programs.calls().join()).toContain(
     "pulumi login s3://state?endpoint=https://fra1.digitaloceanspaces.com",
   );

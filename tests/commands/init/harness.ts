@@ -20,7 +20,7 @@ import { FakePrograms } from "../fake-programs";
 /** Like the real one, `config set` removes one LF, and no CR, from the end of its input. */
 const PULUMI = `case "$1 $2" in
   "version "*) echo v3.248.0 ;;
-  whoami*) echo "$CURSOR_TRACE_ID" >"$DIR/editor" && [ ! -e "$DIR/logged-out" ] && echo '{"url": "file://~"}' ;;
+  whoami*) [ ! -e "$DIR/logged-out" ] && echo '{"url": "file://~"}' ;;
   "stack ls") echo '[{"name": "organization/shop/old"}]' ;;
   "config set")
     IFS= read -rd '' value
