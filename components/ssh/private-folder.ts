@@ -4,6 +4,8 @@ import { Socket } from "node:net";
 import { tmpdir } from "node:os";
 import * as path from "node:path";
 
+import { atExit } from "./at-exit";
+
 /** A temporary folder for keys. It does not outlive this process, whichever signal ends that. */
 export class PrivateFolder {
   public readonly path = mkdtempSync(path.join(tmpdir(), "swarm-ssh-"));
@@ -18,14 +20,14 @@ export class PrivateFolder {
   );
 
   public constructor() {
-    process.once("exit", this.remove);
+    atExit.add(this.remove);
     // Without a shell, as on Windows, the folder is still removed at an ordinary exit.
     this.guard.on("error", () => undefined).unref();
     if (this.guard.stdin instanceof Socket) this.guard.stdin.unref();
   }
 
   public readonly remove = (): void => {
-    process.off("exit", this.remove);
+    atExit.delete(this.remove);
     rmSync(this.path, { recursive: true, force: true });
     this.guard.stdin.destroy();
   };

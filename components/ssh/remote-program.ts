@@ -3,6 +3,7 @@ import { type ChildProcessWithoutNullStreams, spawn } from "node:child_process";
 import { createInterface } from "node:readline";
 import type { Writable } from "node:stream";
 
+import { atExit } from "./at-exit";
 import { writeClientFiles } from "./client-files";
 import { PrivateFolder } from "./private-folder";
 
@@ -42,7 +43,7 @@ export class RemoteProgram {
 
   /** @param command - A line for the login shell. */
   public constructor({ proxy, ...login }: Login, command: string) {
-    process.once("exit", this.close);
+    atExit.add(this.close);
     const host = { alias: ALIAS, address: login.host, hostKeys: login.hostKey ? [login.hostKey] : [] };
     const config = writeClientFiles(
       this.folder.path,
@@ -85,7 +86,7 @@ export class RemoteProgram {
   }
 
   public readonly close = (): void => {
-    process.off("exit", this.close);
+    atExit.delete(this.close);
     this.folder.remove();
     this.child.kill();
     // The connection to a bastion may hold these open.
