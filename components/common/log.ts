@@ -4,6 +4,7 @@ import * as path from "node:path";
 import * as pulumi from "@pulumi/pulumi";
 
 import { addStackFlag, DESCRIBE_VARIABLE } from "./advice";
+import { formatMessage, type Message, MESSAGES_VARIABLE } from "./messages";
 import { hasOtherStacks } from "./pulumi-stacks";
 import { hasEngine } from "./run";
 
@@ -28,6 +29,21 @@ export const log: Pick<typeof pulumi.log, "info" | "warn"> = {
   info: (message, ...rest) => pulumi.log.info(addStackFlag(message, stackForAdvice()), ...rest),
   warn: (message, ...rest) => pulumi.log.warn(addStackFlag(message, stackForAdvice()), ...rest),
 };
+
+/**
+ * Logs a message that `deploy` arranges by its kind.
+ * @param sentence - What `pulumi up` shows instead. Without a sentence, `pulumi up` shows nothing.
+ */
+export function logMessage(resource: pulumi.Resource, message: Message, sentence?: string): void {
+  const text = MESSAGES_VARIABLE in process.env ? formatMessage(message) : sentence;
+  if (text) void log.info(text, resource);
+}
+
+/** Logs what the program is working on. In `pulumi up`, the resource's next message replaces this message. */
+export function logActivity(resource: pulumi.Resource, activity: string, details: string): void {
+  const kind = MESSAGES_VARIABLE in process.env ? "activity" : "progress";
+  void log.info(formatMessage({ kind, text: `${activity}: ${details}` }), resource, undefined, true);
+}
 
 function organizationName(): string {
   try {

@@ -4,7 +4,7 @@ import { isDeepStrictEqual } from "node:util";
 import { remote } from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
 
-import { stackForAdvice } from "../common/log";
+import { logMessage, stackForAdvice } from "../common/log";
 import { quote } from "../common/quote";
 import { known, oncePerRun } from "../common/run";
 import type { Deployment } from "../last-state/stacks";
@@ -119,6 +119,7 @@ export function deploy(context: StackContext, plan: Plan, removal: pulumi.Resour
   const snapshot = pulumi
     .jsonStringify({ compose: real.file, contents: real.contents, redeploy, prune, origin })
     .apply(json => snapshotOf(JSON.parse(json) as Deployment));
+  shown.apply(compose => logServices(context, compose));
   const previewed = previewRelease(context, plan, snapshot, planned, stdin);
   const attempt = planned.apply(next => previewed.then(() => afterUpload(context, upload, next)));
   const copied = copyScripts(context, attempt);
@@ -160,6 +161,14 @@ export function deploy(context: StackContext, plan: Plan, removal: pulumi.Resour
     context.history.then(last => last.deployedFor),
   );
   return { command: deployed, attempt };
+}
+
+/** Tells `deploy` which names it may shorten. A name that a volume shares stays complete, as `deleteData` needs it. */
+function logServices({ name, parent }: StackContext, { file }: Compose): void {
+  const text = Object.keys(file.services)
+    .filter(service => !(service in file.volumes))
+    .join(" ");
+  if (text) logMessage(parent, { subject: name, kind: "services", text });
 }
 
 /**

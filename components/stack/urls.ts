@@ -4,7 +4,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import * as pulumi from "@pulumi/pulumi";
 
 import { UserError } from "../common/errors";
-import { log } from "../common/log";
+import { log, logMessage } from "../common/log";
 import { hasEngine, known, oncePerRun } from "../common/run";
 import { hasUrl } from "../network/ports";
 import {
@@ -69,7 +69,7 @@ export async function checkUrls(context: StackContext, deployed: Deployed): Prom
   if (!own && all.length === 0) all.push(...(await checkPorts(context, deployed)));
   const errors: string[] = [];
   for (const { url, service, problems } of all) {
-    if (problems.length === 0) void log.info(`${service} serves ${url}`, parent);
+    if (problems.length === 0) logMessage(parent, { kind: "url", text: url }, `${service} serves ${url}`);
     for (const { kind, what, todo } of unreported(problems, reported()))
       if (kind === "answer" && required.has(url)) errors.push(`${what}. ${todo}`);
       else void log.warn(`${what}. ${todo}`, parent);

@@ -4,11 +4,12 @@ import { Narrator } from "../../commands/verbs/deploy/narrator";
 import { Screen } from "../../commands/verbs/deploy/screen";
 
 const BUCKET = "aws:s3/bucket:Bucket";
+const STACK = "digitalocean-swarm:index:SwarmStack";
 const SCRIPT = "digitalocean-swarm:index:SwarmStack$command:remote:Command";
-const urnOf = (type: string, name = "mine") => `urn:pulumi:prod::shop::${type}::${name}`;
-const step = (op: string, type: string) => ({
+const urnOf = (type: string, name = "mine") => `urn:pulumi:dev::shop::${type}::${name}`;
+const step = (op: string, type: string, name?: string) => ({
   resourcePreEvent: {
-    metadata: { op, type, urn: urnOf(type), old: { custom: true, inputs: { key: "secret" } } },
+    metadata: { op, type, urn: urnOf(type, name), old: { custom: true, inputs: { key: "secret" } } },
   },
 });
 const diagnostic = (severity: string, message: string, urn?: string) => ({
@@ -45,7 +46,7 @@ test.each([
 
 test.each([undefined, urnOf(BUCKET), urnOf(SCRIPT)])("warnings and errors of %s are printed", urn => {
   expect(narrate(diagnostic("warning", "old", urn), diagnostic("error", "broken", urn))).toMatch(
-    /^warning: .*old\nerror: .*broken\n$/,
+    /^warning: .*old\n\nerror: .*broken\n$/,
   );
 });
 
@@ -55,6 +56,77 @@ test.each([0, 1])("a script's error is printed once if Pulumi repeats it %i time
   const whole = diagnostic("error", `running "a long command":\n${lines.join("\n")}`, urn);
   expect(narrate(...lines.map(line => diagnostic("info", line, urn)), ...(repeats ? [whole] : []))).toMatch(
     /^.*it failed\n {2}\| the cause\n$/,
+  );
+});
+
+test("a warning of the preview is not repeated by the script or by the program", () => {
+  const screen = new Screen();
+  const script = urnOf(SCRIPT, "shop-stack-deploy");
+  const preview = [diagnostic("warning", "it stops   first", urnOf(STACK, "shop"))];
+  const update = [
+    diagnostic("info", "stack shop: warning: it stops", script),
+    diagnostic("info", "  first", script),
+    diagnostic("warning", "it stops\n  first", script),
+  ];
+
+  for (const events of [preview, update]) {
+    const narrator = new Narrator(screen, events === preview);
+    for (const event of events) narrator.onEvent(event as EngineEvent);
+    narrator.finish(0, "");
+  }
+  expect(printed.match(/stops|first/g)).toEqual(["stops", "first"]);
+});
+
+test("two stacks with the same warning each show that warning", () => {
+  expect(narrate(...["shop", "blog"].map(name => diagnostic("warning", "old", urnOf(STACK, name))))).toBe(
+    "warning: shop: old\n\nwarning: blog: old\n",
+  );
+});
+
+test("a failed update ends with the result of each stack, including a stack that was never started", () => {
+  const narrator = new Narrator(new Screen(), false);
+  const events = [
+    ...["blog", "docs", "shop", "wiki"].map(name => step("same", STACK, name)),
+    step("same", SCRIPT, "docs-stack-deploy"),
+    step("create-replacement", SCRIPT, "shop-stack-deploy"),
+    step("create-replacement", SCRIPT, "wiki-stack-deploy"),
+    diagnostic("error", "stack shop: error: it was refused:\n  - why", urnOf(SCRIPT, "shop-stack-deploy")),
+    diagnostic("error", "the connection was lost", urnOf(SCRIPT, "wiki-stack-deploy")),
+  ];
+  for (const event of events) narrator.onEvent(event as unknown as EngineEvent);
+  narrator.finish(1, "");
+
+  expect(printed).toMatch(
+    /\nblog: Not deployed.*\ndocs: Unchanged\nshop: It was refused\.\nwiki: The result is unknown.*\n$/,
+  );
+});
+
+test("the download of a provider is shown as progress", () => {
+  const narrator = new Narrator(new Screen(), true);
+  const download = { id: "tls", message: "Downloading plugin tls", total: 8 };
+  const receive = (received: number) =>
+    narrator.onEvent({
+      sequence: 0,
+      timestamp: 0,
+      progressEvent: { ...download, received, done: received === 8 },
+    });
+
+  receive(2);
+  expect(narrator.awaited()).toBe("Downloading plugin tls: 25 %");
+  receive(8);
+  expect([printed, narrator.awaited()]).toEqual(["  Downloading plugin tls\n", "running the Pulumi program"]);
+});
+
+test.each([
+  [SCRIPT, "To clear them,"],
+  [BUCKET, "Check whether your account has an unused copy of mine. Then"],
+])("a pending operation of a %s is explained in one line and a command", (type, advice) => {
+  const warning = `Attempting to deploy or update resources with 1 pending operations from previous deployment.
+  * ${urnOf(type)}, interrupted while creating
+These resources are in an unknown state because the Pulumi CLI was interrupted`;
+
+  expect(narrate(diagnostic("warning", warning))).toBe(
+    `warning: an interrupted update has left pending operations. ${advice} run:\n    pulumi refresh --clear-pending-creates\n`,
   );
 });
 

@@ -71,7 +71,7 @@ describe("stages", () => {
     const { events, stderr } = await second({ services: chain }, { services: chain });
     expect([events, stderr]).toEqual([
       [],
-      "stack shop: plan: no task changes\nstack shop: release 2 of shop is live\n",
+      "stack shop: plan: no task changes\nstack shop: result: release 2 is live\n",
     ]);
   });
 

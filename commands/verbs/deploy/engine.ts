@@ -5,6 +5,7 @@ import { createInterface } from "node:readline";
 
 import type { EngineEvent } from "@pulumi/pulumi/automation";
 
+import { MESSAGES_VARIABLE } from "../../../components/common/messages";
 import { notStarted, TERMINATION_SIGNALS } from "../../common/process";
 
 /** `npx` repeats the terminal's Ctrl-C, and a second one would make Pulumi exit without saving its state. */
@@ -25,7 +26,14 @@ export async function runEngine(
 ): Promise<{ status: number; errors: string }> {
   // In its own process group, Pulumi gets each signal exactly once, whether that came from the terminal or from `kill`.
   const child = spawn("pulumi", [...args, "--json", "--non-interactive", "--color", "never"], {
-    env: { ...process.env, ...env, PULUMI_ENABLE_STREAMING_JSON_PREVIEW: "true" },
+    env: {
+      // Spaces returns no checksums, and the AWS SDK would say so for each file of a state in a bucket.
+      AWS_RESPONSE_CHECKSUM_VALIDATION: "when_required",
+      ...process.env,
+      ...env,
+      [MESSAGES_VARIABLE]: "true",
+      PULUMI_ENABLE_STREAMING_JSON_PREVIEW: "true",
+    },
     stdio: ["ignore", "pipe", "pipe"],
     detached: true,
   });

@@ -1,12 +1,40 @@
 /** Decides what `deploy` prints for each event of one run of Pulumi. */
 import type { DiagnosticEvent, EngineEvent, StepEventMetadata } from "@pulumi/pulumi/automation";
 
+import { addStackFlag } from "../../../components/common/advice";
+import {
+  addLine,
+  formatMessage,
+  type Message,
+  messagesIn,
+  parseMessage,
+} from "../../../components/common/messages";
 import { briefly } from "../../../components/stack/preview/brief";
-import { announceStack } from "../../common/print";
+import { announcedStack, announceStack } from "../../common/print";
+import { Ending } from "./ending";
 import type { Listener } from "./engine";
 import type { Screen } from "./screen";
+import { Stacks } from "./stacks";
+import {
+  isDeployment,
+  isInIngress,
+  isInPackage,
+  isProgram,
+  isScript,
+  nameOf,
+  PACKAGE,
+  STACK_COMMAND,
+} from "./urns";
 
-const OWN = "digitalocean-swarm:index:";
+/** The download or the installation of a provider. The SDK's types lack this event. */
+interface ProgressEvent {
+  readonly id: string;
+  readonly message: string;
+  readonly received: number;
+  readonly total: number;
+  readonly done: boolean;
+}
+
 const PLANNED: Readonly<Record<string, string>> = {
   create: "creates",
   update: "changes",
@@ -26,43 +54,58 @@ const RUNNING: Readonly<Record<string, string>> = {
   "import-replacement": "importing",
 };
 const MOST_STEPS = 8;
-/** The Commands of a stack, whose changes the program describes. */
-const STACK_STEP = /-stack-(deploy|mounts|reachable|scripts|remove-(?<removed>.+))$/;
-/** The error of one of our scripts. The provider puts the command line and all earlier output before it. */
-const SCRIPT_ERROR = /^([\w .-]+): error: ([^]*)/m;
+/** Pulumi's warning has no code by which to recognize it. */
+const PENDING_OPERATIONS = /^Attempting to deploy or update resources with \d+ pending operations/;
 
-const nameOf = (urn: string): string => urn.split("::").slice(3).join("::");
-const isOwn = (urn: string): boolean => urn.includes(OWN);
-const isDeployment = (urn: string): boolean => isOwn(urn) && urn.endsWith("-stack-deploy");
+const withStackFlag = (text: string): string => addStackFlag(text, announcedStack());
 /** Whether a step only runs a script or makes a new key. */
 const isInternal = ({ op, urn, type }: StepEventMetadata): boolean =>
-  isOwn(urn) && (type.startsWith("command:") || (type.startsWith("tls:") && op === "create"));
+  isInPackage(urn) && (type.startsWith("command:") || (type.startsWith("tls:") && op === "create"));
 const titleOf = ({ urn, type }: StepEventMetadata): string =>
   `${type.slice(type.lastIndexOf(":") + 1)} ${nameOf(urn)}`;
+
+/** Shortens Pulumi's warning. An interrupted script just runs again, but a cloud resource may have been left behind. */
+function explainPendingOperations(warning: string): string {
+  const resources = [...warning.matchAll(/^ {2}\* (.+), interrupted while creating$/gm)]
+    .map(([, urn = ""]) => urn)
+    .filter(urn => !isInPackage(urn) || !urn.includes("$command:"))
+    .map(nameOf);
+  const advice =
+    resources.length > 0
+      ? `Check whether your account has an unused copy of ${resources.join(", ")}. Then`
+      : "To clear them,";
+  return withStackFlag(
+    `an interrupted update has left pending operations. ${advice} run \`pulumi refresh --clear-pending-creates\``,
+  );
+}
 
 export class Narrator implements Listener {
   public hasBegun = false;
   private readonly start = Date.now();
   /** What each running operation is doing, by its URN. The latest is last. */
   private readonly running = new Map<string, string>();
-  /** The lines of a script's error, by its URN, until Pulumi reports that error as a whole. */
-  private readonly failing = new Map<string, string[]>();
+  /** The messages of each script so far, by its URN. */
+  private readonly messages = new Map<string, Message[]>();
+  private readonly stacks = new Stacks();
+  private readonly ending: Ending;
   private readonly scripts = new Set<string>();
   private readonly replaced = new Set<string>();
-  /** The URNs of the deployments that a manager has begun. */
-  private readonly deploying = new Set<string>();
   private hasChanges = false;
-  private hasError = false;
   private isNewCluster = false;
 
   public constructor(
     private readonly screen: Screen,
     private readonly isPreview: boolean,
-  ) {}
+  ) {
+    this.ending = new Ending(screen, this.stacks);
+  }
 
-  public onEvent(event: EngineEvent): void {
+  public onEvent(event: EngineEvent & { readonly progressEvent?: ProgressEvent }): void {
     this.hasBegun = true;
-    const { diagnosticEvent, policyEvent, resourcePreEvent, stdoutEvent } = event;
+    this.stacks.onEvent(event);
+
+    const { diagnosticEvent, policyEvent, progressEvent, resourcePreEvent, stdoutEvent } = event;
+    if (progressEvent) this.onDownload(progressEvent);
     if (resourcePreEvent) this.onStep(resourcePreEvent.metadata);
     if (diagnosticEvent) this.onDiagnostic(diagnosticEvent);
     if (policyEvent)
@@ -76,15 +119,16 @@ export class Narrator implements Listener {
   }
 
   public onText(line: string): void {
-    if (line.trim()) this.screen.once(line);
+    if (line.trim() && this.screen.isNew(line.trim())) this.screen.verbatim(line);
   }
 
   public onInterrupt(): void {
-    this.screen.advice(
-      [...this.running.keys()].some(urn => this.deploying.has(urn))
-        ? "\nThe deployment continues on the manager. `digitalocean-swarm rollback` stops it, and the next `digitalocean-swarm deploy` takes it over."
-        : `\n${this.isPreview ? "Nothing was changed." : "What Pulumi has created stays. The next `digitalocean-swarm deploy` goes on from there."}`,
-    );
+    const advice = [...this.running.keys()].some(urn => isDeployment(urn) && this.messages.has(urn))
+      ? "The deployment continues on the manager. `digitalocean-swarm rollback` stops it, and the next `digitalocean-swarm deploy` takes it over."
+      : this.isPreview
+        ? "Nothing was changed."
+        : "What Pulumi has created stays. The next `digitalocean-swarm deploy` goes on from there.";
+    this.screen.paragraph(withStackFlag(advice));
   }
 
   public awaited(): string {
@@ -92,15 +136,30 @@ export class Narrator implements Listener {
   }
 
   public finish(status: number, errors: string): void {
-    for (const lines of this.failing.values()) this.screen.line(lines.join("\n"));
-    if (errors) this.screen.once(errors.trim());
-    if (status !== 0) return;
+    if (errors) this.ending.add("", { kind: "error", text: errors.trim().replace(/^error: /, "") });
+    if (status === 0) this.summarizeChanges();
 
+    this.ending.printMessages("note");
+    this.ending.printMessages("warning");
+    if (status === 0 || this.isPreview) this.ending.printMessages("error");
+    if (this.isPreview) return;
+
+    if (status === 0) this.ending.printSuccess(Math.round((Date.now() - this.start) / 1000));
+    else this.ending.printFailure();
+  }
+
+  private summarizeChanges(): void {
     if (this.isPreview && this.scripts.size > 0 && !this.isNewCluster)
       this.screen.line(`runs these steps: ${briefly([...this.scripts], MOST_STEPS)}`);
     if (!this.hasChanges) this.screen.once("No resource changes.");
-    if (!this.isPreview && this.isNewCluster) this.screen.advice("`pulumi stack output` prints the outputs.");
-    if (!this.isPreview) this.screen.line(`Done in ${Math.round((Date.now() - this.start) / 1000)} s.`);
+    if (!this.isPreview && this.isNewCluster)
+      this.screen.line(withStackFlag("`pulumi stack output` prints the outputs."));
+  }
+
+  private onDownload({ id, message, received, total, done }: ProgressEvent): void {
+    this.screen.once(`  ${message}`);
+    if (done) this.running.delete(id);
+    else this.doing(id, total > 0 ? `${message}: ${Math.floor((100 * received) / total)} %` : message);
   }
 
   private onStep(step: StepEventMetadata): void {
@@ -110,16 +169,16 @@ export class Narrator implements Listener {
     if (!verb) return;
 
     this.hasChanges = true;
-    this.isNewCluster ||= type === `${OWN}SwarmCluster` && op === "create";
+    this.isNewCluster ||= type === `${PACKAGE}SwarmCluster` && op === "create";
     if (!(step.new ?? step.old)?.custom || type.startsWith("pulumi:providers:")) return;
 
     if (isInternal(step)) {
-      this.doing(urn, `running ${nameOf(urn)}`);
-      const ofStack = STACK_STEP.exec(urn);
+      const ofStack = STACK_COMMAND.exec(urn);
+      this.doing(urn, ofStack ? "waiting for the manager" : `running ${nameOf(urn)}`);
       const removed = op === "delete" && ofStack?.groups?.removed;
       if (!ofStack) this.scripts.add(nameOf(urn));
       else if (removed) this.screen.line(`${verb} the stack ${removed}`);
-      else if (op !== "delete" && isDeployment(urn) && urn.includes(`${OWN}SwarmIngress$`))
+      else if (op !== "delete" && isDeployment(urn) && isInIngress(urn))
         this.screen.once("deploys the ingress's proxy");
     } else if (!this.isPreview) {
       this.doing(urn, `${verb} ${titleOf(step)}`);
@@ -134,64 +193,84 @@ export class Narrator implements Listener {
   private onDiagnostic({ urn = "", message, severity, ephemeral }: DiagnosticEvent): void {
     const text = message.trimEnd();
     if (!text || (severity as string) === "debug") return;
-    const subject = !urn || urn.includes("::pulumi:pulumi:Stack::") ? "" : `${nameOf(urn)}: `;
 
     if (severity === "error") this.onError(urn, text);
-    else if (severity === "warning") this.screen.once(`warning: ${subject}${text}`);
-    else if (!isOwn(urn)) this.screen.line(subject + text);
-    else if (urn.includes("$command:remote:")) this.onScriptLine(urn, text);
-    else if (ephemeral) this.onProgress(urn, text);
-    // The changes name a new image too.
-    else if (/^services\.\S+: will build /.test(text)) return;
-    else {
-      this.running.delete(urn);
-      // The heading of a release's changes names no stack, because Pulumi's own display does.
-      this.screen.once(text.includes("\n") ? `${nameOf(urn)}: ${text}` : text);
-    }
+    else if (severity === "warning") this.onWarning(urn, text);
+    else if (!isInPackage(urn)) this.screen.verbatim(isProgram(urn) ? text : `${nameOf(urn)}: ${text}`);
+    else if (isScript(urn)) this.onScriptLine(urn, withStackFlag(text));
+    else this.onProgramMessage(urn, parseMessage(text), ephemeral);
+  }
+
+  private onWarning(urn: string, text: string): void {
+    const message: Message = {
+      kind: "warning",
+      text: PENDING_OPERATIONS.test(text) ? explainPendingOperations(text) : text,
+    };
+    if (this.stacks.of(urn) || isScript(urn)) this.ending.add(urn, message);
+    // Such a warning may say why the update hangs, for example because a host does not respond.
+    else this.ending.printMessage(urn, message);
   }
 
   private onError(urn: string, text: string): void {
-    if (this.hasError && /^(update|preview) failed$/.test(text)) return;
-    this.hasError = true;
+    if (this.ending.hasError && /^(update|preview) failed$/.test(text)) return;
 
-    const [, who, cause] = (isOwn(urn) ? SCRIPT_ERROR.exec(text) : null) ?? [];
-    if (cause) this.failing.delete(urn);
-    const subject = who ?? (urn.includes("::pulumi:pulumi:Stack::") ? "" : nameOf(urn));
-    this.screen.once(`error: ${subject && `${subject}: `}${cause ?? text}`);
+    // The provider's error has the script's command line and all of its output.
+    const errors = isScript(urn)
+      ? messagesIn(withStackFlag(text)).filter(({ kind }) => kind === "error")
+      : [];
+    if (errors.length === 0) this.ending.add(urn, { kind: "error", text });
+    else this.ending.removeErrorsOf(urn);
+    for (const error of errors) this.onScriptError(urn, error);
+  }
+
+  private onScriptError(urn: string, error: Message): void {
+    this.ending.add(urn, error);
+
+    const stack = this.stacks.of(urn);
+    if (!stack) return;
+    stack.state = "failed";
+    stack.summary = error.text.split("\n")[0]?.replace(/:$/, ".");
   }
 
   private onScriptLine(urn: string, line: string): void {
-    if (SCRIPT_ERROR.test(line) || this.failing.has(urn)) {
-      this.failing.set(urn, [...(this.failing.get(urn) ?? []), line]);
-      return;
-    }
+    const messages = this.messages.get(urn) ?? [];
+    this.messages.set(urn, messages);
+    const message = addLine(messages, line);
+    // The progress says the same as the plan, when it happens.
+    if (!message || message.kind === "plan") return;
 
-    const text = line.replace(/^stack \S+: /, "");
-    const [, who, kind, message] = /^(?:stack )?([^:]+): (warning|note): (.*)/.exec(line) ?? [];
-    if (message) this.screen.once(`${kind}: ${who}: ${message}`);
-    // A deployment repeats its messages at its end, without the stack's name.
-    else if (/^(warning|note): /.test(line)) {
-      if (!this.screen.hasShown(line.replace(/^\w+: /, ""))) this.screen.line(line);
-    }
-    // The progress says the same when it happens.
-    else if (text.startsWith("plan: ")) return;
+    const stack = this.stacks.of(urn);
+    if (message.kind === "error" && message.subject) this.onScriptError(urn, message);
+    else if (message.kind === "note" || message.kind === "warning") this.ending.add(urn, message);
+    else if (!stack || !isDeployment(urn)) this.doing(urn, line);
+    else if (message.kind === "result") stack.summary = message.text;
     else {
+      const text = message.subject?.startsWith("stack ") ? stack.shorten(message.text) : line;
       this.doing(urn, text);
-      if (!isDeployment(urn)) return;
-      this.deploying.add(urn);
-      this.screen.line(`  ${text}`);
+      this.screen.line(`  ${this.stacks.prefixOf(stack)}${text}`);
     }
   }
 
-  /** Such a message names a task before its colon, as in "building web: [2/5] COPY". */
-  private onProgress(urn: string, text: string): void {
-    const task = /^(building|sending) \S+(?=:)/.exec(text)?.[0];
-    if (task) this.doing(urn, text);
-    this.screen.once(`  ${task ?? text}`);
+  private onProgramMessage(urn: string, message: Message, isEphemeral = false): void {
+    const { subject = "", kind, text } = message;
+    const stack = this.stacks.of(urn);
+    const prefix = this.stacks.prefixOf(stack);
+
+    if (kind === "services")
+      for (const name of text.split(" ")) stack?.services.set(`${subject}_${name}`, name);
+    else if (kind === "url") stack?.urls.add(text);
+    else if (kind === "changes") this.screen.once(`${nameOf(urn)}: ${text}`);
+    else if (kind === "activity") {
+      const [activity = "", details] = text.split(": ");
+      if (details) this.doing(urn, text);
+      else this.running.delete(urn);
+      this.screen.once(`  ${prefix}${activity}`);
+    } else if (kind !== "plan")
+      this.screen.once(`${isEphemeral ? "  " : ""}${prefix}${formatMessage(message)}`);
   }
 
   private doing(urn: string, text: string): void {
     this.running.delete(urn);
-    this.running.set(urn, text);
+    this.running.set(urn, this.stacks.prefixOf(this.stacks.of(urn)) + text);
   }
 }

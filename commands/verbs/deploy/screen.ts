@@ -1,33 +1,54 @@
 /** Prints the lines of `deploy`, and says what it waits for when there are none. */
-import { print } from "../../common/print";
+import { adviseDeploy, wrap, wrapLine } from "./layout";
 
 const SILENCE_MS = 10_000;
 const CLEAR_LINE = "\r\u001b[K";
+const COLOURS: Readonly<Record<string, number>> = { "error:": 31, "warning:": 33 };
+
+/** Output that goes to a file or a pipe is not wrapped. */
+const width = (): number => (process.stdout.isTTY && process.stdout.columns) || Infinity;
+
+function coloured(text: string): string {
+  if (!process.stdout.isTTY || process.env.NO_COLOR || process.env.TERM === "dumb") return text;
+  return text.replace(/^\w+:/, label =>
+    COLOURS[label] ? `\u001b[${COLOURS[label]}m${label}\u001b[0m` : label,
+  );
+}
 
 export class Screen {
-  private readonly printed = new Set<string>();
+  private readonly seen = new Set<string>();
   private timer?: NodeJS.Timeout;
   private hasStatusLine = false;
+  private isEmpty = true;
 
-  public line(text: string): void {
+  /** Prints the text of another program as it is. */
+  public verbatim(text: string): void {
     this.clearStatus();
     process.stdout.write(`${text}\n`);
-    this.printed.add(text.trim());
+    this.isEmpty = false;
     this.timer?.refresh();
   }
 
-  /** An update repeats the messages of its preview. */
+  /** Prints changes or progress. */
+  public line(text: string): void {
+    for (const line of adviseDeploy(text).split("\n")) this.verbatim(wrapLine(line, width()));
+  }
+
+  /** An update repeats the lines of its preview. */
   public once(text: string): void {
-    if (!this.printed.has(text.trim())) this.line(text);
+    if (this.isNew(text.trim())) this.line(text);
   }
 
-  public hasShown(text: string): boolean {
-    return [...this.printed].some(line => line.endsWith(text));
+  /** Prints a message after an empty line. The message may contain commands and quote logs. */
+  public paragraph(text: string): void {
+    this.verbatim((this.isEmpty ? "" : "\n") + coloured(wrap(adviseDeploy(text), width())));
   }
 
-  public advice(text: string): void {
-    this.clearStatus();
-    print(`${text}\n`);
+  /** Returns true only for the first call with a key. */
+  public isNew(key: string): boolean {
+    const isNew = !this.seen.has(key);
+    this.seen.add(key);
+    return isNew;
   }
 
   public async whileWaiting<Result>(awaited: () => string, act: () => Promise<Result>): Promise<Result> {

@@ -6,6 +6,7 @@ import threading
 from contextlib import suppress
 from typing import NoReturn
 
+from deploy.messages import framed
 from deploy.model.request import Request
 from shared.progress import fail, say
 
@@ -43,7 +44,7 @@ class Console:
         """Prints a progress message. If `pulumi up` was interrupted, the message is dropped and the
         deployment continues."""
         with printing, suppress(BrokenPipeError):
-            say(self.who, self.mask(text))
+            say(self.who, framed(text, self.mask))
 
     def warn(self, text: str) -> None:
         """Prints a warning. components/swarm/commands/result.ts finds these lines, and shows them as Pulumi

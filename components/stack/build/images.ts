@@ -6,7 +6,7 @@ import * as pulumi from "@pulumi/pulumi";
 
 import { type Fault, raise } from "../../common/errors";
 import { CLUSTER_REPOSITORY, storeRepository } from "../../common/image-store";
-import { describesChanges, log } from "../../common/log";
+import { describesChanges, log, logActivity, logMessage } from "../../common/log";
 import { hasEngine, isUnitTest, stackChecks } from "../../common/run";
 import type { OwnCluster } from "../../ssh/access";
 import type { Compose } from "../compose/compose";
@@ -84,11 +84,10 @@ export async function provideImages(
     for (const warning of uncommittedFilesIn(service, build, hasher.contextOf(build).entries))
       void log.warn(warning, parent);
   if (pulumi.runtime.isDryRun()) {
-    for (const { service, image } of changed)
-      void log.info(
-        `services.${service}.build: will build ${image}, unless the ${usesStore ? "cluster" : "registry"} already has it`,
-        parent,
-      );
+    for (const { service, image } of changed) {
+      const text = `services.${service}.build: will build ${image}, unless the ${usesStore ? "cluster" : "registry"} already has it`;
+      logMessage(parent, { kind: "plan", text }, text);
+    }
     return { sources };
   }
   // Unlike a registry, the store can lose a deployed image: with its only droplet.
@@ -181,8 +180,7 @@ function runsOf(real: Compose, images: ReadonlyMap<string, string>, building: Bu
         .flatMap(secret => secret.split("\n"))
         .filter(secret => secret.length >= 4)
         .reduce((all, secret) => all.replaceAll(secret, HIDDEN), text);
-    const onProgress = (step: string) =>
-      void log.info(`building ${service}: ${step}`, parent, undefined, true);
+    const onProgress = (step: string) => logActivity(parent, `building ${service}`, step);
     if (!runs.has(image))
       runs.set(image, { service, image, build, pulls: redeploy !== "", hide, onProgress });
   }
@@ -192,7 +190,11 @@ function runsOf(real: Compose, images: ReadonlyMap<string, string>, building: Bu
 async function push(run: BuildRun, parent: pulumi.Resource): Promise<void> {
   if (await isPushed(run.image)) return;
   await runBuild(run, ["--push", `--tag=${run.image}`]);
-  void log.info(`services.${run.service}.build: built and pushed ${run.image}`, parent);
+  logMessage(
+    parent,
+    { kind: "activity", text: `built and pushed ${run.service}` },
+    `services.${run.service}.build: built and pushed ${run.image}`,
+  );
 }
 
 /** @throws UserError if Docker is stopped, unless a registry has all the images. */

@@ -5,7 +5,7 @@ import * as pulumi from "@pulumi/pulumi";
 
 import { ALLOW_ACCESS } from "../../common/advice";
 import { type Fault, reasonOf, UserError } from "../../common/errors";
-import { log } from "../../common/log";
+import { log, logActivity, logMessage } from "../../common/log";
 import { isUnitTest } from "../../common/run";
 import type { OwnCluster } from "../../ssh/access";
 import { type Login, NO_CONNECTION, RemoteError } from "../../ssh/remote-program";
@@ -93,16 +93,12 @@ export class Upload {
     const bytes = await store.send(run.image, await this.build(run), (done, total) => {
       if (Date.now() - shownAt < PROGRESS_MS) return;
       shownAt = Date.now();
-      void log.info(
-        `sending ${run.service}: ${megabytes(done)} of ${megabytes(total)}`,
-        this.parent,
-        undefined,
-        true,
-      );
+      logActivity(this.parent, `sending ${run.service}`, `${megabytes(done)} of ${megabytes(total)}`);
     });
-    void log.info(
-      `services.${run.service}.build: built ${run.image}, and sent ${megabytes(bytes)}`,
+    logMessage(
       this.parent,
+      { kind: "activity", text: `built ${run.service}, and sent ${megabytes(bytes)}` },
+      `services.${run.service}.build: built ${run.image}, and sent ${megabytes(bytes)}`,
     );
   }
 }

@@ -2,7 +2,7 @@
 import * as pulumi from "@pulumi/pulumi";
 
 import { printable } from "../../common/advice";
-import { describesChanges, log } from "../../common/log";
+import { describesChanges, log, logMessage } from "../../common/log";
 import { describeHold, holds } from "../../common/rollback";
 import { known } from "../../common/run";
 import type { Snapshot } from "../../last-state/stacks";
@@ -53,7 +53,8 @@ export async function previewRelease(
   else {
     const changes = new Changes(baseline, after, new VariableSources(sources));
     const lines = changes.lines.length > 0 ? changes.lines : ["changes no service's settings"];
-    say([headingOf(baseline.touched.length > 0, rollback), ...lines].join("\n  "));
+    const text = [headingOf(baseline.touched.length > 0, rollback), ...lines].join("\n  ");
+    logMessage(parent, { kind: "changes", text }, text);
     changes.warnings(settingPrefix).forEach(warn);
     if (shown) changedPasswords(shown, baseline.before, after).forEach(warn);
   }

@@ -6,6 +6,7 @@ import * as pulumi from "@pulumi/pulumi";
 
 import { UserError } from "../../common/errors";
 import { log } from "../../common/log";
+import { formatMessage, messagesIn } from "../../common/messages";
 import { ifCreated } from "../../common/skipped";
 
 /**
@@ -70,8 +71,12 @@ export function relayWarnings(command: remote.Command, last: Promise<readonly st
   const stderrOutput: pulumi.Output<string | undefined> = command.stderr;
   pulumi.all([stderrOutput, command.triggers]).apply(async ([stderr = "", triggers]) => {
     if (isDeepStrictEqual(await last, triggers)) return;
-    for (const [, text = ""] of stderr.matchAll(/^[^:\n]+: ((?:plan|note): .+)$/gm))
-      void log.info(text, command);
-    for (const [, text = ""] of stderr.matchAll(/^[^:\n]+: warning: (.+)$/gm)) void log.warn(text, command);
+
+    const messages = messagesIn(stderr);
+    for (const { kind, text } of messages)
+      if (kind === "plan" || kind === "note") void log.info(formatMessage({ kind, text }), command);
+
+    const warnings = messages.filter(({ kind }) => kind === "warning").map(({ text }) => text);
+    for (const text of new Set(warnings)) void log.warn(text, command);
   });
 }

@@ -53,7 +53,7 @@ async function release(shop: Shop): Promise<void> {
   const version = await shop.editSource("good");
 
   const screen = await shop.reader.paste("digitalocean-swarm deploy");
-  assert.match(screen, /web[^]*yes\/no[^]*is live[^]*https:\/\/shop\.example\.org/);
+  assert.match(screen, /web[^]*yes\/no[^]*Release \d+ is live:\s+https:\/\/shop\.example\.org/);
   assert.equal((await shop.page()).version, version);
   assert.deepEqual(await shop.tasks("shop_db"), before);
 }

@@ -10,6 +10,7 @@ import { PASSPHRASE, type Reader } from "../reader";
 import type { Scenario } from "../scenario";
 import { type Answers, CTRL_C } from "../terminal";
 import type { World } from "../world";
+import { showScreens } from "./deploy-screens";
 
 const COLUMNS = 80;
 const DECLINE: Answers = [[/\(yes\/no\) /, "no"]];
@@ -19,7 +20,7 @@ export const DEPLOY: Scenario = {
   run: world =>
     withFirstExample(world, { deploy: reader => firstDeployment(world, reader) }, example =>
       world.selection.runSteps(
-        { release, warnings, failures, statuses, interruption, replacement },
+        { release, warnings, failures, statuses, interruption, replacement, screens },
         async step => {
           await example.reader.save("../compose.yaml", example.compose);
           await step(example);
@@ -65,7 +66,7 @@ async function firstDeployment(world: World, reader: Reader): Promise<void> {
   assert.doesNotMatch(await reader.run("pulumi stack export"), /droplet:Droplet/);
 
   const screen = await deploy({ world, reader }, "succeeds");
-  assert.match(screen, /creates Droplet[^]*yes\/no[^]*serves https:\/\/shop.example.org/);
+  assert.match(screen, /creates Droplet[^]*yes\/no[^]*Release 1 is live: https:\/\/shop.example.org/);
   // The lab's domain has no registrar.
   assert.doesNotMatch(screen, /warning: (?!ingress: example.org has no name servers)/);
 }
@@ -88,7 +89,7 @@ async function warnings(example: Example): Promise<void> {
   const screen = await deploy(example, "fails", "", DECLINE);
   assert.match(
     screen,
-    /warning: shop: POSTGRES_PASSWORD changes[^]*warning: .*web interrupts[^]*yes\/no[^]*Nothing was changed/,
+    /warning: POSTGRES_PASSWORD changes[^]*warning: .*web interrupts[^]*yes\/no[^]*Nothing was changed/,
   );
 }
 
@@ -104,7 +105,7 @@ async function failures(example: Example): Promise<void> {
     "../compose.yaml",
     compose.replace("8000, interval: 5s, start_period: 1m", "8001, interval: 1s"),
   );
-  assert.match(await deploy(example, "fails", "--yes"), /rolls back[^]*error: [^]*health check[^]*8001/);
+  assert.match(await deploy(example, "fails", "--yes"), /rolls back[^]*error: [^]*health\s+check[^]*8001/);
 }
 
 async function statuses({ reader, swarm }: Example): Promise<void> {
@@ -128,10 +129,14 @@ async function statuses({ reader, swarm }: Example): Promise<void> {
 
 async function interruption(example: Example): Promise<void> {
   await example.reader.save("../interrupted", String(Date.now()));
-  const screen = await deploy(example, "fails", "--yes", [[/deploys shop_web/, CTRL_C]]);
+  const screen = await deploy(example, "fails", "--yes", [[/deploys web/, CTRL_C]]);
   assert.match(screen, /The deployment continues on the manager/);
   await deploy(example, "succeeds", "--yes");
   assert.match(await pageOf(example.site), /interrupted/);
+}
+
+function screens(example: Example): Promise<void> {
+  return showScreens(example, outcome => deploy(example, outcome, "--yes"));
 }
 
 async function replacement(example: Example): Promise<void> {

@@ -125,7 +125,9 @@ async function wrongRoles(reader: Reader, world: World): Promise<void> {
     await reader.configure({ "workers.worker.labels.step": command });
     const screen = stripVTControlCharacters(await reader.paste(command));
     // In a terminal, Pulumi erases the lines that come before its diagnostics.
-    const end = screen.split("Diagnostics:").at(-1) ?? "";
+    const lastPart = screen.split("Diagnostics:").at(-1) ?? "";
+    // `deploy` wraps its warnings.
+    const end = lastPart.replaceAll(/\r*\n {2}(?=\S)/g, " ");
     assert.equal(end.match(/warning: .*manager-2 is a worker in the swarm, but a manager/g)?.length, 1);
     assert.equal(end.match(/warning: .*worker-0\S* is a manager in the swarm, but a worker/g)?.length, 1);
   }

@@ -123,7 +123,7 @@ class Recorder:
 
         self.write(record)
         if self.live is not before:
-            self.console.say(f"release {summary.number} of {self.request.name} is live")
+            self.console.say(f"result: release {summary.number} is live")
         if before and before.hold.versions:
             number = before.summary.original
             self.console.say(

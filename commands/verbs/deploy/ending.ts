@@ -1,0 +1,78 @@
+/** Collects and prints the last lines of a run: notes, warnings, errors, and the result of each stack. */
+import type { Message } from "../../../components/common/messages";
+import type { Screen } from "./screen";
+import type { Stacks } from "./stacks";
+import { isProgram, nameOf } from "./urns";
+
+/** Copies of a message can differ in their line breaks, and in the `--stack` of their commands. */
+const comparable = (text: string): string =>
+  text
+    .replaceAll(/ --stack ('[^']+'|[^\s`']+)/g, "")
+    .replaceAll(/\s+/g, " ")
+    .trim();
+
+export class Ending {
+  private entries: { readonly urn: string; readonly message: Message }[] = [];
+
+  public constructor(
+    private readonly screen: Screen,
+    private readonly stacks: Stacks,
+  ) {}
+
+  public get hasError(): boolean {
+    return this.entries.some(({ message }) => message.kind === "error");
+  }
+
+  public add(urn: string, message: Message): void {
+    // For `pulumi up`, the program repeats a script's messages without their subject.
+    const isRepeated =
+      message.subject === undefined &&
+      this.entries.some(
+        entry => entry.urn === urn && comparable(entry.message.text) === comparable(message.text),
+      );
+    if (!isRepeated) this.entries.push({ urn, message });
+  }
+
+  public removeErrorsOf(urn: string): void {
+    this.entries = this.entries.filter(entry => entry.urn !== urn || entry.message.kind !== "error");
+  }
+
+  public printMessages(kind: Message["kind"]): void {
+    for (const { urn, message } of this.entries) if (message.kind === kind) this.printMessage(urn, message);
+  }
+
+  /** Prints a message, unless this run or its preview has already printed that message. */
+  public printMessage(urn: string, { subject, kind, text }: Message): void {
+    const stack = this.stacks.of(urn);
+    const name = stack?.name ?? subject ?? (isProgram(urn) ? "" : nameOf(urn));
+    if (!this.screen.isNew(`${kind}: ${name}: ${comparable(text)}`)) return;
+
+    const prefix = stack ? this.stacks.prefixOf(stack) : name && `${name}: `;
+    this.screen.paragraph(`${kind}: ${prefix}${stack?.shorten(text) ?? text}`);
+  }
+
+  public printSuccess(seconds: number): void {
+    const results = this.results();
+    this.screen.paragraph(
+      results.length === 1
+        ? `${results.join("")} (${seconds} s)`
+        : [...results, `Done in ${seconds} s.`].join("\n"),
+    );
+  }
+
+  /** With one stack, the error's action is the last line. With several stacks, their results follow the errors. */
+  public printFailure(): void {
+    const [first, second] = this.stacks.applications;
+    if (!second && (first?.state === "deployed" || first?.state === "started"))
+      this.screen.paragraph(first.result());
+
+    this.printMessages("error");
+    if (second) this.screen.paragraph(this.results().join("\n"));
+  }
+
+  private results(): string[] {
+    return [...this.stacks.applications]
+      .map(stack => this.stacks.prefixOf(stack) + stack.shorten(stack.result()))
+      .sort();
+  }
+}

@@ -1,0 +1,75 @@
+/**
+ * The format in which scripts and the program report to `deploy`. The CLI loads this file too, so it imports no library.
+ * scripts/deploy/messages.py writes the same format.
+ *
+ * A message begins with the line `SUBJECT: KIND: TEXT`. Progress has no kind. The program leaves out the subject if the
+ * message's resource is the subject. Further lines of a message are indented, except those of an error, which ends a script.
+ */
+
+/** `deploy` sets this variable, so that the program's messages have a kind. */
+export const MESSAGES_VARIABLE = "DIGITALOCEAN_SWARM_MESSAGES";
+
+export const SCRIPT_KINDS = ["plan", "note", "warning", "error", "result"] as const;
+const PROGRAM_KINDS = [
+  // What a release changes.
+  "changes",
+  // Work on this machine. Details may follow a colon, as in "building web: [2/5] COPY".
+  "activity",
+  // A URL that has responded.
+  "url",
+  // The names of services in the compose file, separated by spaces. The subject is the stack's name in the swarm.
+  "services",
+] as const;
+
+export type Kind = "progress" | (typeof SCRIPT_KINDS)[number] | (typeof PROGRAM_KINDS)[number];
+
+export interface Message {
+  /** For example `stack shop` or `manager-0`. */
+  readonly subject?: string;
+  readonly kind: Kind;
+  text: string;
+}
+
+const WITH_KIND = new RegExp(
+  `^(?:([^:\\s][^:\\n]*): )?(${[...SCRIPT_KINDS, ...PROGRAM_KINDS].join("|")}): (.*)`,
+  "s",
+);
+const PROGRESS = /^(?:([^:\s][^:\n]*): )?(.*)/s;
+
+export function formatMessage({ subject, kind, text }: Message): string {
+  return `${subject ? `${subject}: ` : ""}${kind === "progress" ? "" : `${kind}: `}${text}`;
+}
+
+export function parseMessage(formatted: string): Message {
+  const [, subject, kind, text = ""] = WITH_KIND.exec(formatted) ?? [];
+  if (kind) return { subject, kind: kind as Kind, text };
+
+  const [, source, progress = ""] = PROGRESS.exec(formatted) ?? [];
+  return { subject: source, kind: "progress", text: progress };
+}
+
+/** Adds a line of a script's stderr to that script's messages. Returns the new message, if the line begins one. */
+export function addLine(messages: Message[], line: string): Message | undefined {
+  const last = messages.at(-1);
+  const message = parseMessage(line);
+  const isInError =
+    last?.kind === "error" &&
+    last.subject !== undefined &&
+    (message.kind === "progress" || message.subject !== last.subject);
+
+  if (last && (isInError || /^\s/.test(line))) {
+    last.text += `\n${line}`;
+    return undefined;
+  }
+  if (!line.trim()) return undefined;
+
+  messages.push(message);
+  return message;
+}
+
+/** Returns the messages in a script's stderr. Lines without a subject come from other programs, and are left out. */
+export function messagesIn(stderr: string): Message[] {
+  const messages: Message[] = [];
+  for (const line of stderr.trimEnd().split(/\r?\n/)) addLine(messages, line);
+  return messages.filter(({ subject }) => subject !== undefined);
+}
