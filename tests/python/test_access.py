@@ -19,7 +19,11 @@ from files import access, layers
     ],
 )
 def test_a_volume_that_shares_the_files_of_another_image_need_not_be_writable(
-    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, image_files: list[str], proxy_volume: str, is_reported: bool
+    tmp_path: Path,
+    monkeypatch: pytest.MonkeyPatch,
+    image_files: list[str],
+    proxy_volume: str,
+    is_reported: bool,
 ) -> None:
     (tmp_path / "shared").mkdir(mode=0o755)
     for file in image_files:
