@@ -4,6 +4,7 @@ import { EXIT_PROBLEM, report } from "../../common/print";
 import { CommandFailed } from "../../common/process";
 import { confirm } from "../../common/prompt";
 import { askedForPassphrase, type Source } from "../../pulumi/cli";
+import { adviceForLogin } from "../../pulumi/login";
 import { runEngine } from "./engine";
 import { Narrator } from "./narrator";
 import { Screen } from "./screen";
@@ -25,7 +26,9 @@ export async function main(source: Source, { yes }: { readonly yes?: boolean }):
       () => runEngine([...args, ...stack], env, narrator),
     );
     if (status !== 0 && !narrator.hasBegun && (await askedForPassphrase(errors))) return run(args, env);
-    narrator.finish(status, errors);
+
+    const login = narrator.hasBegun ? undefined : adviceForLogin(errors);
+    narrator.finish(status, login ? `error: ${login}` : errors);
     return status;
   };
 
