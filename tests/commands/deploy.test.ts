@@ -1,12 +1,13 @@
 import type { EngineEvent } from "@pulumi/pulumi/automation";
 
+import { announceStack } from "../../commands/common/print";
 import { Narrator } from "../../commands/verbs/deploy/narrator";
 import { Screen } from "../../commands/verbs/deploy/screen";
 
 const BUCKET = "aws:s3/bucket:Bucket";
 const STACK = "digitalocean-swarm:index:SwarmStack";
 const SCRIPT = "digitalocean-swarm:index:SwarmStack$command:remote:Command";
-const urnOf = (type: string, name = "mine") => `urn:pulumi:dev::shop::${type}::${name}`;
+const urnOf = (type: string, name = "mine") => `urn:pulumi:prod::shop::${type}::${name}`;
 const step = (op: string, type: string, name?: string) => ({
   resourcePreEvent: {
     metadata: { op, type, urn: urnOf(type, name), old: { custom: true, inputs: { key: "secret" } } },
@@ -15,6 +16,9 @@ const step = (op: string, type: string, name?: string) => ({
 const diagnostic = (severity: string, message: string, urn?: string) => ({
   diagnosticEvent: { severity, message, urn },
 });
+
+// This repository has several Pulumi stacks, so advice names the stack.
+beforeAll(() => announceStack("prod"));
 
 let printed = "";
 beforeEach(() => {
@@ -126,7 +130,7 @@ test.each([
 These resources are in an unknown state because the Pulumi CLI was interrupted`;
 
   expect(narrate(diagnostic("warning", warning))).toBe(
-    `warning: an interrupted update has left pending operations. ${advice} run:\n    pulumi refresh --clear-pending-creates\n`,
+    `warning: an interrupted update has left pending operations. ${advice} run:\n    pulumi refresh --stack prod --clear-pending-creates\n`,
   );
 });
 

@@ -225,21 +225,20 @@ export class Narrator implements Listener {
 
   private onScriptError(urn: string, error: Message): void {
     this.ending.add(urn, error);
-
-    const stack = this.stacks.of(urn);
-    if (!stack) return;
-    stack.state = "failed";
-    stack.summary = error.text.split("\n")[0]?.replace(/:$/, ".");
+    this.stacks.of(urn)?.fail(error.text);
   }
 
   private onScriptLine(urn: string, line: string): void {
     const messages = this.messages.get(urn) ?? [];
     this.messages.set(urn, messages);
     const message = addLine(messages, line);
+    const stack = this.stacks.of(urn);
+    const continuesProgress = !message && messages.at(-1)?.kind === "progress";
+    if (continuesProgress && isDeployment(urn))
+      this.screen.verbatim(`  ${this.stacks.prefixOf(stack)}${line}`);
     // The progress says the same as the plan, when it happens.
     if (!message || message.kind === "plan") return;
 
-    const stack = this.stacks.of(urn);
     if (message.kind === "error" && message.subject) this.onScriptError(urn, message);
     else if (message.kind === "note" || message.kind === "warning") this.ending.add(urn, message);
     else if (!stack || !isDeployment(urn)) this.doing(urn, line);

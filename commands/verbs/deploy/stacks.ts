@@ -18,7 +18,7 @@ const STORED_IMAGE = /(?<=^\(?)127\.0\.0\.1:\d+\/([\w./-]+:\w+)(@sha256:\w+)?/;
 
 export class Stack {
   public state: keyof typeof RESULTS = "waiting";
-  /** The manager's result, or the first line of the manager's error. */
+  /** The manager's result, or the beginning of the manager's error. */
   public summary?: string;
   public readonly urls = new Set<string>();
   /** The name of each service in the compose file, by its name in the swarm. */
@@ -31,6 +31,13 @@ export class Stack {
     return mapWords(text, word =>
       word.replace(SERVICE_NAME, name => this.services.get(name) ?? name).replace(STORED_IMAGE, "$1"),
     );
+  }
+
+  /** An error begins with its result. A sentence on the second line says what became of the stack. */
+  public fail(error: string): void {
+    const [first = "", second = ""] = error.split("\n");
+    this.state = "failed";
+    this.summary = first.replace(/:$/, ".") + (/^[A-Z].*\.$/.test(second) ? ` ${second}` : "");
   }
 
   public result(): string {
