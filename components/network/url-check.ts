@@ -240,7 +240,17 @@ function responseProblems(route: Route, { response, page }: Visit<HttpResult>): 
       `responds with ${statusCode}, because ${service} does not reach its backend`,
       "`digitalocean-swarm logs` with the backend's name may show why",
     );
+  if (isProxyError(page) && !allows5xx) {
+    const todo =
+      "The response looks like an error of the proxy itself: `digitalocean-swarm logs traefik` may show why";
+    return [{ kind: "status", what: `${url} ${page.symptom}`, todo }];
+  }
   return statusProblems(route, page, url.replace("https://", ""));
+}
+
+/** Traefik's own 500 has only the status text. Frameworks send the same text, but with a content type. */
+function isProxyError({ status, headers }: Page): boolean {
+  return status === 500 && headers["content-length"] === "21" && !headers.server && !headers["content-type"];
 }
 
 /** @param name - What stands for the URL in the labels that allow a status. */

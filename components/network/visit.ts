@@ -1,5 +1,5 @@
 /** Defines a working URL for `status`, as scripts/checks/visit.py does for releases and alerts. tests/url-cases.json has the cases of both. */
-import type { ClientRequest, IncomingMessage, OutgoingHttpHeaders } from "node:http";
+import type { ClientRequest, IncomingHttpHeaders, IncomingMessage, OutgoingHttpHeaders } from "node:http";
 
 const REDIRECTS = [301, 302, 303, 307, 308];
 const MOST_REDIRECTS = 20;
@@ -19,6 +19,7 @@ type Send<Result> = (path: string, headers: OutgoingHttpHeaders) => Promise<Resu
 /** Where a visit ends. */
 export interface Page {
   readonly status: number;
+  readonly headers: IncomingHttpHeaders;
   readonly isLoop: boolean;
   /** The rest of a sentence that begins with the URL. */
   readonly symptom: string;
@@ -70,14 +71,14 @@ async function visit<Result extends Exchange>(start: URL, send: Send<Result>): P
   for (let redirects = 0; ; redirects++) {
     const { statusCode: status = 0, headers } = response;
     if (redirects === MOST_REDIRECTS)
-      return { ...first, page: { status, isLoop: true, symptom: "redirects in a loop" } };
+      return { ...first, page: { status, headers, isLoop: true, symptom: "redirects in a loop" } };
 
     const target = REDIRECTS.includes(status) && headers.location && onSameHost(url, headers.location);
     if (!target) {
       // The query may have a token.
       const way =
         redirects > 0 ? `redirects to ${url.pathname.replace(/;.*/, "").slice(0, 100)}, which ` : "";
-      return { ...first, page: { status, isLoop: false, symptom: `${way}responds with ${status}` } };
+      return { ...first, page: { status, headers, isLoop: false, symptom: `${way}responds with ${status}` } };
     }
 
     for (const cookie of headers["set-cookie"] ?? []) {

@@ -17,6 +17,7 @@ from model.traefik import CHECK_HEADER, ID_HEADER, UNAVAILABLE_ID, Route
 from shared.service_labels import INGRESS_LABEL
 
 AT_A_TIME = 8
+PROXY_ERROR = "The response looks like an error of the proxy itself"
 
 
 class Problem(Enum):
@@ -35,6 +36,14 @@ def is_from_proxy(response: Response) -> bool:
     length = {502: "11", 504: "15"}.get(response.status)
     is_bare = "Server" not in headers and headers.get("Content-Length", length) == length
     return bool(length and is_bare) or response.body.startswith(b"no available")
+
+
+def is_proxy_error(response: Response) -> bool:
+    """Returns whether a response has the form of Traefik's own 500, as for a service whose certificate it
+    cannot verify. Frameworks send the same text, but with a content type."""
+    headers = response.headers
+    is_bare = "Server" not in headers and "Content-Type" not in headers
+    return response.status == 500 and is_bare and headers.get("Content-Length") == "21"
 
 
 @dataclass(frozen=True)

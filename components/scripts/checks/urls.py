@@ -7,7 +7,7 @@ from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass, field
 from typing import Optional
 
-from checks.proxy import Problem, Proxy, addresses_of, unverified_tls
+from checks.proxy import PROXY_ERROR, Problem, Proxy, addresses_of, is_proxy_error, unverified_tls
 from checks.violation import Rule, Violation, logs_or_restart
 from checks.visit import MORE_SAMPLES, REQUEST_SECONDS, SAMPLES, SHORT_SECONDS, Visitor, samples
 from client.parse import parse_time
@@ -147,6 +147,9 @@ def route_failure(proxy: Proxy, route: Route, had_page: bool) -> Optional[Violat
         return failure(url, f"{what}, because {service} does not reach its backend", "BACKEND")
     if problem:
         return failure(url, f"{what}, and does not reach {service}", service)
+    if is_proxy_error(page.last) and not route.allows_5xx:
+        todo = f"{PROXY_ERROR}: `digitalocean-swarm logs {proxy.spec.name}` may show why"
+        return Violation(Rule.URL, url, f"{url} {page.symptom}", todo)
     return failure(url, page.symptom, service) if page.fails(route.allows_5xx, had_page) else None
 
 

@@ -90,9 +90,8 @@ class Task:
 
     @property
     def is_unhealthy(self) -> bool:
-        """Whether the task was stopped by its health check, or has not passed the check yet."""
-        is_waiting = self.state is State.STARTING and self.has_container and not self.template.readiness_ports
-        return "unhealthy container" in self.error or is_waiting
+        """Whether the task was stopped by its health check."""
+        return "unhealthy container" in self.error
 
     @property
     def is_wanted(self) -> bool:

@@ -7,6 +7,7 @@ from functools import partial
 
 from client.update import restore_service, update_service
 from deploy.apply.client import StackClient
+from deploy.apply.evidence import lines_of
 from deploy.apply.failures import FailureDetector
 from deploy.apply.monitor import Monitor
 from deploy.apply.report import explain
@@ -68,7 +69,7 @@ def update(
     detector = FailureDetector(monitor, patience)
     while not (poll() and monitor.health(name).is_final):
         if failures := detector.check_and_resume(client.console.say, [name]):
-            return explain(client.console, monitor, failures, seconds)
+            return lines_of(client.console, explain(client.console, monitor, failures, seconds))
     return []
 
 

@@ -1,31 +1,29 @@
 """Formats the outcome of a deployment as messages and outputs."""
 
-import re
 import time
 from collections.abc import Collection, Iterator, Mapping, Sequence
-from itertools import groupby
+from dataclasses import replace
 from typing import Optional
 
 from checks.tasks import IF_ON_PURPOSE
 from client.containers import Ending
-from client.logs import task_log, without_frames
+from client.excerpt import VARIABLE_PART
+from client.logs import task_log
+from deploy.apply.evidence import FEWEST_LOG_ROWS, Finding, TaskLog, masked_lines, quoted
 from deploy.apply.failures import MOST_EXITS, Failure, Reason
 from deploy.apply.monitor import Monitor
 from deploy.apply.ports import describe, how_to_bind
 from deploy.apply.slow_stops import KILLED
 from deploy.console import Console
-from deploy.inspect.health import health_check_of, is_rejected_for_its_image, pull_error
+from deploy.inspect.health import HealthCheck, health_check_of, is_rejected_for_its_image, pull_error
 from deploy.plan.pre_start import has_run_other_steps
 from images import PREFIX
 from model.health import STEADY_SECONDS
 from model.service import Lifecycle, Service, State, Task, UpdateState
+from model.spec import ServiceSpec
 from model.traefik import Route, urls_of
 from shared.service_labels import LISTENS_LABEL, PRE_START_LABEL
 
-LOG_LINES, LONGEST_LINE = 10, 500
-QUOTE = "  | "
-# How many lines of an error stay on the screen above the outputs and the summary that Pulumi prints.
-VISIBLE_LINES = 8
 # After this long in one state, the progress says what a task waits for.
 SLOW_SECONDS = 10
 INITIALIZING = "it is still running its init scripts"
@@ -44,76 +42,113 @@ REASONS = {
 # Explanations for the task states in which the swarm reports no error.
 STATES = {
     State.PREPARING: "a node is still pulling its image",
-    State.STARTING: "its health check has not succeeded yet",
+    State.STARTING: "its container is still starting",
     State.RUNNING: "it has not run for long enough",
     State.COMPLETE: "its command exits with status 0; if it is a one-off, give it `restart: on-failure`",
 }
+NOT_HEALTHY = "its health check has not succeeded yet"
 NOT_READY = "it does not respond on the port of its `x-ports` yet"
-MORE_MEMORY = "Raise its memory limit, or use a larger droplet"
+MORE_MEMORY = "Raise its memory limit, or use a larger droplet."
 SERVER_EXITS = "it is a server, and its command exits with status 0"
 
 
-def explain(console: Console, monitor: Monitor, failures: Sequence[Failure], seconds: int) -> list[str]:
-    """Describes each failure, with the swarm's reason and the log of the most relevant task."""
-    lines, limit = [], console.setting("timeoutSeconds")
-    for failure in failures:
-        name = failure.service
-        line = f"{name} {REASONS[failure.reason].format(seconds=seconds, limit=limit)}"
-        if failure.reason in (Reason.STILL_RUNNING, Reason.REMOVED):
-            lines.append(line)
-            continue
-        task = most_relevant_task(monitor, failure)
-        lines.append(
-            f"{line}: {reason_of_task(monitor, name, task) if task else reason_of_service(monitor, name)}"
+def explain(console: Console, monitor: Monitor, failures: Sequence[Failure], seconds: int) -> list[Finding]:
+    return [finding_of(console, monitor, failure, seconds) for failure in failures]
+
+
+def finding_of(console: Console, monitor: Monitor, failure: Failure, seconds: int) -> Finding:
+    """Describes a failure, with the swarm's reason and the log of the most relevant task."""
+    name = failure.service
+    limit = console.setting("timeoutSeconds")
+    text = f"{name} {REASONS[failure.reason].format(seconds=seconds, limit=limit)}"
+    if failure.reason in (Reason.STILL_RUNNING, Reason.REMOVED):
+        return Finding(text)
+
+    task = most_relevant_task(monitor, failure)
+    if task is None:
+        return Finding(f"{text}: {reason_of_service(monitor, name)}")
+
+    check = None if failure.reason is Reason.WRONG_ADDRESS else unmet_health_check(monitor, name, task)
+    details = describe_health_check(console, monitor, task, check) if check else []
+    logs = logs_of_failure(console, monitor, name, task) if task.has_container else []
+    if len(logs) == 1 and (details or not logs[0].lines):
+        logs = [replace(logs[0], heading="  Its log:" if logs[0].lines else "  Its log is empty.")]
+
+    output = [task.error, *(line.text for log in logs for line in log.lines)]
+    advice = explain_exec_format(output) or advice_for(console, monitor, name, task, bool(check))
+    return Finding(f"{text}: {reason_of_task(monitor, name, task, bool(check))}", details, logs, advice)
+
+
+def unmet_health_check(monitor: Monitor, name: str, task: Task) -> Optional[HealthCheck]:
+    """Returns the health check that a task has failed, or has not passed yet."""
+    if monitor.is_unhealthy(task):
+        return health_check_of(task)
+    if task.state is not State.STARTING or not task.has_container or task.template.readiness_ports:
+        return None
+
+    # On a slow node, a task without a health check stays in this state too.
+    check = health_check_of(task)
+    return check if check.command or monitor.watched[name].spec.has_health_check else None
+
+
+def advice_for(console: Console, monitor: Monitor, name: str, task: Task, has_health_check: bool) -> str:
+    if is_rejected_for_its_image(task):
+        return explain_pull(console, monitor, task)
+    if task.has_no_node and "insufficient resources" in task.error:
+        return (
+            "Lower `deploy.resources.reservations`, or add a node. If other services of the stack have"
+            " taken its room, let them depend on it."
         )
-        if task and monitor.is_unhealthy(task) and failure.reason is not Reason.WRONG_ADDRESS:
-            lines += describe_health_check(console, monitor, task)
-        if task and is_rejected_for_its_image(task):
-            lines.append(f"  {explain_pull(console, monitor, task)}")
-        if task and task.has_no_node and "insufficient resources" in task.error:
-            lines.append(
-                "  Lower `deploy.resources.reservations`, or add a node. If other services of the stack have"
-                " taken its room, let them depend on it."
-            )
-        log = logs_of_failure(console, monitor, name, task) if task else []
-        lines += ["  Its log:", *log] if log and task and monitor.is_unhealthy(task) else log
-        lines += explain_exec_format([task.error, *log]) if task else []
-        if task and monitor.is_unhealthy(task) and task.has_exited:
-            lines.append(
-                "  If it only needs longer to start, raise the health check's `start_period`, or run its"
-                " migration in `pre_start`."
-            )
-        if (problem := monitor.port_problem(name)) and problem.task == task:
-            if_slow = f"If it needs longer to start, raise `{limit}`."
-            if_slow += "" if urls_of(monitor.watched[name].spec) else f" {IF_ON_PURPOSE}."
-            lines.append(f"  {how_to_bind(problem.socket) if problem.socket else if_slow}")
-    return lines
+    if monitor.endings.get(task.id, Ending()).ran_out_of_memory:
+        return MORE_MEMORY
+    if monitor.is_unhealthy(task) and task.has_exited:
+        return (
+            "Fix what the health check reports. If the service only needs longer to start, raise the"
+            " check's `start_period`."
+        )
+    if task.has_failed and task.exit_code == KILLED:
+        return f"The task was killed, which usually means a lack of memory. {MORE_MEMORY}"
+
+    if_slow = f"If it needs longer to start, raise `{console.setting('timeoutSeconds')}`."
+    if (problem := monitor.port_problem(name)) and problem.task == task:
+        if problem.socket:
+            return how_to_bind(problem.socket)
+        return if_slow if urls_of(monitor.watched[name].spec) else f"{if_slow} {IF_ON_PURPOSE}."
+    return if_slow if task.state in (State.PREPARING, State.STARTING) and not has_health_check else ""
 
 
-def explain_exec_format(output: Sequence[str]) -> list[str]:
+def explain_exec_format(output: Sequence[str]) -> str:
     if not any("exec format error" in line.lower() for line in output):
-        return []
-    return [
-        '  "exec format error" means that a program is built for another architecture than the node\'s, or'
+        return ""
+    return (
+        '"exec format error" means that a program is built for another architecture than the node\'s, or'
         " that a script lacks its `#!` line. Droplets are linux/amd64: remove `--platform` from the `FROM` of"
         " the Dockerfile's final stage, and compile for `$TARGETARCH`."
-    ]
+    )
 
 
-def log_of(console: Console, monitor: Monitor, task: Task) -> list[str]:
-    return quoted(console, monitor.first_logs.get(task.id) or task_log(task))
+def log_of(console: Console, monitor: Monitor, name: str, task: Task) -> TaskLog:
+    lines = masked_lines(console, monitor.first_logs.get(task.id) or task_log(task))
+    return TaskLog(monitor.watched[name].spec, task, lines)
 
 
-def logs_of_failure(console: Console, monitor: Monitor, name: str, task: Task) -> list[str]:
-    """Begins with the first task that failed, because a later one may fail only on what that one has left."""
-    first = next(iter(monitor.unexpected_exits(name)), task)
-    log = log_of(console, monitor, task)
-    first_log = log if first.id == task.id else log_of(console, monitor, first)
-    # Times and IDs differ in each run.
-    texts = {re.sub(r"\w*\d\w*", "", "".join(lines)) for lines in (first_log, log) if lines}
+def logs_of_failure(console: Console, monitor: Monitor, name: str, task: Task) -> list[TaskLog]:
+    """Begins with the first task that failed, because a later task may fail only on what the first left."""
+    first_task = next(iter(monitor.unexpected_exits(name)), task)
+    last = log_of(console, monitor, name, task)
+    first = last if first_task.id == task.id else log_of(console, monitor, name, first_task)
+
+    texts = {
+        frozenset(VARIABLE_PART.sub("", line.text) for line in log.lines)
+        for log in (first, last)
+        if log.lines
+    }
     if len(texts) < 2:
-        return first_log or log
-    return ["  The first task that failed:", *first_log, "  The last one:", *log]
+        return [first if first.lines else last]
+    return [
+        replace(first, heading="  The first task that failed:"),
+        replace(last, heading="  The last task:"),
+    ]
 
 
 def remark_if_slow(monitor: Monitor, name: str) -> str:
@@ -134,13 +169,15 @@ def remark_if_slow(monitor: Monitor, name: str) -> str:
         return f" (a task has exited, so its replacement must run for {seconds:.0f} s)"
     for task in monitor.services[name].waiting_tasks if name in monitor.services else []:
         if task.state in STATES and monitor.swarm.now - task.state_since > SLOW_SECONDS:
-            return f" ({state_of(task)})"
+            return f" ({state_of(task, monitor.services[name].spec.has_health_check)})"
     return ""
 
 
-def state_of(task: Task) -> str:
+def state_of(task: Task, has_health_check: bool) -> str:
     if task.state is State.STARTING and task.template.readiness_ports:
         return NOT_READY
+    if task.state is State.STARTING and has_health_check:
+        return NOT_HEALTHY
     return STATES.get(task.state, f"a task is {task.state.value}")
 
 
@@ -164,32 +201,24 @@ def explain_pull(console: Console, monitor: Monitor, task: Task) -> str:
     name = node.name or node.hostname
     return (
         f"{name} could not pull the image, for example because its disk is full or the login in `{logins}`"
-        f" has expired. This shows the cause: digitalocean-swarm ssh {name} journalctl -u docker -g pulling"
+        f" has expired. This shows the cause:\n"
+        f"    digitalocean-swarm ssh {name} journalctl -u docker -g pulling"
     )
 
 
-def quoted(console: Console, lines: Sequence[str]) -> list[str]:
-    """Formats log lines for an error. Secrets are masked before a line is truncated, so that no partial
-    secret remains."""
-    if lines and not console.knows_secrets:
-        return [f"  (not shown, as it may contain secrets: see `digitalocean-swarm logs {console.stack}`)"]
-    return [QUOTE + console.mask(line)[:LONGEST_LINE] for line in lines]
-
-
-def describe_health_check(console: Console, monitor: Monitor, task: Task) -> list[str]:
-    check = health_check_of(task)
+def describe_health_check(console: Console, monitor: Monitor, task: Task, check: HealthCheck) -> list[str]:
     command = f"runs `{check.command}`" if check.command else "is the HEALTHCHECK of its image"
     if not console.knows_secrets:
         return [f"  Its health check exits with {check.exit_code}."] if check.exit_code else []
     if check.exit_code is not None:
-        output = quoted(console, check.output[-LOG_LINES:])
+        output = quoted(console, masked_lines(console, check.output), FEWEST_LOG_ROWS)
         return [
             f"  Its health check {command}, which exits with {check.exit_code}{':' * bool(output)}",
             *output,
         ]
     node = monitor.swarm.node(task.node_id)
     return [
-        f"  Its health check {command}. Check that the image has this program. While the task exists,"
+        f"  Its health check {command}. Its result is unknown. While the task exists,"
         f" 'docker inspect {task.container_id[:12]}' on {node.title if node else 'its node'}"
         " shows its output."
     ]
@@ -209,13 +238,11 @@ def most_relevant_task(monitor: Monitor, failure: Failure) -> Optional[Task]:
     return next(reversed(tasks or unsteady or initializing), None)
 
 
-def reason_of_task(monitor: Monitor, name: str, task: Task) -> str:
+def reason_of_task(monitor: Monitor, name: str, task: Task, has_health_check: bool) -> str:
     if monitor.endings.get(task.id, Ending()).ran_out_of_memory:
-        return f"it ran out of memory. {MORE_MEMORY}"
+        return "it ran out of memory"
     if task.has_exited and monitor.is_unhealthy(task):
         return task.error if task.is_unhealthy else "its health check has failed"
-    if task.has_failed and task.exit_code == KILLED:
-        return f"{task.error}, which usually means a lack of memory. {MORE_MEMORY}"
     if task.state is State.COMPLETE and monitor.watched[name].lifecycle is Lifecycle.SERVER:
         return SERVER_EXITS
     if monitor.watched[name].is_initializing and task.is_running:
@@ -223,7 +250,7 @@ def reason_of_task(monitor: Monitor, name: str, task: Task) -> str:
     if (problem := monitor.port_problem(name)) and problem.task == task:
         return describe(problem)
     other_ports = monitor.ports.other_ports.get(name) if task.has_process else ""
-    return task.error or other_ports or state_of(task)
+    return task.error or other_ports or state_of(task, has_health_check)
 
 
 def reason_of_service(monitor: Monitor, name: str) -> str:
@@ -246,26 +273,26 @@ def left_running(name: str) -> str:
 def repeated_steps(begun: Collection[str], services: Mapping[str, Service]) -> Iterator[str]:
     for name, service in sorted(services.items()):
         if service.spec.label(PRE_START_LABEL) and has_run_other_steps(begun, service.spec):
-            yield (
-                f"The next `pulumi up` runs the `pre_start` of {name} again, also after a revert. That"
-                " restores the files that it copies."
-            )
+            yield f"The next deployment runs the `pre_start` of {name} again, even after a revert."
 
 
-def running_now(services: Mapping[str, Service]) -> Iterator[str]:
-    yield "These tasks run now:" if services else "Nothing of the stack runs now."
+def unreleased_tasks(services: Mapping[str, Service], released: Mapping[str, ServiceSpec]) -> list[str]:
+    """Says what runs after a failure, unless that is the last release."""
+    if not services:
+        return ["Nothing of the stack runs now."]
+
+    def is_released(service: Service, task: Task) -> bool:
+        spec = released.get(service.name)
+        if spec and service.is_current(task):
+            return service.spec.template.container == spec.template.container
+        return spec is not None and task.template.image == spec.template.image
+
+    lines = []
     for name, service in sorted(services.items()):
-        image = re.sub(r"(@sha256:\w{12})\w+", r"\1", service.spec.template.image)
-        yield f"  {name}: {sum(task.is_running for task in service.tasks)} of {image}"
-
-
-def cause(errors: Sequence[str]) -> list[str]:
-    """Repeats the first error, with the last exception in the first log that has one."""
-    messages: list[str] = []
-    for is_quoted, lines in groupby(errors, lambda line: line.startswith(QUOTE)):
-        if is_quoted and not messages:
-            _, messages = without_frames([line.removeprefix(QUOTE) for line in lines])
-    return [f"The cause: {errors[0]}", *(QUOTE + line for line in messages[-1:])]
+        running = [task for task in service.tasks if task.is_running]
+        if count := sum(not is_released(service, task) for task in running):
+            lines.append(f"  {name}: {count} of {len(running)}")
+    return ["These running tasks are not from the last release:", *lines] if lines else []
 
 
 def output_of(console: Console, services: Mapping[str, Service]) -> list[Mapping[str, object]]:

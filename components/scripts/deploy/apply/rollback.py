@@ -15,6 +15,7 @@ from typing import Optional
 
 from client.update import update_service
 from deploy.apply.client import StackClient
+from deploy.apply.evidence import lines_of
 from deploy.apply.failures import Failure, FailureDetector
 from deploy.apply.handover import release_for
 from deploy.apply.monitor import Health, Monitor
@@ -150,7 +151,8 @@ class Rollback:
             }
             stuck = {name for name, old in self.predecessors.items() if old.name in failing} - self.kept
             if not stuck or not stuck <= sound:
-                errors = explain(client.console, monitor, failures, client.request.seconds)
+                findings = explain(client.console, monitor, failures, client.request.seconds)
+                errors = lines_of(client.console, findings)
             for name in sorted(stuck):
                 self.go_forward(monitor, services[name].spec, final)
                 (errors or self.lines).append(

@@ -22,8 +22,7 @@ def report_slow_stops(console: Console, monitor: Monitor) -> None:
 
 
 def lost_work(service: Service, killed: Task) -> str:
-    """A program that ignores the signal cannot be told from one that is busy. More time would only prolong
-    the first one's outage, so `init: true` comes first."""
+    """A program that ignores the signal cannot be told from a busy program, so the advice has both cases."""
     old = killed.template
     new = service.spec.template
     what = f"an old task of {service.name} was killed {grace_seconds(old):g} s after {signal_of(killed)}"
@@ -32,8 +31,8 @@ def lost_work(service: Service, killed: Task) -> str:
         return ""
     if not new.container.get("Init"):
         return (
-            f"{what}. Give the service `init: true`, because process 1 of a container ignores a signal that"
-            " it does not handle"
+            f"{what}. If the program has no handler for that signal, give the service `init: true`. If the"
+            " program has a handler, let the handler exit sooner, or raise `stop_grace_period`"
         )
 
     what += ", so any work that it was finishing is lost"

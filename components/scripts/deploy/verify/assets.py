@@ -4,6 +4,7 @@ import time
 from collections.abc import Callable, Mapping, Sequence
 
 from checks.assets import MOST_BYTES, PageAssets, is_html, load_assets
+from deploy.apply.evidence import Finding
 from deploy.apply.monitor import Monitor
 from deploy.inspect.urls import Url, for_each
 from deploy.plan.operations import Kind
@@ -48,7 +49,7 @@ class AssetCheck:
         seen = self.statuses.seen.items()
         return [url for url, page in seen if is_html(page) and self.statuses.changes_behind(url.service)]
 
-    def errors(self, monitor: Monitor, poll: Callable[[], None]) -> list[str]:
+    def errors(self, monitor: Monitor, poll: Callable[[], None]) -> list[Finding]:
         """Returns an error for each page whose assets loaded before, and now mostly fail. Call this once all
         tasks are new, because an old task lacks the files that a new page names."""
         timeout = self.statuses.timeouts(monitor, time.time())
@@ -58,16 +59,16 @@ class AssetCheck:
             poll,
         )
 
-        errors = []
-        for url, assets in self.failed.items():
-            advice = self.statuses.advice[url.text] = f"  {if_intended(url)}."
-            errors += [
+        return [
+            Finding(
                 f"{url.text} {assets.symptom}",
-                "  The page's scripts and styles loaded before this release. Check that the image has these"
-                " files, and that no volume hides them.",
-                advice,
-            ]
-        return errors
+                details=["  The page's scripts and styles loaded before this release."],
+                advice=f"Check that the image has these files, and that no volume hides them."
+                f" {if_intended(url)}.",
+                url=url.text,
+            )
+            for url, assets in self.failed.items()
+        ]
 
     def after_rollback(self, poll: Callable[[], None]) -> Mapping[str, str]:
         """Returns the symptom of each page whose assets the rollback has not brought back, by its URL."""

@@ -12,6 +12,7 @@ from typing import Optional
 from checks.proxy import AT_A_TIME, Problem, Proxy, addresses_of
 from checks.visit import SHORT_SECONDS
 from client.inspect import local_node_id, poll_stack
+from deploy.apply.evidence import Finding, findings_of, with_command
 from deploy.apply.monitor import Monitor, Watched
 from deploy.apply.ports import describe, how_to_bind
 from deploy.console import Console
@@ -20,7 +21,7 @@ from deploy.plan.operations import Plan
 from deploy.plan.traefik_labels import route_id
 from deploy.verify.downtime import Downtime
 from deploy.verify.statuses import StatusCheck
-from deploy.verify.suspects import changed_servers, logs_of, may_be_behind, may_be_starting
+from deploy.verify.suspects import changed_servers, logs_of, may_be_behind, may_be_starting, with_logs
 from deploy.verify.waiting import overdue_problems
 from model.exposure import key_of
 from model.spec import ServiceSpec
@@ -110,7 +111,7 @@ class RouteCheck:
         broken = proxy.problems(routes)
         return [route for route in routes if route not in broken]
 
-    def errors(self, monitor: Monitor, statuses: StatusCheck, poll: Callable[[], None]) -> list[str]:
+    def errors(self, monitor: Monitor, statuses: StatusCheck, poll: Callable[[], None]) -> list[Finding]:
         """Waits until each URL reaches its service. Returns an error message for each URL that does not."""
         if self.proxy is None:
             return []
@@ -129,7 +130,7 @@ class RouteCheck:
             for route, problem in overdue.items():
                 self.console.warn(f"https://{route.url} fails ({SYMPTOMS[problem]}), but {excuses[route]}")
             self.excused += overdue
-        return self.broken_neighbours(self.proxy, poll)
+        return findings_of(self.broken_neighbours(self.proxy, poll))
 
     def excuse(self, statuses: StatusCheck, route: Route, problem: Problem) -> str:
         changed = {service.name for service in statuses.changes_behind(route.service)}
@@ -137,11 +138,11 @@ class RouteCheck:
             return ""
         return statuses.excuse(f"https://{route.url}", route.service)
 
-    def fail(self, proxy: Proxy, monitor: Monitor, problems: Mapping[Route, Problem]) -> list[str]:
+    def fail(self, proxy: Proxy, monitor: Monitor, problems: Mapping[Route, Problem]) -> list[Finding]:
         self.failed = list(problems)
         errors = [self.explain(proxy, monitor, route, problem) for route, problem in problems.items()]
         servers = [server for pair in problems.items() for server in self.suspects(monitor, *pair)]
-        return [*errors, *logs_of(self.console, monitor, servers, self.began)]
+        return with_logs(errors, logs_of(self.console, monitor, servers, self.began))
 
     def progress(self, monitor: Monitor, route: Route, problem: Problem, seconds: float) -> str:
         servers = self.suspects(monitor, route, problem)
@@ -170,30 +171,34 @@ class RouteCheck:
         is_involved = problem in SYMPTOMS or monitor.watched[route.service].exits
         return changed_servers(monitor, [self.plan.services[route.service]]) if is_involved else []
 
-    def explain(self, proxy: Proxy, monitor: Monitor, route: Route, problem: Problem) -> str:
+    def explain(self, proxy: Proxy, monitor: Monitor, route: Route, problem: Problem) -> Finding:
         at = f"services.{key_of(route.service, self.request.name)}"
-        reasons: Mapping[Problem, str] = {
-            Problem.NO_ANSWER: f"the proxy gives no answer; see 'docker service ps {proxy.spec.name}'",
-            Problem.NO_ROUTE: (
-                f"the proxy has no route for this URL; 'digitalocean-swarm logs {proxy.spec.name}' says why"
-            ),
-            Problem.OTHER_SERVICE: f"another service answers in place of {at}; narrow the rule of its router",
-            Problem.NOT_LISTENING: (
-                f"nothing listens on the port in {at}.x-ports; name the container's port, and let the program"
-                " listen on 0.0.0.0"
-            ),
-            Problem.BAD_GATEWAY: f"{at} runs, but responds that it does not reach its backend",
-            Problem.TIMEOUT: f"the requests to {at} hang",
-        }
         port = monitor.ports.problem_of(route.service)
         if problem is Problem.NOT_LISTENING and port and port.socket:
-            return f"https://{route.url} does not reach {at}: {describe(port)}. {how_to_bind(port.socket)}"
-        ports = monitor.ports.other_ports.get(route.service) if problem is Problem.NOT_LISTENING else ""
-        reason = f"nothing listens on the port in {at}.x-ports: {ports}" if ports else reasons[problem]
-        is_slow = self.may_be_starting(monitor, route, problem)
-        limit = self.request.setting("timeoutSeconds")
-        advice = f". If the program needs longer to start, raise `{limit}`" if is_slow else ""
-        return f"https://{route.url} does not answer: {reason}{advice}"
+            text = f"https://{route.url} does not reach {at}: {describe(port)}."
+            return Finding(text, advice=how_to_bind(port.socket))
+
+        read_log = with_command("For the proxy's log, run:", f"digitalocean-swarm logs {proxy.spec.name}")
+        reason, advice = {
+            Problem.NO_ANSWER: ("the proxy gives no answer", read_log),
+            Problem.NO_ROUTE: ("the proxy has no route for this URL", read_log),
+            Problem.OTHER_SERVICE: (
+                f"another service answers in place of {at}",
+                "Narrow the rule of the other service's router.",
+            ),
+            Problem.NOT_LISTENING: (
+                f"nothing listens on the port in {at}.x-ports",
+                "Name the container's port in `x-ports`, and let the program listen on 0.0.0.0.",
+            ),
+            Problem.BAD_GATEWAY: (f"{at} runs, but responds that it does not reach its backend", ""),
+            Problem.TIMEOUT: (f"the requests to {at} hang", ""),
+        }[problem]
+        if problem is Problem.NOT_LISTENING and (ports := monitor.ports.other_ports.get(route.service)):
+            reason += f": {ports}"
+        if self.may_be_starting(monitor, route, problem):
+            limit = self.request.setting("timeoutSeconds")
+            advice += f" If the program needs longer to start, raise `{limit}`."
+        return Finding(f"https://{route.url} does not answer: {reason}", advice=advice.strip())
 
     def broken_neighbours(self, proxy: Proxy, poll: Callable[[], None]) -> list[str]:
         def problems_of(routes: Sequence[Route]) -> Mapping[Route, Problem]:

@@ -5,15 +5,24 @@ from collections.abc import Callable, Collection, Mapping, Sequence
 from functools import partial
 from typing import Optional
 
+from checks.proxy import PROXY_ERROR, is_proxy_error
 from checks.replicas import Probe, statuses_of
 from checks.visit import MORE_SAMPLES, NO_PAGE, NO_RESPONSE, SAMPLES, SHORT_SECONDS, Page, samples
 from client.observed import ports_of
+from deploy.apply.evidence import Finding, with_command
 from deploy.apply.monitor import Monitor
 from deploy.console import Console
 from deploy.inspect.urls import Url, Urls, for_each
 from deploy.plan.operations import Kind, Plan, Role, ServicePlan
 from deploy.verify.downtime import Downtime
-from deploy.verify.suspects import changed_servers, logs_of, may_be_behind, may_be_starting, responding_since
+from deploy.verify.suspects import (
+    changed_servers,
+    logs_of,
+    may_be_behind,
+    may_be_starting,
+    responding_since,
+    with_logs,
+)
 from deploy.verify.waiting import overdue_problems
 from model.traefik import objects_of
 from nodes import NodeError
@@ -48,8 +57,6 @@ class StatusCheck:
         self.is_strict = urls.request.readiness_check
         self.responding: Sequence[Url] = []
         self.downtime = Downtime()
-        # By URL: the line of the error that says how to accept the URL's failure.
-        self.advice: dict[str, str] = {}
 
         self.attempt = AttemptStore(console.who, console.stack)
         self.old = urls.before()
@@ -96,13 +103,13 @@ class StatusCheck:
             return "this release has changed nothing behind it"
         return ""
 
-    def errors(self, monitor: Monitor, poll: Callable[[], None]) -> list[str]:
+    def errors(self, monitor: Monitor, poll: Callable[[], None]) -> list[Finding]:
         """Returns an error for each URL that worked before, and keeps failing."""
         urls = [url for url in self.planned(monitor, self.working) if not self.excuse(url.text, url.service)]
         self.responding = urls
         return self.check(monitor, urls, poll, "but it worked before this release")
 
-    def remaining_errors(self, monitor: Monitor, poll: Callable[[], None]) -> list[str]:
+    def remaining_errors(self, monitor: Monitor, poll: Callable[[], None]) -> list[Finding]:
         """Checks the URLs for which a rollback is no repair. Call this after the clean-up."""
         removed = [name for name in self.plan.removals if self.running[name].is_running]
         texts = self.unrepaired | (self.working if removed else set())
@@ -179,20 +186,19 @@ class StatusCheck:
 
         return timeout
 
-    def check(self, monitor: Monitor, urls: Sequence[Url], poll: Callable[[], None], why: str) -> list[str]:
+    def check(
+        self, monitor: Monitor, urls: Sequence[Url], poll: Callable[[], None], why: str
+    ) -> list[Finding]:
         began = time.time()
         timeout = self.timeouts(monitor, began)
         self.failed = self.await_pages(urls, lambda url, page: timeout(url, page.status), poll)
 
         behind = [service for url in self.failed for service in may_be_behind(self.plan, url.service)]
-        errors = []
-        for url, page in self.failed.items():
-            self.advice[url.text] = (
-                "  If it only needs longer to warm up, set its server's `deploy.update_config.monitor` to"
-                f" that time. {if_intended(url, page)}."
-            )
-            errors += [f"{url.text} {page.symptom}, {why}", self.advice[url.text]]
-        return [*errors, *logs_of(self.console, monitor, changed_servers(monitor, behind), began)]
+        findings = [
+            Finding(f"{url.text} {page.symptom}, {why}", advice=advice_for(url, page), url=url.text)
+            for url, page in self.failed.items()
+        ]
+        return with_logs(findings, logs_of(self.console, monitor, changed_servers(monitor, behind), began))
 
     def await_pages(
         self, urls: Sequence[Url], patience: Callable[[Url, Page], float], poll: Callable[[], None]
@@ -270,6 +276,20 @@ class StatusCheck:
 
 def is_pulled_database(service: ServicePlan) -> bool:
     return service.role is Role.DATABASE and not service.is_built
+
+
+def advice_for(url: Url, page: Page) -> str:
+    """An application's 500 gets no advice, because the action is to find the error in its log."""
+    if url.proxy and is_proxy_error(page.last):
+        return with_command(
+            f"{PROXY_ERROR}. For the proxy's log, run:", f"digitalocean-swarm logs {url.proxy.spec.name}"
+        )
+    if page.status in STARTING_STATUSES:
+        return (
+            "If it only needs longer to warm up, set its server's `deploy.update_config.monitor` to that"
+            f" time. {if_intended(url, page)}."
+        )
+    return "" if page.status == 500 else f"{if_intended(url, page)}."
 
 
 def if_intended(url: Url, page: Optional[Page] = None) -> str:

@@ -1,8 +1,11 @@
 """Finds the services of a deployment that may have caused a URL's failure."""
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Sequence
+from dataclasses import replace
 from typing import Optional
 
+from client.excerpt import highest_rank
+from deploy.apply.evidence import Finding, TaskLog
 from deploy.apply.monitor import SINCE_BEFORE, Monitor, Watched
 from deploy.apply.report import log_of
 from deploy.console import Console
@@ -58,12 +61,23 @@ def responding_since(monitor: Monitor, servers: Sequence[Watched], front: str, n
     return max((time for time in times if time != SINCE_BEFORE), default=now)
 
 
-def logs_of(console: Console, monitor: Monitor, servers: Sequence[Watched], since: float) -> Iterator[str]:
+def logs_of(console: Console, monitor: Monitor, servers: Sequence[Watched], since: float) -> list[TaskLog]:
+    """Returns the logs that show an error or an exit, or else all logs. The most telling log is the last."""
     found = {server.spec.name: server for server in servers}
+    logs = []
     for name in sorted(found.keys() & monitor.services.keys()):
         exits = [task for task in found[name].exits.values() if task.state_since > since]
         for task in (exits or monitor.services[name].live_tasks)[-1:]:
-            log = log_of(console, monitor, task)
+            log = log_of(console, monitor, name, task)
             state = f", and has exited ({task.error or 'status 0'})" if exits else ""
-            yield f"{name} was updated{state}. Its log{':' if log else ' is empty.'}"
-            yield from log
+            heading = f"{name} was updated{state}. Its log{':' if log.lines else ' is empty.'}"
+            logs.append(replace(log, heading=heading))
+
+    # An application knows more than the web server in front of it.
+    logs.sort(key=lambda log: (highest_rank(log.lines), not log.spec.has_clients))
+    return [log for log in logs if log.has_error or log.task.has_exited] or logs
+
+
+def with_logs(findings: Sequence[Finding], logs: Sequence[TaskLog]) -> list[Finding]:
+    """Several URLs may have the same servers, so the logs follow the last URL."""
+    return [*findings[:-1], *(replace(last, logs=logs) for last in findings[-1:])]
