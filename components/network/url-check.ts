@@ -237,7 +237,7 @@ function responseProblems(route: Route, { response, page }: Visit<HttpResult>): 
     );
   if (length && !allows5xx)
     return problem(
-      `responds with ${statusCode}, because ${service} does not reach its backend`,
+      `responds with ${statusCode}, which usually means that ${service} does not reach its backend`,
       "`digitalocean-swarm logs` with the backend's name may show why",
     );
   if (isProxyError(page) && !allows5xx) {

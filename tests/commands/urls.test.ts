@@ -183,9 +183,11 @@ test.each(CASES)(
     const causes = causesOfUrls(status ? [status] : []).filter(
       ({ what }) => !what.includes("does not trust"),
     );
-    expect(
-      causes.find(({ mayBeMeant }) => !mayBeMeant)?.what ?? (causes.length > 0 ? "warning" : "ok"),
-    ).toContain(given.result);
+    const error = causes.find(({ mayBeMeant }) => !mayBeMeant);
+    if (error) expect(`${error.what}. ${error.todo}`).toContain(given.result);
+    expect(error ? "error" : causes.length > 0 ? "warning" : "ok").toBe(
+      ["ok", "warning"].includes(given.result) ? given.result : "error",
+    );
   },
 );
 

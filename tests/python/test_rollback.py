@@ -10,7 +10,8 @@ from cluster import Cluster, actions, request, service
 
 from cli import rollback as command
 from client import state
-from deploy.apply.report import quoted
+from client.excerpt import fold
+from deploy.apply.evidence import quoted
 from deploy.console import Console
 from deploy.model.facts import Facts
 from deploy.plan.describe import describe_release
@@ -233,7 +234,7 @@ def test_fifty_records_are_kept_and_five_protect_their_images_and_configs(monkey
 
 
 def test_no_log_is_quoted_without_the_secrets_to_mask():
-    [line] = quoted(Console(request({}), knows_secrets=False), ["s3cret"])
+    [line] = quoted(Console(request({}), knows_secrets=False), fold(["s3cret"]))
     assert "s3cret" not in line
 
 

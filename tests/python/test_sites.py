@@ -3,7 +3,7 @@
 import pytest
 from cluster import Cluster, request, service
 
-from client.logs import excerpt, without_frames
+from client.excerpt import excerpt, fold
 from deploy.model.facts import ImageConfig
 from deploy.plan.health_checks import with_health_checks
 from deploy.plan.operations import Action, Role
@@ -148,12 +148,11 @@ def test_a_new_database_is_first_checked_after_its_interval():
     ],
 )
 def test_an_excerpt_has_the_message_above_a_stack_trace(lines):
-    shown = excerpt([*["started"] * 20, *lines])
+    shown = excerpt(fold([*(f"started {letter}" for letter in "abcdefghij"), *lines]), 7)
     assert lines[0] in shown
-    assert len(shown) <= 18
-    assert shown[0] == "started"
+    assert len(shown) <= 7
 
 
 def test_rubys_message_is_not_the_code_that_it_quotes():
     lines = ["a.rb:25:in `load': no constant (NameError)", "  raise error", "  ^^^^^", "\tfrom b.rb:31"]
-    assert without_frames(lines)[1] == lines[:1]
+    assert excerpt(fold(lines), 1) == lines[:1]

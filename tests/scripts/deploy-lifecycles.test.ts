@@ -192,7 +192,7 @@ describe("a port goes to another service only after the swarm has released it", 
     const { stderr } = await deploy(host, {
       services: { a: server(82), b: server(81, { command: "fails" }) },
     });
-    expect(stderr).toMatch(/non-zero exit[^]*The stack was rolled back/);
+    expect(stderr).toMatch(/The stack was rolled back[^]*non-zero exit/);
     expect(host.engine.specs.all.get("shop_a")?.Spec.EndpointSpec?.Ports).toMatchObject([
       { PublishedPort: 81 },
     ]);

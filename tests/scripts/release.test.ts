@@ -77,7 +77,7 @@ describe("stages", () => {
 
   test("a service whose health check does not succeed holds up those that wait for it, and no others", async () => {
     const services = {
-      db: service(1, { command: "unhealthy" }),
+      db: service(1, { command: "unhealthy", healthcheck: { test: ["CMD", "false"] } }),
       web: service(1, after("db", "service_healthy")),
       other: service(1),
     };
@@ -89,11 +89,25 @@ describe("stages", () => {
     expect(host.engine.specs.events).toEqual(["shop_db starts", "shop_other starts"]);
   });
 
-  test("a long error ends with its cause, and names settings as the configuration has them", async () => {
-    const others = Object.fromEntries(Array.from({ length: 8 }, (_, i) => [`s${i}`, service(1)]));
-    const file = (command: string) => ({ services: { ...others, db: service(1, { command }) } });
+  test("a slow start is not blamed on a health check that the service does not have", async () => {
+    const file = (command: string) => ({ services: { web: service(1), db: service(1, { command }) } });
     const { stderr } = await second(file("runs"), file("unhealthy"), { setting_prefix: "stacks.shop." });
-    expect(stderr).toMatch(/shop_s7: .*\nThe cause: shop_db .*\(stacks\.shop\.timeoutSeconds\).*\n$/);
+    expect(stderr).toMatch(
+      /rolled back.\nshop_db .*still starting\n[^]*raise `stacks\.shop\.timeoutSeconds`.\n$/,
+    );
+    expect(stderr).not.toMatch(/its health check|HEALTHCHECK/i);
+  });
+
+  test("a failure lists only the running tasks that are not from the last release", async () => {
+    const file = (V: number, command: string) => ({
+      services: {
+        cache: service(1),
+        db: service(V),
+        web: service(V, { command, ...after("db", "service_started") }),
+      },
+    });
+    const { stderr } = await second(file(1, "runs"), file(2, "fails"), { rollback: false });
+    expect(stderr).toContain("not from the last release:\n  shop_db: 1 of 1\n");
   });
 
   test("a cycle is one stage, with a warning", async () => {
@@ -140,7 +154,7 @@ describe("a one-off", () => {
   test("stops the deployment if it fails, has run once, and is removed", async () => {
     const { stderr, events, specs, versionOf } = await second(shop(1), shop(2, "fails"));
     expect(stderr).toMatch(
-      /shop_migrate has failed: task: non-zero exit \(3\)\n {2}\| its last words\nshop_migrate has run once, and is removed/,
+      /shop_migrate has run once, and is removed[^]*shop_migrate has failed: task: non-zero exit \(3\)\n {2}\| its last words\nFix the error.*\n$/,
     );
     expect([
       events.slice(0, 2),
@@ -153,7 +167,7 @@ describe("a one-off", () => {
   test("is not run again by a rollback, nor by the next try of the same file", async () => {
     const { stderr, host, specs, versionOf } = await second(shop(1), shop(2, "true", "fails"));
     expect(stderr).toMatch(
-      /shop_web failed in its update[^]*shop_migrate has run once, and is not run again.*\nThe stack was rolled back/,
+      /shop_migrate has run once, and is not run again.*\nThe stack was rolled back.\nshop_web failed in its update.*\n.*last words\n.*\n +digitalocean-swarm logs shop_web --tail all\n$/,
     );
     expect([versionOf("migrate"), versionOf("web")]).toEqual(["2", "1"]);
     expect(await deploy(host, shop(2))).toMatchObject({ code: 0 });
@@ -210,7 +224,7 @@ describe("whose failure it is", () => {
 
   test.each([
     [1, 0, /warning: shop_feed is unchanged, and was already failing/, "2"],
-    [2, 1, /shop_feed failed in its update[^]*The stack was rolled back/, "1"],
+    [2, 1, /The stack was rolled back[^]*shop_feed failed in its update/, "1"],
   ])("a service that was failing before, and gets version %i", async (V, code, said, api) => {
     const file = (feed: number, own: number) => ({
       services: {
@@ -331,7 +345,7 @@ describe("compared with the release before", () => {
 
   test.each<[string, object, number, RegExp]>([
     ["on another port", { command: "00000000:0051" }, 0, /^(?![^]*could be checked)[^]*interrupts/],
-    ["only on the loopback", { command: "0100007F:0050" }, 1, /does not listen on any port[^]*rolled back/],
+    ["only on the loopback", { command: "0100007F:0050" }, 1, /rolled back[^]*does not listen on any port/],
     ["on no port", { command: "runs" }, 1, /listens: "false"/],
     ["on no port, with a health check", { command: "runs", ...HEALTHY }, 0, /deploys shop_x/],
     ["on no port, on purpose", { command: "runs", deploy: OPTED_OUT }, 0, /could be checked for shop_x\./],

@@ -144,7 +144,9 @@ def route_failure(proxy: Proxy, route: Route, had_page: bool) -> Optional[Violat
     problem = proxy.problem_in(route, [page.first]) if page.first.status else None
     what = f"responds with {page.first.status}"
     if problem is Problem.BAD_GATEWAY:
-        return failure(url, f"{what}, because {service} does not reach its backend", "BACKEND")
+        return failure(
+            url, f"{what}, which usually means that {service} does not reach its backend", "BACKEND"
+        )
     if problem:
         return failure(url, f"{what}, and does not reach {service}", service)
     if is_proxy_error(page.last) and not route.allows_5xx:

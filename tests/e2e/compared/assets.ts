@@ -21,7 +21,7 @@ export async function lostAssets(stack: DirectStack): Promise<void> {
   await stack.deploy(fileOf(stack, 1, true), READY);
 
   const log = await stack.fails(fileOf(stack, 2, false), READY);
-  assert.match(log, /fails to load 2 of 2 .*2.js responds with 404[^]*allow-5xx[^]*stack was rolled back/);
+  assert.match(log, /stack was rolled back[^]*fails to load 2 of 2 .*2.js responds with 404[^]*allow-5xx/);
   assert.doesNotMatch(log, /After the rollback/);
   assert.match(await stack.exec("web", "ls /site"), /1.js/);
 

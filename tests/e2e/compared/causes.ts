@@ -18,7 +18,7 @@ export async function crashOfBoth(stack: DirectStack): Promise<void> {
   await stack.deploy(file("true"));
   const log = await stack.fails(file(`${RUBY_TRACE}; exit 1`));
   assert.equal(await crashesOf(stack), 1);
-  assert.match(log, /\| Booting[^]*The cause: \S+_web failed.*\n +\| the class is not defined/);
+  assert.match(log, /_web failed.*\n +\| Booting\n.*29 similar.*\n +\| the class is not defined/);
 }
 
 /** Like a JVM, it outlasts the swarm's own monitoring, and never listens. */
@@ -51,7 +51,7 @@ export async function lackOfMemory(stack: DirectStack): Promise<void> {
   await stack.deploy(file(FOREVER));
   assert.match(
     await stack.fails(file("sleep 1; exec tail /dev/zero")),
-    /_web failed.*Raise its memory limit/,
+    /_web failed[^]*Raise its memory limit/,
   );
 }
 
@@ -64,5 +64,5 @@ export async function recyclingWorker(stack: DirectStack): Promise<void> {
       await stack.deploy(file(`sleep ${seconds}`)),
       /warning: \S+ has exited with status 0, and is restarted/,
     );
-  assert.match(await stack.fails(file("true")), /exits with status 0[^]*was rolled back/);
+  assert.match(await stack.fails(file("true")), /was rolled back[^]*exits with status 0/);
 }

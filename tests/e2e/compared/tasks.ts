@@ -17,7 +17,7 @@ export async function silentBackend(stack: DirectStack): Promise<void> {
   assert.match(log, /warning: this release of services.b interrupts/);
   assert.match(
     log,
-    /_b is not healthy .* does not listen on any port[^]*listens: "false"[^]*was rolled back/,
+    /was rolled back[^]*_b is not healthy .* does not listen on any port[^]*listens: "false"/,
   );
   await assertStatus(stack, "b", 200);
 
@@ -71,7 +71,7 @@ export async function lateCrash(stack: DirectStack): Promise<void> {
     },
   });
   assert.match(await stack.deploy(file(1)), /note: only "running" could be checked for \S+_a[ .]/);
-  assert.match(await stack.fails(file(2)), /_a (failed in its update|has exited 5 times)[^]*was rolled back/);
+  assert.match(await stack.fails(file(2)), /was rolled back[^]*_a (failed in its update|has exited 5 times)/);
 }
 
 export async function slowDependency(stack: DirectStack): Promise<void> {

@@ -13,7 +13,10 @@ export async function serverError(stack: DirectStack): Promise<void> {
   await stack.deploy(file(serving(200)));
 
   const log = await stack.fails(file(serving(500)), limit(stack));
-  assert.match(log, /responds with 500, but it worked before[^]*allow-5xx[^]*The stack was rolled back/);
+  assert.match(
+    log,
+    /The stack was rolled back[^]*responds with 500, but it worked before[^]*run:\n +digitalocean-swarm /,
+  );
   assert.doesNotMatch(log, /After the rollback/);
   await assertStatus(stack, "a", 200);
 
@@ -91,7 +94,7 @@ export async function codeInVolume(stack: DirectStack): Promise<void> {
   await stack.deploy(file(200));
   assert.match(
     await stack.fails(file(500), limit(stack)),
-    /was rolled back.\nAfter the rollback, https\S+ still responds with 500.\n.*could write to \S+_code.*\n.*runs the `pre_start` of \S+_a again/,
+    /was rolled back.\n.*runs the `pre_start` of \S+_a again[^]*\nAfter the rollback, https\S+ still responds with 500.\n.*could write to \S+_code/,
   );
 
   assert.match(await stack.deploy(file(200)), /plan: run \S+-pre-start-1/);

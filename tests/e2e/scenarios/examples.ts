@@ -64,7 +64,7 @@ export const EXAMPLES: readonly Scenario[] = [
         const broken = `pulumi config set --path variables.IMAGE ${registry}/web:broken && pulumi up`;
         await assert.rejects(
           app.shell(broken),
-          /app_web failed in its update: [^]*The stack was rolled back/,
+          /The stack was rolled back[^]*app_web failed in its update: /,
         );
         assert.deepEqual(await images(world), second);
 

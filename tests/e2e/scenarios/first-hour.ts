@@ -91,7 +91,7 @@ async function configured(world: World, outside: Outside): Promise<void> {
   await edit("compose.yaml", ":8000/https", ":8080/https");
   assert.match(
     await world.upFails(config(), options),
-    /nothing listens on the port in services.web.x-ports[^]*was rolled back/,
+    /was rolled back[^]*nothing listens on the port in services.web.x-ports/,
   );
   await world.eventually(30, "the page", () => pageOf(site));
   await edit("compose.yaml", ":8080/https", ":8000/https");

@@ -171,7 +171,7 @@ async function rollsBackServer(stack: DirectStack, port: number, broken: string)
     });
   const bad = file(broken, { test: "test -e /tmp/ready", interval: "2s", retries: 2 });
   await stack.deploy(file(`touch /tmp/ready; ${FOREVER}`, healthcheck("test -e /tmp/ready")));
-  assert.match(await stack.fails(bad), /_web (failed in its update|has exited)[^]*The stack was rolled back/);
+  assert.match(await stack.fails(bad), /The stack was rolled back[^]*_web (failed in its update|has exited)/);
   assert.equal(await stack.exec("web", "ls /tmp"), "ready");
 }
 

@@ -154,7 +154,7 @@ async function brokenThenGood(gallery: Gallery): Promise<void> {
 
   const failure = await stack.fails(...gallery.release(2, mistyped(stack)));
   assert.doesNotMatch(failure, /keeps its new version|nothing listens on the port/);
-  assert.match(failure, /gallery_web[^]*\| The database is unavailable[^]*rolled back/);
+  assert.match(failure, /rolled back[^]*gallery_web[^]*\| The database is unavailable/);
   await gallery.serves("1 upload");
   await gallery.serves("x".repeat(1000), "/uploads/upload");
 
@@ -216,7 +216,10 @@ async function ignoredSignal(stack: DirectStack): Promise<void> {
   await release(1);
   const log = await release(2);
   assert.deepEqual(log.match(/(?<=an old task of )\S+/g), [`${stack.name}_ignoring`]);
-  assert.match(log, /warning: .* killed 10 s after SIGTERM. Give the service `init: true`/);
+  assert.match(
+    log,
+    /warning: .* killed 10 s after SIGTERM. If the program has no handler .* give the service `init: true`/,
+  );
   assert.doesNotMatch(log, /stop_grace_period/);
 }
 

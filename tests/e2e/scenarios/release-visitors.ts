@@ -205,7 +205,7 @@ async function outages(stack: DirectStack, images: Images): Promise<void> {
     const log = await visited(`a broken release with ${failure_action}`, () =>
       stack.fails(file(2, "false", { update_config: { failure_action } }), images.login),
     );
-    assert.match(log, /site_web failed in its update[^]*was rolled back/);
+    assert.match(log, /was rolled back[^]*site_web failed in its update/);
     assert.doesNotMatch(log, /resumes/);
   }
   await visited("a stop outside a deployment", () =>

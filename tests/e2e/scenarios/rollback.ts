@@ -243,7 +243,7 @@ async function failedCheck(world: World): Promise<void> {
   // A new manager lacks that folder too.
   await world.onControl("sudo touch /srv/first && rm -r swarm-stacks");
   const failed = await run(world, "rollback --yes", 1);
-  assert.match(failed, /responds with 500[^]*not shown[^]*runs as before[^]*release 1 of shop has failed/);
+  assert.match(failed, /runs as before[^]*responds with 500[^]*not shown[^]*release 1 of shop has failed/);
   assert.doesNotMatch(failed + (await world.onControl(READ_RECORDS)), /Z~|key-(first|second)/);
   assert.equal((await liveRelease(world)).number, 2);
   await runs(world, "second");

@@ -117,7 +117,7 @@ export const STACKS: readonly Scenario[] = [
     const log = await app.upFails(shop("second", {}, { db: crashing({ secrets: ["password"] }), renamed }));
     assert.match(
       log,
-      /shop_db (failed in its update|has exited \d times): task: non-zero exit \(3\)\s+\| no database\s+\| \[secret\]\s+The stack was rolled back/,
+      /The stack was rolled back[^]*shop_db (failed in its update|has exited \d times): task: non-zero exit \(3\)\s+\| no database\s+\| \[secret\]/,
     );
     assert.ok(!log.includes(app.password));
     assert.equal(await page(world), "first");

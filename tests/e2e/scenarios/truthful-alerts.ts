@@ -153,7 +153,7 @@ async function withoutDomain(receiver: Receiver, url: string, storage: Storage):
   assert.match(await receiver.staysQuiet(), /1 URL \(http:\S+:8080\) and 2 services .* oldest volume backup/);
 
   const broken = config({ command: "sh -c 'touch /broken; exec httpd -f -h /site'" });
-  assert.match(await world.upFails(broken), /:8080 responds with 500, but it worked before[^]*rolled back/);
+  assert.match(await world.upFails(broken), /rolled back[^]*:8080 responds with 500, but it worked before/);
   await world.up(config());
   await receiver.minutes(4);
   pings.length = 0;

@@ -190,7 +190,7 @@ class RouteCheck:
                 f"nothing listens on the port in {at}.x-ports",
                 "Name the container's port in `x-ports`, and let the program listen on 0.0.0.0.",
             ),
-            Problem.BAD_GATEWAY: (f"{at} runs, but responds that it does not reach its backend", ""),
+            Problem.BAD_GATEWAY: (f"{at} runs, but responds with 502 or 504", ""),
             Problem.TIMEOUT: (f"the requests to {at} hang", ""),
         }[problem]
         if problem is Problem.NOT_LISTENING and (ports := monitor.ports.other_ports.get(route.service)):

@@ -4,7 +4,7 @@ from collections.abc import Sequence
 from dataclasses import replace
 from typing import Optional
 
-from client.excerpt import highest_rank
+from client.excerpt import Rank, highest_rank
 from deploy.apply.evidence import Finding, TaskLog
 from deploy.apply.monitor import SINCE_BEFORE, Monitor, Watched
 from deploy.apply.report import log_of
@@ -62,7 +62,7 @@ def responding_since(monitor: Monitor, servers: Sequence[Watched], front: str, n
 
 
 def logs_of(console: Console, monitor: Monitor, servers: Sequence[Watched], since: float) -> list[TaskLog]:
-    """Returns the logs that show an error or an exit, or else all logs. The most telling log is the last."""
+    """Returns the logs that show an exception or an exit, or else all logs. The most telling log is the last."""
     found = {server.spec.name: server for server in servers}
     logs = []
     for name in sorted(found.keys() & monitor.services.keys()):
@@ -74,8 +74,8 @@ def logs_of(console: Console, monitor: Monitor, servers: Sequence[Watched], sinc
             logs.append(replace(log, heading=heading))
 
     # An application knows more than the web server in front of it.
-    logs.sort(key=lambda log: (highest_rank(log.lines), not log.spec.has_clients))
-    return [log for log in logs if log.has_error or log.task.has_exited] or logs
+    logs.sort(key=lambda log: (log.task.has_exited, highest_rank(log.lines), not log.spec.has_clients))
+    return [log for log in logs if highest_rank(log.lines) is Rank.EXCEPTION or log.task.has_exited] or logs
 
 
 def with_logs(findings: Sequence[Finding], logs: Sequence[TaskLog]) -> list[Finding]:
