@@ -28,6 +28,15 @@ const SIGN_UP_VARIABLES = [
   "REPL_ID",
 ];
 
+/** The user's terminal keeps these variables after `preventSignUp`, so `pulumi login` would sign up there. */
+const SET_IN_TERMINAL = SIGN_UP_VARIABLES.filter(name => process.env[name]);
+
+/** The sentence that must follow the advice to log in. It is empty in an ordinary terminal. */
+export const BEFORE_LOGIN =
+  SET_IN_TERMINAL.length > 0
+    ? `. Before you log in, run \`unset ${SET_IN_TERMINAL.join(" ")}\`, or Pulumi signs up for a temporary account`
+    : "";
+
 /** Keeps every Pulumi CLI that this process starts from signing up for an account. */
 export function preventSignUp(): void {
   for (const name of SIGN_UP_VARIABLES) Reflect.deleteProperty(process.env, name);
@@ -39,8 +48,8 @@ export function adviceForLogin(stderr: string): string | undefined {
   const logIn = `\`pulumi login\` in ${process.cwd()}`;
 
   if (/must be set for login|requires logging in/.test(stderr))
-    return `Pulumi is not logged in. Run ${logIn}, with \`--local\` if the state is on this machine. In CI, set PULUMI_ACCESS_TOKEN`;
+    return `Pulumi is not logged in. Run ${logIn}, with \`--local\` if the state is on this machine${BEFORE_LOGIN}. In CI, set PULUMI_ACCESS_TOKEN`;
   if (/No credentials provided or are invalid|invalid access token/.test(stderr))
-    return `Pulumi Cloud has rejected the access token. Correct PULUMI_ACCESS_TOKEN, or unset that variable and run ${logIn}`;
+    return `Pulumi Cloud has rejected the access token. Correct PULUMI_ACCESS_TOKEN, or unset that variable and run ${logIn}${BEFORE_LOGIN}`;
   return undefined;
 }

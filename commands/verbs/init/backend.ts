@@ -5,6 +5,7 @@ import * as path from "node:path";
 import { bucketIn, DEFAULT_REGION, readEndpoint } from "../../../components/swarm/backup/endpoint";
 import { run, runInTerminal } from "../../common/process";
 import { pulumi } from "../../pulumi/cli";
+import { BEFORE_LOGIN } from "../../pulumi/login";
 import { textOf } from "./local-files";
 import { type Flags, type Questions, refuse, say, warn } from "./questions";
 
@@ -32,7 +33,7 @@ export async function currentState({ state }: Flags): Promise<string | undefined
   // A team's state that is unreachable for a moment must not be replaced by the default.
   if ([process.env.PULUMI_BACKEND_URL, process.env.PULUMI_ACCESS_TOKEN, savedLogin()].some(Boolean))
     refuse(
-      `Pulumi cannot reach its state. Run \`pulumi login\`, or choose a state with --state:\n${stderr.trim()}`,
+      `Pulumi cannot reach its state. Run \`pulumi login\`, or choose a state with --state${BEFORE_LOGIN}:\n${stderr.trim()}`,
     );
   return undefined;
 }
