@@ -59,6 +59,7 @@ withPulumi.each([
 
   expect(requests).toEqual([]);
   expect(stdout + stderr).toMatch(/Run\s+`pulumi login`/);
+  expect(stdout + stderr).toMatch(/unset [\w ]*CURSOR_TRACE_ID/);
   expect(stdout + stderr).not.toContain("select the stack");
   expect(code).toBeGreaterThan(0);
 });
