@@ -173,7 +173,7 @@ export async function brokenPages(stack: DirectStack): Promise<void> {
   });
   const first = await stack.deploy(file(200), READY);
   for (const [status, error] of [
-    [500, /redirects to \S+, which responds with 500, but it worked[^]*update_config.monitor/],
+    [500, /redirects to \S+, which responds with 500, but it worked[^]*run:\n +digitalocean-swarm /],
     [302, /redirects in a loop, but it worked/],
     [403, /responds with 403, but it worked[^]*allow-4xx/],
   ] as const)
