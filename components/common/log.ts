@@ -34,7 +34,7 @@ export const log: Pick<typeof pulumi.log, "info" | "warn"> = {
  * Logs a message that `deploy` arranges by its kind.
  * @param sentence - What `pulumi up` shows instead. Without a sentence, `pulumi up` shows nothing.
  */
-export function logMessage(resource: pulumi.Resource, message: Message, sentence?: string): void {
+export function logMessage(resource: pulumi.Resource | undefined, message: Message, sentence?: string): void {
   const text = MESSAGES_VARIABLE in process.env ? formatMessage(message) : sentence;
   if (text) void log.info(text, resource);
 }

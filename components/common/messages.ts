@@ -11,6 +11,8 @@ export const MESSAGES_VARIABLE = "DIGITALOCEAN_SWARM_MESSAGES";
 
 export const SCRIPT_KINDS = ["plan", "note", "warning", "error", "result"] as const;
 const PROGRAM_KINDS = [
+  // The name of a stack. The events about that stack may come much later, or never if the update stops.
+  "declared-stack",
   // What a release changes.
   "changes",
   // Work on this machine. Details may follow a colon, as in "building web: [2/5] COPY".

@@ -3,7 +3,7 @@ import { isDeepStrictEqual } from "node:util";
 import * as pulumi from "@pulumi/pulumi";
 
 import { readArguments, warnOfUnknownKeys } from "../common/arguments";
-import { log } from "../common/log";
+import { log, logMessage } from "../common/log";
 import { integer, Reader } from "../common/reader";
 import { isUnitTest, known } from "../common/run";
 import { historyOf, registerStack } from "../last-state/stacks";
@@ -14,6 +14,7 @@ import { completePlainMocks } from "../testing/mocks";
 import { STACK, type SwarmStackArgs } from "./args";
 import { connectionTo, type StackContext } from "./context";
 import type * as Deployments from "./deploy";
+import { proxyStacks } from "./own-ingress";
 import type * as Plans from "./plan";
 import { removal } from "./removal";
 import { namesOf } from "./setting-names";
@@ -63,6 +64,7 @@ export class SwarmStack extends pulumi.ComponentResource {
     reader.raise();
     completePlainMocks();
     super("digitalocean-swarm:index:SwarmStack", name, {}, opts);
+    if (!proxyStacks().has(name)) logMessage(undefined, { kind: "declared-stack", text: name });
     warnOfUnknownKeys(ignored, this);
 
     const common: StackContext = {

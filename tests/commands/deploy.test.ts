@@ -90,7 +90,8 @@ test("two stacks with the same warning each show that warning", () => {
 test("a failed update ends with the result of each stack, including a stack that was never started", () => {
   const narrator = new Narrator(new Screen(), false);
   const events = [
-    ...["blog", "docs", "shop", "wiki"].map(name => step("same", STACK, name)),
+    diagnostic("info", "declared-stack: blog"),
+    ...["docs", "shop", "wiki"].map(name => step("same", STACK, name)),
     step("same", SCRIPT, "docs-stack-deploy"),
     step("create-replacement", SCRIPT, "shop-stack-deploy"),
     step("create-replacement", SCRIPT, "wiki-stack-deploy"),
@@ -104,6 +105,26 @@ test("a failed update ends with the result of each stack, including a stack that
     /\nblog: Not deployed.*\ndocs: Unchanged\nshop: It was refused\.\nwiki: The result is unknown.*\n$/,
   );
 });
+
+test("a line names its stack before Pulumi has registered the second stack", () => {
+  const declarations = ["shop", "blog"].map(name => diagnostic("info", `declared-stack: ${name}`));
+  const building = diagnostic("info", "activity: building web: COPY", urnOf(STACK, "shop"));
+  expect(narrate(...declarations, step("same", STACK, "shop"), building)).toBe("  shop: building web\n");
+});
+
+test("the log of a removed service is printed with the progress", () => {
+  const lines = ["stack shop: its log:", "  | a   b"];
+  expect(narrate(...lines.map(line => diagnostic("info", line, urnOf(SCRIPT, "shop-stack-deploy"))))).toBe(
+    "  shop: its log:\n  shop:   | a   b\n",
+  );
+});
+
+test.each([undefined, urnOf(SCRIPT)])(
+  "debug messages of %s are not printed, because they contain secrets",
+  urn => {
+    expect(narrate(diagnostic("debug", "warning: PRIVATE KEY", urn))).toBe("");
+  },
+);
 
 test("the download of a provider is shown as progress", () => {
   const narrator = new Narrator(new Screen(), true);

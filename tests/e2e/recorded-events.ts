@@ -11,6 +11,8 @@ const FIELDS = [
   ...["sequence", "diagnosticEvent", "resourcePreEvent", "resOutputsEvent", "resOpFailedEvent"],
   ...["metadata", "op", "urn", "type", "old", "new", "custom", "message", "severity", "ephemeral"],
 ];
+/** Debug messages contain secrets, and Pulumi's warnings about providers on the PATH describe the recording machine. */
+const LEFT_OUT = /"severity":"debug"|from \$PATH at/;
 
 /** Saves the events of the `pulumi up` that `act` starts. */
 export async function recordingEvents(
@@ -35,6 +37,7 @@ ${pulumi} "$@" | tee ${quote(copy)}
     .split("\n")
     .filter(line => line.startsWith('{"sequence"'))
     .map(line => JSON.stringify(JSON.parse(line), FIELDS))
+    .filter(line => !LEFT_OUT.test(line))
     .filter(line => line.includes("SwarmStack") || line.includes("diagnosticEvent"));
   await mkdir(FOLDER, { recursive: true });
   await writeFile(path.join(FOLDER, `${name}.jsonl`), `${events.join("\n")}\n`);

@@ -194,11 +194,13 @@ export class Narrator implements Listener {
     const text = message.trimEnd();
     if (!text || (severity as string) === "debug") return;
 
+    const parsed = parseMessage(text);
     if (severity === "error") this.onError(urn, text);
     else if (severity === "warning") this.onWarning(urn, text);
+    else if (parsed.kind === "declared-stack") this.stacks.declare(parsed.text);
     else if (!isInPackage(urn)) this.screen.verbatim(isProgram(urn) ? text : `${nameOf(urn)}: ${text}`);
     else if (isScript(urn)) this.onScriptLine(urn, withStackFlag(text));
-    else this.onProgramMessage(urn, parseMessage(text), ephemeral);
+    else this.onProgramMessage(urn, parsed, ephemeral);
   }
 
   private onWarning(urn: string, text: string): void {

@@ -55,8 +55,14 @@ export class Stacks {
 
   public of(urn: string): Stack | undefined {
     const name = stackNameOf(urn);
-    if (name === undefined) return undefined;
+    return name === undefined ? undefined : this.named(name);
+  }
 
+  public declare(name: string): void {
+    this.applications.add(this.named(name));
+  }
+
+  private named(name: string): Stack {
     const stack = this.byName.get(name) ?? new Stack(name);
     this.byName.set(name, stack);
     return stack;
@@ -72,6 +78,7 @@ export class Stacks {
     const stack = step && this.of(step.urn);
     if (!step || !stack) return;
 
+    // The program of an earlier version declares no stacks.
     if (step.type === STACK_TYPE && step.op !== "delete" && !isInIngress(step.urn))
       this.applications.add(stack);
     if (!isDeployment(step.urn)) return;

@@ -55,18 +55,24 @@ export async function showScreens(
     deploy: { replicas: 1 },
     volumes: ["./uploads:/uploads"],
   };
-  const blog = { build: ".", healthcheck, "x-ports": ["blog.example.org:8000"] };
+  const blog = { build: ".", healthcheck, "x-ports": ["blog.example.org:8000/https"] };
   await reader.save("../blog.yaml", stringify({ services: { web: blog } }));
 
   const endings: [string, RegExp][] = [];
   for (const stacks of ["one", "two"]) {
-    if (stacks === "two") await reader.configure({ "stacks.blog.compose": "../blog.yaml" }, "prod");
+    if (stacks === "two")
+      await reader.configure(
+        { "stacks.blog": { compose: "../blog.yaml", build: { repository: "cluster" } } },
+        "prod",
+      );
 
     for (const { name, outcome, web, ending } of RELEASES) {
       const services = { ...file.services, web: { ...shop, ...web } };
       await reader.save("../compose.yaml", stringify({ ...file, services }));
       await reader.save("../VERSION", `${stacks}-${name}`);
-      const screen = await recordingEvents(reader, `${stacks}-${name}`, () => deploy(outcome));
+      const screen = await (stacks === "one"
+        ? recordingEvents(reader, name, () => deploy(outcome))
+        : deploy(outcome));
       endings.push([
         screen
           .replace(/\nexit \d+\s*$/, "")

@@ -43,9 +43,9 @@ async function deploy(
   for (const secret of [FIRST_PASSWORD, PASSPHRASE, world.lab.token, "PRIVATE KEY", "SWMTKN"])
     assert.ok(!raw.includes(secret), `the screen shows ${secret}`);
 
-  const lines = stripVTControlCharacters(raw)
+  const lines = raw
     .split(/\r*\n/)
-    .map(line => line.slice(line.lastIndexOf("\r") + 1));
+    .map(line => stripVTControlCharacters(line.slice(line.lastIndexOf("\r") + 1)));
   const screen = lines
     .slice(
       lines.findIndex(line => line.includes("Passphrase")),
