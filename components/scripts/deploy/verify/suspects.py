@@ -62,7 +62,7 @@ def responding_since(monitor: Monitor, servers: Sequence[Watched], front: str, n
 
 
 def logs_of(console: Console, monitor: Monitor, servers: Sequence[Watched], since: float) -> list[TaskLog]:
-    """Returns the logs that show an exception or an exit, or else all logs. The most telling log is the last."""
+    """Returns the logs with an exception or an exit, or else all logs. The most telling log is the last."""
     found = {server.spec.name: server for server in servers}
     logs = []
     for name in sorted(found.keys() & monitor.services.keys()):
