@@ -43,3 +43,16 @@ test("a service has its short name in prose, and its full name in commands, path
     `web, web-pre-start-1: shop:ab ${kept}`,
   );
 });
+
+test.each(["Run `pulumi up`. Then wait", `Revert "Fix CI" and 'pulumi up'`, "Rename shop_web again"])(
+  "the commit subject %j is not rewritten",
+  subject => {
+    const stack = new Stack("shop");
+    stack.services.set("shop_web", "web");
+    const warning = `shop_web lacks the live commit 1a2b3c4 ("${subject}", released by Ann), so \`pulumi up\` may undo it`;
+
+    expect(wrap(adviseDeploy(stack.shorten(warning)), Infinity)).toBe(
+      `web lacks the live commit 1a2b3c4 ("${subject}", released by Ann), so \`digitalocean-swarm deploy\` may undo it`,
+    );
+  },
+);

@@ -10,23 +10,31 @@ const WORD = new RegExp(`(?:${CODE}|\\S)+`, "g");
 const COMMAND_TO_RUN = new RegExp(`\\b([Rr]un):? ([\`'])(${PROGRAM} (?:(?!\\2).)*)\\2(?:\\.?$|\\. )`);
 /** `pulumi up` without a flag that `deploy` lacks, either in quotes or alone on its line. */
 const PULUMI_UP = /(?<=[`']|^\s+)pulumi up( --stack [^\s`']+| --stack '[^']+')?(?=[`']|$)/g;
+/** A user's text, such as a commit's subject, is in double quotes after a parenthesis. That text may contain further quotes. */
+const QUOTATION = /(\(".*")/;
 
 const isProse = (line: string): boolean => !LOG_LINE.test(line) && !VERBATIM_LINE.test(line);
 const mapLines = (text: string, change: (line: string) => string): string =>
   text.split("\n").map(change).join("\n");
+const outsideQuotation = (line: string, change: (text: string) => string): string =>
+  line
+    .split(QUOTATION)
+    .map(part => (QUOTATION.test(part) ? part : change(part)))
+    .join("");
 
 /** Makes advice name `deploy`, which the user has run, instead of `pulumi up`. */
 export function adviseDeploy(text: string): string {
   return mapLines(text, line =>
-    LOG_LINE.test(line) ? line : line.replace(PULUMI_UP, "digitalocean-swarm$1 deploy"),
+    LOG_LINE.test(line)
+      ? line
+      : outsideQuotation(line, part => part.replace(PULUMI_UP, "digitalocean-swarm$1 deploy")),
   );
 }
 
 /** Changes each word of a text's prose. Code in quotes stays as it is. */
 export function mapWords(text: string, change: (word: string) => string): string {
-  return mapLines(text, line =>
-    isProse(line) ? line.replace(WORD, word => (/[` ]/.test(word) ? word : change(word))) : line,
-  );
+  const changeWords = (part: string) => part.replace(WORD, word => (/[` ]/.test(word) ? word : change(word)));
+  return mapLines(text, line => (isProse(line) ? outsideQuotation(line, changeWords) : line));
 }
 
 /** Wraps prose, and puts each command to run on a separate line. */
@@ -36,7 +44,7 @@ export function wrap(text: string, columns: number): string {
 
 function wrapProse(line: string, columns: number): string {
   const match = COMMAND_TO_RUN.exec(line);
-  if (!match) return wrapLine(line, columns);
+  if (!match || QUOTATION.exec(line)?.[0].includes(match[0])) return wrapLine(line, columns);
 
   const [sentenceEnd, verb = "", , command = ""] = match;
   const rest = line.slice(match.index + sentenceEnd.length);
