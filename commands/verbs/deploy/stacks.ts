@@ -33,11 +33,11 @@ export class Stack {
     );
   }
 
-  /** An error begins with its result. A sentence on the second line says what became of the stack. */
+  /** The first line of an error says what became of the stack. */
   public fail(error: string): void {
-    const [first = "", second = ""] = error.split("\n");
+    const [first = ""] = error.split("\n");
     this.state = "failed";
-    this.summary = first.replace(/:$/, ".") + (/^[A-Z].*\.$/.test(second) ? ` ${second}` : "");
+    this.summary = first.replace(/:$/, ".");
   }
 
   public result(): string {

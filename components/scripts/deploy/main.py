@@ -89,7 +89,7 @@ def main() -> None:
             deployment = Deployment(client, lock, swarm, facts, plan, images)
             outcome = deployment.run()
             if outcome.error:
-                console.fail(outcome.error if outcome.is_live else f"the deployment failed.\n{outcome.error}")
+                console.fail(outcome.error)
         services = output_of(console, deployment.monitor.services)
         record_deployment(console.who, request.name)
         stored = images_in(service.spec.template.image for service in deployment.monitor.services.values())

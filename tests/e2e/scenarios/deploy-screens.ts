@@ -15,6 +15,11 @@ const MIGRATION = `const query = () => {
 const migrate = () => query();
 migrate();`;
 
+const WITH_BLOG = {
+  "ingress.domains": ["shop.example.org", "blog.example.org"],
+  "stacks.blog": { compose: "../blog.yaml", build: { repository: "cluster" } },
+};
+
 const RELEASES = [
   {
     name: "warning",
@@ -55,24 +60,26 @@ export async function showScreens(
     deploy: { replicas: 1 },
     volumes: ["./uploads:/uploads"],
   };
+  const saveShop = (web: object) =>
+    reader.save(
+      "../compose.yaml",
+      stringify({ ...file, services: { ...file.services, web: { ...shop, ...web } } }),
+    );
   const blog = { build: ".", healthcheck, "x-ports": ["blog.example.org:8000/https"] };
   await reader.save("../blog.yaml", stringify({ services: { web: blog } }));
 
   const endings: [string, RegExp][] = [];
   for (const stacks of ["one", "two"]) {
-    if (stacks === "two")
-      await reader.configure(
-        { "stacks.blog": { compose: "../blog.yaml", build: { repository: "cluster" } } },
-        "prod",
-      );
+    if (stacks === "two") {
+      await reader.configure(WITH_BLOG, "prod");
+      await saveShop({});
+      await deploy("succeeds");
+    }
 
     for (const { name, outcome, web, ending } of RELEASES) {
-      const services = { ...file.services, web: { ...shop, ...web } };
-      await reader.save("../compose.yaml", stringify({ ...file, services }));
+      await saveShop(web);
       await reader.save("../VERSION", `${stacks}-${name}`);
-      const screen = await (stacks === "one"
-        ? recordingEvents(reader, name, () => deploy(outcome))
-        : deploy(outcome));
+      const screen = await recordingEvents(reader, `${stacks}-${name}`, () => deploy(outcome));
       endings.push([
         screen
           .replace(/\nexit \d+\s*$/, "")

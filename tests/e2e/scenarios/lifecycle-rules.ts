@@ -120,7 +120,7 @@ export const LIFECYCLE_RULES: readonly Scenario[] = [
     await sideBySide(world, {
       "web-fails": async stack => {
         const log = await failedRelease(stack, { image: "postgres:17" }, { command: "false" });
-        assert.match(log, /web-fails_db keeps its new version[^]*The rest of the stack was rolled back/);
+        assert.match(log, /Only part of the stack was rolled back[^]*web-fails_db keeps its new version/);
         assert.equal(await majorVersion(stack), "17");
         assert.equal(await orders(stack), "book");
       },
@@ -149,7 +149,7 @@ export const LIFECYCLE_RULES: readonly Scenario[] = [
         const worker = sleeper({ command: "false" });
         assert.match(
           await stack.fails(withData({ app: app({ image: "app:2" }), worker })),
-          /_app keeps its new version[^]*The rest of the stack was rolled back/,
+          /Only part of the stack was rolled back[^]*_app keeps its new version/,
         );
         assert.equal(await stack.exec("app", "echo ${VERSION:-1} $(cat /data/events)"), "2 upload");
       },

@@ -116,7 +116,7 @@ async function upgradedData(
   await stack.deploy(file("wiki", 1, FOREVER), images.login);
   assert.match(
     await stack.fails(file(renamed, 2, "false"), images.login),
-    /its new version[^]*rest of the stack was rolled back/,
+    /Only part of the stack was rolled back[^]*its new version/,
   );
   assert.equal(await stack.exec("web", "wget -qO- wiki/format"), "2");
   await stack.deploy(file(renamed, 2, FOREVER), images.login);

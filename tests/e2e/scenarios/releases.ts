@@ -113,7 +113,7 @@ export const RELEASES: readonly Scenario[] = [
     const badWeb = await app.upFails(shop("4", 3, "web"));
     assert.match(
       badWeb,
-      /shop_migrate has run once, and is not run again.*\s+The stack was rolled back[^]*shop_web failed in its update[^]*a template is missing/,
+      /The stack was rolled back.\s+shop_migrate has run once, and is not run again[^]*shop_web failed in its update[^]*a template is missing/,
     );
     await expect(
       "a web service that fails",

@@ -31,6 +31,8 @@ from shared.service_labels import STEP_LABEL
 @dataclass(frozen=True)
 class RolledBack:
     is_healthy: bool
+    # One sentence that says what became of the stack.
+    result: str
     lines: Sequence[str]
     # The services that are not rolled back, and so keep the spec from the failed deployment.
     kept: frozenset[str] = frozenset()
@@ -109,13 +111,14 @@ class Rollback:
             errors = self.restore(restored, stopped, removed, sound)
         except EngineError as error:
             errors = [str(error)]
+        if errors:
+            return RolledBack(
+                False, "The rollback failed, too.", [*errors, *self.lines], frozenset(self.kept)
+            )
+
+        subject = "Only part of the stack" if self.kept else "The stack"
         outcome = "was rolled back" if self.plan.kind is Kind.UP else "runs as before this command"
-        end = (
-            ["The rollback failed, too.", *errors]
-            if errors
-            else [f"The {'rest of the ' if self.kept else ''}stack {outcome}."]
-        )
-        return RolledBack(not errors, [*self.lines, *end], frozenset(self.kept))
+        return RolledBack(True, f"{subject} {outcome}.", self.lines, frozenset(self.kept))
 
     def restore(
         self, restored: Mapping[str, ServiceSpec], stopped: set[str], removed: set[str], sound: set[str]
