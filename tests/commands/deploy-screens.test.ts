@@ -19,7 +19,7 @@ afterEach(() => {
 });
 
 function recorded(name: string): string[] {
-  return readFileSync(path.join(__dirname, "deploy-screens", `${name}.jsonl`), "utf8")
+  return readFileSync(path.join(__dirname, "deploy-screens", `one-${name}.jsonl`), "utf8")
     .trim()
     .split("\n");
 }
@@ -80,6 +80,12 @@ describe.each(["one", "two"])("stacks: %s", stacks => {
       expect(screen()).not.toMatch(/-stack-deploy|:7948|sha256|pulumi up|\[secret\]/);
     });
   });
+});
+
+test.each(["migration", "500"])("with two stacks, the result of the %s names the rollback", release => {
+  expect(replay(withBlog(recorded(release)), 1)).toMatch(
+    /\nblog: .*\nshop: The deployment failed\. The stack was rolled back\.$/,
+  );
 });
 
 test("colours need a terminal without NO_COLOR, and change no text", () => {
