@@ -31,7 +31,7 @@ class Hosts(Cluster):
         self.is_interrupted = False
         monkeypatch.setattr("data.abandoned.inspect_swarm", lambda _: self.swarm)
         monkeypatch.setattr("data.inventory.change_node", self.change_node)
-        monkeypatch.setattr("nodes.ask.ask_nodes", self.ask_nodes)
+        monkeypatch.setattr("data.abandoned.ask_nodes", self.ask_nodes)
 
     def change_node(self, _who, node_id, changed):
         self.change(node_id, labels=changed({"Labels": self.nodes[node_id].labels})["Labels"])

@@ -17,6 +17,7 @@ from model.labels import ABANDONED, ABANDONED_LABEL, ABANDONED_ON_DISK_LABEL
 from model.swarm import Node
 from model.volume_templates import is_template
 from nodes import CannotAnswerError, NodeError
+from nodes.ask import ask_nodes
 from shared.progress import say
 
 # These time limits are short, because jobs and alerts run afterwards in the same minute.
@@ -46,9 +47,6 @@ def mark_abandoned_copies(who: str, node_id: Optional[str] = None, chosen: Colle
 
 
 def write_lists(inventory: Inventory, lists: Mapping[Node, list[str]]) -> list[str]:
-    # The timer rarely needs this slow import.
-    from nodes.ask import ask_nodes
-
     calls = {node.id: partial(save_abandoned, names) for node, names in lists.items()}
     results = ask_nodes(calls, WRITE_SECONDS, START_SECONDS)
 
