@@ -5,9 +5,9 @@ import { announcedStack } from "./print";
 import { CommandFailed, Interrupted } from "./process";
 
 /** Reads one line from the terminal. @throws CommandFailed after Ctrl-C or Ctrl-D. */
-export function prompt(question: string, isSecret = false): Promise<string> {
+export function prompt(question: string, isSecret = false, signal?: AbortSignal): Promise<string> {
   const output = isSecret ? new Writable({ write: (_text, _encoding, done) => done() }) : process.stdout;
-  const terminal = createInterface({ input: process.stdin, output, terminal: true });
+  const terminal = createInterface({ input: process.stdin, output, terminal: true, signal });
   if (isSecret) process.stdout.write(question);
   return new Promise((resolve, reject) => {
     let answer: string | undefined;
@@ -24,11 +24,11 @@ export function prompt(question: string, isSecret = false): Promise<string> {
 }
 
 /** Asks the user for confirmation. @throws CommandFailed if stdin is not a terminal. */
-export async function confirm(): Promise<boolean> {
+export async function confirm(signal?: AbortSignal): Promise<boolean> {
   if (!process.stdin.isTTY)
     throw new CommandFailed("cannot ask for confirmation without a terminal: add `--yes`");
 
   const stack = announcedStack();
   const where = stack === undefined ? "" : ` in the Pulumi stack ${stack}`;
-  return (await prompt(`Continue${where}? (yes/no) `)).trim().toLowerCase() === "yes";
+  return (await prompt(`Continue${where}? (yes/no) `, false, signal)).trim().toLowerCase() === "yes";
 }

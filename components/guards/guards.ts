@@ -19,6 +19,7 @@ import { refuseToDropImages } from "./image-store";
 import { checkManagers } from "./lost-managers";
 import { type CheckedVolumes, checkVolumes } from "./lost-volumes";
 import { checkNewDroplets } from "./new-droplets";
+import { previewIfAccountChanged, previewIfStateChanged } from "./only-releases";
 import { refuseNewerState } from "./state-format";
 import type { Wanted } from "./wanted";
 
@@ -45,6 +46,7 @@ export async function runPreflightChecks(
     lastSwarm(name),
     account.droplets(),
     refuseNewerState(),
+    previewIfStateChanged(),
   ]);
   const found = new Findings(name, account, last, droplets);
   await refuseFixedSettings(wanted, found);
@@ -52,6 +54,7 @@ export async function runPreflightChecks(
   await refuseToDropImages(name, wanted);
   checkManagers(wanted, found, swarm);
   const missing = await missingVolumes(wanted, found);
+  await previewIfAccountChanged({ found, missing });
   const volumes = await checkVolumes(wanted, found, missing);
   await checkNewDroplets(wanted, found);
   if (last.droplets.size === 0) await Promise.all(stackChecks());

@@ -12,7 +12,7 @@ import { reasonOf, UserError } from "../common/errors";
 import { log } from "../common/log";
 import { isStartedByCli, oncePerRun } from "../common/run";
 import { revealSecrets } from "./secrets";
-import { byUrn, type Exported, type LastResource, LastState, type OutputsByUrn } from "./state";
+import { byUrn, type ExportedState, type LastResource, LastState, type OutputsByUrn } from "./state";
 
 const MAX_ATTEMPTS = 100;
 const PAUSE_MS = 100;
@@ -39,6 +39,9 @@ export const lastState = oncePerRun(async (): Promise<LastState> => {
   }
 });
 
+/** Returns the whole state, without decrypting its secrets. */
+export const encryptedState = oncePerRun(() => read(stack => exported(stack, false)));
+
 /**
  * Returns the remote Commands that were replaced, and that a failed `pulumi up` has not deleted yet. The engine's function
  * omits them, so they are read from an export. Their secrets stay encrypted. An inline program cannot export its state, and
@@ -47,7 +50,7 @@ export const lastState = oncePerRun(async (): Promise<LastState> => {
 export const pendingCommands = oncePerRun(async (): Promise<readonly LastResource<object>[]> => {
   if (!isStartedByCli() || (await lastState()).all("Command").length === 0) return [];
   try {
-    return (await read(stack => exported(stack, false)))
+    return ((await encryptedState()).resources ?? [])
       .filter(resource => resource.delete)
       .flatMap(resource => new LastState({ [resource.urn]: resource }).all("Command"));
   } catch (error) {
@@ -107,10 +110,10 @@ async function fromEngine(stackName: string): Promise<OutputsByUrn> {
 
 /** Reads the state with `pulumi stack export`, which is a stable interface but slower than querying the engine. */
 async function fromExport(stack: string): Promise<OutputsByUrn> {
-  return byUrn(await exported(stack, true));
+  return byUrn((await exported(stack, true)).resources ?? []);
 }
 
-async function exported(stack: string, withSecrets: boolean): Promise<Exported[]> {
+async function exported(stack: string, withSecrets: boolean): Promise<ExportedState> {
   const args = [
     "stack",
     "export",
@@ -126,7 +129,7 @@ async function exported(stack: string, withSecrets: boolean): Promise<Exported[]
     timeout: EXPORT_MS,
   });
   const { deployment } = JSON.parse(stdout, revealSecrets) as {
-    deployment?: { resources?: Exported[] };
+    deployment?: ExportedState;
   };
-  return deployment?.resources ?? [];
+  return deployment ?? {};
 }

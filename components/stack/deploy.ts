@@ -20,6 +20,7 @@ import { foldersForManager } from "./folders";
 import { loginsIn } from "./logins";
 import { mountsOf, recordMounts } from "./mounts";
 import type { Plan } from "./plan";
+import { confirmed } from "./preview/confirmation";
 import { previewRelease } from "./preview/preview";
 import { snapshotOf } from "./preview/snapshot";
 
@@ -121,7 +122,12 @@ export function deploy(context: StackContext, plan: Plan, removal: pulumi.Resour
     .apply(json => snapshotOf(JSON.parse(json) as Deployment));
   shown.apply(compose => logServices(context, compose));
   const previewed = previewRelease(context, plan, snapshot, planned, stdin);
-  const attempt = planned.apply(next => previewed.then(() => afterUpload(context, upload, next)));
+  // Each resource of the release has this value as an input, and so waits for the confirmation.
+  const attempt = planned.apply(async next => {
+    await previewed;
+    await confirmed(context, next);
+    return afterUpload(context, upload, next);
+  });
   const copied = copyScripts(context, attempt);
   watchManager(context, attempt, copied);
   const removedNames = context.history.then(({ removed }) => removed.map(stack => stack.name));

@@ -4,10 +4,9 @@ import * as pulumi from "@pulumi/pulumi";
 import { raise } from "../common/errors";
 import { type Origin, originOf } from "../common/git";
 import { log } from "../common/log";
-import { deferred } from "../common/run";
+import { deferred, known } from "../common/run";
 import { withoutState } from "../last-state/read";
-import { provideImages } from "./build/images";
-import type { Upload } from "./build/upload";
+import { type PendingImages, provideImages } from "./build/images";
 import { type Compose, inspectCompose, readCompose, type Sources } from "./compose/compose";
 import { folderOf } from "./compose/load/files";
 import { HIDDEN } from "./compose/load/variables";
@@ -29,8 +28,8 @@ export interface Plan {
   readonly shown: pulumi.Output<Compose>;
   /** What the stack was read from. Secret. */
   readonly sources: pulumi.Output<Sources>;
-  /** What must be sent to the cluster's image store before a deployment. */
-  readonly upload: Promise<Upload | undefined>;
+  /** The images that must be sent before a deployment. */
+  readonly upload: Promise<PendingImages | undefined>;
 }
 
 /**
@@ -55,7 +54,7 @@ export function planOf(context: StackContext): Plan {
     repository: args.build?.repository,
     redeploy: args.build ? (args.redeploy ?? "") : "",
   });
-  const [uploading, setUpload] = deferred<Upload | undefined>();
+  const [uploading, setUpload] = deferred<PendingImages | undefined>();
   const both = sources.apply(async ({ secret, repository, redeploy, ...given }) => {
     const last = await history;
     const deployed = JSON.stringify(last.deployedFor ?? []);
@@ -97,7 +96,8 @@ export function planOf(context: StackContext): Plan {
       repository === undefined
         ? { sources: {} }
         : await provideImages(real, shown, { ...building, repository });
-    if (last.isNew) upload?.startBuilds();
+    // If a preflight check refuses the update, a running build would delay its end.
+    if (upload) known(context.connection).catch(() => upload.stopBuilds());
     setUpload(upload);
     // Values from env files are normally masked in messages. Exempt those that are part of a service or image name: with
     // `POSTGRES_USER=postgres`, for example, messages must still show the image `postgres`.

@@ -1,15 +1,20 @@
-/** `deploy`: runs `pulumi up`, and prints its events as plain lines. It decides nothing itself. */
+/** `deploy`: runs `pulumi up`, and prints its events as plain lines. */
 import { DESCRIBE_VARIABLE } from "../../../components/common/advice";
+import { ANSWER_VARIABLE, STATE_VARIABLE } from "../../../components/common/question";
+import { RELEASE_TARGETS } from "../../../components/last-state/cluster-hash";
 import { EXIT_PROBLEM, report } from "../../common/print";
 import { CommandFailed } from "../../common/process";
 import { confirm } from "../../common/prompt";
 import { askedForPassphrase, type Source } from "../../pulumi/cli";
 import { adviceForLogin } from "../../pulumi/login";
+import { Baseline } from "./baseline";
 import { runEngine } from "./engine";
 import { Narrator } from "./narrator";
+import { AskingNarrator } from "./question";
 import { Screen } from "./screen";
 
 const UP = ["up", "--yes", "--skip-preview"];
+const DESCRIBE = { [DESCRIBE_VARIABLE]: "true" };
 
 export async function main(source: Source, { yes }: { readonly yes?: boolean }): Promise<void> {
   if (source.outputs !== undefined)
@@ -18,26 +23,72 @@ export async function main(source: Source, { yes }: { readonly yes?: boolean }):
     throw new CommandFailed("cannot ask for confirmation without a terminal: add `--yes`");
 
   const screen = new Screen();
-  const run = async (args: readonly string[], env: NodeJS.ProcessEnv = {}): Promise<number> => {
-    const narrator = new Narrator(screen, args[0] === "preview");
-    const stack = source.stack === undefined ? [] : ["--stack", source.stack];
-    const { status, errors } = await screen.whileWaiting(
-      () => narrator.awaited(),
-      () => runEngine([...args, ...stack], env, narrator),
-    );
-    if (status !== 0 && !narrator.hasBegun && (await askedForPassphrase(errors))) return run(args, env);
+  const baseline = new Baseline(source);
+  const status = yes ? undefined : await releaseInOneRun(source, screen, baseline);
+  process.exitCode = status ?? (await updateEverything(source, screen, baseline, yes));
+}
 
-    const login = narrator.hasBegun ? undefined : adviceForLogin(errors);
-    narrator.finish(status, login ? `error: ${login}` : errors);
-    return status;
-  };
+/** Asks during an update that targets only the releases. Returns `undefined`, with nothing changed, if a preview is needed. */
+async function releaseInOneRun(
+  source: Source,
+  screen: Screen,
+  baseline: Baseline,
+): Promise<number | undefined> {
+  if (!baseline.stateHash) return undefined;
 
-  process.exitCode = await (yes ? run(UP, { [DESCRIBE_VARIABLE]: "true" }) : run(["preview"]));
-  if (yes || process.exitCode !== 0) return;
+  const narrator = new AskingNarrator(screen);
+  const status = await run(source, narrator, [...UP, ...RELEASE_TARGETS.map(urn => `--target=${urn}`)], {
+    ...DESCRIBE,
+    [ANSWER_VARIABLE]: narrator.answerFile,
+    [STATE_VARIABLE]: baseline.stateHash,
+  });
 
-  if (await confirm()) process.exitCode = await run(UP);
-  else {
-    report("Nothing was changed.");
-    process.exitCode = EXIT_PROBLEM;
+  const { phase } = narrator;
+  if (phase === "declined") return declined();
+  if (phase === "needs-preview" || (phase === "agreed" && status !== 0)) baseline.discard();
+  return phase === "needs-preview" ? undefined : status;
+}
+
+async function updateEverything(
+  source: Source,
+  screen: Screen,
+  baseline: Baseline,
+  yes = false,
+): Promise<number> {
+  if (!yes) {
+    const previewStatus = await run(source, new Narrator(screen, true), ["preview"]);
+    if (previewStatus !== 0) return previewStatus;
+    if (!(await confirm())) return declined();
   }
+
+  const status = await run(source, new Narrator(screen, false), UP, yes ? DESCRIBE : {});
+  if (status === 0) await baseline.save();
+  else baseline.discard();
+  return status;
+}
+
+async function run(
+  source: Source,
+  narrator: Narrator,
+  args: readonly string[],
+  env: NodeJS.ProcessEnv = {},
+): Promise<number> {
+  const stack = source.stack === undefined ? [] : ["--stack", source.stack];
+  const { status, errors } = await narrator.screen.whileWaiting(
+    () => narrator.awaited(),
+    () => runEngine([...args, ...stack], env, narrator),
+  );
+  if (status !== 0 && !narrator.hasBegun && (await askedForPassphrase(errors))) {
+    narrator.start = Date.now();
+    return run(source, narrator, args, env);
+  }
+
+  const login = narrator.hasBegun ? undefined : adviceForLogin(errors);
+  narrator.finish(status, login ? `error: ${login}` : errors);
+  return status;
+}
+
+function declined(): number {
+  report("Nothing was changed.");
+  return EXIT_PROBLEM;
 }

@@ -81,7 +81,7 @@ function explainPendingOperations(warning: string): string {
 
 export class Narrator implements Listener {
   public hasBegun = false;
-  private readonly start = Date.now();
+  public start = Date.now();
   /** What each running operation is doing, by its URN. The latest is last. */
   private readonly running = new Map<string, string>();
   /** The messages of each script so far, by its URN. */
@@ -90,12 +90,12 @@ export class Narrator implements Listener {
   private readonly ending: Ending;
   private readonly scripts = new Set<string>();
   private readonly replaced = new Set<string>();
-  private hasChanges = false;
+  protected hasChanges = false;
   private isNewCluster = false;
 
   public constructor(
-    private readonly screen: Screen,
-    private readonly isPreview: boolean,
+    public readonly screen: Screen,
+    protected isPreview: boolean,
   ) {
     this.ending = new Ending(screen, this.stacks);
   }

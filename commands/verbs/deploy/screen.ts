@@ -19,6 +19,7 @@ export class Screen {
   private readonly seen = new Set<string>();
   private timer?: NodeJS.Timeout;
   private hasStatusLine = false;
+  private isPrompting = false;
   private isEmpty = true;
 
   /** Prints the text of another program as it is. */
@@ -66,8 +67,22 @@ export class Screen {
     }
   }
 
+  /** Keeps the status line from overwriting a prompt. */
+  public async withoutStatus<Answer>(prompt: () => Promise<Answer>): Promise<Answer> {
+    this.clearStatus();
+    this.isPrompting = true;
+    try {
+      return await prompt();
+    } finally {
+      this.isPrompting = false;
+      this.timer?.refresh();
+    }
+  }
+
   /** In a terminal, the next line replaces this one. */
   private status(text: string): void {
+    if (this.isPrompting) return;
+
     const { isTTY, columns } = process.stdout;
     this.hasStatusLine = isTTY && columns > 0;
     process.stdout.write(this.hasStatusLine ? CLEAR_LINE + text.slice(0, columns - 1) : `${text}\n`);

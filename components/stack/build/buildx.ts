@@ -24,6 +24,7 @@ interface Outcome {
 interface DockerOptions {
   readonly env?: NodeJS.ProcessEnv;
   readonly stdin?: string;
+  readonly signal?: AbortSignal;
   readonly onLine?: (line: string) => void;
 }
 
@@ -34,10 +35,10 @@ process.once("exit", () => running.forEach(child => child.kill()));
 function docker(
   args: readonly string[],
   seconds: number,
-  { env, stdin = "", onLine }: DockerOptions = {},
+  { env, stdin = "", onLine, signal }: DockerOptions = {},
 ): Promise<Outcome> {
   return new Promise(resolve => {
-    const child = spawn("docker", args, { env: { ...process.env, ...env }, timeout: seconds * 1000 });
+    const child = spawn("docker", args, { env: { ...process.env, ...env }, timeout: seconds * 1000, signal });
     running.add(child);
     let output = "";
     const onData = (part: Buffer) => {
@@ -96,6 +97,8 @@ export interface BuildRun {
   /** Masks the secrets in the build's output. */
   readonly hide: (text: string) => string;
   readonly onProgress: (step: string) => void;
+  /** Stops the build. */
+  readonly signal?: AbortSignal;
 }
 
 /** Its message ends with the last lines of the build's output. */
@@ -136,7 +139,7 @@ export const csvField = (key: string, value: string): string => `"${key}=${value
  * @throws BuildError
  */
 export async function runBuild(
-  { image, build, pulls, hide, onProgress }: BuildRun,
+  { image, build, pulls, hide, onProgress, signal }: BuildRun,
   destination: readonly string[],
 ): Promise<void> {
   const { context, dockerfile, args, labels, target, platforms, options } = build;
@@ -169,7 +172,12 @@ export async function runBuild(
       context,
     ],
     BUILD_SECONDS,
-    { env, onLine: line => onProgress(hide(line)), stdin: "text" in dockerfile ? dockerfile.text : "" },
+    {
+      env,
+      signal,
+      onLine: line => onProgress(hide(line)),
+      stdin: "text" in dockerfile ? dockerfile.text : "",
+    },
   );
   if (succeeded) return;
 

@@ -3,12 +3,12 @@ import { execFile } from "node:child_process";
 import { createHash } from "node:crypto";
 import { createReadStream, createWriteStream, mkdirSync, readdirSync, rmSync, statSync } from "node:fs";
 import { mkdir, readdir, readFile, rm, stat } from "node:fs/promises";
-import { homedir } from "node:os";
 import * as path from "node:path";
 import { pipeline } from "node:stream/promises";
 import { promisify } from "node:util";
 import { createGzip } from "node:zlib";
 
+import { cachePath } from "../../common/cache";
 import { BuildError, type BuildRun, csvField, runBuild } from "./buildx";
 
 const SAVE_SECONDS = 1800;
@@ -31,12 +31,7 @@ export interface ExportedImage {
 type Descriptor = Omit<LayerFile, "file">;
 
 /** Returns the folder that keeps the last image of one service. BuildKit then writes only the new layers. */
-export function cacheFolder(...key: readonly string[]): string {
-  const configured = process.env.XDG_CACHE_HOME ?? "";
-  const cache = path.isAbsolute(configured) ? configured : path.join(homedir(), ".cache");
-  const name = createHash("sha256").update(JSON.stringify(key)).digest("hex").slice(0, 16);
-  return path.join(cache, "digitalocean-swarm", "images", name);
-}
+export const cacheFolder = (...key: readonly string[]): string => cachePath("images", ...key);
 
 /** @throws BuildError, or the error of a file or a program. */
 export async function buildAndExport(run: BuildRun, folder: string): Promise<ExportedImage> {

@@ -1,5 +1,6 @@
 /** Builds the images that the cluster's image store lacks, and sends them. */
 import { spawnSync } from "node:child_process";
+import { setMaxListeners } from "node:events";
 
 import * as pulumi from "@pulumi/pulumi";
 
@@ -34,24 +35,42 @@ export function storeErrors(builds: Compose["builds"], cluster?: OwnCluster): Fa
 
 export class Upload {
   private readonly builds = new Map<BuildRun, Promise<ExportedImage>>();
+  private readonly stopper = new AbortController();
+  /** The current step of each early build. The step is shown once the release waits for that build. */
+  private readonly earlySteps = new Map<BuildRun, string>();
   private isSending = false;
 
   public constructor(
     private readonly runs: readonly BuildRun[],
     private readonly subject: string,
     private readonly parent: pulumi.Resource,
-  ) {}
+  ) {
+    // Each build listens to the signal, and Node.js warns of more than ten listeners.
+    setMaxListeners(0, this.stopper.signal);
+  }
 
   /** Starts the builds of a new stack, while its droplets boot. A failure is shown at once, and `send` then fails. */
   public startBuilds(): void {
     for (const run of this.runs)
       allBuilt(this.subject, [run], () => this.build(run)).catch((error: unknown) => {
-        if (!this.isSending)
+        if (!this.isSending && !this.stopper.signal.aborted)
           void log.warn(
             `${(error as Error).message}\nThe cluster is still being set up. Fix the build meanwhile`,
             this.parent,
           );
       });
+  }
+
+  /** Starts builds while Pulumi compares the cluster. `send` reports a failure, unless the store already has that image. */
+  public startEarly(runs: readonly BuildRun[]): void {
+    for (const run of runs) {
+      this.earlySteps.set(run, "starting");
+      this.build(run).catch(() => undefined);
+    }
+  }
+
+  public stopBuilds(): void {
+    this.stopper.abort();
   }
 
   /** @throws UserError if an image cannot be built or sent. */
@@ -65,6 +84,12 @@ export class Upload {
       );
       const { missing } = store;
       const runs = this.runs.filter(({ image }) => missing.includes(image));
+      for (const run of runs) {
+        const step = this.earlySteps.get(run);
+        this.earlySteps.delete(run);
+        if (step) run.onProgress(step);
+      }
+
       await allBuilt(this.subject, runs, run => this.build(run));
       for (const run of runs) await this.sendImage(store, run);
     } catch (error) {
@@ -78,12 +103,18 @@ export class Upload {
       );
     } finally {
       store?.close();
+      this.stopBuilds();
     }
   }
 
   private build(run: BuildRun): Promise<ExportedImage> {
     const folder = cacheFolder(process.cwd(), pulumi.getStack(), this.subject, run.service);
-    const building = this.builds.get(run) ?? buildAndExport(run, folder);
+    const onProgress = (step: string) => {
+      if (this.earlySteps.has(run)) this.earlySteps.set(run, step);
+      else run.onProgress(step);
+    };
+    const building =
+      this.builds.get(run) ?? buildAndExport({ ...run, onProgress, signal: this.stopper.signal }, folder);
     this.builds.set(run, building);
     return building;
   }

@@ -3,6 +3,7 @@ import * as pulumi from "@pulumi/pulumi";
 
 import { printable } from "../../common/advice";
 import { describesChanges, log, logMessage } from "../../common/log";
+import { asksDuringUpdate } from "../../common/question";
 import { describeHold, holds } from "../../common/rollback";
 import { known } from "../../common/run";
 import type { Snapshot } from "../../last-state/stacks";
@@ -65,9 +66,10 @@ export async function previewRelease(
   if (stale) warn(stale);
 
   const hold = rollback && `${name} is ${describeHold(name, rollback)}`;
-  if (hold && !pulumi.runtime.isDryRun()) say(hold);
+  const isBeforeQuestion = pulumi.runtime.isDryRun() || asksDuringUpdate();
+  if (hold && !isBeforeQuestion) say(hold);
   // In an update, the deployment itself prints these.
-  if (!pulumi.runtime.isDryRun() || !live || !history.login) return;
+  if (!isBeforeQuestion || !live || !history.login) return;
   const stdin = await known(request);
   try {
     if (!stdin) throw new Error("an input is not known yet");

@@ -1,0 +1,88 @@
+/** The CLI's side of components/common/question.ts. Until the answer, the update is shown as a preview. */
+import { writeFileSync } from "node:fs";
+import * as path from "node:path";
+
+import type { EngineEvent } from "@pulumi/pulumi/automation";
+
+import { parseMessage } from "../../../components/common/messages";
+import { ANSWER_MINUTES, UNCHANGED } from "../../../components/common/question";
+import { PrivateFolder } from "../../../components/ssh/private-folder";
+import { confirm } from "../../common/prompt";
+import { Narrator } from "./narrator";
+import type { Screen } from "./screen";
+
+export class AskingNarrator extends Narrator {
+  public phase: "describing" | "needs-preview" | "asking" | "declined" | "agreed" = "describing";
+  private readonly folder = new PrivateFolder();
+  public readonly answerFile = path.join(this.folder.path, "yes");
+  private readonly prompt = new AbortController();
+  /** The output that would have overwritten the question. */
+  private readonly delayed: (() => void)[] = [];
+
+  public constructor(screen: Screen) {
+    super(screen, true);
+  }
+
+  public override onEvent(event: EngineEvent): void {
+    const { kind, text } = parseMessage(event.diagnosticEvent?.message.trim() ?? "");
+    if (this.phase === "describing" && kind === "needs-preview") this.phase = kind;
+    else if (this.phase === "describing" && kind === "question") void this.askUser(text !== UNCHANGED);
+    else this.show(() => super.onEvent(event));
+  }
+
+  public override onText(line: string): void {
+    this.show(() => super.onText(line));
+  }
+
+  public override onInterrupt(): void {
+    if (this.phase === "agreed") super.onInterrupt();
+    else this.decline();
+  }
+
+  public override finish(status: number, errors: string): void {
+    if (this.phase === "asking") {
+      // Pulumi has ended by itself, and its last events say why.
+      this.prompt.abort();
+      this.resume("describing");
+    }
+    this.show(() => super.finish(status, errors));
+  }
+
+  private async askUser(hasChanges: boolean): Promise<void> {
+    this.phase = "asking";
+    this.hasChanges ||= hasChanges;
+    super.finish(0, "");
+
+    const timer = setTimeout(() => {
+      this.decline();
+      this.screen.line(`There was no answer within ${ANSWER_MINUTES} minutes.`);
+    }, ANSWER_MINUTES * 60_000);
+    // The prompt rejects after Ctrl-C or Ctrl-D.
+    const isYes = await this.screen.withoutStatus(() => confirm(this.prompt.signal)).catch(() => false);
+    clearTimeout(timer);
+    if (this.prompt.signal.aborted) return;
+    if (!isYes) return this.decline();
+
+    writeFileSync(this.answerFile, "");
+    this.isPreview = false;
+    this.start = Date.now();
+    this.resume("agreed");
+  }
+
+  private decline(): void {
+    this.phase = "declined";
+    this.prompt.abort();
+    this.folder.remove();
+  }
+
+  private resume(phase: "describing" | "agreed"): void {
+    this.phase = phase;
+    for (const print of this.delayed.splice(0)) print();
+  }
+
+  /** Drops the errors of an update that was ended on purpose. */
+  private show(print: () => void): void {
+    if (this.phase === "asking") this.delayed.push(print);
+    else if (this.phase === "describing" || this.phase === "agreed") print();
+  }
+}

@@ -1,0 +1,58 @@
+/** The program's side of common/question.ts. */
+import { existsSync } from "node:fs";
+import * as path from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
+
+import { log } from "../../common/log";
+import { formatMessage } from "../../common/messages";
+import { ANSWER_MINUTES, ANSWER_VARIABLE, UNCHANGED } from "../../common/question";
+import { deferred, known, oncePerRun } from "../../common/run";
+import type { StackContext } from "../context";
+import { configuredStacks } from "../setting-names";
+
+const POLL_MS = 25;
+
+/** Whether each stack changes, for the stacks that have described their release. */
+const described = oncePerRun((): boolean[] => []);
+const answer = oncePerRun(() => deferred<unknown>());
+
+/** If `deploy` asks during this update, waits until all stacks have described their release, and the user has agreed. */
+export async function confirmed(
+  { resourceName, connection, history }: StackContext,
+  attempt: string,
+): Promise<void> {
+  const file = process.env[ANSWER_VARIABLE];
+  if (!file || !configuredStacks().has(resourceName)) return;
+
+  // The connection resolves after the preflight checks.
+  await known(connection);
+  const { deployedFor, hasSucceeded } = await history;
+  if (!hasSucceeded) await requirePreview(`the last release of ${resourceName} has not succeeded`);
+
+  const [agreed, resolve] = answer();
+  described().push(!deployedFor?.includes(attempt));
+  if (described().length === configuredStacks().size) resolve(askUser(file));
+  await agreed;
+}
+
+/** Ends the update before its question, and makes `deploy` run a preview. */
+export async function requirePreview(reason: string): Promise<never> {
+  await log.info(formatMessage({ kind: "needs-preview", text: reason }));
+  return endUpdate();
+}
+
+async function askUser(file: string): Promise<void> {
+  await log.info(
+    formatMessage({ kind: "question", text: described().includes(true) ? "changed" : UNCHANGED }),
+  );
+
+  // `deploy` gives up earlier, unless it is suspended.
+  const deadline = Date.now() + (ANSWER_MINUTES + 1) * 60_000;
+  while (!existsSync(file)) {
+    if (!existsSync(path.dirname(file)) || Date.now() > deadline) endUpdate();
+    await sleep(POLL_MS);
+  }
+}
+
+/** A thrown error would wait for running builds. After a failure, Pulumi keeps the resources that were not registered yet. */
+const endUpdate = (): never => process.exit(1);
