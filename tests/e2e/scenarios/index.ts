@@ -49,6 +49,7 @@ import { LOST_HOSTS } from "./lost-hosts";
 import { MESH } from "./mesh";
 import { NEW_DROPLETS } from "./new-droplets";
 import { NODE_VOLUMES } from "./node-volumes";
+import { ONE_RUN } from "./one-run";
 import { ORDINARY_RELEASES } from "./ordinary-releases";
 import { PLANS } from "./plans";
 import { POOLS } from "./pools";
@@ -165,6 +166,7 @@ export const GROUPS: readonly (readonly Scenario[])[] = [
   PROJECTS,
   INSTALLED,
   [DEPLOY],
+  [ONE_RUN],
   ...inParts(ROLLOUTS, 1),
   RECONCILE,
   KILLS,

@@ -1,0 +1,139 @@
+/** Tests when `deploy` asks during its update, with a fake Pulumi CLI. */
+import { readFileSync } from "node:fs";
+
+import { MANIFEST } from "../../commands/common/package";
+import * as prompts from "../../commands/common/prompt";
+import { ANSWER_VARIABLE } from "../../components/common/question";
+import { save } from "../compose/folder";
+import { FakePrograms } from "./fake-programs";
+import { runCli } from "./in-process";
+
+const PACKAGE = "node_modules/digitalocean-swarm";
+const PROGRAM = readFileSync("template/index.js", "utf8");
+const CONFIG = "config:\n  shop:stacks: { shop: { variables: { TAG: old } } }\n";
+const URN =
+  "urn:pulumi:prod::shop::digitalocean-swarm:index:SwarmStack$command:remote:Command::shop-stack-deploy";
+
+const logs = (message: string, severity = "info") =>
+  `echo '${JSON.stringify({ sequence: 0, diagnosticEvent: { severity, message } })}'`;
+const ASKS = `${logs("it stops first", "warning")}; ${logs("question: changed")}
+  until [ -e "$answer" ]; do
+    [ -d "$(dirname "$answer")" ] || { ${logs("the program has exited", "error")}; exit 255; }
+    sleep 0.02
+  done`;
+
+let fake: FakePrograms;
+const realEnv = process.env;
+
+beforeEach(async () => {
+  process.env = { PATH: realEnv.PATH, NO_COLOR: "1" };
+  fake = new FakePrograms({
+    pulumi: `answer=\${${ANSWER_VARIABLE}:-}
+      if [ "$1" = stack ]; then echo '${JSON.stringify({ deployment: { resources: [{ urn: URN, id: "1" }] } })}'
+      elif [ -n "$answer" ]; then source "$DIR/asks.sh"; fi`,
+  });
+  process.env.XDG_CACHE_HOME = fake.dir;
+  fake.write("asks.sh", ASKS);
+  save(fake.dir, {
+    "Pulumi.yaml": "name: shop",
+    "Pulumi.prod.yaml": CONFIG,
+    "package.json": '{"main":"index.js"}',
+    "index.js": PROGRAM,
+    [`${PACKAGE}/package.json`]: JSON.stringify({ version: MANIFEST.version }),
+    [`${PACKAGE}/components/common/question.ts`]: "",
+  });
+  await runCli("deploy --yes");
+});
+afterEach(() => {
+  jest.restoreAllMocks();
+  jest.useRealTimers();
+  fake.remove();
+  process.env = realEnv;
+});
+
+async function deploy(typed = "no\r") {
+  fake.write("calls", "");
+  const result = await runCli("deploy", { typed: [typed] });
+  const runs = fake.calls().map(call => (call.includes("--target") ? "targeted" : call.split(" ")[1]));
+  return { ...result, runs };
+}
+
+test("a changed variable needs one targeted update, which warns before it asks", async () => {
+  save(fake.dir, { "Pulumi.prod.yaml": CONFIG.replace("old", "new") });
+  const { status, runs, output } = await deploy("yes\r");
+
+  expect([status, runs]).toEqual([0, ["targeted"]]);
+  expect(output).toMatch(/it stops first[^]*yes\/no[^]*Done/);
+});
+
+test.each(["no\r", "\u0003", "\u0004"])("%j ends the update without an error", async typed => {
+  const { status, output } = await deploy(typed);
+
+  expect(status).toBe(1);
+  expect(output).toContain("Nothing was changed");
+  expect(output).not.toContain("error");
+  expect((await deploy()).runs).toEqual(["targeted"]);
+});
+
+test("an unanswered question ends the update", async () => {
+  const { confirm } = prompts;
+  jest.useFakeTimers({ advanceTimers: true, doNotFake: ["nextTick", "setImmediate"] });
+  jest.spyOn(prompts, "confirm").mockImplementation(signal => {
+    setImmediate(() => jest.advanceTimersByTime(5 * 60_000));
+    return confirm(signal);
+  });
+  const { status, output } = await deploy("");
+
+  expect(status).toBe(1);
+  expect(output).toMatch(/no answer within 5 minutes[^]*Nothing was changed/);
+  expect(output).not.toContain("running the Pulumi program");
+});
+
+test("if Pulumi fails during the question, its error ends the question", async () => {
+  fake.write("asks.sh", `${logs("question: changed")}; ${logs("the cause", "error")}; exit 3`);
+  const { status, output } = await deploy("");
+  expect([status, output]).toEqual([3, expect.stringContaining("error: the cause")]);
+});
+
+test.each([
+  ["Pulumi.prod.yaml", `${CONFIG}  shop:region: ams3`],
+  ["Pulumi.prod.yaml", `${CONFIG}  digitalocean:token: { secure: other }`],
+  ["Pulumi.prod.yaml", CONFIG.replace("{ shop", "{ blog")],
+  ["Pulumi.prod.yaml", CONFIG.replace("variables", "removeVolumes: true, variables")],
+  ["Pulumi.prod.yaml", "config: {"],
+  ["index.js", PROGRAM.replace("true", "false")],
+  ["package-lock.json", "{}"],
+  [`${PACKAGE}/dist/components/new.js`, ""],
+])("an edit of %s starts with a preview (%#)", async (file, text) => {
+  save(fake.dir, { [file]: text });
+  expect((await deploy()).runs).toEqual(["preview"]);
+});
+
+test("a new token in the environment starts with a preview", async () => {
+  process.env.DIGITALOCEAN_TOKEN = "other";
+  expect((await deploy()).runs).toEqual(["preview"]);
+});
+
+test.each([
+  ["a user's own program", "index.js", `${PROGRAM}require("./database");`],
+  ["a Pulumi ESC environment", "Pulumi.prod.yaml", `${CONFIG}environment: [shared]`],
+  ["another version of the package", `${PACKAGE}/package.json`, '{"version":"0.8.0"}'],
+])("%s always gets a preview", async (_, file, text) => {
+  save(fake.dir, { [file]: text });
+  await runCli("deploy --yes");
+  expect((await deploy()).runs).toEqual(["preview"]);
+});
+
+test("a failed release is followed by a preview", async () => {
+  fake.write("asks.sh", `${ASKS}; exit 3`);
+  expect((await deploy("yes\r")).status).toBe(3);
+  expect((await deploy()).runs).toEqual(["preview"]);
+});
+
+test("the program can require a preview", async () => {
+  fake.write("asks.sh", `${logs("needs-preview: why")}; ${logs("exited", "error")}; exit 255`);
+  const { runs, output } = await deploy();
+
+  expect(runs).toEqual(["targeted", "preview"]);
+  expect(output).not.toContain("error");
+});
