@@ -4,7 +4,7 @@ task until that responds, and never stops a task."""
 from collections.abc import Collection
 from dataclasses import replace
 
-from deploy.plan.health_checks import INITIALIZATION_PERIOD, START_INTERVAL, has_start_intervals
+from deploy.plan.health_checks import INITIALIZATION_PERIOD, has_start_intervals
 from deploy.plan.operations import Plan, ServicePlan
 from deploy.plan.outages import may_get_readiness_check, with_order
 from model.spec import NANOSECONDS, READINESS_CHECK, ServiceSpec
@@ -58,6 +58,8 @@ for port in $2; do
 done
 true >/dev/shm/.ready || true
 """
+# This check is cheap. A health check of the user may be expensive, and so has a longer start interval.
+START_INTERVAL = NANOSECONDS // 4
 TIMEOUT = 60 * NANOSECONDS
 NEVER_UNHEALTHY = 2**31 - 1
 
