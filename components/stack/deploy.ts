@@ -88,8 +88,7 @@ export function deploy(context: StackContext, plan: Plan, removal: pulumi.Resour
     sources: imageSources,
     // Not a trigger either: a commit that changes no input deploys nothing.
     origin,
-    // Without an ingress, these are the stack's URLs.
-    address: connection.host,
+    // Without an ingress, these ports and the manager's address make up the stack's URLs.
     http_ranges: pulumi.output(context.openPorts).apply(open => httpRanges(open ?? ALL_PORTS)),
     setting_prefix: context.settingPrefix,
     // The record of a release stores only values that these files show. The second is that of the last deployment.
@@ -98,9 +97,13 @@ export function deploy(context: StackContext, plan: Plan, removal: pulumi.Resour
       ...((await context.history).deployedFor ?? []).slice(0, 1),
     ]),
   };
-  const stdin = pulumi
+  const request = pulumi
     .all([asked, real.apply(compose => foldersForManager(name, compose)), mounts, details])
     .apply(parts => JSON.stringify(Object.assign({}, ...parts)));
+  // The address resolves only after the whole cluster. The preview does not need the address, and must not wait for it.
+  const stdin = pulumi
+    .all([request, connection.host])
+    .apply(([json, address]) => JSON.stringify({ ...(JSON.parse(json) as object), address }));
   // The hashes in the triggers are keyed with the SSH private key. If the cluster is in this program, read that key directly
   // from the cluster. The cluster's `access` output also has the key, but depends on the node pools, so using `access`
   // would redeploy the stack whenever a pool changes.
@@ -121,7 +124,7 @@ export function deploy(context: StackContext, plan: Plan, removal: pulumi.Resour
     .jsonStringify({ compose: real.file, contents: real.contents, redeploy, prune, origin })
     .apply(json => snapshotOf(JSON.parse(json) as Deployment));
   shown.apply(compose => logServices(context, compose));
-  const previewed = previewRelease(context, plan, snapshot, planned, stdin);
+  const previewed = previewRelease(context, plan, snapshot, planned, request);
   // Each resource of the release has this value as an input, and so waits for the confirmation.
   const attempt = planned.apply(async next => {
     await previewed;

@@ -9,6 +9,7 @@ import * as runs from "../../components/common/run";
 import { sharedEnvFileWarnings } from "../../components/shared-env-files";
 import * as ssh from "../../components/ssh/remote-program";
 import * as buildx from "../../components/stack/build/buildx";
+import * as contexts from "../../components/stack/context";
 import { commitAll, gitIn } from "../checkout";
 import { save } from "../compose/folder";
 import { CLUSTER } from "./cluster";
@@ -190,6 +191,50 @@ test("a silent manager is asked once for all stacks, for 3 s", async () => {
   const { warnings } = await preview(await up(undefined, {}, names), {}, names);
   expect(response.mock.calls).toEqual([[3]]);
   expect(warnings).toEqual([expect.stringContaining("cannot tell whether a rollback holds")]);
+});
+
+test("a changed stack does not wait for the planner of a silent manager, and closes both logins", async () => {
+  const first = await up();
+  compose({ web: { ...WEB, image: "web:2" }, db: DB });
+  response.mockRejectedValue(new Error("it did not respond"));
+
+  await preview(first);
+  expect(response.mock.calls).toEqual([[3]]);
+  const programs = jest.mocked(ssh.RemoteProgram).mock.results.map(({ value }) => value as ssh.RemoteProgram);
+  expect(programs.map(({ close }) => jest.mocked(close).mock.calls.length)).toEqual([1, 1]);
+});
+
+test("an unchanged stack starts no planner", async () => {
+  await preview(await up());
+  expect(ssh.RemoteProgram).toHaveBeenCalledTimes(1);
+});
+
+test("the planner does not wait for the cluster", async () => {
+  const declare = async (last?: Recording) => {
+    const world = await startRecording({ preview: last !== undefined, answers: last && after(last) });
+    jest.spyOn(runs, "hasEngine").mockReturnValue(last !== undefined);
+    new SwarmStack("shop", { cluster: new SwarmCluster("demo", CLUSTER).access, compose: "compose.yaml" });
+    await quiet();
+    return world;
+  };
+  const first = await declare();
+
+  // This cluster's connection resolves only once the planner has its request.
+  const [request, end] = runs.deferred<string>();
+  const { connectionTo } = contexts;
+  jest
+    .spyOn(contexts, "connectionTo")
+    .mockImplementation(access => pulumi.output(request).apply(() => connectionTo(access)));
+  jest
+    .mocked(ssh.RemoteProgram)
+    .mockImplementation(
+      () => ({ response, stdin: { end }, close: jest.fn() }) as unknown as ssh.RemoteProgram,
+    );
+  response.mockResolvedValue({ warnings: ["web is interrupted"], records: [["shop", '{"number":1}']] });
+  compose({ web: { ...WEB, image: "web:2" }, db: DB });
+
+  expect((await declare(first)).warnings).toContain("web is interrupted");
+  expect(await request).toContain("web:2");
 });
 
 test("the preview names the uncommitted and git-ignored files that an image copies", async () => {

@@ -1,5 +1,6 @@
 /** Asks the managers which releases are live. Only they know of a rollback. */
 import { ALLOW_ACCESS, printable } from "../../common/advice";
+import { reasonOf } from "../../common/errors";
 import type { Origin } from "../../common/git";
 import { log } from "../../common/log";
 import type { Rollback } from "../../common/rollback";
@@ -38,17 +39,32 @@ export async function liveRelease(
   return (await (await queries()).get(keyOf(login)))?.get(stack);
 }
 
-/**
- * Returns the warnings of a deployment's plan, from the manager's own planner.
- * @throws RemoteError if the manager does not respond, or has no scripts that can tell.
- */
-export async function plannedWarnings(stack: string, login: Login, request: string): Promise<string[]> {
+/** A run of the planner on a manager. The planner changes nothing in the stack. */
+export interface Planner {
+  /**
+   * Returns the warnings of the deployment's plan. The time limit starts with this call.
+   * @throws RemoteError if the manager does not respond, or has no scripts that can tell.
+   */
+  warnings(): Promise<string[]>;
+  close(): void;
+}
+
+/** @param request - The input of the deployment script, unless a part of that input is not known yet. */
+export function startPlanner(stack: string, login: Login, request: string | undefined): Planner {
   const script = `for folder in ${PLACE} swarm-stacks/${stack}; do
     [ ! -e $folder/preview-stack.py ] || exec timeout 60 python3 -ES $folder/preview-stack.py ${stack}
   done; echo "its scripts are of an earlier version" >&2`;
-  const program = new RemoteProgram(login, script);
-  program.stdin.end(request);
-  return (await program.response<{ warnings: string[] }>(PLAN_SECONDS).finally(program.close)).warnings;
+  try {
+    if (!request) throw new Error("an input is not known yet");
+    const program = new RemoteProgram(login, script);
+    program.stdin.end(request);
+    return {
+      warnings: async () => (await program.response<{ warnings: string[] }>(PLAN_SECONDS)).warnings,
+      close: program.close,
+    };
+  } catch (error) {
+    return { warnings: () => Promise.reject(new Error(reasonOf(error))), close: () => undefined };
+  }
 }
 
 const keyOf = ({ host, port = 22, proxy }: Login): string => `${host} ${port} ${proxy?.host ?? ""}`;

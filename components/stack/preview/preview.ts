@@ -5,7 +5,7 @@ import { printable } from "../../common/advice";
 import { describesChanges, log, logMessage } from "../../common/log";
 import { asksDuringUpdate } from "../../common/question";
 import { describeHold, holds } from "../../common/rollback";
-import { known } from "../../common/run";
+import { hasEngine, known } from "../../common/run";
 import type { Snapshot } from "../../last-state/stacks";
 import { folderOf } from "../compose/load/files";
 import type { StackContext } from "../context";
@@ -15,10 +15,13 @@ import { VariableSources } from "../variable-sources";
 import { Changes } from "./changes";
 import { checkoutWarnings } from "./checkout";
 import { changedPasswords, unpulledLatest } from "./ineffective";
-import { type LiveRelease, liveRelease, plannedWarnings } from "./live";
+import { type LiveRelease, liveRelease, type Planner, startPlanner } from "./live";
 import { baselineOf } from "./snapshot";
 
-/** @param attempt - The trigger that changes with any input of the deployment. */
+/**
+ * @param attempt - The trigger that changes with any input of the deployment.
+ * @param request - The input of the deployment script, without the manager's address.
+ */
 export async function previewRelease(
   context: StackContext,
   plan: Plan,
@@ -26,18 +29,54 @@ export async function previewRelease(
   attempt: pulumi.Output<string>,
   request: pulumi.Output<string>,
 ): Promise<void> {
-  const { name, resourceName, parent, settingPrefix } = context;
-  if (!describesChanges() || proxyStacks().has(resourceName)) return;
+  if (!describesChanges() || proxyStacks().has(context.resourceName)) return;
+
+  const planner = plannerFor(context, attempt, request);
+  try {
+    await describeRelease(context, plan, snapshot, attempt, planner);
+  } finally {
+    (await planner)?.close();
+  }
+}
+
+const isBeforeQuestion = (): boolean => pulumi.runtime.isDryRun() || asksDuringUpdate();
+
+/**
+ * Starts the manager's planner for a changed stack. The planner uses the last deployment's login, so that it runs while
+ * Pulumi still compares the cluster's resources.
+ */
+async function plannerFor(
+  context: StackContext,
+  attempt: pulumi.Output<string>,
+  request: pulumi.Output<string>,
+): Promise<Planner | undefined> {
+  // Without a question, the deployment itself prints the planner's warnings.
+  if (!isBeforeQuestion() || !hasEngine()) return undefined;
+
+  const { login } = await context.history;
+  if (!login || (await isUnchanged(context, attempt))) return undefined;
+  return startPlanner(context.name, login, await known(request));
+}
+
+async function describeRelease(
+  context: StackContext,
+  plan: Plan,
+  snapshot: pulumi.Output<Snapshot>,
+  attempt: pulumi.Output<string>,
+  startedPlanner: Promise<Planner | undefined>,
+): Promise<void> {
+  const { name, parent, settingPrefix } = context;
   const say = (text: string) => void log.info(text, parent);
   const warn = (text: string) => void log.warn(text, parent);
 
   const history = await context.history;
-  const [live, after, sources, shown, isKept] = await Promise.all([
+  const [live, after, sources, shown, isKept, planner] = await Promise.all([
     liveRelease(name, history.login, known(pulumi.all([attempt, context.connection]))),
     known(snapshot),
     known(plan.sources),
     known(plan.shown),
     isUnchanged(context, attempt),
+    startedPlanner,
   ]);
   const rollback = live && holds(live) ? live : undefined;
   const baseline = baselineOf(history);
@@ -66,14 +105,10 @@ export async function previewRelease(
   if (stale) warn(stale);
 
   const hold = rollback && `${name} is ${describeHold(name, rollback)}`;
-  const isBeforeQuestion = pulumi.runtime.isDryRun() || asksDuringUpdate();
-  if (hold && !isBeforeQuestion) say(hold);
-  // In an update, the deployment itself prints these.
-  if (!isBeforeQuestion || !live || !history.login) return;
-  const stdin = await known(request);
+  if (hold && !isBeforeQuestion()) say(hold);
+  if (!live || !planner) return;
   try {
-    if (!stdin) throw new Error("an input is not known yet");
-    (await plannedWarnings(name, history.login, stdin)).map(printable).forEach(warn);
+    (await planner.warnings()).map(printable).forEach(warn);
   } catch (error) {
     say(
       `the manager cannot tell whether this release interrupts a service: ${printable((error as Error).message)}`,
