@@ -4,7 +4,7 @@ import "../../commands/common/broken-pipe";
 import { cpus, release, totalmem } from "node:os";
 import * as path from "node:path";
 
-import { Argument, program } from "commander";
+import { Argument, InvalidArgumentError, Option, program } from "commander";
 import execa from "execa";
 
 import { RunFailed } from "../drivers";
@@ -13,12 +13,14 @@ import { withSite } from "./application/site";
 import { measureBackup } from "./backup";
 import { measureBusy } from "./busy";
 import { measureCompose } from "./compose";
-import { measureDaily, measureReleases, measureRollback } from "./daily";
+import { measureDaily, measureRollback } from "./daily";
 import { measureHash } from "./hash";
 import { measureImages } from "./images";
 import { measureNodes } from "./nodes";
 import { measurePlan } from "./plan";
 import { measureReadiness } from "./readiness/measure";
+import { CASES } from "./releases/cases";
+import { measureReleases, type ReleaseOptions } from "./releases/measure";
 import { measureStart } from "./start";
 import { measureStock } from "./stock/measure";
 import { measureWhole } from "./whole/measure";
@@ -32,6 +34,11 @@ function runsBySize(defaults: Readonly<Record<number, number>>): Readonly<Record
   return nodes ? { [nodes]: 3 } : defaults;
 }
 
+function parseCount(text: string): number {
+  if (!/^\d+$/.test(text)) throw new InvalidArgumentError("It must be a whole number.");
+  return Number(text);
+}
+
 /** The benchmarks by name. Each function runs one benchmark and returns its results as a Markdown table. */
 const BENCHMARKS = {
   stock: () => measureStock(runsBySize({ 5: 3, 20: 1 }), SCRATCH, say),
@@ -39,7 +46,7 @@ const BENCHMARKS = {
   whole: () => measureWhole(runsBySize({ 5: 3, 50: 1 }), SCRATCH, say),
   start: () => measureStart(SCRATCH),
   daily: () => measureDaily("bench"),
-  releases: () => measureReleases("bench"),
+  releases: () => measureReleases(program.opts<ReleaseOptions>(), SCRATCH),
   rollback: () => measureRollback("bench"),
   nodes: measureNodes,
   images: measureImages,
@@ -68,8 +75,8 @@ program
       "whole: a cluster's first `pulumi up`, an unchanged `up`, and `destroy`",
       "start: loading Pulumi's SDK in a preview",
       "daily: `logs`, `exec` and `status` of the installed package, on one droplet",
-      "releases: `pulumi up` of a changed source file or variable on that droplet",
-      "rollback: `rollback` on that droplet, compared with Docker's own",
+      "releases: `deploy` and `pulumi up` of a small change, compared with released commits",
+      "rollback: `rollback` on one droplet, compared with Docker's own",
       "nodes: what checking every node adds to a release",
       "images: releases of a large built image, through the image store and through a registry",
       "busy: operating a cluster with many stacks",
@@ -83,6 +90,16 @@ program
   .addArgument(new Argument("[benchmark]", "run only this benchmark").choices(NAMES))
   .option("--nodes <count>", "measure only clusters with this number of nodes", Number)
   .option("--stacks <counts...>", "the numbers of stacks to measure in the `busy` benchmark", ["3", "30"])
+  .optionsGroup("Options of `releases`:")
+  .option("--rounds <count>", "the number of rounds on one droplet", parseCount, 5)
+  .option("--latency-rounds <count>", "further rounds with 50 ms to SSH and the API", parseCount, 0)
+  .option("--worker-rounds <count>", "further rounds with the application on a worker", parseCount, 0)
+  .addOption(
+    new Option("--cases <names...>", "the releases to measure")
+      .choices(Object.keys(CASES))
+      .default(Object.keys(CASES)),
+  )
+  .option("--lab <name>", "the name of the lab, which replaces any lab of that name", "bench")
   .action(async (only?: keyof typeof BENCHMARKS) => {
     for (const name of only ? [only] : NAMES)
       process.stdout.write(`\n${await BENCHMARKS[name]()}\n${name}: ${await machine()}\n`);

@@ -1,5 +1,5 @@
 /**
- * Measures releases and the daily commands of the installed package, in the project that `init` writes for the README's
+ * Measures `rollback` and the daily commands of the installed package, in the project that `init` writes for the README's
  * example. Each command runs in turns with its baseline.
  */
 import * as assert from "node:assert/strict";
@@ -25,7 +25,7 @@ interface Case {
   readonly title: string;
   readonly rounds: number;
   readonly command: string;
-  readonly baseline?: string;
+  readonly baseline: string;
   /** Runs before the command, and is not timed. */
   readonly edit?: (round: number) => Promise<unknown>;
   /** Checks that the command has deployed the edit. */
@@ -33,7 +33,6 @@ interface Case {
 }
 
 export const measureDaily = (lab: string): Promise<string> => measureCases(lab, commandCases);
-export const measureReleases = (lab: string): Promise<string> => measureCases(lab, releaseCases);
 export const measureRollback = (lab: string): Promise<string> => measureCases(lab, rollbackCases);
 
 function measureCases(lab: string, casesOf: (example: Example) => Promise<Case[]>): Promise<string> {
@@ -110,44 +109,6 @@ async function commandCases(example: Example): Promise<Case[]> {
   ];
 }
 
-async function releaseCases(example: Example): Promise<Case[]> {
-  const { reader, site, compose } = example;
-  const ssh = await plainSsh(example);
-  const changedVariable = (replicas: number): Case => ({
-    title: `a changed variable, \`replicas: ${replicas}\``,
-    rounds: 3,
-    command: UP,
-    baseline: ssh("docker service update --force shop_web"),
-    edit: round =>
-      reader.save(
-        "../compose.yaml",
-        compose.replace("replicas: 2 }", `replicas: ${replicas} }\n    environment: [ROUND=${round}]`),
-      ),
-    check: async round => assert.equal(await reader.run(ssh(`${IN_WEB} printenv ROUND`)), String(round)),
-  });
-  return [
-    {
-      title: "a changed source file, with its build",
-      rounds: 3,
-      command: UP,
-      edit: async round => {
-        await reader.save(`../round-${round}`, "");
-        // Otherwise the next cases would build too, because the example's image contains the compose file.
-        await reader.run("echo compose.yaml >>../.dockerignore");
-      },
-      check: async round => assert.ok((await pageOf(site)).includes(`round-${round}`)),
-    },
-    changedVariable(2),
-    changedVariable(1),
-    {
-      ...changedVariable(2),
-      title: "`deploy --yes` of a changed variable",
-      command: "digitalocean-swarm deploy --yes",
-      baseline: `sed -i s/ROUND=/ROUND=-/ ../compose.yaml && ${UP}`,
-    },
-  ];
-}
-
 /** Returns a case's row of the table. The first round fills the caches, and is not counted. */
 async function measure({ reader }: Example, measured: Case): Promise<string[]> {
   const { title, rounds, command, baseline, edit, check } = measured;
@@ -158,10 +119,9 @@ async function measure({ reader }: Example, measured: Case): Promise<string[]> {
     await check?.(round);
     if (round === 0) continue;
     own.push(seconds);
-    if (baseline) other.push(await timed(() => reader.run(baseline)));
+    other.push(await timed(() => reader.run(baseline)));
   }
-  const comparison = baseline ? [spread(other), (median(own) / median(other)).toFixed(2)] : ["", ""];
-  const row = [title, spread(own), ...comparison];
+  const row = [title, spread(own), spread(other), (median(own) / median(other)).toFixed(2)];
   say(row.join("; "));
   return row;
 }

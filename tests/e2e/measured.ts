@@ -1,4 +1,5 @@
 /** Runs a command that may hang or fill the memory, and measures what it uses. */
+import type { ChildProcess } from "node:child_process";
 import { readFileSync } from "node:fs";
 
 import execa from "execa";
@@ -20,15 +21,25 @@ export interface Measured {
   readonly megabytes: number;
 }
 
-/** Runs a command. It kills all of its processes when they exceed a limit. */
+/**
+ * Runs a command. It kills all of its processes when they exceed a limit.
+ * @param interact - Gets the started process, to answer its prompts.
+ */
 export async function measured(
   [file = "", ...args]: readonly string[],
   options: execa.Options,
   limits: Pick<Measured, "seconds" | "megabytes">,
+  interact?: (child: ChildProcess) => void,
 ): Promise<Measured> {
   const started = performance.now();
   const elapsed = () => (performance.now() - started) / 1000;
-  const child = execa(file, args, { ...options, all: true, reject: false, stdin: "ignore" });
+  const child = execa(file, args, {
+    ...options,
+    all: true,
+    reject: false,
+    stdin: interact ? "pipe" : "ignore",
+  });
+  interact?.(child);
   const cpu = new Map<number, number>();
   let megabytes = 0;
   const timer = setInterval(() => {

@@ -1,0 +1,39 @@
+/** The releases that the benchmark measures. */
+import { RELEASED } from "../../../tests/upgrade/released-program";
+import type { Change } from "./project";
+
+const DEPLOY = "node node_modules/digitalocean-swarm/dist/commands/cli.js deploy";
+const LAST_RELEASE = String(RELEASED.at(-1));
+
+export interface Case {
+  readonly title: string;
+  readonly change: Change;
+  readonly command: string;
+  /** Whether the command needs a terminal, and prompts for a confirmation. */
+  readonly prompts?: boolean;
+  /** The released commit with which the current code is compared. */
+  readonly baseline: string;
+}
+
+export const CASES = {
+  deploy: {
+    title: "`deploy`, a variable",
+    change: "variable",
+    command: DEPLOY,
+    prompts: true,
+    baseline: LAST_RELEASE,
+  },
+  source: {
+    title: "`deploy --yes`, a source line",
+    change: "source",
+    command: `${DEPLOY} --yes`,
+    baseline: LAST_RELEASE,
+  },
+  // The preview of 0.8.0 is faster than that of 0.9.0.
+  up: {
+    title: "`pulumi up --yes`, a variable",
+    change: "variable",
+    command: "pulumi up --yes",
+    baseline: "3fa4e2bd",
+  },
+} as const satisfies Record<string, Case>;
