@@ -62,6 +62,7 @@ async function setUp(project: Project): Promise<void> {
   await reader.run(`for file in index.ts package-lock.json; do cp --remove-destination "$(realpath $file)" $file; done
     printf '#!/bin/sh\\necho "$1" >>%s/runs\\nexec %s "$@"\\n' "$PWD" "$(command -v pulumi)" >../wrapper
     install ../wrapper ../bin/pulumi
+    ln -s "$DOCKER_CONFIG/docker" ../bin/docker
     mkdir app; pulumi login --local; pulumi stack init dev`);
   await reader.save("app/compose.yaml", COMPOSE);
   await reader.save("app/Dockerfile", DOCKERFILE);
@@ -85,6 +86,7 @@ async function setUp(project: Project): Promise<void> {
     "stacks.shop.build.repository": "cluster",
     "stacks.blog.compose": "app/compose.yaml",
     "stacks.blog.build.repository": outside.repository,
+    "stacks.blog.dockerConfig": outside.dockerConfig(),
   });
   await edit(project);
   await reader.run("bin/digitalocean-swarm deploy --yes");
@@ -128,7 +130,7 @@ async function snapshot(project: Project): Promise<unknown> {
     outputs: Object.fromEntries(deployment.resources.map(({ urn, outputs }) => [urn, outputs])),
     services: await onManager(project, "docker service inspect --format '{{json .Spec}}' shop_web blog_web"),
     tags: await project.outside.run(
-      `curl -fsS --cacert /tls/certificate.pem https://${project.outside.server}/v2/team/shop/tags/list`,
+      `curl -fsS --user me:lab --cacert /tls/certificate.pem https://${project.outside.server}/v2/team/shop/tags/list`,
     ),
   };
 }
