@@ -180,11 +180,16 @@ async function withEdit(
 
 /** The valid stack must not wait for a question that never comes. */
 function mistake(project: Project): Promise<void> {
-  return withEdit(project, "Pulumi.dev.yaml", "pulumi config rm --path stacks.blog.variables", async () => {
-    const screen = await deploy(project, "yes", ["up"]);
-    assert.match(screen, /error: [^]*GREETING[^]*exit \d/);
-    assert.doesNotMatch(screen, /yes\/no/);
-  });
+  return withEdit(
+    project,
+    "Pulumi.dev.yaml",
+    "pulumi config set --path stacks.blog.compose typo.yaml",
+    async () => {
+      const screen = await deploy(project, "yes", ["up"]);
+      assert.match(screen, /error: [^]*typo\.yaml[^]*exit \d/);
+      assert.doesNotMatch(screen, /yes\/no/);
+    },
+  );
 }
 
 async function settings(project: Project): Promise<void> {
@@ -229,7 +234,8 @@ async function failure(project: Project): Promise<void> {
     [/deploys web/, CTRL_C, "once"],
   ]);
   assert.match(interrupted, /continues on the manager/);
-  assert.match(await deploy(project, "no", ["preview"]), /this release[^]*yes\/no/);
+  // Pulumi may still have finished the running deployments, so the preview need not show a release.
+  assert.match(await deploy(project, "no", ["preview"]), /yes\/no/);
 }
 
 async function droplet(project: Project): Promise<void> {
