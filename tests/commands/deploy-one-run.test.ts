@@ -75,6 +75,15 @@ test.each(["no\r", "\u0003", "\u0004"])("%j ends the update without an error", a
   expect((await deploy()).runs).toEqual(["targeted"]);
 });
 
+test("a missing passphrase is asked for before the question", async () => {
+  const check =
+    '[ -n "$PULUMI_CONFIG_PASSPHRASE" ] || { echo "error: set PULUMI_CONFIG_PASSPHRASE" >&2; exit 1; }';
+  fake.write("asks.sh", `${check}; ${ASKS}`);
+  const { status, output } = await runCli("deploy", { typed: ["open-sesame\r", "yes\r"] });
+
+  expect([status, output]).toEqual([0, expect.stringMatching(/Passphrase[^]*it stops first[^]*yes\/no/)]);
+});
+
 test("an unanswered question ends the update", async () => {
   const { confirm } = prompts;
   jest.useFakeTimers({ advanceTimers: true, doNotFake: ["nextTick", "setImmediate"] });

@@ -19,6 +19,7 @@ export class Screen {
   private readonly seen = new Set<string>();
   private timer?: NodeJS.Timeout;
   private hasStatusLine = false;
+  private start = 0;
   private isPrompting = false;
   private isEmpty = true;
 
@@ -53,9 +54,9 @@ export class Screen {
   }
 
   public async whileWaiting<Result>(awaited: () => string, act: () => Promise<Result>): Promise<Result> {
-    const start = Date.now();
+    this.start = Date.now();
     this.timer = setInterval(
-      () => this.status(`  ${Math.round((Date.now() - start) / 1000)} s: ${awaited()}`),
+      () => this.status(`  ${Math.round((Date.now() - this.start) / 1000)} s: ${awaited()}`),
       SILENCE_MS,
     );
     try {
@@ -75,6 +76,7 @@ export class Screen {
       return await prompt();
     } finally {
       this.isPrompting = false;
+      this.start = Date.now();
       this.timer?.refresh();
     }
   }
