@@ -1,8 +1,8 @@
 /** The releases that the benchmark measures. */
 import { RELEASED } from "../../../tests/upgrade/released-program";
+import { DEPLOY } from "./packages";
 import type { Change } from "./project";
 
-const DEPLOY = "node node_modules/digitalocean-swarm/dist/commands/cli.js deploy";
 const LAST_RELEASE = String(RELEASED.at(-1));
 
 export interface Case {

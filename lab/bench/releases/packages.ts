@@ -11,6 +11,13 @@ const ROOT = path.resolve(__dirname, "../../..");
 const BUILD_MS = 600_000;
 /** The version in the working tree. Every other version is a commit. */
 export const CURRENT = "current";
+/** The folder of the CLI in a project. */
+const COMMANDS = "node_modules/digitalocean-swarm/dist/commands";
+export const DEPLOY = `node ${COMMANDS}/cli.js deploy`;
+
+/** Returns whether a project's version has the command `deploy`, which 0.9.0 has introduced. */
+export const hasDeploy = (project: string): boolean =>
+  existsSync(path.join(project, COMMANDS, "verbs/deploy"));
 
 /** Returns the folder of a compiled version. A commit is compiled only once, and is kept in `scratch`. */
 export async function compile(version: string, scratch: string): Promise<string> {
@@ -35,7 +42,7 @@ export async function compile(version: string, scratch: string): Promise<string>
 /** Copies a compiled version into a project. All versions get links to this repository's dependencies. */
 export async function install(compiled: string, project: string): Promise<void> {
   const modules = path.join(project, "node_modules");
-  for (const name of ["dist", "template", "package.json"])
+  for (const name of ["dist", "components", "template", "package.json"])
     await cp(path.join(compiled, name), path.join(modules, "digitalocean-swarm", name), { recursive: true });
 
   const { dependencies, peerDependencies } = JSON.parse(

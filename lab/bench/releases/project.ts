@@ -10,7 +10,7 @@ import { pageOf, PROXY, type Site } from "../../../tests/e2e/https";
 import { awaiting } from "../../../tests/e2e/images/images";
 import type { Outside } from "../../../tests/e2e/outside";
 import type { World } from "../../../tests/e2e/world";
-import { install } from "./packages";
+import { DEPLOY, hasDeploy, install } from "./packages";
 
 const SETUP_MS = 900_000;
 const DOCKERFILE = `FROM lab/workload:1
@@ -71,7 +71,7 @@ export class Project {
       pulumi config set --secret digitalocean:token ${this.world.lab.token}`);
     await this.commit();
 
-    await this.run("pulumi up --yes --skip-preview");
+    await this.updateCluster();
     const address = await this.run("pulumi stack output ingressAddress");
     this.site = { ...this.site, address, ca: await this.outside.root() };
     await this.world.eventually(120, "the site's certificate", () => pageOf(this.site));
@@ -86,13 +86,18 @@ export class Project {
     this.hasWorker = true;
     await this.run("pulumi config set --path workers.web.count 1");
     await this.commit();
-    await this.run("pulumi up --yes --skip-preview");
+    await this.updateCluster();
   }
 
   /** Commits a change of the application, without releasing the change. */
   public async edit(change: Change): Promise<void> {
     this.revisions[change]++;
     await this.commit();
+  }
+
+  /** Prefers `deploy`, because a `deploy` runs a preview if `pulumi up` has changed the cluster before it. */
+  private async updateCluster(): Promise<void> {
+    await this.run(hasDeploy(this.cwd) ? `${DEPLOY} --yes` : "pulumi up --yes --skip-preview");
   }
 
   private async writeProject(compiled: string): Promise<void> {
