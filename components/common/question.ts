@@ -10,7 +10,5 @@ export const ANSWER_VARIABLE = "DIGITALOCEAN_SWARM_ANSWER";
 export const STATE_VARIABLE = "DIGITALOCEAN_SWARM_STATE";
 /** The update keeps Pulumi's lock while it waits for the answer. */
 export const ANSWER_MINUTES = 5;
-/** The text of the question if no stack has changed. */
-export const UNCHANGED = "unchanged";
 
 export const asksDuringUpdate = (): boolean => ANSWER_VARIABLE in process.env;

@@ -12,6 +12,7 @@ import { stackChecks } from "../common/run";
 import { lastCluster } from "../last-state/last-cluster";
 import { lastSwarm } from "../last-state/swarm";
 import type { MissingVolume } from "../nodes/missing-volumes";
+import { requirePreview } from "../stack/preview/confirmation";
 import { missingVolumes, warnOfDroplets } from "./console-changes";
 import { refuseUnguardedRemovals } from "./deletion-protection";
 import { refuseFixedSettings } from "./fixed-settings";
@@ -19,7 +20,7 @@ import { refuseToDropImages } from "./image-store";
 import { checkManagers } from "./lost-managers";
 import { type CheckedVolumes, checkVolumes } from "./lost-volumes";
 import { checkNewDroplets } from "./new-droplets";
-import { previewIfAccountChanged, previewIfStateChanged } from "./only-releases";
+import { previewIfClusterChanged } from "./only-releases";
 import { refuseNewerState } from "./state-format";
 import type { Wanted } from "./wanted";
 
@@ -46,15 +47,15 @@ export async function runPreflightChecks(
     lastSwarm(name),
     account.droplets(),
     refuseNewerState(),
-    previewIfStateChanged(),
   ]);
   const found = new Findings(name, account, last, droplets);
+  await previewIfClusterChanged(found);
   await refuseFixedSettings(wanted, found);
   await refuseUnguardedRemovals(name, wanted);
   await refuseToDropImages(name, wanted);
   checkManagers(wanted, found, swarm);
   const missing = await missingVolumes(wanted, found);
-  await previewIfAccountChanged({ found, missing });
+  if (missing.length > 0) await requirePreview("a volume is missing");
   const volumes = await checkVolumes(wanted, found, missing);
   await checkNewDroplets(wanted, found);
   if (last.droplets.size === 0) await Promise.all(stackChecks());

@@ -1,29 +1,21 @@
 /** An update that asks for confirmation targets only the releases, so it must not go on if the cluster may need a change. */
+import type { Findings } from "../account/findings";
 import { asksDuringUpdate, STATE_VARIABLE } from "../common/question";
 import { clusterHash } from "../last-state/cluster-hash";
 import { encryptedState } from "../last-state/read";
 import { requirePreview } from "../stack/preview/confirmation";
-import type { PreflightResult } from "./guards";
 
-export async function previewIfStateChanged(): Promise<void> {
+export async function previewIfClusterChanged(found: Findings): Promise<void> {
   if (!asksDuringUpdate()) return;
 
   // The preview reports why the export fails.
   const hash = await encryptedState().then(clusterHash, () => undefined);
   if (!hash || hash !== process.env[STATE_VARIABLE]) await requirePreview("Pulumi's state has changed");
-}
-
-export async function previewIfAccountChanged({
-  found,
-  missing,
-}: Pick<PreflightResult, "found" | "missing">): Promise<void> {
-  if (!asksDuringUpdate()) return;
 
   const { droplets, tag = "", isKnown } = found.last;
   const areIntact = [...droplets.values()].every(({ id = "" }) => {
     const droplet = found.droplet(id);
     return droplet?.status === "active" && droplet.tags.includes(tag);
   });
-  if (!isKnown || !areIntact || missing.length > 0)
-    await requirePreview("a droplet or a volume may have changed");
+  if (!isKnown || !areIntact) await requirePreview("a droplet may have changed");
 }

@@ -128,7 +128,7 @@ export function deploy(context: StackContext, plan: Plan, removal: pulumi.Resour
   // Each resource of the release has this value as an input, and so waits for the confirmation.
   const attempt = planned.apply(async next => {
     await previewed;
-    await confirmed(context, next);
+    await confirmed(context);
     return afterUpload(context, upload, next);
   });
   const copied = copyScripts(context, attempt);

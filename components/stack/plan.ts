@@ -6,7 +6,8 @@ import { type Origin, originOf } from "../common/git";
 import { log } from "../common/log";
 import { deferred, known } from "../common/run";
 import { withoutState } from "../last-state/read";
-import { type PendingImages, provideImages } from "./build/images";
+import { provideImages } from "./build/images";
+import type { Upload } from "./build/upload";
 import { type Compose, inspectCompose, readCompose, type Sources } from "./compose/compose";
 import { folderOf } from "./compose/load/files";
 import { HIDDEN } from "./compose/load/variables";
@@ -28,8 +29,8 @@ export interface Plan {
   readonly shown: pulumi.Output<Compose>;
   /** What the stack was read from. Secret. */
   readonly sources: pulumi.Output<Sources>;
-  /** The images that must be sent before a deployment. */
-  readonly upload: Promise<PendingImages | undefined>;
+  /** What must be sent to the cluster's image store before a deployment. */
+  readonly upload: Promise<Upload | undefined>;
 }
 
 /**
@@ -54,7 +55,7 @@ export function planOf(context: StackContext): Plan {
     repository: args.build?.repository,
     redeploy: args.build ? (args.redeploy ?? "") : "",
   });
-  const [uploading, setUpload] = deferred<PendingImages | undefined>();
+  const [uploading, setUpload] = deferred<Upload | undefined>();
   const both = sources.apply(async ({ secret, repository, redeploy, ...given }) => {
     const last = await history;
     const deployed = JSON.stringify(last.deployedFor ?? []);

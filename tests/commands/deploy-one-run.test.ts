@@ -118,6 +118,25 @@ test.each([
   expect((await deploy()).runs).toEqual(["preview"]);
 });
 
+test.each(["'{\"old\":{}}'", "{ secure: old }"])(
+  "an edit of `stacks: %s` starts with a preview",
+  async value => {
+    const config = `config:\n  shop:stacks: ${value}`;
+    save(fake.dir, { "Pulumi.prod.yaml": config });
+    await runCli("deploy --yes");
+
+    save(fake.dir, { "Pulumi.prod.yaml": config.replace("old", "new") });
+    expect((await deploy()).runs).toEqual(["preview"]);
+  },
+);
+
+test("only an unchanged release says that nothing changes", async () => {
+  expect((await deploy()).output).toContain("No resource changes");
+
+  fake.write("asks.sh", `${logs("changes: this release")}; ${ASKS}`);
+  expect((await deploy()).output).not.toContain("No resource changes");
+});
+
 test("a new token in the environment starts with a preview", async () => {
   process.env.DIGITALOCEAN_TOKEN = "other";
   expect((await deploy()).runs).toEqual(["preview"]);
@@ -126,6 +145,11 @@ test("a new token in the environment starts with a preview", async () => {
 test.each([
   ["a user's own program", "index.js", `${PROGRAM}require("./database");`],
   ["a Pulumi ESC environment", "Pulumi.prod.yaml", `${CONFIG}environment: [shared]`],
+  [
+    "a build for a registry",
+    "Pulumi.prod.yaml",
+    CONFIG.replace("variables", "build: { repository: ghcr.io/team/shop }, variables"),
+  ],
   ["another version of the package", `${PACKAGE}/package.json`, '{"version":"0.8.0"}'],
 ])("%s always gets a preview", async (_, file, text) => {
   save(fake.dir, { [file]: text });

@@ -11,44 +11,34 @@ import type { ExportedState } from "../../../components/last-state/state";
 import { report } from "../../common/print";
 import { messageOf } from "../../common/process";
 import { pulumi, type Source } from "../../pulumi/cli";
-import { settingsHash } from "./settings-hash";
 
-export class Baseline {
-  /** The hash of the state that the current settings have produced, if that is known. */
-  public stateHash?: string;
-  private readonly settings = settingsHash();
-  private readonly file: string;
+const fileOf = ({ stack = "" }: Source): string => cachePath("updates", process.cwd(), stack);
 
-  public constructor(private readonly source: Source) {
-    this.file = cachePath("updates", process.cwd(), source.stack ?? "");
-    const [settings, state] = existsSync(this.file) ? readFileSync(this.file, "utf8").split(" ") : [];
-    if (settings === this.settings) this.stateHash = state;
-  }
+/** Returns the hash of the state that these settings have produced, if the cache has that hash. */
+export function readBaseline(source: Source, settings: string): string | undefined {
+  const [saved, state] = existsSync(fileOf(source)) ? readFileSync(fileOf(source), "utf8").split(" ") : [];
+  return saved === settings ? state : undefined;
+}
 
-  public discard(): void {
-    this.stateHash = undefined;
-    if (existsSync(this.file)) rmSync(this.file, { force: true });
-  }
+export function discardBaseline(source: Source): void {
+  if (existsSync(fileOf(source))) rmSync(fileOf(source), { force: true });
+}
 
-  /** Call this after a successful update without targets. */
-  public async save(): Promise<void> {
-    if (!this.settings || this.stateHash || this.settings !== settingsHash()) return;
+/** Call this after a successful update without targets. */
+export async function saveBaseline(source: Source, settings: string): Promise<void> {
+  if (readBaseline(source, settings)) return;
 
-    try {
-      this.discard();
-      const { deployment } = JSON.parse(await pulumi(this.source, ["stack", "export"])) as {
-        deployment: ExportedState;
-      };
-      const state = clusterHash(deployment);
-      // Only a stack asks the question.
-      if (!state || !deployment.resources?.some(({ urn }) => isOfRelease(urn))) return;
+  try {
+    discardBaseline(source);
+    const exported = await pulumi(source, ["stack", "export"]);
+    const { deployment } = JSON.parse(exported) as { deployment: ExportedState };
+    const state = clusterHash(deployment);
+    // Without a stack, the program would never ask for confirmation.
+    if (!state || !deployment.resources?.some(({ urn }) => isOfRelease(urn))) return;
 
-      mkdirSync(path.dirname(this.file), { recursive: true, mode: 0o700 });
-      writeFileSync(this.file, `${this.settings} ${state}`);
-    } catch (error) {
-      report(
-        `note: the next \`deploy\` runs a preview, because ${this.file} was not saved: ${messageOf(error)}`,
-      );
-    }
+    mkdirSync(path.dirname(fileOf(source)), { recursive: true, mode: 0o700 });
+    writeFileSync(fileOf(source), `${settings} ${state}`);
+  } catch (error) {
+    report(`note: the next \`deploy\` runs a preview, because its cache was not saved: ${messageOf(error)}`);
   }
 }

@@ -7,11 +7,12 @@ import { CommandFailed } from "../../common/process";
 import { confirm } from "../../common/prompt";
 import { askedForPassphrase, type Source } from "../../pulumi/cli";
 import { adviceForLogin } from "../../pulumi/login";
-import { Baseline } from "./baseline";
+import { discardBaseline, readBaseline, saveBaseline } from "./baseline";
 import { runEngine } from "./engine";
 import { Narrator } from "./narrator";
 import { AskingNarrator } from "./question";
 import { Screen } from "./screen";
+import { settingsHash } from "./settings-hash";
 
 const UP = ["up", "--yes", "--skip-preview"];
 const DESCRIBE = { [DESCRIBE_VARIABLE]: "true" };
@@ -23,36 +24,31 @@ export async function main(source: Source, { yes }: { readonly yes?: boolean }):
     throw new CommandFailed("cannot ask for confirmation without a terminal: add `--yes`");
 
   const screen = new Screen();
-  const baseline = new Baseline(source);
-  const status = yes ? undefined : await releaseInOneRun(source, screen, baseline);
-  process.exitCode = status ?? (await updateEverything(source, screen, baseline, yes));
+  const settings = settingsHash();
+  const state = settings && !yes && readBaseline(source, settings);
+  const status = state ? await releaseInOneRun(source, screen, state) : undefined;
+  process.exitCode = status ?? (await updateEverything(source, screen, settings, yes));
 }
 
 /** Asks during an update that targets only the releases. Returns `undefined`, with nothing changed, if a preview is needed. */
-async function releaseInOneRun(
-  source: Source,
-  screen: Screen,
-  baseline: Baseline,
-): Promise<number | undefined> {
-  if (!baseline.stateHash) return undefined;
-
-  const narrator = new AskingNarrator(screen);
+async function releaseInOneRun(source: Source, screen: Screen, state: string): Promise<number | undefined> {
+  const narrator = new AskingNarrator(screen, true);
   const status = await run(source, narrator, [...UP, ...RELEASE_TARGETS.map(urn => `--target=${urn}`)], {
     ...DESCRIBE,
     [ANSWER_VARIABLE]: narrator.answerFile,
-    [STATE_VARIABLE]: baseline.stateHash,
+    [STATE_VARIABLE]: state,
   });
 
   const { phase } = narrator;
   if (phase === "declined") return declined();
-  if (phase === "needs-preview" || (phase === "agreed" && status !== 0)) baseline.discard();
+  if (phase === "needs-preview" || (!narrator.isPreview && status !== 0)) discardBaseline(source);
   return phase === "needs-preview" ? undefined : status;
 }
 
 async function updateEverything(
   source: Source,
   screen: Screen,
-  baseline: Baseline,
+  settings?: string,
   yes = false,
 ): Promise<number> {
   if (!yes) {
@@ -62,8 +58,8 @@ async function updateEverything(
   }
 
   const status = await run(source, new Narrator(screen, false), UP, yes ? DESCRIBE : {});
-  if (status === 0) await baseline.save();
-  else baseline.discard();
+  if (status === 0 && settings && settings === settingsHash()) await saveBaseline(source, settings);
+  else discardBaseline(source);
   return status;
 }
 

@@ -95,7 +95,7 @@ export class Narrator implements Listener {
 
   public constructor(
     public readonly screen: Screen,
-    protected isPreview: boolean,
+    public isPreview: boolean,
   ) {
     this.ending = new Ending(screen, this.stacks);
   }

@@ -5,28 +5,24 @@ import * as path from "node:path";
 import type { EngineEvent } from "@pulumi/pulumi/automation";
 
 import { parseMessage } from "../../../components/common/messages";
-import { ANSWER_MINUTES, UNCHANGED } from "../../../components/common/question";
+import { ANSWER_MINUTES } from "../../../components/common/question";
 import { PrivateFolder } from "../../../components/ssh/private-folder";
 import { confirm } from "../../common/prompt";
 import { Narrator } from "./narrator";
-import type { Screen } from "./screen";
 
 export class AskingNarrator extends Narrator {
-  public phase: "describing" | "needs-preview" | "asking" | "declined" | "agreed" = "describing";
+  public phase: "running" | "needs-preview" | "asking" | "declined" = "running";
   private readonly folder = new PrivateFolder();
   public readonly answerFile = path.join(this.folder.path, "yes");
   private readonly prompt = new AbortController();
   /** The output that would have overwritten the question. */
   private readonly delayed: (() => void)[] = [];
 
-  public constructor(screen: Screen) {
-    super(screen, true);
-  }
-
   public override onEvent(event: EngineEvent): void {
-    const { kind, text } = parseMessage(event.diagnosticEvent?.message.trim() ?? "");
-    if (this.phase === "describing" && kind === "needs-preview") this.phase = kind;
-    else if (this.phase === "describing" && kind === "question") void this.askUser(text !== UNCHANGED);
+    const { kind } = parseMessage(event.diagnosticEvent?.message.trim() ?? "");
+    this.hasChanges ||= kind === "changes";
+    if (this.phase === "running" && kind === "needs-preview") this.phase = kind;
+    else if (this.phase === "running" && kind === "question") void this.askUser();
     else this.show(() => super.onEvent(event));
   }
 
@@ -35,22 +31,19 @@ export class AskingNarrator extends Narrator {
   }
 
   public override onInterrupt(): void {
-    if (this.phase === "agreed") super.onInterrupt();
-    else this.decline();
+    if (this.isPreview) this.decline();
+    else super.onInterrupt();
   }
 
   public override finish(status: number, errors: string): void {
-    if (this.phase === "asking") {
-      // Pulumi has ended by itself, and its last events say why.
-      this.prompt.abort();
-      this.resume("describing");
-    }
+    // If Pulumi has ended during the question, its last events say why.
+    this.prompt.abort();
+    if (this.phase === "asking") this.resume();
     this.show(() => super.finish(status, errors));
   }
 
-  private async askUser(hasChanges: boolean): Promise<void> {
+  private async askUser(): Promise<void> {
     this.phase = "asking";
-    this.hasChanges ||= hasChanges;
     super.finish(0, "");
 
     const timer = setTimeout(() => {
@@ -66,7 +59,7 @@ export class AskingNarrator extends Narrator {
     writeFileSync(this.answerFile, "");
     this.isPreview = false;
     this.start = Date.now();
-    this.resume("agreed");
+    this.resume();
   }
 
   private decline(): void {
@@ -75,14 +68,14 @@ export class AskingNarrator extends Narrator {
     this.folder.remove();
   }
 
-  private resume(phase: "describing" | "agreed"): void {
-    this.phase = phase;
+  private resume(): void {
+    this.phase = "running";
     for (const print of this.delayed.splice(0)) print();
   }
 
   /** Drops the errors of an update that was ended on purpose. */
   private show(print: () => void): void {
     if (this.phase === "asking") this.delayed.push(print);
-    else if (this.phase === "describing" || this.phase === "agreed") print();
+    else if (this.phase === "running") print();
   }
 }

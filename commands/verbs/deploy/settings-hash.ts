@@ -6,23 +6,18 @@ import * as path from "node:path";
 
 import { parse } from "yaml";
 
-import { mapValues, type Tree, treeOf } from "../../../components/stack/compose/tree";
+import { type Tree, treeOf } from "../../../components/stack/compose/tree";
 import { MANIFEST } from "../../common/package";
 
 /** The program of `init` or of a clone, without comments, white space and semicolons. */
 const STANDARD_PROGRAM =
   /^(const\{swarmFromConfig\}=require\(["']digitalocean-swarm["']\)module\.exports|import\{swarmFromConfig\}from["']digitalocean-swarm["']export)=\(\)=>swarmFromConfig\((\{briefOutputs:(true|false)\})?\)$/;
 /** The settings of a stack that affect only its release. */
-const RELEASE_KEYS = [
-  "compose",
-  "overrides",
-  "envFiles",
-  "profiles",
-  "variables",
-  "storedFiles",
-  "environment",
-  "redeploy",
-];
+const RELEASE_KEY = /^(compose|overrides|envFiles|profiles|variables|storedFiles|environment|redeploy)$/;
+/** With these keys, Pulumi reads settings from elsewhere, or refreshes the state. */
+const UNSUPPORTED_KEYS = ["environment", "stackConfigDir", "options"];
+/** A build for a registry pushes its image at once, so that build must not start before the confirmation. */
+const REGISTRY = /"repository":(?!"cluster")/;
 const PROVIDER_VARIABLE = /^(DIGITALOCEAN_|SPACES_|PULUMI_(CONFIG|STACK|BACKEND_URL)$)/;
 const LOCK_FILES = ["package-lock.json", "node_modules/.package-lock.json", "yarn.lock", "pnpm-lock.yaml"];
 
@@ -33,52 +28,37 @@ const readTree = (file: string): Tree =>
 /** Returns the hash for the project in the current folder, or `undefined` if only a preview can tell what changes. */
 export function settingsHash(): string | undefined {
   try {
-    const settings = readSettings();
-    return settings && createHash("sha256").update(JSON.stringify(settings)).digest("hex");
+    const files = readdirSync(".").filter(file => /^Pulumi\.(.+\.)?(ya?ml|json)$/.test(file));
+    const settings = files.map(readWithoutReleases);
+    const manifest = readTree("package.json");
+    const program = readText((readTree("Pulumi.yaml").main ?? manifest.main) as string);
+    const installed = packageFiles();
+    const needsPreview =
+      !STANDARD_PROGRAM.test(program.replaceAll(/\/\/.*|[\s;]/g, "")) ||
+      REGISTRY.test(JSON.stringify(settings)) ||
+      settings.some(file => UNSUPPORTED_KEYS.some(key => key in file)) ||
+      Object.keys(process.env).some(name => name.startsWith("PULUMI_OPTION_"));
+    // If Pulumi.yaml is the only file, the configuration is stored elsewhere.
+    if (needsPreview || !installed || files.length === 1) return undefined;
+
+    const variables = Object.entries(process.env).filter(([name]) => PROVIDER_VARIABLE.test(name));
+    const locks = LOCK_FILES.filter(existsSync).map(readText);
+    const inputs = [files, settings, manifest, program, installed, variables.sort(), locks];
+    return createHash("sha256").update(JSON.stringify(inputs)).digest("hex");
   } catch {
     // If Pulumi needs the file that is missing or invalid, Pulumi reports that error.
     return undefined;
   }
 }
 
-function readSettings(): unknown[] | undefined {
-  const project = readTree("Pulumi.yaml");
-  const manifest = readTree("package.json");
-  const main = project.main ?? manifest.main;
-  const program = typeof main === "string" ? readText(main) : "";
-  if (!STANDARD_PROGRAM.test(program.replaceAll(/\/\/.*|[\s;]/g, ""))) return undefined;
-
-  const files = readdirSync(".").filter(file => /^Pulumi\..+\.ya?ml$/.test(file));
-  const configurations = files.map(readTree);
-  const variables = Object.entries(process.env).sort();
-  const hasOtherSources =
-    "stackConfigDir" in project ||
-    "options" in project ||
-    configurations.some(file => "environment" in file) ||
-    variables.some(([name]) => name.startsWith("PULUMI_OPTION_"));
-  if (hasOtherSources || files.length === 0) return undefined;
-
-  const installed = packageFiles();
-  return (
-    installed && [
-      project,
-      manifest,
-      program,
-      installed,
-      files,
-      configurations.map(withoutReleases),
-      variables.filter(([name]) => PROVIDER_VARIABLE.test(name)),
-      LOCK_FILES.filter(existsSync).map(readText),
-    ]
-  );
-}
-
-function withoutReleases({ config }: Tree): unknown {
-  const otherSettings = (stack: unknown) =>
-    Object.entries(treeOf(stack)).filter(([key]) => !RELEASE_KEYS.includes(key));
-  return mapValues(treeOf(config), (value, key) =>
-    /(^|:)stacks$/.test(key) ? mapValues(treeOf(value), otherSettings) : value,
-  );
+/** If `stacks` is a single string or secret, the result keeps that whole value. */
+function readWithoutReleases(file: string): Tree {
+  const settings = readTree(file);
+  const [, stacks] = Object.entries(treeOf(settings.config)).find(([key]) => /(^|:)stacks$/.test(key)) ?? [];
+  // In Pulumi.yaml, the stacks are one level deeper, so a stack's name could be mistaken for a setting.
+  for (const stack of file === "Pulumi.yaml" ? [] : Object.values(treeOf(stacks)).map(treeOf))
+    for (const key of Object.keys(stack)) if (RELEASE_KEY.test(key)) Reflect.deleteProperty(stack, key);
+  return settings;
 }
 
 /** Lists the project's copy of this package. Returns `undefined` for another version, which might deploy without asking. */

@@ -4,16 +4,16 @@
  */
 import * as pulumi from "@pulumi/pulumi";
 
-import { type Fault, raise, UserError } from "../../common/errors";
+import { type Fault, raise } from "../../common/errors";
 import { CLUSTER_REPOSITORY, storeRepository } from "../../common/image-store";
 import { describesChanges, log, logActivity, logMessage } from "../../common/log";
-import { asksDuringUpdate } from "../../common/question";
 import { hasEngine, isUnitTest, stackChecks } from "../../common/run";
 import type { OwnCluster } from "../../ssh/access";
 import type { Compose } from "../compose/compose";
 import { HIDDEN } from "../compose/load/variables";
 import type { Build } from "../compose/translate/builds";
 import type { Tree } from "../compose/tree";
+import { requirePreview } from "../preview/confirmation";
 import { allBuilt, type BuildRun, isDockerStopped, isPushed, runBuild, whyNoBuildx } from "./buildx";
 import { ignoreFileOf } from "./context";
 import { InvalidPattern } from "./dockerignore";
@@ -45,13 +45,11 @@ export interface BuildSettings {
   readonly parent: pulumi.Resource;
 }
 
-export type PendingImages = Pick<Upload, "send" | "stopBuilds">;
-
 export interface ProvidedImages {
   /** The hash of each built image's sources, by its name. */
   readonly sources: Record<string, string>;
-  /** Set if the images go to the cluster's store, or if their push needs the user's confirmation. */
-  readonly upload?: PendingImages;
+  /** Set if the images go to the cluster's store. */
+  readonly upload?: Upload;
 }
 
 /**
@@ -100,8 +98,8 @@ export async function provideImages(
     else upload.startEarly(changed);
     return { sources, upload };
   }
-  if (asksDuringUpdate()) return { sources, upload: pushLater(changed, real, building) };
 
+  if (changed.length > 0) await requirePreview("an image must be pushed to a registry");
   await allBuilt(subject, changed, run => push(run, parent));
   return { sources };
 }
@@ -195,26 +193,6 @@ function runsOf(real: Compose, images: ReadonlyMap<string, string>, building: Bu
       runs.set(image, { service, image, build, pulls: redeploy !== "", hide, onProgress });
   }
   return [...runs.values()];
-}
-
-/** Builds the images and pushes them in one step, so the builds wait for the user's confirmation too. */
-function pushLater(
-  runs: readonly BuildRun[],
-  real: Compose,
-  { subject, redeploy, parent }: BuildSettings,
-): PendingImages {
-  const send = async () => {
-    // The tags were computed before the question, and a tag must never name an image of other files.
-    const hasher = new Hasher(redeploy, real.composeFiles);
-    const edited = runs.find(({ image, build }) => !image.endsWith(`:${hasher.of(build)}`));
-    if (edited)
-      throw new UserError(
-        `${subject}: the files of services.${edited.service}.build were edited during the question, so the stack was not changed. Run \`pulumi up\` again`,
-      );
-
-    await allBuilt(subject, runs, run => push(run, parent));
-  };
-  return { send, stopBuilds: () => undefined };
 }
 
 async function push(run: BuildRun, parent: pulumi.Resource): Promise<void> {

@@ -5,46 +5,43 @@ import { setTimeout as sleep } from "node:timers/promises";
 
 import { log } from "../../common/log";
 import { formatMessage } from "../../common/messages";
-import { ANSWER_MINUTES, ANSWER_VARIABLE, UNCHANGED } from "../../common/question";
+import { ANSWER_MINUTES, ANSWER_VARIABLE, asksDuringUpdate } from "../../common/question";
 import { deferred, known, oncePerRun } from "../../common/run";
 import type { StackContext } from "../context";
 import { configuredStacks } from "../setting-names";
 
 const POLL_MS = 25;
 
-/** Whether each stack changes, for the stacks that have described their release. */
-const described = oncePerRun((): boolean[] => []);
+/** The stacks that have described their release. */
+const described = oncePerRun(() => new Set<string>());
 const answer = oncePerRun(() => deferred<unknown>());
 
 /** If `deploy` asks during this update, waits until all stacks have described their release, and the user has agreed. */
-export async function confirmed(
-  { resourceName, connection, history }: StackContext,
-  attempt: string,
-): Promise<void> {
+export async function confirmed({ resourceName, connection, history }: StackContext): Promise<void> {
   const file = process.env[ANSWER_VARIABLE];
   if (!file || !configuredStacks().has(resourceName)) return;
 
   // The connection resolves after the preflight checks.
   await known(connection);
-  const { deployedFor, hasSucceeded } = await history;
+  const { hasSucceeded } = await history;
   if (!hasSucceeded) await requirePreview(`the last release of ${resourceName} has not succeeded`);
 
   const [agreed, resolve] = answer();
-  described().push(!deployedFor?.includes(attempt));
-  if (described().length === configuredStacks().size) resolve(askUser(file));
+  described().add(resourceName);
+  if (described().size === configuredStacks().size) resolve(askUser(file));
   await agreed;
 }
 
-/** Ends the update before its question, and makes `deploy` run a preview. */
-export async function requirePreview(reason: string): Promise<never> {
+/** If `deploy` asks during this update, ends the update, and makes `deploy` run a preview. */
+export async function requirePreview(reason: string): Promise<void> {
+  if (!asksDuringUpdate()) return;
+
   await log.info(formatMessage({ kind: "needs-preview", text: reason }));
-  return endUpdate();
+  endUpdate();
 }
 
 async function askUser(file: string): Promise<void> {
-  await log.info(
-    formatMessage({ kind: "question", text: described().includes(true) ? "changed" : UNCHANGED }),
-  );
+  await log.info(formatMessage({ kind: "question", text: "waiting for confirmation" }));
 
   // `deploy` gives up earlier, unless it is suspended.
   const deadline = Date.now() + (ANSWER_MINUTES + 1) * 60_000;

@@ -71,7 +71,7 @@ async function setUp(project: Project): Promise<void> {
       count: 1,
       size: "s-1vcpu-2gb",
       image: "ubuntu-24-04-x64",
-      cloudInit: awaiting(...PROXY) + outside.trust,
+      cloudInit: awaiting(...PROXY),
     },
     workers: {},
     "firewall.sshFrom": [`${await ownAddress(world)}/32`],
@@ -85,8 +85,7 @@ async function setUp(project: Project): Promise<void> {
     "stacks.shop.compose": "app/compose.yaml",
     "stacks.shop.build.repository": "cluster",
     "stacks.blog.compose": "app/compose.yaml",
-    "stacks.blog.build.repository": outside.repository,
-    "stacks.blog.dockerConfig": outside.dockerConfig(),
+    "stacks.blog.build.repository": "cluster",
   });
   await edit(project);
   await reader.run("bin/digitalocean-swarm deploy --yes");
@@ -115,9 +114,12 @@ async function deploy({ reader }: Project, answer: string, runs: readonly string
   return screen;
 }
 
+async function managerOf(world: World): Promise<string> {
+  return (await world.lab.droplets()).find(({ hostname }) => hostname.includes("manager"))?.hostname ?? "";
+}
+
 async function onManager({ world }: Project, command: string): Promise<string> {
-  const manager = (await world.lab.droplets()).find(({ hostname }) => hostname.includes("manager"));
-  const { code, stdout, stderr } = await inside(world, manager?.hostname ?? "", command);
+  const { code, stdout, stderr } = await inside(world, await managerOf(world), command);
   assert.equal(code, 0, stderr);
   return stdout;
 }
@@ -129,9 +131,6 @@ async function snapshot(project: Project): Promise<unknown> {
   return {
     outputs: Object.fromEntries(deployment.resources.map(({ urn, outputs }) => [urn, outputs])),
     services: await onManager(project, "docker service inspect --format '{{json .Spec}}' shop_web blog_web"),
-    tags: await project.outside.run(
-      `curl -fsS --user me:lab --cacert /tls/certificate.pem https://${project.outside.server}/v2/team/shop/tags/list`,
-    ),
   };
 }
 
@@ -143,7 +142,7 @@ async function declined(project: Project): Promise<void> {
     await project.outside.calls();
     const screen = await deploy(project, answer, ["up"]);
     assert.match(screen, /GREETING[^]*yes\/no[^]*Nothing was changed\.\s+exit 1/);
-    assert.doesNotMatch(screen, /error|failed|sent|pushed/);
+    assert.doesNotMatch(screen, /error|failed|sent/);
     assert.ok((await project.outside.calls()).includes("buildx build"), "no build began before the answer");
     assert.deepEqual(await snapshot(project), before);
   }
@@ -154,6 +153,7 @@ async function release(project: Project): Promise<void> {
   const [before = "", after = "", ...more] = (await deploy(project, "yes", ["up"])).split("(yes/no)");
 
   assert.deepEqual(more, []);
+  assert.doesNotMatch(before, /No resource changes/);
   for (const stack of ["shop", "blog"]) {
     assert.ok(before.includes(`${stack}: this release`));
     assert.match(after, new RegExp(`${stack}: Release \\d+ is live`));
@@ -244,8 +244,13 @@ async function droplet(project: Project): Promise<void> {
   await reader.run("bin/digitalocean-swarm deploy --yes");
 
   const tag = await reader.run("pulumi stack output tag");
-  const { droplets } = await ask<{ droplets: { id: number }[] }>(world, "GET", `droplets?tag_name=${tag}`);
-  const resources = droplets.map(({ id }) => ({ resource_id: String(id), resource_type: "droplet" }));
-  await ask(world, "DELETE", `tags/${tag}/resources`, { resources });
-  assert.match(await deploy(project, "no", ["up", "preview"]), /restores\s+the\s+tag[^]*yes\/no/);
+  const list = () => ask<{ droplets: { id: number }[] }>(world, "GET", `droplets?tag_name=${tag}`);
+  await world.lab.deleteDroplet(await managerOf(world));
+  await world.eventually(120, "the manager to be deleted", async () =>
+    assert.deepEqual((await list()).droplets, []),
+  );
+
+  const screen = await deploy(project, "no", ["up", "preview"]);
+  assert.match(screen, /no\s+manager\s+of\s+the\s+swarm\s+is\s+running[^]*exit \d/);
+  assert.doesNotMatch(screen, /yes\/no/);
 }
