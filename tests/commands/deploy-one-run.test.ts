@@ -2,6 +2,7 @@
 import { readFileSync } from "node:fs";
 
 import { MANIFEST } from "../../commands/common/package";
+import * as printing from "../../commands/common/print";
 import * as prompts from "../../commands/common/prompt";
 import { ANSWER_VARIABLE } from "../../components/common/question";
 import { save } from "../compose/folder";
@@ -169,4 +170,14 @@ test("the program can require a preview", async () => {
 
   expect(runs).toEqual(["targeted", "preview"]);
   expect(output).not.toContain("error");
+});
+
+test.each([
+  ["prod", "targeted"],
+  ["staging", "preview"],
+])("if prod is selected when an update of %s ends, the next run is: %s", async (updated, run) => {
+  jest.spyOn(printing, "announcedStack").mockReturnValue(updated);
+  save(fake.dir, { "Pulumi.staging.yaml": CONFIG });
+  await runCli("deploy --yes");
+  expect((await deploy()).runs).toEqual([run]);
 });

@@ -8,7 +8,7 @@ import * as path from "node:path";
 import { cachePath } from "../../../components/common/cache";
 import { clusterHash, isOfRelease } from "../../../components/last-state/cluster-hash";
 import type { ExportedState } from "../../../components/last-state/state";
-import { report } from "../../common/print";
+import { announcedStack, report } from "../../common/print";
 import { messageOf } from "../../common/process";
 import { pulumi, type Source } from "../../pulumi/cli";
 
@@ -35,6 +35,8 @@ export async function saveBaseline(source: Source, settings: string): Promise<vo
     const state = clusterHash(deployment);
     // Without a stack, the program would never ask for confirmation.
     if (!state || !deployment.resources?.some(({ urn }) => isOfRelease(urn))) return;
+    // The user may have selected another Pulumi stack during the update.
+    if (announcedStack() && announcedStack() !== deployment.resources[0]?.urn.split(":")[2]) return;
 
     mkdirSync(path.dirname(fileOf(source)), { recursive: true, mode: 0o700 });
     writeFileSync(fileOf(source), `${settings} ${state}`);
