@@ -11,12 +11,6 @@ const IN_FLAG = [
 const SERVICE_FLAG = ["--service <name>", "only for this service; can be repeated", collect] as const;
 const NAME = ["<name>", "the variable's name"] as const;
 
-/** What `env set` does not expect is probably the secret, so it is not repeated. */
-const withoutValue = (error: string): string =>
-  /^error: (unknown option|too many arguments)/.test(error)
-    ? "error: `env set` takes only a name and the options in its --help. It asks for the value, or reads it from stdin\n"
-    : error;
-
 export function addEnv(program: Command): void {
   const env = program
     .command("env")
@@ -40,9 +34,8 @@ export function addEnv(program: Command): void {
     .description("asks for a value or reads it from stdin, and encrypts it")
     .argument(...NAME)
     .option(...SERVICE_FLAG)
-    .option("--raw", "accept an empty value, and keep the line break after a single line")
+    .option("--raw", "accept an empty value, and keep the line breaks after a single line")
     .option(...IN_FLAG)
-    .configureOutput({ outputError: (text, write) => write(withoutValue(text)) })
     .action(verb("env/env", "set"));
   env
     .command("unset")

@@ -6,6 +6,7 @@ import { Command } from "commander";
 
 import { DEFAULT_IMAGE, DOCKER_MIRROR } from "../../components/nodes/args";
 import { MANIFEST, PACKAGE_ROOT } from "../common/package";
+import { withoutSecrets } from "../common/usage-errors";
 import { verb } from "./action";
 import { addEnv } from "./env";
 import { addInit } from "./init";
@@ -27,13 +28,14 @@ const FOOTER = `
 Add --help after a command for its options. Messages refer to the manual in
 ${path.join(PACKAGE_ROOT, "docs")}`;
 
-const root = new Command("digitalocean-swarm")
+const root: Command = new Command("digitalocean-swarm")
   .description(
     "Deploys, inspects and manages a Docker Swarm. Run it in your Pulumi project's\nfolder, or in the folder above its deploy/.",
   )
   .version(MANIFEST.version, "--version", "print the version of this command")
   .enablePositionalOptions()
   .exitOverride()
+  .configureOutput({ outputError: (text, write) => write(withoutSecrets(text, root.args)) })
   .configureHelp({
     subcommandTerm: command => `${command.name()} ${command.usage()}`.replace(" [options]", ""),
   })

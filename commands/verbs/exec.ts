@@ -1,6 +1,7 @@
 /** `exec`: opens a shell in a task of a service, or runs a command in it. */
 import { Command } from "commander";
 
+import { withoutSecrets } from "../common/usage-errors";
 import { containerOf, serviceIn, withServices } from "../inspect/services";
 import type { Source } from "../pulumi/cli";
 import { currentCluster } from "../pulumi/current-cluster";
@@ -53,6 +54,7 @@ export function splitCommand(
 ): { options: ExecOptions; command: string[] } {
   const parser = new Command()
     .exitOverride()
+    .configureOutput({ outputError: (text, write) => write(withoutSecrets(text)) })
     .helpOption(false)
     .option(...STACK_FLAG)
     .option(...NODE_FLAG)

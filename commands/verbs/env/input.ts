@@ -56,8 +56,8 @@ export async function readValue(name: string, isRaw: boolean): Promise<string> {
   const text = process.stdin.isTTY ? await askValue(name) : (await buffer(process.stdin)).toString();
   if (isRaw) return text;
 
-  // A key with several lines needs its last line break, but that of `echo` is no part of the value.
-  const value = text.replace(/^\ufeff/, "").replace(/^([^\r\n]*)\r?\n$/, "$1");
+  // A key with several lines needs its last line break. A single line loses its line break and any blank lines below.
+  const value = text.replace(/^\ufeff/, "").replace(/^([^\r\n]*)\r?\n\s*$/, "$1");
   // The command before a pipe may have failed.
   if (value === "")
     throw new CommandFailed("got no value, so nothing was changed. For an empty value, add --raw");

@@ -109,6 +109,20 @@ describe("set", () => {
     },
   );
 
+  test.each([
+    ["key\n\n", "", "key"],
+    ["key\r\n \t\r\n\r\n", "", "key"],
+    ["key\n\n", " --raw", "key\n\n"],
+    ["first\nsecond\n\n", "", "first\nsecond\n\n"],
+  ])("the input %j with the flag %j is stored as %j", async (piped, flag, value) => {
+    await env(`set API_KEY${flag}`, { piped });
+    expect((await env("get API_KEY")).stdout).toBe(value);
+  });
+
+  test("blank lines alone are no value", async () => {
+    expect((await runCli("env set API_KEY", { piped: "\n\n" })).error).toContain("got no value");
+  });
+
   test("in a terminal, it asks for the services and the value, and does not echo the value", async () => {
     const { output } = await env("set MAIL_KEY", { typed: ["web\r", `${SECRET}\r`] });
 
