@@ -3,7 +3,7 @@ import * as pulumi from "@pulumi/pulumi";
 
 import { raise } from "../common/errors";
 import { type Origin, originOf } from "../common/git";
-import { log } from "../common/log";
+import { describesChanges, log } from "../common/log";
 import { deferred, known } from "../common/run";
 import { withoutState } from "../last-state/read";
 import { provideImages } from "./build/images";
@@ -14,6 +14,7 @@ import { HIDDEN } from "./compose/load/variables";
 import { isRoutedUrl } from "./compose/translate/routes";
 import { mapValues } from "./compose/tree";
 import type { StackContext } from "./context";
+import { editedEnvFileNotes } from "./edited-env-files";
 import { describeFolders } from "./folders";
 import { closedPorts, reservedPorts } from "./ports";
 import { unservedUrls } from "./served-names";
@@ -74,6 +75,9 @@ export function planOf(context: StackContext): Plan {
     // Each preview has the notes. After the first deployment, they stay out of the summary of `pulumi up`.
     const isEphemeral = !last.isNew && !pulumi.runtime.isDryRun();
     for (const note of [...real.notes, ...folders.notes]) void log.info(note, parent, undefined, isEphemeral);
+    if (merged && settingPrefix && describesChanges())
+      for (const note of editedEnvFileNotes(context.resourceName, merged, real.warnings))
+        void log.info(note, parent);
     const unused = unusedVariables(requested.variables, merged?.used);
     for (const warning of [...real.warnings, ...folders.warnings, ...unused]) void log.warn(warning, parent);
     // `real` masks nothing, and `shown` masks both secret variables and values from env files. `masked` is in between: it

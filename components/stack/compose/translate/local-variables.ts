@@ -24,6 +24,15 @@ interface Missing {
   readonly service?: string;
 }
 
+export const NOT_READ = "production does not read this local file";
+
+/** Production does not need the file, so the file may be missing or invalid. */
+export const readLocalEntries = (file: string): Map<string, string> =>
+  lenientEntries(new Disk(new ErrorCollector(), false).text(file, () => undefined));
+
+export const isLocalOnly = (name: string, compose: ComposeFile): boolean =>
+  name.startsWith("COMPOSE_") || (compose["x-local-variables"] ?? []).includes(name);
+
 export class LocalVariables {
   private readonly entries = new Map<string, Map<string, string>>();
 
@@ -56,11 +65,7 @@ export class LocalVariables {
     const known = this.entries.get(file);
     if (known) return known;
 
-    // Production does not need this file, so it may be missing or invalid.
-    const text = new Disk(new ErrorCollector(), false).text(file, () => undefined);
-    const isLocalOnly = (name: string) =>
-      name.startsWith("COMPOSE_") || this.compose["x-local-variables"]?.includes(name);
-    const entries = new Map([...lenientEntries(text)].filter(([name]) => !isLocalOnly(name)));
+    const entries = new Map([...readLocalEntries(file)].filter(([name]) => !isLocalOnly(name, this.compose)));
     this.entries.set(file, entries);
     return entries;
   }
@@ -114,7 +119,7 @@ export class LocalVariables {
 
     this.translation.warn(
       path.relative(".", file),
-      `production does not read this local file, and lacks ${names.join(", ")}. To give it a value, ${setValue(first, this.translation, services)}${names.length > 1 ? "; likewise for the other names" : ""}. List what production does not need at the top level of a compose file: \`x-local-variables: [${names.join(", ")}]\``,
+      `${NOT_READ}, and lacks ${names.join(", ")}. To give it a value, ${setValue(first, this.translation, services)}${names.length > 1 ? "; likewise for the other names" : ""}. List what production does not need at the top level of a compose file: \`x-local-variables: [${names.join(", ")}]\``,
     );
   }
 

@@ -1,0 +1,90 @@
+/** Finds the local env files that were edited after their stored copies were last changed. */
+import { readFileSync, statSync } from "node:fs";
+import * as path from "node:path";
+
+import * as pulumi from "@pulumi/pulumi";
+import { isNode, parseDocument } from "yaml";
+
+import { git } from "../common/git";
+import { stackFiles } from "../common/pulumi-stacks";
+import { oncePerRun } from "../common/run";
+import type { Merged } from "./compose/compose";
+import { isFile } from "./compose/load/files";
+import { isLocalOnly, NOT_READ, readLocalEntries } from "./compose/translate/local-variables";
+
+/** Several stacks may have a copy of the same file. */
+const notedFiles = oncePerRun(() => new Set<string>());
+
+/**
+ * @param stack - A key of the configuration's `stacks`.
+ * @param warnings - The stack's warnings, which may already say that production does not read a file.
+ */
+export function editedEnvFileNotes(stack: string, merged: Merged, warnings: readonly string[]): string[] {
+  const config = stackFiles(path.resolve(pulumi.getRootDirectory())).get(pulumi.getStack());
+  if (!config || process.env.CI) return [];
+
+  const { disk } = merged;
+  return [...disk.stored.keys].flatMap(([file, key]) => {
+    const shown = path.relative(".", file);
+    if (warnings.some(warning => warning.startsWith(`${shown}: ${NOT_READ}`))) notedFiles().add(file);
+    if (notedFiles().has(file) || !disk.stored.used.has(file) || !disk.isEnvFile(file) || !isFile(file))
+      return [];
+    if (!differsFromCopy(file, merged) || isFromGit(file)) return [];
+    if (statSync(file).mtimeMs <= lastChangeOfCopy(config, stack, key)) return [];
+
+    notedFiles().add(file);
+    return `${shown} was edited after its stored copy, but ${NOT_READ}. To change a value in production, run \`digitalocean-swarm env set NAME\``;
+  });
+}
+
+function differsFromCopy(file: string, { disk, file: compose }: Merged): boolean {
+  const local = readLocalEntries(file);
+  const stored = disk.storedEntries(file);
+  return [...local.keys(), ...stored.keys()].some(name => {
+    const values = [stored.get(name), disk.stored.replacementOf(name) ?? stored.get(name)];
+    return !isLocalOnly(name, compose) && !values.includes(local.get(name));
+  });
+}
+
+/** In a fresh clone, a committed file or a copy of a committed sample is new, although nobody has edited it. */
+function isFromGit(file: string): boolean {
+  const folder = path.dirname(file);
+  const hash = git(folder, "hash-object", "--", file)?.trim();
+  return hash !== undefined && git(folder, "cat-file", "-e", hash) !== undefined;
+}
+
+/** Returns the latest possible time, in milliseconds. Only Git can tell a change of the copy from a change of another key. */
+function lastChangeOfCopy(config: string, stack: string, key: string): number {
+  const folder = path.dirname(config);
+  const name = path.basename(config);
+  const savedAt = statSync(config).mtimeMs;
+
+  const committed = findCopy(git(folder, "show", `HEAD:./${name}`) ?? "", stack, key);
+  if (!committed || committed.json !== findCopy(readFileSync(config, "utf8"), stack, key)?.json)
+    return savedAt;
+
+  const log = git(
+    folder,
+    "log",
+    "-1",
+    "--no-show-signature",
+    "--no-patch",
+    "--format=%ct",
+    `-L${committed.lines}:${name}`,
+  );
+  // Git rounds a commit's time down to the second.
+  return log ? Math.min(savedAt, (parseInt(log) + 1) * 1000) : savedAt;
+}
+
+/** Returns an encrypted copy in the text of Pulumi.STACK.yaml, and its range of lines as `FIRST,LAST`. */
+function findCopy(text: string, stack: string, key: string): { json: string; lines: string } | undefined {
+  const document = parseDocument(text, { schema: "failsafe", uniqueKeys: false });
+  const copy = [`${pulumi.getProject()}:stacks`, "stacks"]
+    .map(stacks => document.getIn(["config", stacks, stack, "storedFiles", key], true))
+    .find(isNode);
+  if (!copy?.range) return undefined;
+
+  const [start, end] = copy.range;
+  const lineAt = (offset: number) => text.slice(0, offset).split("\n").length;
+  return { json: JSON.stringify(copy), lines: `${lineAt(start)},${lineAt(end - 1)}` };
+}
