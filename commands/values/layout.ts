@@ -1,16 +1,20 @@
 /** Decides how the configuration stores a stack's values. Nothing here changes what a service gets. */
+import { joinLines } from "../../components/stack/compose/load/lines-by-name";
 import { isTree, mapValues } from "../../components/stack/compose/tree";
-import { joinLines } from "../../components/stack/stored-by-name";
 import { isMounted, isParsed, isRaw, parsedLines, whyUnfit, withLine, withValueAt } from "./places";
 import type { Values } from "./values";
 
 /** Moves each variable that outranks a stored line into that line. If a compose file needs the variable, the line refers to it. */
 export function withSingleDefinitions(start: Values): Values {
+  const parsedFiles = Object.keys(start.sources.storedFiles ?? {})
+    .filter(file => isParsed(file, start))
+    .map(file => ({ file, linesByName: new Map(parsedLines(file, start)) }));
+
   let values = start;
   for (const [name, value] of Object.entries(start.sources.variables)) {
-    const lines = Object.keys(start.sources.storedFiles ?? {})
-      .filter(file => isParsed(file, start) && parsedLines(file, start).some(([other]) => other === name))
-      .map(file => ({ kind: "line", file, name }) as const);
+    const lines = parsedFiles
+      .filter(({ linesByName }) => linesByName.has(name))
+      .map(({ file }) => ({ kind: "line", file, name }) as const);
     if (lines.length === 0) continue;
 
     const ifEquivalent = (changed: Values) => (values.isEquivalent(changed) ? changed : values);

@@ -3,6 +3,7 @@ import * as path from "node:path";
 
 import { escaped, parseEnvFile, parseRawFile } from "../../components/stack/compose/load/env-file";
 import { linesIn, replaceLines, withoutLines } from "../../components/stack/compose/load/env-lines";
+import { expandJsonLines } from "../../components/stack/compose/load/lines-by-name";
 import { own } from "../../components/stack/compose/tree";
 import type { Place } from "../../components/stack/variable-sources";
 import { CommandFailed } from "../common/process";
@@ -53,14 +54,16 @@ type Line = readonly [name: string, line: string];
 
 /** Returns the entries of a stored file that Compose parses. @throws CommandFailed at a syntax error. */
 export function parsedLines(file: string, values: Values): Line[] {
-  const text = (values.sources.storedFiles?.[file] ?? "").replace(/^\ufeff/, "").replaceAll(/\r\n?/g, "\n");
+  const stored = (values.sources.storedFiles?.[file] ?? "").replace(/^\ufeff/, "").replaceAll(/\r\n?/g, "\n");
   const parse = isRaw(file, values) ? parseRawFile : parseEnvFile;
-  const settings = parse(text, (line, reason) => {
+  const refuse = (line: number, reason: string): never => {
     throw new CommandFailed(
       `line ${line} of the stored ${file} ${reason}. Store a corrected file: see docs/variables.md`,
     );
-  });
-  return settings.map(({ name, span }) => [name, text.slice(...span)]);
+  };
+
+  const text = isMounted(file, values) ? stored : expandJsonLines(stored, refuse);
+  return parse(text, refuse).map(({ name, span }) => [name, text.slice(...span)]);
 }
 
 function withKey<T>(all: Readonly<Record<string, T>>, key: string, value: T | undefined): Record<string, T> {

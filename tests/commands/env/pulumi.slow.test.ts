@@ -111,3 +111,20 @@ withPulumi.each([
   },
   LIMIT,
 );
+
+withPulumi(
+  "a stored file can be edited with `pulumi config get` and `pulumi config set`, as in version 0.8.0",
+  () => {
+    oldProject();
+    const key = `--path 'stacks.shop.storedFiles["app.env"]'`;
+    const roundTrip = (edit: string) =>
+      shell(`VISUAL=true swarm env edit >&2; pulumi config get ${key} >copy.env
+      (${edit}) <copy.env | pulumi config set --secret ${key}; cat copy.env`);
+
+    expect(roundTrip("sed s/live-key/next-key/")).toContain('"KEY":"KEY=live-key"');
+    expect(shell("swarm env get B_URL")).toBe("db://next-key");
+    expect(roundTrip("cat; echo ADDED=new")).toContain('"KEY":"KEY=next-key"');
+    expect(shell("swarm env get ADDED; swarm env get SIZE")).toBe("new20");
+  },
+  LIMIT,
+);

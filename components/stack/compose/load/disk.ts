@@ -10,6 +10,7 @@ import { Budget, KIB, MAX_FILE_BYTES } from "../limits";
 import { type ErrorDetails, mapValues } from "../tree";
 import { isEnvFile, parseEnvFile, parseRawFile, type Setting, valuesOf } from "./env-file";
 import { lenientEntries } from "./env-lines";
+import { expandJsonLines } from "./lines-by-name";
 import { StoredFiles } from "./stored-files";
 import { HIDDEN, type LookUp, type Variables } from "./variables";
 
@@ -104,7 +105,11 @@ export class Disk {
 
   /** Returns the entries of a stored env file as they are written. Any other file has none. */
   public storedEntries(file: string): Map<string, string> {
-    return lenientEntries(this.isEnvFile(file) ? (this.stored.read(file) ?? "") : "");
+    const text = this.isEnvFile(file) ? (this.stored.read(file) ?? "") : "";
+    // `settingsOf` has reported the errors of a parsed file.
+    return lenientEntries(
+      this.formats.has(path.resolve(file)) ? expandJsonLines(text, () => undefined) : text,
+    );
   }
 
   private readCopyOrFile(file: string, report: Report, tooLarge: SizeLimit): Buffer | undefined {
@@ -175,16 +180,19 @@ export class Disk {
     return this.stored.has(file) ? this.stored.replacementOf(name) : undefined;
   }
 
+  private parse({ path: file, report, format }: EnvFile): Setting[] {
+    const shown = this.nameOf(file);
+    const reportLine = (line: number, reason: string) => this.errors.add(shown, `line ${line}`, reason);
+    const text = this.decode(shown, this.readCopyOrFile(file, report, TEXT_LIMIT));
+
+    const parse = format === "raw" ? parseRawFile : parseEnvFile;
+    return parse(this.stored.has(file) ? expandJsonLines(text, reportLine) : text, reportLine);
+  }
+
   /** Returns the lines of an env file, before interpolation. */
   public settingsOf({ path: file, report, format }: EnvFile): readonly Setting[] {
     const key = `${format} ${file}`;
-    const parse = format === "raw" ? parseRawFile : parseEnvFile;
-    const shown = this.nameOf(file);
-    const settings =
-      this.settings.get(key) ??
-      parse(this.decode(shown, this.readCopyOrFile(file, report, TEXT_LIMIT)), (line, reason) =>
-        this.errors.add(shown, `line ${line}`, reason),
-      );
+    const settings = this.settings.get(key) ?? this.parse({ path: file, report, format });
     this.settings.set(key, settings);
     this.formats.set(path.resolve(file), format);
     if (settings.length > 0) this.envPaths.add(path.resolve(file));

@@ -3,6 +3,7 @@ import * as path from "node:path";
 
 import { quote } from "../../../common/quote";
 import { within } from "../load/disk";
+import { hasJsonLines } from "../load/lines-by-name";
 import type { Variables } from "../load/variables";
 import type { ComposeFile } from "../table";
 import { own } from "../tree";
@@ -56,6 +57,16 @@ export function warnOfStoredFiles(
     const mounting = services.filter(service => mountedCopies(service, file, translation).includes(copy));
     warnOfMountedLines(copy, mounting, translation);
     warnOfOutrankedLines(copy, mounting, translation);
+
+    if (
+      stored.mounted.has(copy) &&
+      translation.disk.formats.has(copy) &&
+      hasJsonLines(stored.read(copy) ?? "")
+    )
+      translation.complain(
+        stored.settingOf(copy),
+        "is JSON, but this env file is also mounted unchanged. Store the file as NAME=value lines: see docs/variables.md",
+      );
 
     if (stored.read(copy)?.includes("\ufffd"))
       translation.warn(
