@@ -25,8 +25,12 @@ export function savedValues(): ReadonlyMap<string, SavedValue> {
 
 /** Returns the configuration in a Pulumi stack's file, with a `SavedValue` for each scalar. */
 export function savedConfig(file: string): Record<string, unknown> {
-  // Parse as YAML 1.1 to match Pulumi, which reads `012` as an octal number.
-  const document = parseDocument(existsSync(file) ? readFileSync(file, "utf8") : "", { version: "1.1" });
+  // Parse as YAML 1.1 to match Pulumi, which reads `012` as an octal number. The check for duplicate keys takes
+  // quadratic time.
+  const document = parseDocument(existsSync(file) ? readFileSync(file, "utf8") : "", {
+    version: "1.1",
+    uniqueKeys: false,
+  });
   visit(document, {
     Scalar(role, scalar) {
       const { source = "", type, value } = scalar;

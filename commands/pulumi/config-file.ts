@@ -6,6 +6,7 @@ import { isCollection, isMap, parseDocument, visit } from "yaml";
 
 import { stackFiles } from "../../components/common/pulumi-stacks";
 import { PrivateFolder } from "../../components/ssh/private-folder";
+import { own, treeOf } from "../../components/stack/compose/tree";
 import { report } from "../common/print";
 import { CommandFailed, run } from "../common/process";
 import { parse, pulumi, type Source } from "./cli";
@@ -31,8 +32,12 @@ const MIN_TOGETHER = 3;
 /** Linux limits an environment variable to 128 KiB. */
 const MAX_VARIABLE_BYTES = 127 * 1024;
 
+/** The check for duplicate keys takes quadratic time, and Pulumi has already read the file. */
+const YAML_OPTIONS = { schema: "failsafe", uniqueKeys: false, logLevel: "error" } as const;
+
 export class ConfigFile {
   private readonly text: string;
+  private parsed: unknown;
 
   private constructor(
     private readonly stack: string,
@@ -57,9 +62,13 @@ export class ConfigFile {
 
   /** @param key - A key with its project's name, which the file may leave out. */
   public isEncrypted(key: string, ...below: string[]): boolean {
-    const document = parseDocument(this.text);
-    return [key, key.replace(/^.*:/, "")].some(written =>
-      document.hasIn(["config", written, ...below, "secure"]),
+    this.parsed ??= parseDocument(this.text, YAML_OPTIONS).toJS({ maxAliasCount: -1 });
+    return [key, key.replace(/^.*:/, "")].some(
+      written =>
+        ["config", written, ...below, "secure"].reduce(
+          (tree, part) => own(treeOf(tree), part),
+          this.parsed,
+        ) !== undefined,
     );
   }
 
@@ -75,8 +84,8 @@ export class ConfigFile {
       const removed = changes.filter(({ value }) => value === undefined).map(change => change.path);
       if (removed.length > 0) await edit(["rm-all"], removed);
 
-      const done = await encryptTogether({ stack: this.stack, file: copy }, changes);
-      const left = changes.filter(change => change.value !== undefined && !done.includes(change));
+      const done = new Set(await encryptTogether({ stack: this.stack, file: copy }, changes));
+      const left = changes.filter(change => change.value !== undefined && !done.has(change));
       if (left.length > QUICK_CHANGES) report(`Pulumi writes ${left.length} keys, one at a time.`);
       for (const { path: key, value = "", isPlain } of left)
         await edit(["set", isPlain ? plainFlag(value) : "--secret"], [key], configInput(value));
@@ -123,7 +132,8 @@ export async function encryptTogether(
   const { code, stdout } = await run("pulumi", ["config", "--json", "--show-secrets", ...options], { cwd });
   const written =
     code === 0 && !before.equals(readFileSync(file)) ? JSON.stringify(parse(stdout, "`pulumi config`")) : "";
-  if (secrets.every(({ value }) => written.includes(JSON.stringify(value)))) return secrets;
+  const strings = new Set(written.match(/"(?:\\.|[^"\\])*"/g));
+  if (secrets.every(({ value }) => strings.has(JSON.stringify(value)))) return secrets;
 
   writeFileSync(file, before);
   return [];
@@ -131,7 +141,7 @@ export async function encryptTogether(
 
 /** Pulumi appends new keys, and fills an empty map on one line. Either would make two branches conflict. */
 function withSortedSecrets(text: string): string {
-  const document = parseDocument(text, { schema: "failsafe" });
+  const document = parseDocument(text, YAML_OPTIONS);
   visit(document, {
     Map(_, map, ancestors) {
       const { items } = map;

@@ -14,6 +14,7 @@ import { deployedName } from "../../components/stack/compose/translate/service-n
 import { listOf, own, treeOf } from "../../components/stack/compose/tree";
 import { type Source, VariableSources } from "../../components/stack/variable-sources";
 import { CommandFailed } from "../common/process";
+import { byName } from "./by-name";
 
 export interface Entry {
   readonly name: string;
@@ -38,7 +39,8 @@ export class Values {
   public readonly merged: Merged;
   public readonly entries: readonly Entry[];
   private readonly origins: VariableSources;
-  private readonly users = new Map<string, string[]>();
+  private readonly entriesByName: ReadonlyMap<string, Entry[]>;
+  private users?: Map<string, string[]>;
 
   public constructor(public readonly sources: Sources) {
     const { compose, merged } = inspectCompose(sources);
@@ -49,6 +51,7 @@ export class Values {
 
     const ofServices = this.services.flatMap(service => this.entriesOf(service));
     this.entries = [...ofServices, ...this.variablesBeside(ofServices)];
+    this.entriesByName = byName(this.entries);
   }
 
   public get services(): string[] {
@@ -60,7 +63,7 @@ export class Values {
   }
 
   public named(name: string): Entry[] {
-    return this.entries.filter(entry => entry.name === name);
+    return this.entriesByName.get(name) ?? [];
   }
 
   public find({ name, service }: Pick<Entry, "name" | "service">): Entry | undefined {
@@ -72,6 +75,7 @@ export class Values {
     if (service !== undefined) return [service];
     if (!this.merged.used.has(name)) return [];
 
+    this.users ??= this.directUsers();
     const users =
       this.users.get(name) ??
       this.changedServices(this.with({ variables: { ...this.sources.variables, [name]: `${value}1` } }));
@@ -107,9 +111,8 @@ export class Values {
 
   /** Returns the errors that only `other` has. */
   public newErrors(other: Values): ComposeError[] {
-    return other.compose.faults.filter(
-      error => !this.compose.faults.some(old => isDeepStrictEqual(old, error)),
-    );
+    const old = new Set(this.compose.faults.map(error => JSON.stringify(error)));
+    return other.compose.faults.filter(error => !old.has(JSON.stringify(error)));
   }
 
   public isEquivalent(other: Values, ignored?: string): boolean {
@@ -119,6 +122,28 @@ export class Values {
       this.newErrors(other).length === 0 &&
       isDeepStrictEqual(shared(this), shared(other))
     );
+  }
+
+  /**
+   * Maps each variable that only the services' environments refer to, to those services. For any other variable,
+   * `servicesOf` must read the stack again with a different value.
+   */
+  private directUsers(): Map<string, string[]> {
+    const uses = this.entries.flatMap(({ name, service }) => {
+      if (service === undefined) return [];
+      const { source, references } = this.origins.definitionOf(service, name);
+      // A variable outranks the stored line of the same name.
+      const isStoredLine = source.place !== undefined && source.place.kind !== "environment";
+      return [...references, ...(isStoredLine ? [name] : [])].map(variable => ({ name: variable, service }));
+    });
+
+    const indirect = new Set([
+      ...BUILT_IN,
+      ...this.origins.usedInSettings(),
+      ...this.origins.usedInVariableFiles(),
+    ]);
+    const direct = byName(uses.filter(({ name }) => !indirect.has(name)));
+    return new Map([...direct].map(([name, group]) => [name, [...new Set(group.map(use => use.service))]]));
   }
 
   private effectOn(service: string, ignored?: string): unknown {
@@ -165,7 +190,7 @@ export class Values {
     const all = [
       ...unset,
       ...this.mountedLines(service),
-      ...inEnvironment.filter(entry => !unset.includes(entry)),
+      ...inEnvironment.filter(({ value }) => value !== undefined),
     ];
     return [...new Map(all.map(entry => [entry.name, entry])).values()];
   }
@@ -175,24 +200,24 @@ export class Values {
     const { disk, lookUp } = this.merged;
     // `merged.used` also has the text after each "$" in an env file, which may be part of a password.
     const { used, files } = loadSources(this.sources, new ErrorCollector());
-    const inSettings = this.origins.usedInSettings();
+    const inSettings = new Set(this.origins.usedInSettings());
     const referenced = [...used, ...inSettings];
     const written =
       files.composeFiles.map(name => disk.text(name, () => undefined)).join() + this.sources.files.join();
+    const words = new Set(written.match(/\w+/g));
     const names = new Set([
       ...Object.keys(this.sources.variables),
       ...files.variableFiles.flatMap(name => [...disk.storedEntries(name).keys()]),
-      ...referenced.filter(name => /^\w+$/.test(name) && written.includes(name) && !BUILT_IN.includes(name)),
+      ...referenced.filter(name => words.has(name) && !BUILT_IN.includes(name)),
     ]);
 
+    const entriesByName = byName(entries);
     return [...names].flatMap(name => {
       const source = this.origins.ofVariable(name) ?? NOT_SET;
-      const isListed = entries.some(
-        entry =>
-          entry.name === name &&
-          (entry.variable === name || (source.place && isDeepStrictEqual(entry.source, source))),
-      );
-      return isListed && !inSettings.includes(name)
+      const isListed = entriesByName
+        .get(name)
+        ?.some(entry => entry.variable === name || (source.place && isDeepStrictEqual(entry.source, source)));
+      return isListed && !inSettings.has(name)
         ? []
         : { name, value: known(lookUp(name)), source, variable: name };
     });

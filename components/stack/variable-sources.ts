@@ -4,7 +4,7 @@ import * as path from "node:path";
 import { inspectCompose } from "./compose/compose";
 import { ErrorCollector } from "./compose/errors";
 import { type EnvFile, within } from "./compose/load/disk";
-import { isEnvFile } from "./compose/load/env-file";
+import { isEnvFile, type Setting } from "./compose/load/env-file";
 import { loadSources, type Sources } from "./compose/load/sources";
 import { onlyVariable, referencedNames } from "./compose/load/variables";
 import { isLocal } from "./compose/translate/folder-kinds";
@@ -39,10 +39,16 @@ const COMPOSE_FILE: Source = { name: "the compose file" };
 
 export class VariableSources {
   private readonly loaded: ReturnType<typeof loadSources>;
+  private readonly linesByFile = new Map<string, ReadonlyMap<string, Setting>>();
+  private readonly services: ReadonlyMap<string, unknown>;
 
   /** Errors in the files are left for `readCompose` to report. */
   public constructor(private readonly sources: Sources) {
     this.loaded = loadSources(sources, new ErrorCollector(), { keepsReferences: true });
+
+    const { services, jobs } = this.loaded.tree;
+    const all = Object.entries({ ...treeOf(services), ...treeOf(jobs) });
+    this.services = new Map(all.map(([key, service]) => [deployedName(key), service]));
   }
 
   /** Returns the sources of a variable in a service's environment. */
@@ -60,9 +66,7 @@ export class VariableSources {
         references: [],
       };
 
-    const { services, jobs } = this.loaded.tree;
-    const all = Object.entries({ ...treeOf(services), ...treeOf(jobs) });
-    const { environment, env_file } = treeOf(all.find(([key]) => deployedName(key) === service)?.[1]);
+    const { environment, env_file } = treeOf(this.services.get(service));
     const written = own(treeOf(environment), name);
     if (written === undefined)
       return this.lineOf(listOf(env_file) as EnvFile[], name) ?? { source: COMPOSE_FILE, references: [] };
@@ -102,6 +106,13 @@ export class VariableSources {
     ];
   }
 
+  /** Returns the variables that the lines of `.env` and of `envFiles` refer to. */
+  public usedInVariableFiles(): string[] {
+    return this.loaded.files.variableFiles
+      .flatMap(file => [...this.linesOf({ path: file }).values()])
+      .flatMap(({ value = "", isLiteral }) => (isLiteral ? [] : referencedNames(value)));
+  }
+
   public ofStoredLine(file: string, name: string): Source {
     const { stored } = this.loaded.disk;
     return {
@@ -132,11 +143,22 @@ export class VariableSources {
     return names.flatMap(name => this.ofVariable(name) ?? []);
   }
 
+  private linesOf(file: Omit<EnvFile, "report">): ReadonlyMap<string, Setting> {
+    const key = `${file.format} ${file.path}`;
+    const lines =
+      this.linesByFile.get(key) ??
+      new Map(
+        this.loaded.disk.settingsOf({ ...file, report: () => undefined }).map(line => [line.name, line]),
+      );
+    this.linesByFile.set(key, lines);
+    return lines;
+  }
+
   /** Finds the last line that sets a variable. */
   private lineOf(files: readonly Omit<EnvFile, "report">[], name: string): Definition | undefined {
     const { disk } = this.loaded;
     for (const file of [...files].reverse()) {
-      const line = disk.settingsOf({ ...file, report: () => undefined }).findLast(line => line.name === name);
+      const line = this.linesOf(file).get(name);
       if (!line) continue;
 
       const references = line.isLiteral ? [] : referencedNames(line.value ?? `$${name}`);

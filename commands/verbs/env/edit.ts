@@ -9,6 +9,7 @@ import { interpolate } from "../../../components/stack/compose/load/variables";
 import { report } from "../../common/print";
 import { CommandFailed, runInTerminal } from "../../common/process";
 import { prompt } from "../../common/prompt";
+import { byName } from "../../values/by-name";
 import { entriesOf, setValue, unsetValue } from "../../values/change";
 import type { Values } from "../../values/values";
 import { groupsOf } from "./groups";
@@ -83,8 +84,9 @@ function linesOf(saved: string, values: Values): Line[] {
   };
 
   let heading: string | undefined;
+  let line = 1;
   return parseEnvFile(text, refuse).map(({ name, value, isLiteral, span: [start, end] }, i, all) => {
-    const line = text.slice(0, start).split("\n").length;
+    line += text.slice(all[i - 1]?.span[0], start).split("\n").length - 1;
     heading = [...text.slice(all[i - 1]?.span[1], start).matchAll(HEADING)].at(-1)?.[1] ?? heading;
     if (heading === undefined) return refuse(line, 'has no heading such as "# Services: web" above it');
     if (value === undefined) return refuse(line, "is not in the form NAME=value");
@@ -103,30 +105,32 @@ function linesOf(saved: string, values: Values): Line[] {
 }
 
 function apply(start: Values, before: readonly Line[], after: readonly Line[]): Values {
+  const oldLines = byName(before);
+  const newLines = byName(after);
+
   let values = start;
-  for (const line of after.filter(line => !before.some(old => isDeepStrictEqual(old, line)))) {
+  for (const line of after.filter(
+    line => !oldLines.get(line.name)?.some(old => isDeepStrictEqual(old, line)),
+  )) {
     const { name, services, value } = line;
     checkName(name);
     if (services.length === 0 && start.named(name).length === 0)
       throw new CommandFailed(`the heading above ${name} names no service`);
     if (
-      after.some(
-        other =>
-          other.name === name &&
-          other.value !== value &&
-          other.services.some(service => services.includes(service)),
-      )
+      newLines
+        .get(name)
+        ?.some(other => other.value !== value && other.services.some(service => services.includes(service)))
     )
       throw new CommandFailed(`a service has two lines for ${name}; delete one`);
 
     // If only the heading has changed, the other services keep their references.
-    const same = before.find(old => old.name === name && old.value === value);
+    const same = oldLines.get(name)?.find(old => old.value === value);
     const added = services.filter(service => !same?.services.includes(service));
     if (!same || added.length > 0) values = setValue(values, { name, services: added }, value);
   }
 
   for (const { name, services } of before) {
-    const kept = after.filter(line => line.name === name);
+    const kept = newLines.get(name) ?? [];
     const target = {
       name,
       services: services.filter(service => !kept.some(line => line.services.includes(service))),

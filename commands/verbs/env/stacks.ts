@@ -93,14 +93,15 @@ export class ConfiguredStack {
       );
 
     const at = pathBelow("stacks", this.name);
+    const variablesByPath = new Map(
+      Object.keys(variables).map(name => [pathBelow(`${at}.variables`, name), name]),
+    );
     const changes = Object.entries(wanted)
       .flatMap(([key, tree]) =>
         differences(this.settings[key], Object.keys(tree).length > 0 ? tree : undefined, `${at}.${key}`),
       )
       .map(change => {
-        const variable = Object.keys(variables).find(
-          name => pathBelow(`${at}.variables`, name) === change.path,
-        );
+        const variable = variablesByPath.get(change.path);
         return { ...change, isPlain: variable !== undefined && this.staysPlain(variable, values) };
       });
     if (changes.length > 0) await this.config.change(changes);
