@@ -15,9 +15,7 @@ import { unkeptData } from "./review/data";
 import { unreadEnvFiles } from "./review/env-files";
 import { printWarnings, type Review, review } from "./review/review";
 import { doubtfulValues } from "./review/values";
-import { addressesInCode } from "./site/addresses";
 import { askSite, checkSiteFlags, type Site } from "./site/site";
-import { offerStartFirst } from "./start-first";
 import { emptyPasswords } from "./values/passwords";
 import { askValues } from "./values/settings";
 
@@ -57,8 +55,7 @@ export async function askAll(questions: Questions): Promise<Answers> {
   );
 
   const site = await askSite(questions, api, reviewed.draft);
-  const { draft: withValues, open } = await reviewValues(questions, site, reviewed.open);
-  const draft = await offerStartFirst(questions, withValues);
+  const { draft, open } = await reviewValues(questions, site, reviewed.open);
   const cluster = { clusterName, droplet, site };
   const config = Object.entries(configOf(cluster)).map(
     ([key, value]) => [key, { value, secret: false }] as const,
@@ -76,11 +73,7 @@ export async function askAll(questions: Questions): Promise<Answers> {
 
 /** Warns of the values that are still doubtful once the domain is known, and offers to set them. */
 async function reviewValues(questions: Questions, site: Site, earlier: readonly Finding[]): Promise<Review> {
-  const find = (draft: Draft) => [
-    ...doubtfulValues(draft, site),
-    ...unreadEnvFiles(draft),
-    ...addressesInCode(draft),
-  ];
+  const find = (draft: Draft) => [...doubtfulValues(draft, site), ...unreadEnvFiles(draft)];
   const found = find(site.draft);
   printWarnings(found);
 

@@ -19,6 +19,7 @@ import { askStages } from "./review/builds";
 import { unkeptData } from "./review/data";
 import { askChanges, printWarnings, type Review } from "./review/review";
 import { askPasswords, emptyPasswords } from "./values/passwords";
+import { askSigningKeys } from "./values/signing-keys";
 import { askVariables } from "./values/variables";
 import { askVolumes } from "./volumes";
 
@@ -51,7 +52,7 @@ export async function askApplication(questions: Questions): Promise<Review> {
   const unkept = [...unkeptData(complete)];
   printWarnings(unkept);
 
-  const draft = await askPasswords(questions, complete);
+  const draft = await askSigningKeys(questions, await askPasswords(questions, complete));
   describe(draft);
   return { draft, open: [...review.open, ...unkept, ...emptyPasswords(draft)] };
 }

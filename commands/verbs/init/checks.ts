@@ -8,12 +8,13 @@ import { readCompose } from "../../../components/stack/compose/compose";
 import type { ComposeError } from "../../../components/stack/compose/errors";
 import { within } from "../../../components/stack/compose/load/disk";
 import { isEnvFile } from "../../../components/stack/compose/load/env-file";
-import { HIDDEN } from "../../../components/stack/compose/load/variables";
+import { HIDDEN, referencedNames } from "../../../components/stack/compose/load/variables";
 import { isLocal, shownPath } from "../../../components/stack/compose/translate/folder-kinds";
 import { REMOVE_SOURCE } from "../../../components/stack/compose/translate/source-mounts";
 import { listOf, mapValues, treeOf } from "../../../components/stack/compose/tree";
 import { describeFolders } from "../../../components/stack/folders";
 import { closedPorts, reservedPorts } from "../../../components/stack/ports";
+import { mayBePublic } from "../../values/secrecy";
 import type { Draft } from "./draft/draft";
 import { samplesIn, shown } from "./local-files";
 import { refuse } from "./questions";
@@ -26,10 +27,13 @@ import { copyIntoImage, hasProject, mountsWithoutImage } from "./review/mounts";
 export function requireValid(draft: Draft, asksVariables = false): void {
   const { compose } = draft.view;
   const mounts = mountsOfProject(draft);
-  const isRepeated = ({ service, target }: ComposeError) =>
+  const keys = unsetBuildSecrets(draft);
+  const isRepeated = ({ service, target, variable }: ComposeError) =>
+    keys.some(key => key.variable === variable) ||
     mounts.some(mount => mount.service === service && mount.target === target);
   const errors: ComposeError[] = [
     ...mounts,
+    ...keys,
     ...compose.faults.filter(fault => !isRepeated(fault)),
     ...reservedPorts(compose, swarmPorts()),
   ];
@@ -78,6 +82,28 @@ function mountsOfProject(draft: Draft): ComposeError[] {
           target: mount.target,
         };
       }),
+  );
+}
+
+/** `init` would ask for these variables and encrypt them, and the build would then refuse them. */
+function unsetBuildSecrets(draft: Draft): ComposeError[] {
+  const unset = draft.view.compose.faults.flatMap(({ variable }) => variable ?? []);
+  const buildArguments = draft.view.services.flatMap(service =>
+    Object.entries(treeOf(treeOf(service.templates.build).args)).map(([name, template]) => ({
+      service,
+      name,
+      references: typeof template === "string" ? [...referencedNames(template)] : [name],
+    })),
+  );
+
+  return buildArguments.flatMap(({ service, name, references }) =>
+    references
+      .filter(variable => unset.includes(variable) && !mayBePublic(variable))
+      .map(variable => ({
+        variable,
+        path: `${service.keys.join(".")}.build.args.${name}`,
+        reason: `${variable} seems to be a secret, and a build argument can be read from the image. Remove this argument. If the build needs the secret, pass it with \`build.secrets\`. If the value is not secret, write it into the compose file`,
+      })),
   );
 }
 

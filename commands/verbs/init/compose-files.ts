@@ -38,8 +38,9 @@ async function propose(questions: Questions, found: readonly string[]): Promise<
   );
   if (written) return written;
 
+  const only = found.length === 1 ? found.find(file => !DEVELOPMENT.test(file)) : undefined;
   if (questions.isInteractive && found.some(file => file !== usual))
-    return { files: await choose(questions, found, main ?? found[0] ?? "") };
+    return { files: await choose(questions, found, main ?? only) };
 
   const flags = production && flagsFor(withBase(production, found));
   if (!usual) {
@@ -126,7 +127,17 @@ function warnOfLoneOverlay([file = "", ...others]: readonly string[], found: rea
   if (base) warn(`${file} seems to be an overlay of ${base}. To deploy both, use ${flagsFor([base, file])}`);
 }
 
-function choose(questions: Questions, found: readonly string[], proposed: string): Promise<string[]> {
+function defaultFiles(proposed: string, found: readonly string[]): string | undefined {
+  const files = withBase(proposed, found);
+  const withOverrides = [...files, ...overridesBeside(files)];
+  const { isWhole, withPorts } = servicesIn(...files);
+  if (!isWhole) return withOverrides.join(", ");
+
+  // An override file that gives a service its only ports may be for development, or a needed part.
+  return servicesIn(...withOverrides).withPorts > withPorts ? undefined : files.join(", ");
+}
+
+function choose(questions: Questions, found: readonly string[], proposed?: string): Promise<string[]> {
   say("Compose files:");
   for (const [i, file] of found.entries()) {
     const base = baseOf(file, found);
@@ -134,14 +145,9 @@ function choose(questions: Questions, found: readonly string[], proposed: string
     say(`  ${i + 1}. ${file}${base ? ` (an overlay of ${base}${note})` : ""}`);
   }
 
-  const files = withBase(proposed, found);
-  const { isWhole, withPorts } = servicesIn(...files);
-  if (!isWhole) files.push(...overridesBeside(files));
-  // An override file that gives a service its only ports may be for development, or a needed part.
-  const isUnclear = isWhole && servicesIn(...files, ...overridesBeside(files)).withPorts > withPorts;
   return questions.ask({
     text: "Files to deploy, by name or number",
-    byDefault: isUnclear ? undefined : files.join(", "),
+    byDefault: proposed && defaultFiles(proposed, found),
     parse(typed) {
       const names = typed.split(/\s*,\s*/).flatMap(part => (isFile(part) ? part : itemsOf(part)));
       const named = names.map(

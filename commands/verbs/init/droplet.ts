@@ -15,7 +15,6 @@ export interface Droplet {
   readonly monthlyPrice: number;
   /** In MiB. */
   readonly memory: number;
-  readonly vcpus: number;
   readonly sshFrom: string;
 }
 
@@ -41,7 +40,7 @@ export function askToken(questions: Questions, isRepeated = false): Promise<stri
 }
 
 export async function askDroplet(questions: Questions, api: Api): Promise<Droplet> {
-  const sizes = await api.list<Size & Record<"price_monthly" | "memory" | "vcpus", number>>("sizes", "sizes");
+  const sizes = await api.list<Size & Record<"price_monthly" | "memory", number>>("sizes", "sizes");
   const regions = [...new Set(sizes.flatMap(size => size.regions))].sort();
   const region = await questions.ask({
     text: "Region",
@@ -59,12 +58,8 @@ export async function askDroplet(questions: Questions, api: Api): Promise<Drople
       return typed.toLowerCase();
     },
   });
-  const {
-    price_monthly: monthlyPrice = NaN,
-    memory = NaN,
-    vcpus = NaN,
-  } = sizes.find(({ slug }) => slug === size) ?? {};
-  return { region, size, monthlyPrice, memory, vcpus, sshFrom: `${await askAddress(questions)}/32` };
+  const { price_monthly: monthlyPrice = NaN, memory = NaN } = sizes.find(({ slug }) => slug === size) ?? {};
+  return { region, size, monthlyPrice, memory, sshFrom: `${await askAddress(questions)}/32` };
 }
 
 async function askAddress(questions: Questions): Promise<string> {

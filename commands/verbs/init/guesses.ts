@@ -17,7 +17,6 @@ export const COMPOSE_FOLDER = /^(\.?docker|compose|deploy\w*|infra\w*|ops|prod(u
 export const DEPENDENCY_FOLDER =
   /(^|\/)(node_modules|vendor|\.?venv|\.?bundle|\.next|\.nuxt|__pycache__|_build|deps|target|dist)\/?$/;
 export const DATA_FOLDER = /^\.?(uploads?|media|mediafiles|storage|instance|data|attachments)$/;
-export const UPLOAD_FOLDER = /^(uploads?|media|mediafiles|storage|attachments)$/;
 export const ASSET_FOLDER = /\/(public|dist|build|assets|static\w*)\/?$/;
 /** The env files that libraries load in production. A later one outranks an earlier one. */
 export const LOADED_FILES = [".env", ".env.prod", ".env.production", ".env.local", ".env.production.local"];
@@ -62,26 +61,6 @@ export const DELETES_DATA =
 /** A service with only this entrypoint exists for `docker compose run`. */
 export const BARE_COMMAND = /^(composer|npm|npx|yarn|php \S*artisan)( --\S+)*$/;
 export const SETTINGS_FILE = /(^|\/)(settings|settings\/base|config)\.py$/;
-/** A line of a settings file, its description, and the variable that may override it. */
-export const IN_SETTINGS: readonly (readonly [RegExp, string, RegExp])[] = [
-  [/^DEBUG\s*=.*(?<!==\s?["'])\bTrue\b/m, "DEBUG on", /DEBUG/],
-  [
-    // A second assignment of a name is usually for tests.
-    /^\s*((\w+_)?SECRET(_KEY)?)(?<!^\s*\1\b[^]+)(: \w+)?\s*=\s*(.*(,|\bor|default=)\s*)?["'][^"']/m,
-    "a secret key in the code",
-    /SECRET/,
-  ],
-  [
-    /^ALLOWED_HOSTS\s*=\s*(\[(\s*["'](localhost|[\d.]+)["'],?)*\s*\]|\w.*["']\.?(localhost|127\.))/m,
-    "only local ALLOWED_HOSTS (your site gets status 400)",
-    /ALLOWED_HOSTS/,
-  ],
-  [/^SERVER_NAME\s*=[^=]*?["']localhost/m, "a local SERVER_NAME", /SERVER_NAME/],
-];
-export const LOCAL_SERVER_NAME = /server_name\s+(\S+\.(lvh\.me|localhost|local|test))\s*;/;
-/** Python code for which each text, even `False`, turns debugging on. */
-export const UNPARSED_DEBUG =
-  /^DEBUG\s*=\s*(?:bool\()?(?:os\.)?(?:getenv\(|environ\.get\(|environ\[)["'](\w+)["'][^()\n]*[)\]]+\s*(?:#.*)?$/m;
 
 // Environment variables
 export const ON = /^(1|true|yes|on)$/i;

@@ -14,7 +14,6 @@ import { OVERRIDE_FILE } from "./draft/override";
 import { verify } from "./draft/verify";
 import { createProject, type Project, refuseExisting } from "./project";
 import { type Flags, Questions, requirePassed, say, warn } from "./questions";
-import { refusalsOf } from "./refusals";
 import { summary } from "./summary";
 
 export const main = ({ stack }: Source, flags: Flags): Promise<void> => init({ ...flags, stack });
@@ -34,7 +33,6 @@ export async function init(flags: Flags): Promise<void> {
   await questions.retry(() => createProject(project, () => editRepository(project.dir, draft)));
 
   previewWarnings(draft, answers.site.open).forEach(warn);
-  for (const reason of refusalsOf(draft.view, answers.droplet)) warn(`\`pulumi up\` will refuse ${reason}`);
   say(summary(project, answers));
 }
 

@@ -190,7 +190,7 @@ const TRANSLATED = {
 const DROPPED = all(dropped, "attach", "develop", "expose", "extends", "profiles", "pull_refresh_after");
 const REFUSED = {
   network_mode: refused(
-    "Swarm does not support network modes; publish ports with `mode: host`, or join the external network `host`",
+    "Swarm does not support network modes; publish ports with `mode: host`, and use a service's name in place of localhost to reach that service. A service that calls no other service can instead join the external network `host`",
     "bridge",
     "default",
     "",

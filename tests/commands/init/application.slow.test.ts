@@ -151,22 +151,8 @@ volumes: { modules: , logs: }`,
       { "compose.yaml": built("volumes: [./data:/data]"), "data/a.db": "1" },
       /`pulumi up` refuses this mount/,
     ],
-    [
-      { "compose.yaml": built("deploy: { placement: { constraints: [node.role == worker] } }") },
-      /will refuse .*node.role/,
-    ],
-    [{ "compose.yaml": built("mem_reservation: 4g") }, /will refuse .*reserves more/],
-    [
-      { "compose.yaml": `${built("secrets: [a]")}secrets: { a: { external: true } }` },
-      /will refuse secrets.a/,
-    ],
     [{ "compose.yaml": built('restart: "no"') }, /stays down after a crash or a reboot.\n +Restart it/],
     [{ "compose.yaml": built("environment: [APP_ENV=local]") }, /NO PRODUCTION MODE.* in APP_ENV/],
-    [
-      { "compose.yaml": built(), "config.py": 'import os\n\nSECRET_KEY = "abc"' },
-      /has a secret key in the code/,
-    ],
-    [{ "compose.yaml": built("environment: [SMTP_HOST=mailhog]") }, /no service of this stack in SMTP_HOST/],
   ])("%j gets the warning %s", async (files, warning) => {
     await interview(files);
     expect(printed).toMatch(warning);
@@ -301,7 +287,7 @@ describe("builds", () => {
       { "Which stage of Dockerfile.prod builds web: site, worker or none": [answer] },
     );
     expect([builds.web?.dockerfile, builds.web?.target]).toEqual([{ path: file }, target]);
-    expect(printed.includes("has several final stages")).toBe(!target);
+    expect(printed.includes("may be for production: site, worker")).toBe(!target);
   });
 
   test("the proposal of another stage shows both commands", async () => {

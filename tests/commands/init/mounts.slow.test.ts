@@ -38,12 +38,7 @@ describe("data", () => {
       },
       /\(DB_CONNECTION\)/,
     ],
-    [
-      "beside a source mount and a volume",
-      { ...DJANGO, ...withVolume(".:/app, files:/app/media") },
-      /settings.py.*unless its file is in \/app\/media/,
-    ],
-    ["beside a volume", { ...DJANGO, ...withVolume("files:/app/media") }, /settings.py/],
+    ["that only the settings name", DJANGO, /settings.py/],
     [
       "server that mounts only a dump",
       {
@@ -114,6 +109,11 @@ COPY --chown=rails:rails --from=build /rails /rails`,
     commit(files);
     expect((await interview(files)).containers.web?.mounts).toEqual(mounts);
     expect(printed).not.toContain("has no volume");
+  });
+
+  test("a database that may be in a volume gets no warning", async () => {
+    await interview({ ...DJANGO, ...withVolume("files:/app/media") });
+    expect(printed).not.toContain("DATA IS LOST");
   });
 
   test("a database in a volume gets no warning", async () => {

@@ -57,8 +57,11 @@ describe("the site's address", () => {
     [{ APP_URL: "http://localhost:8080" }, "none", {}],
     [{ SEARCH_URL: "http://localhost:9200", URLS: "http://0.0.0.0:3000", SELF: "http://web:3000" }, "", {}],
     [{ BASE_URL: "replace-me" }, "1", { BASE_URL: "https://example.com" }],
-    [{ ALLOWED_HOSTS: "localhost,127.0.0.1" }, "1", { ALLOWED_HOSTS: "example.com,localhost,127.0.0.1" }],
-    [{}, "WEBHOOK_URL, web:HOST", { WEBHOOK_URL: "https://example.com", HOST: "example.com" }],
+    [
+      { NEWS_URL: "https://news.test" },
+      "WEBHOOK_URL, web:HOST",
+      { WEBHOOK_URL: "https://example.com", HOST: "example.com" },
+    ],
   ])("in %j, the answer %j sets %j", async (before, answer, changed) => {
     const { containers } = await interview(
       { "compose.yaml": built(`environment: ${JSON.stringify(before)}`) },

@@ -215,20 +215,18 @@ describe("env files", () => {
 });
 
 describe("switches and keys", () => {
-  test.each<[string, string, string, Contents]>([
-    ["DEBUG", "True", "False", {}],
-    ["DEBUG", "True", "", { "site/settings.py": 'import os\n\nDEBUG = bool(os.getenv("DEBUG"))\n' }],
-    ["WORDPRESS_DEBUG", "true", "0", {}],
-    ["NODE_ENV", "dev", "production", {}],
-    ["APP_ENV", "local", "local", {}],
-    ["RAILS_ENV", "development", "development", {}],
-    ["DISABLE_DEBUG", "true", "true", {}],
-    ["PLAID_ENV", "development", "development", {}],
-    ["SECRET_KEY", "changeme", RANDOM, {}],
-    ["SECRET_KEY", REAL, REAL, {}],
-  ])("%s=%s becomes %p", async (name, before, after, files) => {
+  test.each<[string, string, string]>([
+    ["DEBUG", "True", "False"],
+    ["WORDPRESS_DEBUG", "true", "0"],
+    ["NODE_ENV", "dev", "production"],
+    ["APP_ENV", "local", "local"],
+    ["RAILS_ENV", "development", "development"],
+    ["DISABLE_DEBUG", "true", "true"],
+    ["PLAID_ENV", "development", "development"],
+    ["SECRET_KEY", "changeme", RANDOM],
+    ["SECRET_KEY", REAL, REAL],
+  ])("%s=%s becomes %p", async (name, before, after) => {
     const { containers } = await interview({
-      ...files,
       "compose.yaml": built(`environment: [${name}=${before}]`),
     });
     expect(containers.web?.environment).toEqual({ [name]: after });
@@ -250,7 +248,7 @@ describe("switches and keys", () => {
   web:
     build: { context: ., args: { VITE_API_URL: "http://127.0.0.1:8080/api" } }
     ports: ["8000:8000"]
-    environment: [ENVIRONMENT=DEVELOPMENT, BASE_URL=replace-me, FRONTEND_URL=http://0.0.0.0:8000, APP_URL=http://shop.test, SMTP_PORT=587]
+    environment: [ENVIRONMENT=DEVELOPMENT, FRONTEND_URL=http://0.0.0.0:8000, APP_URL=http://shop.test, SMTP_PORT=587]
     volumes: [./shop.db:/app/shop.db]
   db: { image: postgres, environment: [POSTGRES_PASSWORD=], volumes: [./db:/var/lib/postgresql/data] }`,
       },
@@ -262,7 +260,6 @@ describe("switches and keys", () => {
     for (const name of [
       "VITE_API_URL",
       "ENVIRONMENT",
-      "BASE_URL",
       "FRONTEND_URL",
       "APP_URL",
       "SMTP_PORT",

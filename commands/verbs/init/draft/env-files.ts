@@ -59,7 +59,13 @@ function* imageFiles({ build, stage, software }: ServiceView, draft: Draft): Gen
   // A bundler such as that of Next.js copies the file from an earlier stage into its output.
   const copies = /^(node|bun)$/.test(software) ? [...stage.copies, ...stage.inputs] : stage.copies;
 
-  for (const file of pathsIn(build.context, 2).filter(isEnvFile)) {
+  // The copy of a sample stands for a file that this machine lacks.
+  const stored = draft
+    .changes("store-file")
+    .map(({ file }) => file)
+    .filter(file => path.relative(build.context, file).split(path.sep).length <= 2);
+
+  for (const file of new Set([...pathsIn(build.context, 2), ...stored].filter(isEnvFile))) {
     const [target] = destinationsOf(file, build, copies);
     if (target && !excluded.includes(file)) yield { file, target, via: "image" };
   }

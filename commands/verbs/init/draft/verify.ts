@@ -4,6 +4,7 @@
  */
 import { hasErrorMarker } from "../../../../components/stack/compose/error-markers";
 import { linesIn, replaceLines } from "../../../../components/stack/compose/load/env-lines";
+import { isFile } from "../../../../components/stack/compose/load/files";
 import type { Mount } from "../../../../components/stack/compose/translate/folder-kinds";
 import { deployedName } from "../../../../components/stack/compose/translate/service-names";
 import { own } from "../../../../components/stack/compose/tree";
@@ -163,7 +164,7 @@ function* itemsOf(
 function* filesOf(service: ServiceView, draft: Draft): Generator<[string, string]> {
   for (const { file, via } of openedFilesOf(service, draft)) {
     // An image has the local file, even if the stack has its own copy.
-    const text = via === "image" ? (exactTextOf(file) ?? textOf(file)) : draft.textOf(file);
+    const text = via === "image" && isFile(file) ? (exactTextOf(file) ?? textOf(file)) : draft.textOf(file);
     if (linesIn(text).size > 0) yield [file, text];
   }
 }

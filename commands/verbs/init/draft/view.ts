@@ -79,6 +79,13 @@ export function hostNamesOf({ name, keys, declared }: ServiceView): string[] {
   return [name, keys[1], declared.container_name, declared.hostname, ...aliases].flatMap(host => host ?? []);
 }
 
+/** Returns whether a value, such as a URL, contains a host name of a service. */
+export const namesHost = (value: string, service: ServiceView): boolean =>
+  value
+    .replace(/^[\w+:]+:\/\//, "")
+    .split(/[^\w.-]/)
+    .some(word => hostNamesOf(service).includes(word));
+
 /** Returns the texts of the configs and secrets that a service gets, which include its uploaded files. */
 export function contentsOf({ name }: ServiceView, { compose }: View): string[] {
   const service = compose.file.services[name] as Service | undefined;

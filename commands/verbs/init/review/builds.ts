@@ -13,6 +13,8 @@ import type { Questions } from "../questions";
 interface Counterpart {
   readonly file: string;
   readonly targets: readonly (string | undefined)[];
+  /** Whether only the user knows if one of these stages is for the service. */
+  readonly needsChoice?: boolean;
 }
 
 const fileOf = (build?: Build): string => (build && "path" in build.dockerfile ? build.dockerfile.path : "");
@@ -25,23 +27,23 @@ export function developmentBuildOf({ build, stage }: ServiceView): string | unde
 
 export function* developmentBuilds({ view }: Draft): Generator<Finding> {
   for (const service of view.services) {
-    const { file = "", targets = [] } = counterpartOf(service) ?? {};
-    if (targets.length === 1) yield rebuild(service, file, targets[0]);
-    if (targets.length > 1)
+    const { file = "", targets = [], needsChoice } = counterpartOf(service) ?? {};
+    if (needsChoice)
       yield {
         where: service.name,
-        what: `is not built from ${file}, which has several final stages`,
-        todo: `If one of them is for this service, set \`build.dockerfile\` to that file, and \`build.target\` to one of ${targets.join(", ")}`,
+        what: `is not built from a stage of ${file} that may be for production: ${targets.join(", ")}`,
+        todo: `If such a stage is for this service, set \`build.target\` to that stage${file === fileOf(service.build) ? "" : `, and \`build.dockerfile\` to ${file}`}`,
       };
+    else if (targets.length > 0) yield rebuild(service, file, targets[0]);
   }
 }
 
-/** Asks for the stage of each service whose Dockerfile for production builds several images. */
+/** Asks for the stage of each service whose stage for production is not evident. */
 export async function askStages(questions: Questions, start: Draft): Promise<Draft> {
   let draft = start;
   for (const service of questions.mayChange ? start.view.services : []) {
-    const { file = "", targets = [] } = counterpartOf(service) ?? {};
-    if (targets.length < 2) continue;
+    const { file = "", targets = [], needsChoice } = counterpartOf(service) ?? {};
+    if (!needsChoice) continue;
 
     const choices = [...targets.map(String), "none"];
     const target = await questions.choose(`Which stage of ${file} builds ${service.name}`, choices, "none");
@@ -87,13 +89,13 @@ function rebuild(service: ServiceView, file: string, target?: string, isChosen =
   };
 }
 
-function counterpartOf({ build, stage, declared }: ServiceView): Counterpart | undefined {
+export function counterpartOf({ build, stage, declared }: ServiceView): Counterpart | undefined {
   if (!build || !stage || !declared.build) return undefined;
   const target = DEVELOPMENT.test(stage.name) && productionStage(stage.name, build);
   if (target) return { file: fileOf(build), targets: [target] };
 
   const file = productionFile(build);
-  if (!file) return undefined;
+  if (!file) return DEVELOPMENT.test(stage.name) ? possibleStages(stage.name, build) : undefined;
   if (build.target) return { file, targets: [build.target] };
 
   const stages = stagesOf({ ...build, dockerfile: { path: file } });
@@ -102,14 +104,32 @@ function counterpartOf({ build, stage, declared }: ServiceView): Counterpart | u
   );
   const isLast =
     final.length === 0 || (final.length === 1 && final[0] === stages.at(-1)) || !stages.at(-1)?.name;
-  return { file, targets: isLast ? [undefined] : final.map(({ name }) => name) };
+  return {
+    file,
+    targets: isLast ? [undefined] : final.map(({ name }) => name),
+    needsChoice: !isLast && final.length > 1,
+  };
+}
+
+const stem = (name: string, pattern: RegExp): string =>
+  name.replace(pattern, "").replaceAll(/[-_]|stage|envs?/g, "");
+
+/** Returns the stages with a name such as `hosted-production`, which may also belong to another service. */
+function possibleStages(current: string, build: Build): Counterpart {
+  const targets = stagesOf(build)
+    .map(({ name }) => name)
+    .filter(
+      name =>
+        name !== current &&
+        PRODUCTION.test(name) &&
+        stem(name, PRODUCTION).includes(stem(current, DEVELOPMENT)),
+    );
+  return { file: fileOf(build), targets, needsChoice: targets.length > 0 };
 }
 
 /** `api-dev` only leads to a stage such as `api-prod`, because one Dockerfile may build several services. */
 function productionStage(current: string, build: Build): string | undefined {
   const names = stagesOf(build).map(({ name }) => name);
-  const stem = (name: string, pattern: RegExp) =>
-    name.replace(pattern, "").replaceAll(/[-_]|stage|envs?/g, "");
   const wanted = stem(current, DEVELOPMENT);
   const found = [PRODUCTION, FINAL_STAGE].flatMap(pattern =>
     names.filter(name => pattern.test(name) && stem(name, pattern) === wanted),

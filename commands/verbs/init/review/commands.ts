@@ -9,12 +9,12 @@ import type { ServiceView } from "../draft/view";
 import { DELETES_DATA, DEVELOPMENT_SERVER, IDLE_COMMAND } from "../guesses";
 import { codeOf, textOf } from "../local-files";
 import { imagePorts } from "../site/fronts";
-import { developmentBuildOf } from "./builds";
+import { counterpartOf, developmentBuildOf } from "./builds";
 
 const lineOf = (command?: string | readonly string[]): string => [command ?? []].flat().join(" ");
 
-/** Returns a command, followed by the package.json scripts and the local scripts that it runs. */
-function withScripts(command: string, service: ServiceView, depth = 2): string {
+/** Returns a command, followed by the package.json scripts that it runs. With `readsFiles`, its script files follow too. */
+function withScripts(command: string, service: ServiceView, readsFiles = true, depth = 2): string {
   const { build, stage, declared } = service;
   if (!build || !stage || depth === 0) return command;
   const localFile = (word: string) => {
@@ -30,17 +30,18 @@ function withScripts(command: string, service: ServiceView, depth = 2): string {
       new RegExp(`"${name}":\\s*"((?:\\\\.|[^"\\\\])*)"`).exec(textOf(localFile("package.json")))?.[1] ?? [],
   );
   const files = [...new Set(command.split(/[\s;"']+/))]
-    .filter(word => /^[\w/.-]+$/.test(word) && ["", ".sh", ".py"].includes(path.extname(word)))
+    .filter(word => readsFiles && /^[\w/.-]+$/.test(word) && ["", ".sh", ".py"].includes(path.extname(word)))
     .map(localFile)
     .filter(Boolean);
   return [
     command,
-    ...[...scripts, ...files.map(codeOf)].map(text => withScripts(text, service, depth - 1)),
+    ...[...scripts, ...files.map(codeOf)].map(text => withScripts(text, service, readsFiles, depth - 1)),
   ].join("\n");
 }
 
-const serverIn = (command: string, service: ServiceView): string | undefined =>
-  DEVELOPMENT_SERVER.exec(withScripts(command, service))?.[0];
+/** A script file may mention a server that it does not start, so only the files that `searched` runs are read. */
+const serverIn = (line: string, service: ServiceView, searched = ""): string | undefined =>
+  DEVELOPMENT_SERVER.exec(`${withScripts(line, service, false)}\n${withScripts(searched, service)}`)?.[0];
 
 function startLineOf({ declared: { entrypoint, command }, stage }: ServiceView): string {
   const start = [entrypoint ?? stage?.entrypoint, command ?? (entrypoint ? "" : stage?.command)];
@@ -69,8 +70,9 @@ export function* developmentCommands(draft: Draft): Generator<Finding> {
     const line = `${lineOf(declared.entrypoint)} ${lineOf(declared.command)}`.trim();
     // The command may be a script that only the image for development has.
     const original = originals.find(other => other.name === name) ?? service;
-    const server = serverIn(line, service) ?? serverIn(line, original);
-    if (!server || !hasServer || !isMain || serverIn(imageLine, service)) continue;
+    const command = lineOf(declared.command ?? declared.entrypoint);
+    const server = serverIn(line, service, command) ?? serverIn(line, original, command);
+    if (!server || !hasServer || !isMain || serverIn(imageLine, service, stage?.command)) continue;
 
     const hasSteps = /&&|;|\n/.test(line) || withScripts(line, original).includes("migrat");
     yield {
@@ -93,7 +95,9 @@ export function* movedPorts(draft: Draft): Generator<Finding> {
   for (const service of draft.view.services) {
     const { name, keys } = service;
     const { ports = [], command } = service.declared;
-    const listening = imagePorts(service);
+    const exposed = imagePorts(service);
+    const listening =
+      exposed.length > 0 || service.environment.PORT ? exposed : [Number(service.stage?.environment.PORT)];
     const [port] = ports;
     const [target] = listening;
     if (!port || !target || command || ports.some(other => listening.includes(other.target ?? 0))) continue;
@@ -125,7 +129,7 @@ export function whyDevelopment(service: ServiceView): string | undefined {
 export function* developmentMode({ view }: Draft): Generator<Finding> {
   for (const service of view.services) {
     const reason = whyDevelopment(service);
-    if (reason)
+    if (reason && !counterpartOf(service)?.needsChoice)
       yield {
         where: service.name,
         what: `has NO PRODUCTION MODE in these files: ${reason}`,
@@ -142,13 +146,6 @@ export function* harmfulCommands({ view }: Draft): Generator<Finding> {
         where: service.name,
         what: `its start script can DELETE DATA at each release (${deletion})`,
         todo: "Remove that step, or set another `entrypoint`",
-      };
-
-    if (/^(CMD\S* )?(\/bin\/)?true$/.test(lineOf(service.declared.healthcheck?.test)))
-      yield {
-        where: service.name,
-        what: "its health check always passes",
-        todo: "Set a real `healthcheck.test`, so that a broken release is rolled back",
       };
   }
 }

@@ -17,10 +17,9 @@ import type { Draft } from "../draft/draft";
 import type { Finding } from "../draft/finding";
 import { settingsOf } from "../draft/settings";
 import type { ServiceView } from "../draft/view";
-import { DATA_FOLDER, DATABASE, DEVELOPMENT, PROXY } from "../guesses";
+import { DATA_FOLDER, DATABASE, DEVELOPMENT, PROXY, SETTINGS_FILE } from "../guesses";
 import { codeOf, codeWith, pathsIn, shown } from "../local-files";
 import { isDataStore } from "../site/fronts";
-import { settingsFilesOf } from "./code";
 import { startScriptOf } from "./commands";
 
 const LOADS_SQLITE = "(import|require|adapter|provider|open).{0,40}sqlite|usesqlite";
@@ -42,7 +41,7 @@ export function codeFolderOf(service: ServiceView): CodeFolder | undefined {
   return { service, folder: build.context, target };
 }
 
-export const writableTargetsOf = ({ declared }: ServiceView): string[] =>
+const writableTargetsOf = ({ declared }: ServiceView): string[] =>
   (declared.volumes ?? [])
     .filter(
       ({ source, target = "", read_only }) =>
@@ -155,20 +154,14 @@ export function* unkeptSqlite(service: ServiceView, draft: Draft): Generator<Fin
   const { source, file } = sqliteOf(service, draft) ?? {};
   if (!source || (file && isKept(file, service))) return;
 
-  const kept = writableTargetsOf(service).filter(target => !path.extname(target));
-  const unless = !file && kept.length > 0 ? `, unless its file is in ${kept.join(" or ")}` : "";
+  // A file whose path is unknown may be in a volume. `status` checks the real files.
+  if (!file && writableTargetsOf(service).some(target => !path.extname(target))) return;
+
   yield {
     where: service.name,
-    what: `seems to use SQLite (${source}), whose DATA IS LOST at each release${unless}`,
-    todo: `${unless ? "If it is elsewhere, have" : "Have"} the application keep the database in a folder of its own, and mount a named volume there`,
+    what: `seems to use SQLite (${source}), whose DATA IS LOST at each release`,
+    todo: "Have the application keep the database in a folder of its own, and mount a named volume there",
   };
-}
-
-/** Unlike the warning, this also counts SQLite beside a database server, as for a cache or a queue. */
-export function mayUseSqlite(service: ServiceView, draft: Draft): boolean {
-  const folder = codeFolderOf(service)?.folder;
-  const traces = folder ? [...databasesIn(folder), ...codeWith(folder, "sqlite")] : [];
-  return traces.length > 0 || sqliteOf(service, draft) !== undefined;
 }
 
 /** Returns what shows that a service uses SQLite, and the database's path in the container if that is known. */
@@ -192,9 +185,9 @@ function sqliteOf(service: ServiceView, draft: Draft): { source: string; file?: 
   const database = databases.find(local => !isKept(inContainer(local, code), service)) ?? databases[0];
   if (database) return { source: shown(database), file: inContainer(database, code) };
 
-  const fixed = settingsFilesOf(service).filter(
-    local => !hasServer || !/environ|getenv|env[.(]/.test(codeOf(local)),
-  );
+  const fixed = pathsIn(code.folder, 3)
+    .filter(local => SETTINGS_FILE.test(local))
+    .filter(local => !hasServer || !/environ|getenv|env[.(]/.test(codeOf(local)));
   const source =
     fixed.find(local => codeOf(local).includes("sqlite")) ??
     (hasServer ? undefined : codeWith(code.folder, LOADS_SQLITE)[0]);

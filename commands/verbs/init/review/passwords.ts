@@ -15,7 +15,7 @@ import {
 import type { Draft } from "../draft/draft";
 import { type Change, combine, type Edit, type Finding, namesOf } from "../draft/finding";
 import { servicesOf, type Setting, settingsOf } from "../draft/settings";
-import { contentsOf, hostNamesOf, type ServiceView } from "../draft/view";
+import { contentsOf, namesHost, type ServiceView } from "../draft/view";
 import { DATA_STORE, DATABASE, LOCAL_ADDRESS, NO_PASSWORD, PROXY, SERVER_PASSWORD } from "../guesses";
 import { codeWith } from "../local-files";
 import { isDataStore } from "../site/fronts";
@@ -86,12 +86,6 @@ function loginsOf(service: ServiceView, all: readonly Setting[]): Setting[] {
   const variable = /--requirepass\W+\$\{?(\w+)/.exec(String(service.templates.command))?.[1];
   return [{ ...newSetting(service, variable ?? "REDIS_PASSWORD"), value, variable }];
 }
-
-const namesHost = (value: string, service: ServiceView): boolean =>
-  value
-    .replace(/^[\w+:]+:\/\//, "")
-    .split(/[^\w.-]/)
-    .some(word => hostNamesOf(service).includes(word));
 
 function isUse({ name, value, variable }: Setting, server: Setting, { view }: Draft): boolean {
   if (value === server.value)

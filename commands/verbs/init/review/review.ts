@@ -5,13 +5,12 @@ import { OVERRIDE_FILE } from "../draft/override";
 import { tryToApply } from "../draft/verify";
 import { isYes, itemsOf, type Questions, refuse, say, warn } from "../questions";
 import { developmentBuilds } from "./builds";
-import { codeSettings } from "./code";
 import { developmentCommands, developmentMode, harmfulCommands, movedPorts } from "./commands";
 import { missingEnvFiles, uncommittedEnvFiles } from "./env-files";
 import { frozenAssets, missingCode, sourceMounts } from "./mounts";
 import { sharedPasswords } from "./passwords";
 import { signingKeys } from "./secrets";
-import { localServerNames, neverRestarted, privatePorts, profiles, tools, unsupportedKeys } from "./services";
+import { neverRestarted, privatePorts, profiles, tools, unsupportedKeys } from "./services";
 import { switches } from "./switches";
 
 /** A finder changes nothing. It gets the draft with the accepted findings of those before it. */
@@ -35,8 +34,6 @@ const FINDERS: readonly ((draft: Draft) => Iterable<Finding>)[] = [
   harmfulCommands,
   missingCode,
   frozenAssets,
-  localServerNames,
-  codeSettings,
 ];
 
 export interface Review {

@@ -8,7 +8,7 @@ import { assign } from "../draft/assign";
 import type { Draft } from "../draft/draft";
 import { envFilesOf } from "../draft/env-files";
 import { type Finding, namesOf } from "../draft/finding";
-import { grouped, servicesOf, settingsOf } from "../draft/settings";
+import { grouped, servicesOf, type Setting, settingsOf } from "../draft/settings";
 import { PLACEHOLDER, SAMPLE_SECRET, SIGNING_KEY } from "../guesses";
 import { samplesIn, textOf } from "../local-files";
 
@@ -22,7 +22,7 @@ export const randomFor = (name: string, old = ""): string =>
 const GENERATED = /^(?!.*insecure)(?=(.*\d[a-z]){3}).{20}|^[\da-f]{32,}$/i;
 const MIN_LENGTH = 12;
 /** Matches switches, paths and references, which variables with a secret's name may also have. */
-const NO_SECRET = /^(null|true|false|yes|no|\d?|\/.*|\$\{.*)$/i;
+export const NO_SECRET = /^(null|true|false|yes|no|\d?|\/.*|\$\{.*)$/i;
 
 const saysSample = (value: string): boolean =>
   !GENERATED.test(value) && (SAMPLE_SECRET.test(value) || PLACEHOLDER.test(value));
@@ -48,6 +48,13 @@ export function knownSecretTest(draft: Draft): (value: string) => boolean {
     !typed.includes(value) && (looksMadeUp(value) || (!NO_SECRET.test(value) && text.includes(value)));
 }
 
+/** Another service may check a key under another name, and a build argument cannot be secret. */
+export function isReplaceableKey(group: readonly [Setting, ...Setting[]], all: readonly Setting[]): boolean {
+  const [{ value }] = group;
+  const uses = value ? all.filter(other => other.value === value) : group;
+  return uses.every(({ place, service }) => place !== "argument" && servicesOf(group).includes(service));
+}
+
 export function* signingKeys(draft: Draft): Generator<Finding> {
   const samples = sampleFilesOf(draft).flatMap(file => [...lenientEntries(textOf(file)).values()]);
   const isSample = (value: string) =>
@@ -56,17 +63,11 @@ export function* signingKeys(draft: Draft): Generator<Finding> {
 
   for (const group of grouped(settings)) {
     const [{ name, value }] = group;
-    const services = servicesOf(group);
     if (!SIGNING_KEY.test(name) || (value && !isSample(value))) continue;
 
-    // Another service may check the key under another name, and a build argument cannot be secret.
-    const isShared = settings.some(
-      other =>
-        value && other.value === value && (other.place === "argument" || !services.includes(other.service)),
-    );
-    if (!isShared && group.every(({ place }) => place !== "argument"))
+    if (isReplaceableKey(group, settings))
       yield {
-        where: namesOf(services),
+        where: namesOf(servicesOf(group)),
         what: `${name} is ${value ? "a sample secret" : "empty"}`,
         todo: "Generate a random one",
         ...assign(group, { value: randomSecret(), isSecret: true }, draft),

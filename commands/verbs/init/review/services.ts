@@ -7,14 +7,7 @@ import { portsOf } from "../../../../components/stack/ports";
 import type { Draft } from "../draft/draft";
 import { type Change, type Finding, namesOf } from "../draft/finding";
 import type { ServiceView, View } from "../draft/view";
-import {
-  DEVELOPMENT,
-  DEVELOPMENT_PROFILE,
-  DISPENSABLE_KEY,
-  LOCAL_SERVER_NAME,
-  PRODUCTION,
-  PROXY,
-} from "../guesses";
+import { DEVELOPMENT, DEVELOPMENT_PROFILE, DISPENSABLE_KEY, PRODUCTION, PROXY } from "../guesses";
 import { codeOf, pathsIn } from "../local-files";
 import { isDataStore, isTool, publishedPortsOf } from "../site/fronts";
 
@@ -152,16 +145,4 @@ export function proxyConfiguration({ declared, stage }: ServiceView, { folder }:
     .filter(file => file.includes("conf") || PROXY.test(file) || file.endsWith("Caddyfile"))
     .map(codeOf)
     .join("\n");
-}
-
-export function* localServerNames(draft: Draft): Generator<Finding> {
-  for (const service of draft.view.services.filter(({ software }) => PROXY.test(software))) {
-    const host = LOCAL_SERVER_NAME.exec(proxyConfiguration(service, draft))?.[1];
-    if (host)
-      yield {
-        where: service.name,
-        what: `serves local host names such as ${host}`,
-        todo: "Put your domain into the site's `server_name`, and remove the servers that must not be public",
-      };
-  }
 }

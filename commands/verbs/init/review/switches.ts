@@ -3,9 +3,7 @@ import { assign } from "../draft/assign";
 import type { Draft } from "../draft/draft";
 import { type Finding, namesOf } from "../draft/finding";
 import { grouped, servicesOf, type Setting, settingsOf } from "../draft/settings";
-import { DEBUG_SWITCHES, MODES, ON, UNPARSED_DEBUG } from "../guesses";
-import { shown, textOf } from "../local-files";
-import { settingsFilesOf } from "./code";
+import { DEBUG_SWITCHES, MODES, ON } from "../guesses";
 import { whyDevelopment } from "./commands";
 
 /** A switch keeps its spelling, because an application may accept no other. */
@@ -14,28 +12,16 @@ const OFF: Readonly<Record<string, string>> = { 1: "0", True: "False", TRUE: "FA
 export function* switches(draft: Draft): Generator<Finding> {
   for (const group of grouped(settingsOf(draft).filter(({ place }) => place !== "argument"))) {
     const [{ name, value }] = group;
-    const file = readsAsText(group);
-    const better = file ? "" : productionValue(group);
+    const better = productionValue(group);
     if (better === undefined) continue;
 
     yield {
       where: namesOf(servicesOf(group)),
       what: `${name} is ${value}`,
-      todo: file
-        ? `Make it empty, because ${shown(file)} takes any other value as true`
-        : `Set it to ${better}`,
+      todo: `Set it to ${better}`,
       ...assign(group, { value: better, isSecret: false }, draft),
     };
   }
-}
-
-/** Returns the settings file that does not parse a debug switch. */
-function readsAsText(group: readonly [Setting, ...Setting[]]): string | undefined {
-  const [{ name, value }] = group;
-  if (!name.includes("DEBUG") || !/^\w{1,5}$/.test(value)) return undefined;
-  return servicesOf(group)
-    .flatMap(settingsFilesOf)
-    .find(file => UNPARSED_DEBUG.exec(textOf(file))?.[1] === name);
 }
 
 function productionValue(group: readonly [Setting, ...Setting[]]): string | undefined {

@@ -3,7 +3,6 @@ import * as path from "node:path";
 
 import { isCommitted } from "../../../../components/common/git";
 import { quote } from "../../../../components/common/quote";
-import { isFile } from "../../../../components/stack/compose/load/files";
 import { ADDRESS_VARIABLE, BUILD_VARIABLE } from "../../../values/secrecy";
 import type { Draft } from "../draft/draft";
 import { type Finding, namesOf } from "../draft/finding";
@@ -14,7 +13,6 @@ import {
   LOCAL_ADDRESS,
   ON,
   OTHER_SWITCH,
-  PLACEHOLDER,
   PROXY,
   SECRET,
   SERVER_PASSWORD,
@@ -94,7 +92,12 @@ function rulesFor(draft: Draft, site: Site): Rule[] {
     .concat(weakPasswords(draft).map(({ server }) => server))
     .filter(server => !isReachable(server));
   const secretOf = ({ name, value }: Setting) => (SECRET.test(name) ? value : (passwordIn(value) ?? ""));
-  const exposed = settingsOf(draft).filter(isReachable).map(secretOf);
+  // A new password in only the URL of a service would lock its client out.
+  const hosts = draft.view.services.flatMap(hostNamesOf);
+  const isServiceUrl = ({ value }: Setting) => hosts.includes(/:\/\/.*@([\w.-]+)/.exec(value)?.[1] ?? "");
+  const exposed = settingsOf(draft)
+    .filter(setting => isReachable(setting) && !isServiceUrl(setting))
+    .map(secretOf);
   const removed = draft
     .original()
     .view.services.map(({ name }) => name)
@@ -121,34 +124,6 @@ function rulesFor(draft: Draft, site: Site): Rule[] {
         (isLocalAddress(setting) ||
           (ADDRESS_VARIABLE.test(setting.name) &&
             setting.value.split(/[/:@]/).some(host => removed.includes(host)))),
-    },
-    {
-      what: "hosts that are no service of this stack",
-      todo: "Set the address of a real service",
-      test: ({ name, value }) =>
-        /_(HOST|ADDRESS)$/.test(name) &&
-        /^[a-z][\w-]+$/.test(value) &&
-        value !== "null" &&
-        !draft.view.services.flatMap(hostNamesOf).includes(value),
-    },
-    {
-      what: "empty values",
-      todo: "Fill in those that the application needs",
-      test: ({ name, value, template, line }) => {
-        const isFromSample = line !== undefined && !isFile(line.file);
-        const isRequired =
-          template === "" ? name.endsWith("PASSWORD") : isFromSample && template?.includes("-") === false;
-        return value === "" && isRequired;
-      },
-    },
-    {
-      what: "placeholders",
-      todo: "Set the real values, if you use these features",
-      test: setting =>
-        PLACEHOLDER.test(setting.value) &&
-        !setting.value.includes("@") &&
-        !secretOf(setting) &&
-        !namesSite(setting),
     },
   ];
 }

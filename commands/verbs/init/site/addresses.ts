@@ -7,11 +7,10 @@ import { grouped, servicesOf, type Setting, settingsOf } from "../draft/settings
 import { apply, tryToApply } from "../draft/verify";
 import { hostNamesOf } from "../draft/view";
 import { DATA_STORE, LOCAL_ADDRESS, PLACEHOLDER, SECRET } from "../guesses";
-import { codeWith, shown } from "../local-files";
 import { isNone, itemsOf, type Questions, refuse, say } from "../questions";
 import { announce } from "../review/review";
 import { settingsNamed } from "../values/settings";
-import { frontsOf, isDataStore } from "./fronts";
+import { isDataStore } from "./fronts";
 import { hostOf, type Route } from "./routes";
 
 const ORIGIN = /\b(http|ws)s?:\/\/([\w.-]+)(?::(\d+))?(?![\w.:@-])/g;
@@ -23,8 +22,8 @@ interface Candidate {
   /** The part of the value that is replaced. The rest may be secret. */
   readonly from: string;
   readonly to: string;
-  /** Whether it is the address at which a developer opens the site. */
-  readonly isLocalSite?: boolean;
+  /** Whether Enter replaces it: a developer opens the site at this URL, and no other value changes with it. */
+  readonly isDefault?: boolean;
 }
 
 /** @param routes - The first is the site's main one. */
@@ -41,13 +40,13 @@ export async function askAddresses(
   const all = grouped(settings).flatMap(group => candidateOf(group, routes, start) ?? []);
   const isDerived = ({ group: [{ name, references }] }: Candidate) =>
     all.some(({ group: [other] }) => other.name !== name && references.includes(other.name));
-  const candidates = all.filter(candidate => !isDerived(candidate) && isReplaceable(candidate, start));
-  const knowsDomain =
-    "x-ports" in main.service.declared || settings.some(({ value }) => value.includes(host));
-  if (candidates.length === 0 && knowsDomain) return start;
+  const candidates = all
+    .filter(candidate => !isDerived(candidate))
+    .flatMap(candidate => checked(candidate, start) ?? []);
+  if (candidates.length === 0) return start;
 
   say(
-    `Many applications need their own address, for links, logins and webhooks.${candidates.length > 0 ? " Each of these may be it, or that of another site:" : ""}`,
+    "Many applications need their own address, for links, logins and webhooks. Each of these may be it, or that of another site:",
   );
   for (const [i, { group, from, to }] of candidates.entries())
     say(
@@ -61,9 +60,9 @@ export async function askAddresses(
     const group = settingsNamed(item, draft);
     return apply(draft, findingOf({ group, from: group[0].value, to: addressFor(group[0], host) }, draft));
   };
-  const proposed = candidates.flatMap(({ isLocalSite }, i) => (isLocalSite ? i + 1 : [])).join(", ");
+  const proposed = candidates.flatMap(({ isDefault }, i) => (isDefault ? i + 1 : [])).join(", ");
   const changed = await questions.ask({
-    text: `Which variables get the site's address? Answer ${candidates.length > 0 ? "numbers, " : ""}names from the application's manual, or none`,
+    text: "Which variables get the site's address? Answer numbers, names from the application's manual, or none",
     byDefault: proposed || "none",
     parse: typed =>
       isNone(typed)
@@ -73,11 +72,17 @@ export async function askAddresses(
   return announce(start, changed);
 }
 
-function isReplaceable(candidate: Candidate, draft: Draft): boolean {
+/** Tries the replacement. Returns `undefined` if it is impossible, or gives another value a second scheme. */
+function checked(candidate: Candidate, draft: Draft): Candidate | undefined {
   const finding = findingOf(candidate, draft);
   const hasSecret = finding.changes?.some(change => change.kind === "variable" && change.isSecret);
   const isInBuild = candidate.group.some(({ place }) => place === "argument");
-  return !(hasSecret && isInBuild) && "draft" in tryToApply(draft, finding);
+  const outcome = tryToApply(draft, finding);
+  if ((hasSecret && isInBuild) || !("draft" in outcome)) return undefined;
+
+  const values = outcome.draft.applied.at(-1)?.values ?? [];
+  if (values.some(({ value }) => /:\/\/\w+:\/\//.test(value))) return undefined;
+  return { ...candidate, isDefault: candidate.isDefault && values.length === finding.values?.length };
 }
 
 /** A value may have followed an earlier one already. */
@@ -109,21 +114,13 @@ function candidateOf(group: Group, routes: readonly Route[], draft: Draft): Cand
     const to = `${scheme}s://${hostOf(route?.url ?? main)}`;
     // Any host but a service may be the site's former one.
     if (!draft.view.services.flatMap(hostNamesOf).includes(host))
-      return { group, from, to, isLocalSite: route && host === "localhost" };
+      return { group, from, to, isDefault: route && host === "localhost" };
   }
 
-  const [from] = /^\.?[\w.<>-]+(:\d+)?(?=$|[, ])/.exec(value) ?? [];
+  const [from] = /^\.?[\w.<>-]+(:\d+)?$/.exec(value) ?? [];
   if (!from || !ADDRESS_VARIABLE.test(name) || !(LOCAL_ADDRESS.test(from) || PLACEHOLDER.test(from)))
     return undefined;
-  // A list of allowed hosts keeps the local ones, which a health check needs.
-  const separator = /[, ]/.exec(value)?.[0];
-  const address = addressFor(group[0], main);
-  return {
-    group,
-    from,
-    to: separator ? `${address}${separator}${from}` : address,
-    isLocalSite: separator !== undefined && from === "localhost",
-  };
+  return { group, from, to: addressFor(group[0], main) };
 }
 
 /** Returns the ports at which a developer's machine reaches a routed service. */
@@ -144,23 +141,4 @@ function findingOf({ group, from, to }: Candidate, draft: Draft): Finding {
     todo: `Use ${to} in ${name}`,
     ...combine((all.length > 0 ? all : group).map(setting => replacePart(setting, from, to, draft))),
   };
-}
-
-/** Finds code that calls another service at its port on a developer's machine. */
-export function* addressesInCode(draft: Draft): Generator<Finding> {
-  const { view } = draft.original();
-  const called = [...new Set(frontsOf(view).map(({ service }) => service))];
-
-  for (const { name, build } of draft.view.services)
-    for (const other of called.filter(service => service.build?.context !== build?.context)) {
-      const ports = (other.declared.ports ?? []).flatMap(({ published }) => published ?? []).slice(0, 10);
-      const pattern = `://(localhost|127\\.0\\.0\\.1):(${ports.join("|")})([^0-9]|$)`;
-      const files = build && ports.length > 0 ? codeWith(build.context, pattern) : [];
-      if (files.length > 0)
-        yield {
-          where: name,
-          what: `${files.slice(0, 3).map(shown).join(", ")} has the local address of ${other.name}`,
-          todo: `Unless a setting replaces it, write the public address of ${other.name} there${Object.values(draft.view.compose.urls).includes(other.name) ? "" : ", and give that service a route in `x-ports`"}`,
-        };
-    }
 }

@@ -3,7 +3,7 @@ import { mayBeHttp } from "../../../../components/network/ports";
 import { listOf } from "../../../../components/stack/compose/tree";
 import { portsOf } from "../../../../components/stack/ports";
 import { type Port, portText } from "../draft/finding";
-import type { ServiceView, View } from "../draft/view";
+import { namesHost, type ServiceView, type View } from "../draft/view";
 import { BARE_COMMAND, DASHBOARD, DATA_STORE, DEBUG_PORTS, FRONT, PROXY, TOOL } from "../guesses";
 
 export interface Front {
@@ -29,6 +29,9 @@ export const isTool = ({ name, software, declared: { entrypoint = [], command } 
 export const isDataStore = (service: ServiceView): boolean =>
   service.software.search(DATA_STORE) === 0 && !isTool(service);
 
+const isApplication = (service: ServiceView): boolean => !isTool(service) && !isDataStore(service);
+const isDashboard = ({ name, declared }: ServiceView): boolean => DASHBOARD.test(`${name} ${declared.image}`);
+
 /** Returns the ports on which a service's image says that it listens. */
 export function imagePorts({ stage, software }: ServiceView): number[] {
   if (stage?.exposed.length) return stage.exposed;
@@ -50,12 +53,12 @@ export function containerPorts(service: ServiceView): number[] {
   return [...new Set(ports.length > 0 ? ports : imagePorts(service))];
 }
 
-/** Returns the ports that may serve the application over HTTP, the likeliest first. */
+/** Returns the ports that may serve the application over HTTP, the likeliest first. If services have the same port, `--port` takes the first. */
 export function frontsOf({ services }: Pick<View, "services">): Front[] {
   const score = (service: ServiceView) => {
     const { name, software, declared, build } = service;
     const signs = [
-      !DASHBOARD.test(`${name} ${declared.image}`),
+      !isDashboard(service),
       portsOf(declared).length > 0,
       PROXY.test(`${name} ${software}`),
       FRONT.test(name),
@@ -71,7 +74,7 @@ export function frontsOf({ services }: Pick<View, "services">): Front[] {
   const isHttp = (port: number, { stage, declared }: ServiceView) =>
     mayBeHttp(port) && port !== 443 && !(port === 9000 && `${stage?.base} ${declared.image}`.includes("fpm"));
   return services
-    .filter(service => !isTool(service) && !isDataStore(service))
+    .filter(isApplication)
     .sort((a, b) => score(b) - score(a))
     .flatMap(service =>
       containerPorts(service)
@@ -80,13 +83,42 @@ export function frontsOf({ services }: Pick<View, "services">): Front[] {
     );
 }
 
-/** Returns the likeliest front, unless several applications publish a port, or nothing shows on which port it serves. */
-export function likelyFront(services: View["services"]): string | undefined {
+/** A pulled image may be a database or a tool that `init` does not know. Returns the applications that it may belong to. */
+function possibleClientsOf(service: ServiceView, services: View["services"]): ServiceView[] {
+  if (service.build || PROXY.test(`${service.name} ${service.software}`)) return [];
+  return services.filter(other => isApplication(other) && other.declared.image !== service.declared.image);
+}
+
+/** Returns whether a service only supports another service that could be the site. */
+export function isBackingService(service: ServiceView, { services }: View): boolean {
+  const clients = possibleClientsOf(service, services);
+  if (!isApplication(service)) return clients.length > 0;
+
+  const connects = ({ declared, environment }: ServiceView, server: ServiceView) =>
+    server.name in (declared.depends_on ?? {}) ||
+    Object.values(environment).some(value => namesHost(value, server));
+  return (
+    !FRONT.test(service.name) &&
+    clients
+      .filter(client => client.build ?? containerPorts(client).length > 0)
+      .some(client => connects(client, service) && !connects(service, client))
+  );
+}
+
+/** Returns the front that Enter makes public. There is none if another service or port could be the site. */
+export function defaultFront(services: View["services"]): Front | undefined {
   const all = frontsOf({ services });
-  const fronts = all.filter(({ service }) => service === all[0]?.service);
-  const isRival = ({ service: { name, declared } }: Front) =>
-    portsOf(declared).length > 0 && !DASHBOARD.test(`${name} ${declared.image}`);
-  if (all.slice(fronts.length).some(isRival)) return undefined;
+  const site = all[0]?.service;
+  const fronts = all.filter(({ service }) => service === site);
+  // Workers often share the site's image, and so have its `EXPOSE`.
+  const isWorker = ({ build, written }: ServiceView) =>
+    build &&
+    JSON.stringify(build) === JSON.stringify(site?.build) &&
+    written.command &&
+    !(written.ports ?? written.expose) &&
+    site?.written.ports;
+  const hasRival = all.some(({ service }) => service !== site && !isDashboard(service) && !isWorker(service));
+  if (!site || hasRival || possibleClientsOf(site, services).length > 0) return undefined;
 
   const isConfirmed = ({ service, target }: Front) =>
     imagePorts(service).includes(target) ||
@@ -95,5 +127,5 @@ export function likelyFront(services: View["services"]): string | undefined {
     String(service.declared.healthcheck?.test).includes(`:${target}`);
 
   const [front, other] = fronts.length > 1 ? fronts.filter(isConfirmed) : fronts;
-  return front && !other ? frontText(front) : undefined;
+  return other ? undefined : front;
 }

@@ -5,7 +5,7 @@ import { apply } from "../draft/verify";
 import type { ServiceView, View } from "../draft/view";
 import { type Questions, refuse, say } from "../questions";
 import { announce } from "../review/review";
-import { frontsOf, publishedPortsOf } from "./fronts";
+import { defaultFront, frontsOf, publishedPortsOf } from "./fronts";
 import { type Route, routeFinding, routeUrl } from "./routes";
 
 /** The ports of the cluster's HTTPS proxy, if there is no load balancer. */
@@ -46,17 +46,17 @@ export async function askMainPort(questions: Questions, view: View): Promise<Ser
     .filter(({ port }) => port.published && isTcp(port));
 
   // The front may publish its port only on 127.0.0.1, or not at all.
-  const fronts = frontsOf(view).flatMap(({ service, target }, i): ServicePort[] => {
+  const fronts = frontsOf(view).flatMap(({ service, target }): ServicePort[] => {
     const found = published.find(other => other.service === service && other.port.target === target);
     if (found) return [found];
     const local = service.declared.ports?.find(port => port.target === target)?.published ?? target;
     const isFree = !published.some(({ port }) => port.published === local);
-    return i === 0 && isFree && (isInteractive || flags.port)
-      ? [{ service, port: { published: local, target } }]
-      : [];
+    return isFree && (isInteractive || flags.port) ? [{ service, port: { published: local, target } }] : [];
   });
 
-  const all = [...new Set([...fronts, ...published])];
+  const all = [...fronts, ...published].filter(
+    ({ port }, i, ports) => ports.findIndex(other => other.port.published === port.published) === i,
+  );
   if (all.length === 0 && flags.port === undefined) {
     say("No service publishes a port for a site.");
     return undefined;
@@ -64,11 +64,17 @@ export async function askMainPort(questions: Questions, view: View): Promise<Ser
 
   const labels = all.slice(0, 10).map(({ service, port }) => `${port.published} (${service.name})`);
   const choices = [...labels, "or none"].join(", ");
+  const front = defaultFront(view.services);
+  const proposed = fronts.find(
+    ({ service, port }) => service === front?.service && port.target === front.target,
+  );
+  const byDefault = fronts.length > 0 ? proposed?.port.published?.toString() : "none";
+
   return questions.ask({
     text: `Which port should be open to everyone: ${choices}`,
     flag: "port",
     // No port is opened that the user has not seen.
-    byDefault: isInteractive ? String(fronts[0]?.port.published ?? "none") : undefined,
+    byDefault: isInteractive ? byDefault : undefined,
     parse(typed) {
       const number = typed.toLowerCase().replace(/\/tcp$/, "");
       const chosen = all.find(({ port }) => String(port.published) === number);

@@ -8,12 +8,13 @@ import type { ServiceView, View } from "../draft/view";
 import { type Questions, refuse, say, warn } from "../questions";
 import {
   containerPorts,
+  defaultFront,
   type Front,
   frontsOf,
   frontText,
   imagePorts,
+  isBackingService,
   isTool,
-  likelyFront,
   publishedPortsOf,
 } from "./fronts";
 
@@ -73,13 +74,15 @@ export function askFront(questions: Questions, view: View, proxy?: ServiceView):
   // Without a terminal, a service is chosen only if it has no alternative.
   const [first, other] =
     [fronts.filter(front => published.includes(front)), fronts, published].find(all => all.length > 0) ?? [];
-  const only = other ? undefined : first;
+  const service = view.services.find(({ name }) => name === first?.split(":")[0]);
+  const only = service && !other && !isBackingService(service, view) ? first : undefined;
+  const proposed = defaultFront(proxy ? [proxy] : view.services);
 
   if (fronts.length > 1) say(`These may serve the site: ${fronts.join(", ")}.`);
   return questions.ask({
     text: "The service and container port behind it, as SERVICE:PORT",
     flag: "service",
-    byDefault: questions.isInteractive ? likelyFront(proxy ? [proxy] : view.services) : only,
+    byDefault: questions.isInteractive ? proposed && frontText(proposed) : only,
     parse: typed => readFront(typed, view),
   });
 }

@@ -21,6 +21,7 @@ import {
 import {
   filesToUpload,
   foldersAbove,
+  hasCode,
   hasFiles,
   isInside,
   MAX_FILES,
@@ -187,7 +188,7 @@ export class LocalMounts {
     const text = `${shownPath(mount)} is uploaded as a ${upload.kind.slice(0, -1)}`;
     if (mount.read_only) this.translation.note(list, text);
     else if (isConfiguration(mount)) this.translation.note(list, `${text}, which is read-only`);
-    else this.warnOnce(use, `${text}, ${WRITES_FAIL}`);
+    else this.warnOnce(use, `${text}, ${writesFail(use)}`);
     return { files: [{ ...upload, target: mount.target ?? "" }] };
   }
 
@@ -286,7 +287,7 @@ export class LocalMounts {
     if (!use.isSource)
       this.warnOnce(
         use,
-        `${text}, ${WRITES_FAIL}. If the swarm already has the volume ${volume}, that volume is mounted instead`,
+        `${text}, ${writesFail(use)}. If the swarm already has the volume ${volume}, that volume is mounted instead`,
       );
     const targets = files.map(file => file.target);
     this.uploaded.push({
@@ -311,8 +312,11 @@ const detailsOf = ({ service, mount }: Use): ErrorDetails => ({
 const isConfiguration = ({ target = "" }: Mount): boolean =>
   CONFIG_TARGET.test(target.replace(/^\/usr\/local/, "")) || /\.(conf|cnf)$/.test(target);
 
-const WRITES_FAIL =
-  "so writes to it fail. If the service only reads it, add `:ro`; if it writes, use a named volume";
+/** A named volume in place of code would hide the only copy of that code. */
+const writesFail = ({ absolutePath }: Use): string =>
+  hasCode(absolutePath)
+    ? "so writes to it fail. Copy the code into the image, or add `:ro` if the service only reads it"
+    : "so writes to it fail. If the service only reads it, add `:ro`; if it writes, use a named volume";
 
 /** Returns the container path of a file or subfolder inside a mounted folder. */
 const targetOf = (inner: string, folder: string, { target = "" }: Mount): string =>

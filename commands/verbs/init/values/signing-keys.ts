@@ -1,0 +1,64 @@
+/** Offers production a new signing key in place of the key of the developer's machine. */
+import * as path from "node:path";
+
+import { assign } from "../draft/assign";
+import type { Draft } from "../draft/draft";
+import { envFilesOf } from "../draft/env-files";
+import { namesOf } from "../draft/finding";
+import { grouped, servicesOf, type Setting, settingsOf } from "../draft/settings";
+import { tryToApply } from "../draft/verify";
+import { PRODUCTION, SIGNING_KEY } from "../guesses";
+import { codeOf, shown } from "../local-files";
+import { type Questions, say, warn } from "../questions";
+import { announce } from "../review/review";
+import { isReplaceableKey, knownSecretTest, NO_SECRET, randomFor } from "../review/secrets";
+
+export async function askSigningKeys(questions: Questions, start: Draft): Promise<Draft> {
+  const keys = settingsOf(start).filter(
+    ({ name, value }) => (SIGNING_KEY.test(name) || name === "APP_KEY") && !NO_SECRET.test(value),
+  );
+  const files = [path.join(start.folder, ".env"), ...envFilesOf(start), ...start.application.files]
+    .map(shown)
+    .filter(file => !PRODUCTION.test(file));
+
+  let draft = start;
+  for (const [key] of grouped(keys)) {
+    const file = files.find(local => codeOf(local).includes(key.value));
+    if (file) draft = await offerNewKey(questions, key, file, draft);
+  }
+  return draft;
+}
+
+async function offerNewKey(
+  questions: Questions,
+  { name, value }: Setting,
+  file: string,
+  draft: Draft,
+): Promise<Draft> {
+  const settings = settingsOf(draft);
+  // The key may have changed together with an earlier key.
+  const [group] = grouped(settings.filter(setting => setting.name === name && setting.value === value));
+  if (!group) return draft;
+
+  const where = namesOf(servicesOf(group));
+  const notice = `${where}: production gets the same ${name} as this machine has in ${file}. Keep that key if you will import data that is encrypted with it`;
+  const outcome = tryToApply(draft, {
+    where,
+    what: `${name} differs in production`,
+    todo: `Generate a random ${name}`,
+    ...assign(group, { value: randomFor(name, value), isSecret: true }, draft),
+  });
+
+  if (questions.mayChange && isReplaceableKey(group, settings) && "draft" in outcome) {
+    say(`${notice}.`);
+    const isWanted = await questions.confirm(`Generate a new ${name} for production`, false);
+    return isWanted ? announce(draft, outcome.draft) : draft;
+  }
+
+  // A sample or committed key gets another warning.
+  if (!knownSecretTest(draft)(value))
+    warn(
+      `${notice}. Otherwise replace it with \`digitalocean-swarm env set ${name}\`, and wherever else it is used`,
+    );
+  return draft;
+}
