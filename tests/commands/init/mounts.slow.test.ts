@@ -34,7 +34,6 @@ describe("data", () => {
         ".env": "DB_CONNECTION=sqlite",
         "database/.gitignore": "*.sqlite*",
         "database/migrations/a.php": "<?php",
-        "storage/app/.keep": "",
       },
       /\(DB_CONNECTION\)/,
     ],
@@ -114,6 +113,11 @@ COPY --chown=rails:rails --from=build /rails /rails`,
   test("a database that may be in a volume gets no warning", async () => {
     await interview({ ...DJANGO, ...withVolume("files:/app/media") });
     expect(printed).not.toContain("DATA IS LOST");
+  });
+
+  test("a database with an unknown path is named before Enter adds a volume for another folder", async () => {
+    await interview({ ...MOUNTED, ".env": "DB_CONNECTION=sqlite", "storage/app/.keep": "" });
+    expect(printed).toMatch(/\(DB_CONNECTION\), whose DATA IS LOST.*\nWhich folders.*\[\/app\/storage]/);
   });
 
   test("a database in a volume gets no warning", async () => {
