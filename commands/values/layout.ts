@@ -48,10 +48,13 @@ export function storedFilesOf(values: Values): Record<string, StoredFile> {
     );
     const names = Object.keys(lines);
     const fitsMap = names.length > 0 && names.every(name => /^(?!secure$)[a-z_][\w.-]*$/i.test(name));
-    return fitsMap &&
-      values.isEquivalent(values.with({ storedFiles: { ...storedFiles, [file]: joinLines(lines) } }))
-      ? lines
-      : text;
+    if (!fitsMap) return text;
+
+    const joined = joinLines(lines);
+    const keepsValues =
+      joined === text ||
+      values.isEquivalent(values.with({ storedFiles: { ...storedFiles, [file]: joined } }));
+    return keepsValues ? lines : text;
   });
 }
 

@@ -117,7 +117,7 @@ export class VariableSources {
     const { stored } = this.loaded.disk;
     return {
       name: stored.settingOf(file),
-      place: { kind: "line", name, file: stored.keys.get(path.resolve(file)) ?? file },
+      place: { kind: "line", name, file: stored.keyOf(file) ?? file },
     };
   }
 

@@ -56,6 +56,7 @@ export class Disk {
   public readonly formats = new Map<string, string | undefined>();
   private readonly recorded = new Set<string>();
   private readonly settings = new Map<string, readonly Setting[]>();
+  private readonly entriesByText = new Map<string, ReadonlyMap<string, string>>();
 
   /** @param hides - Whether to replace the values from `.env` and each `env_file` with the placeholder `HIDDEN`. */
   public constructor(
@@ -104,12 +105,14 @@ export class Disk {
   }
 
   /** Returns the entries of a stored env file as they are written. Any other file has none. */
-  public storedEntries(file: string): Map<string, string> {
+  public storedEntries(file: string): ReadonlyMap<string, string> {
     const text = this.isEnvFile(file) ? (this.stored.read(file) ?? "") : "";
     // `settingsOf` has reported the errors of a parsed file.
-    return lenientEntries(
-      this.formats.has(path.resolve(file)) ? expandJsonLines(text, () => undefined) : text,
-    );
+    const lines = this.formats.has(path.resolve(file)) ? expandJsonLines(text, () => undefined) : text;
+
+    const entries = this.entriesByText.get(lines) ?? lenientEntries(lines);
+    this.entriesByText.set(lines, entries);
+    return entries;
   }
 
   private readCopyOrFile(file: string, report: Report, tooLarge: SizeLimit): Buffer | undefined {
