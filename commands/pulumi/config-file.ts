@@ -2,7 +2,7 @@
 import { readFileSync, realpathSync, renameSync, statSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
 
-import { isCollection, isMap, parseDocument, visit } from "yaml";
+import { parseDocument } from "yaml";
 
 import { stackFiles } from "../../components/common/pulumi-stacks";
 import { PrivateFolder } from "../../components/ssh/private-folder";
@@ -11,6 +11,7 @@ import { report } from "../common/print";
 import { CommandFailed, run } from "../common/process";
 import { parse, pulumi, type Source } from "./cli";
 import { type Config, readConfig } from "./config";
+import { withSortedSecrets, YAML_OPTIONS } from "./config-layout";
 
 /** Without a value, the key is removed. */
 export interface ConfigChange {
@@ -31,9 +32,6 @@ const QUICK_CHANGES = 5;
 const MIN_TOGETHER = 3;
 /** Linux limits an environment variable to 128 KiB. */
 const MAX_VARIABLE_BYTES = 127 * 1024;
-
-/** The check for duplicate keys takes quadratic time, and Pulumi has already read the file. */
-const YAML_OPTIONS = { schema: "failsafe", uniqueKeys: false, logLevel: "error" } as const;
 
 export class ConfigFile {
   private readonly text: string;
@@ -137,18 +135,4 @@ export async function encryptTogether(
 
   writeFileSync(file, before);
   return [];
-}
-
-/** Pulumi appends new keys, and fills an empty map on one line. Either would make two branches conflict. */
-function withSortedSecrets(text: string): string {
-  const document = parseDocument(text, YAML_OPTIONS);
-  visit(document, {
-    Map(_, map, ancestors) {
-      const { items } = map;
-      if (map.has("secure")) for (const outer of [map, ...ancestors].filter(isCollection)) outer.flow = false;
-      if (items.every(({ value }) => isMap(value) && value.has("secure") && !value.anchor))
-        items.sort((a, b) => (String(a.key) < String(b.key) ? -1 : 1));
-    },
-  });
-  return document.toString({ lineWidth: 0, flowCollectionPadding: false });
 }

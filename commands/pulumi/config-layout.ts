@@ -1,0 +1,38 @@
+/** Pulumi appends new keys, and fills an empty map on one line. Either would make two branches conflict. */
+import { isCollection, parseDocument, visit } from "yaml";
+
+/** The check for duplicate keys takes quadratic time, and Pulumi has already read the file. */
+export const YAML_OPTIONS = { schema: "failsafe", uniqueKeys: false, logLevel: "error" } as const;
+
+const COMMENT_LINES = String.raw`(?: *(?:#.*)?\n)*`;
+const KEY_LINE = String.raw`[^\s#-][^#\n]*:(?: #.*)?\n`;
+/** Matches a key with its encrypted value, and the comments above the key. */
+const SECRET = String.raw`${COMMENT_LINES} +${KEY_LINE} +secure: [^\s&*|>]+(?: #.*)?\n`;
+const DEEPER_KEY = String.raw`${COMMENT_LINES}\k<indent> +[^\s#]`;
+const MAP_OF_SECRETS = new RegExp(
+  `^((?<indent> *)${KEY_LINE})((?:(?=${DEEPER_KEY})${SECRET})+)(?!${DEEPER_KEY})`,
+  "gm",
+);
+
+const keyOf = (secret: string): string => /^ +["']?([^\s#].*?)["']?:\s/m.exec(secret)?.[1] ?? "";
+
+/** Sorts each map that has only secrets. It moves lines, because parsing thousands of secrets is slow. */
+export function withSortedSecrets(text: string): string {
+  const lines = inBlockStyle(text.replaceAll("\r\n", "\n"));
+  return lines.replaceAll(MAP_OF_SECRETS, (_map, heading: string, _indent, body: string) => {
+    const secrets = [...body.matchAll(new RegExp(SECRET, "g"))].map(([secret]) => secret);
+    return heading + secrets.sort((a, b) => (keyOf(a) < keyOf(b) ? -1 : 1)).join("");
+  });
+}
+
+function inBlockStyle(text: string): string {
+  if (!/\{\s*["']?secure\b/.test(text)) return text;
+
+  const document = parseDocument(text, YAML_OPTIONS);
+  visit(document, {
+    Map(_, map, ancestors) {
+      if (map.has("secure")) for (const outer of [map, ...ancestors].filter(isCollection)) outer.flow = false;
+    },
+  });
+  return document.toString({ lineWidth: 0, flowCollectionPadding: false });
+}

@@ -1,0 +1,41 @@
+import fc from "fast-check";
+import { parse, stringify } from "yaml";
+
+import { withSortedSecrets } from "../../../commands/pulumi/config-layout";
+
+const secret = (key: string) => `  ${key}:\n    secure: v1:x\n`;
+
+test("secrets are sorted with their comments, and a map with a plain value keeps its order", () => {
+  const commented = `  # About N\n${secret('"N"')}`;
+  const mixed = `mixed:\n${secret("B")}${secret("A")}  C: plain\n`;
+  expect(withSortedSecrets(`all:\n${secret("A1")}${commented}${secret("A")}${mixed}`)).toBe(
+    `all:\n${secret("A")}${secret("A1")}${commented}${mixed}`,
+  );
+});
+
+test("secrets on one line get separate lines", () => {
+  expect(withSortedSecrets("all: {B: {secure: v1:x}, A: {secure: v1:x}}\n")).toBe(
+    `all:\n${secret("A")}${secret("B")}`,
+  );
+});
+
+test("sorting changes no value of any configuration", () => {
+  const { tree } = fc.letrec(tie => ({
+    tree: fc.oneof(
+      { maxDepth: 4 },
+      fc.record({ secure: fc.nat().map(number => `v1:${number}`) }),
+      fc.constant("plain"),
+      fc.array(tie("tree"), { maxLength: 3 }),
+      {
+        weight: 3,
+        arbitrary: fc.dictionary(fc.constantFrom("b", "a", "../.env", "shop:c"), tie("tree"), { maxKeys: 3 }),
+      },
+    ),
+  }));
+  fc.assert(
+    fc.property(tree, config => {
+      expect(parse(withSortedSecrets(stringify({ config })))).toEqual({ config });
+    }),
+    { numRuns: 500 },
+  );
+});
