@@ -14,6 +14,8 @@ import { measureBackup } from "./backup";
 import { measureBusy } from "./busy";
 import { measureCompose } from "./compose";
 import { measureDaily, measureRollback } from "./daily";
+import { measureDaily, measureReleases, measureRollback } from "./daily";
+import { measureEnv } from "./env";
 import { measureHash } from "./hash";
 import { measureImages } from "./images";
 import { measureNodes } from "./nodes";
@@ -55,6 +57,7 @@ const BENCHMARKS = {
   move: () => withSite(SCRATCH, say, site => measureMove(site, say)),
   backup: () => measureBackup([200, 2000]),
   compose: () => measureCompose(SCRATCH),
+  env: () => measureEnv(SCRATCH),
   hash: () => measureHash(SCRATCH),
 };
 const NAMES = Object.keys(BENCHMARKS) as (keyof typeof BENCHMARKS)[];
@@ -84,6 +87,7 @@ program
       "move: moving a volume from one node to another",
       "backup: backing up and restoring a volume",
       "compose: reading large compose files",
+      "env: `env list` and `env set` with many variables",
       "hash: hashing a large build context",
     ].join("\n"),
   )
