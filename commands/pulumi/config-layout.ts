@@ -9,19 +9,23 @@ const KEY_LINE = String.raw`[^\s#-][^#\n]*:(?: #.*)?\n`;
 /** Matches a key with its encrypted value, and the comments above the key. */
 const SECRET = String.raw`${COMMENT_LINES} +${KEY_LINE} +secure: [^\s&*|>]+(?: #.*)?\n`;
 const DEEPER_KEY = String.raw`${COMMENT_LINES}\k<indent> +[^\s#]`;
-const MAP_OF_SECRETS = new RegExp(
-  `^((?<indent> *)${KEY_LINE})((?:(?=${DEEPER_KEY})${SECRET})+)(?!${DEEPER_KEY})`,
-  "gm",
-);
+const MAP_OF_SECRETS = `((?<indent> *)${KEY_LINE})((?:(?=${DEEPER_KEY})${SECRET})+)(?!${DEEPER_KEY})`;
+/** Matches a multi-line value, whose text may look like a map of secrets. */
+const BLOCK_SCALAR = String.raw`(?<outer> *)[^\s#].* [|>][\d+-]*(?: #.*)?\n(?:(?:\k<outer> .*| *)\n)*`;
+const MAP_OR_SCALAR = new RegExp(`^(?:${MAP_OF_SECRETS}|${BLOCK_SCALAR})`, "gm");
 
 const keyOf = (secret: string): string => /^ +["']?([^\s#].*?)["']?:\s/m.exec(secret)?.[1] ?? "";
+const indentOf = (secret: string): string | undefined => /^ +(?=[^\s#])/m.exec(secret)?.[0];
 
 /** Sorts each map that has only secrets. It moves lines, because parsing thousands of secrets is slow. */
 export function withSortedSecrets(text: string): string {
   const lines = inBlockStyle(text.replaceAll("\r\n", "\n"));
-  return lines.replaceAll(MAP_OF_SECRETS, (_map, heading: string, _indent, body: string) => {
+  return lines.replaceAll(MAP_OR_SCALAR, (match, heading: string, _indent, body?: string) => {
+    if (body === undefined) return match;
+
     const secrets = [...body.matchAll(new RegExp(SECRET, "g"))].map(([secret]) => secret);
-    return heading + secrets.sort((a, b) => (keyOf(a) < keyOf(b) ? -1 : 1)).join("");
+    const areSiblings = new Set(secrets.map(indentOf)).size === 1;
+    return areSiblings ? heading + secrets.sort((a, b) => (keyOf(a) < keyOf(b) ? -1 : 1)).join("") : match;
   });
 }
 

@@ -39,3 +39,15 @@ test("sorting changes no value of any configuration", () => {
     { numRuns: 500 },
   );
 });
+
+const SETTINGS = "app:\n  smtp:\n    secure: true\n\n  cookie:\n    secure: false\n";
+
+test.each([
+  ["a multi-line value", stringify({ config: { text: SETTINGS, next: "plain" } })],
+  ["a multi-line value in a list", stringify({ config: [SETTINGS.trim(), { text: SETTINGS }] })],
+  ["nested settings", "app:\n  smtp:\n    secure: true\n    cookie:\n      secure: false\n"],
+])("keys named `secure` in %s stay in place, and the secrets below are sorted", (_, text) => {
+  expect(withSortedSecrets(`${text}all:\n${secret("B")}${secret("A")}`)).toBe(
+    `${text}all:\n${secret("A")}${secret("B")}`,
+  );
+});
