@@ -204,4 +204,4 @@ def test_the_advice_for_a_url_that_an_earlier_release_has_broken(monkeypatch, ki
         error = " ".join(change.remaining_errors())
 
     is_rollback = kind in (Kind.ROLLBACK, Kind.TAKEOVER)
-    assert ("were not rolled back" in error, "allow-5xx" in error) == (is_rollback, not is_rollback)
+    assert ("were not rolled back" in error, "allow-5xx" in error) == (is_rollback, False)
