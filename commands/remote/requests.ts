@@ -76,7 +76,7 @@ export type Request =
   | { readonly action: "forget"; readonly name: string; readonly hostname: string };
 
 /** The module below components/scripts, and the function in it. */
-const HANDLERS: Readonly<Record<Request["action"], readonly [string, string]>> = {
+export const HANDLERS: Readonly<Record<Request["action"], readonly [string, string]>> = {
   services: ["cli.services", "services"],
   jobs: ["cli.jobs", "jobs"],
   dismiss: ["cli.jobs", "dismiss"],
