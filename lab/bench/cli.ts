@@ -14,7 +14,6 @@ import { measureBackup } from "./backup";
 import { measureBusy } from "./busy";
 import { measureCompose } from "./compose";
 import { measureDaily, measureRollback } from "./daily";
-import { measureDaily, measureReleases, measureRollback } from "./daily";
 import { measureEnv } from "./env";
 import { measureHash } from "./hash";
 import { measureImages } from "./images";
