@@ -95,10 +95,10 @@ function withoutOldCopies(start: Values, name: string, replaced: readonly Entry[
       )
       .map(file => ({ kind: "line", file, name }) as const),
   ];
-  return places.reduce((values, place) => {
-    const changed = withValueAt(values, place, undefined);
-    return values.isEquivalent(changed) ? changed : values;
-  }, start);
+  return places.reduce(
+    (values, place) => values.replaceIfEquivalent(withValueAt(values, place, undefined)),
+    start,
+  );
 }
 
 /** @throws CommandFailed if the stack's settings do not have the value. */

@@ -17,15 +17,14 @@ export function withSingleDefinitions(start: Values): Values {
       .map(({ file }) => ({ kind: "line", file, name }) as const);
     if (lines.length === 0) continue;
 
-    const ifEquivalent = (changed: Values) => (values.isEquivalent(changed) ? changed : values);
     const written = (line: (typeof lines)[0]) =>
       whyUnfit(value, line.file, values) ? values : withValueAt(values, line, value);
     const [only, other] = lines;
     if (only && !other)
-      values = ifEquivalent(withValueAt(written(only), { kind: "variable", name }, undefined));
+      values = values.replaceIfEquivalent(withValueAt(written(only), { kind: "variable", name }, undefined));
 
     for (const line of Object.hasOwn(values.sources.variables, name) ? lines : [])
-      values = ifEquivalent(
+      values = values.replaceIfEquivalent(
         isMounted(line.file, values) || isRaw(line.file, values)
           ? written(line)
           : withLine(values, line, `\${${name}}`),

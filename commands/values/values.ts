@@ -124,6 +124,11 @@ export class Values {
     );
   }
 
+  /** Returns `changed` if deploying it would have the same effect as deploying these values. Otherwise returns these values. */
+  public replaceIfEquivalent(changed: Values): Values {
+    return this.isEquivalent(changed) ? changed : this;
+  }
+
   /**
    * Maps each variable that only the services' environments refer to, to those services. For any other variable,
    * `servicesOf` must read the stack again with a different value.

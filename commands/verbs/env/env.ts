@@ -7,7 +7,8 @@ import { table } from "../../common/table";
 import type { Source } from "../../pulumi/cli";
 import { setValue, type Target, unsetValue } from "../../values/change";
 import { withSingleDefinitions } from "../../values/layout";
-import type { Entry, Values } from "../../values/values";
+import type { Values } from "../../values/values";
+import { describeChanges } from "./describe";
 import { editValues } from "./edit";
 import { groupsOf } from "./groups";
 import { checkName, readValue, targetOf } from "./input";
@@ -120,7 +121,7 @@ async function change(stack: ConfiguredStack, act: (values: Values) => Promise<V
     return;
   }
 
-  const lines = [...describe(before, after)];
+  const lines = [...describeChanges(before, after)];
   if (lines.length === 0) lines.push("No value in effect has changed. Each is now stored only once.");
   for (const { path } of changes.filter(({ isPlain }) => isPlain))
     lines.push(`${path} is not encrypted: see docs/variables.md.`);
@@ -128,23 +129,4 @@ async function change(stack: ConfiguredStack, act: (values: Values) => Promise<V
     `${lines.join("\n")}\nCommit ${path.basename(stack.config.file)}, and release it with \`digitalocean-swarm deploy\`.\n`,
   );
   for (const warning of warningsOf(before, after)) report(`warning: ${warning}`);
-}
-
-function* describe(before: Values, after: Values): Generator<string> {
-  const oldValue = (entry: Entry) =>
-    entry.service === undefined ? before.merged.lookUp(entry.name) : before.find(entry)?.value;
-  const changed = after.entries.filter(entry => entry.value !== undefined && oldValue(entry) !== entry.value);
-  for (const { name, value, services, sources } of groupsOf(after, changed))
-    yield `${name} ${value ? "has a new value" : "is now empty"} for ${services.join(", ") || "no service"} (${sources.join("; ")}).`;
-
-  const removed = before.entries.filter(
-    entry =>
-      entry.value !== undefined &&
-      after.find(entry)?.value === undefined &&
-      (entry.service ?? after.merged.lookUp(entry.name) === undefined),
-  );
-  for (const { name, services } of groupsOf(before, removed))
-    yield services.length > 0
-      ? `${name} is removed from ${services.join(", ")}.`
-      : `An unused value of ${name} is removed.`;
 }
