@@ -56,6 +56,8 @@ def main(node: str) -> None:
         say(node, f"warning: could not update the lists of data: {error}")
     if not entry["ManagerStatus"].get("Leader"):
         return
+
+    fetched_problems = None
     # Most runs have nothing to do, and the imports would take most of their time.
     try:
         if services_with(JOB_LABEL) or services_with(RUN_LABEL):
@@ -73,13 +75,13 @@ def main(node: str) -> None:
                 from checks.hosts import host_problems
 
                 # The same reports have the sockets of the other nodes.
-                host_problems(node)
+                fetched_problems = host_problems(node)
             record_all(node)
     finally:
         if URL_FILE.exists():
             from alerts.heartbeat import report
 
-            report(node)
+            report(node, fetched_problems)
 
 
 try:

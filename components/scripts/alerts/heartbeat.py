@@ -3,6 +3,7 @@
 import http.client
 from collections.abc import Iterable, Sequence
 from dataclasses import replace
+from typing import Optional
 from urllib.error import HTTPError
 from urllib.parse import urlsplit
 from urllib.request import Request, urlopen
@@ -40,7 +41,9 @@ REQUEST_SECONDS = 15
 NOT_FOUND = 404
 
 
-def report(node: str) -> None:
+def report(node: str, fetched_problems: Optional[Sequence[Violation]] = None) -> None:
+    """Checks the cluster, and sends the result to `alerts.url`. `fetched_problems` is the result of
+    `host_problems`, if the caller has already fetched the nodes' reports."""
     swarm = replace(take_inventory(node).swarm, networks=inspect_networks(node))
     url, state = URL_FILE.read_text(), State(STATE, find_config(STATE))
     saved = State(URLS_CONFIG, find_config(URLS_CONFIG))
@@ -56,7 +59,7 @@ def report(node: str) -> None:
         {*settings.get("http_ports", [])},
         pages=required_pages(node),
     )
-    of_hosts = host_problems(node)
+    of_hosts = host_problems(node) if fetched_problems is None else fetched_problems
     of_swarm = [*check_swarm(swarm, inspect_quorum(swarm.nodes), backups), *task_problems(swarm)]
     found = [
         *missing_stacks(swarm, records),

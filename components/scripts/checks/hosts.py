@@ -4,7 +4,6 @@ import socket
 import time
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import suppress
-from functools import cache
 
 from checks.violation import Rule, Violation
 from client.containers import Containers
@@ -21,7 +20,6 @@ SECONDS = 10
 MOST_ROWS = 20
 
 
-@cache
 def host_problems(who: str) -> list[Violation]:
     """Also passes each node's containers to client/observed.py."""
     nodes = [node for node in inspect_nodes(who) if node.is_ready and node.name and not node.is_retiring]
