@@ -1,5 +1,5 @@
 /** Computes a hash of all inputs of an image build. The hash is the same on every machine and in every checkout. */
-import { createHash } from "node:crypto";
+import { createHash, type Hash } from "node:crypto";
 import { closeSync, fstatSync, lstatSync, openSync, readFileSync, readlinkSync, readSync } from "node:fs";
 import * as path from "node:path";
 
@@ -70,14 +70,18 @@ export class Hasher {
 
     const entries = entriesOf(build);
     const all = createHash("sha256");
-    const sources = createHash("sha256");
+    // Both hashes are equal up to the first compose file, so only one is computed until then.
+    let sources: Hash | undefined;
     for (const entry of entries) {
       const file = path.resolve(build.context, entry.name);
       const isSource = !this.composeFiles.includes(file);
-      const hashes = isSource ? [all, sources] : [all];
+      if (!isSource) sources ??= all.copy();
+      const hashes = isSource && sources ? [all, sources] : [all];
       this.add(data => hashes.forEach(hash => hash.update(data)), entry, file);
     }
-    const context = { entries, hash: all.digest("hex"), sourceHash: sources.digest("hex") };
+
+    const digest = all.digest("hex");
+    const context = { entries, hash: digest, sourceHash: sources?.digest("hex") ?? digest };
     this.contexts.set(key, context);
     return context;
   }
