@@ -15,11 +15,12 @@ type Handler = (source: Source, ...values: unknown[]) => Promise<void>;
 export function verb<File extends keyof Verbs, Values extends unknown[], Name extends string = "main">(
   file: File,
   name?: Name,
+  options?: { readonly entersProject?: boolean },
 ): (...values: Values) => Checked<Verbs[File], Name, Values>;
-export function verb(file: string, name = "main"): unknown {
+export function verb(file: string, name = "main", { entersProject = true } = {}): unknown {
   return function (this: Command) {
     preventSignUp();
-    if (file !== "init/init") enterProject();
+    if (entersProject) enterProject();
     // eslint-disable-next-line @typescript-eslint/no-require-imports
     const handler = (require(`../verbs/${file}`) as Partial<Record<string, Handler>>)[name];
     if (!handler) throw new Error(`verbs/${file} does not export ${name}`);

@@ -55,5 +55,5 @@ export function addInit(program: Command): void {
     .optionsGroup("Options:")
     .option("--yes", "ask nothing: use the flags, the environment and the defaults")
     .addHelpText("after", SECRETS)
-    .action(verb("init/init"));
+    .action(verb("init/init", "main", { entersProject: false }));
 }
