@@ -42,8 +42,13 @@ STARTED_MODULES = matches(r"python3 -\w+ -m ([\w.]+)")
 (CALL_HANDLER,) = matches(r'"-m", "(nodes\.\w+)"')
 
 
+def file_of(module):
+    return SCRIPTS / f"{module.replace('.', '/')}.py"
+
+
 def imports_of(file):
-    """Returns the import statements of a file, including the statements inside its functions."""
+    """Returns the import statements of a file, including the statements inside its functions. Importing
+    an entry point itself could run it."""
     nodes = ast.walk(ast.parse(SOURCES[file]))
     return [ast.unparse(node) for node in nodes if isinstance(node, (ast.Import, ast.ImportFrom))]
 
@@ -69,8 +74,8 @@ def test_an_entry_script_finds_its_imports(installed, script):
 
 
 @pytest.mark.parametrize("module", [*STARTED_MODULES, CALL_HANDLER])
-def test_a_module_that_is_started_by_name_can_be_imported(installed, module):
-    assert_runs(installed, f"import {module}")
+def test_a_module_that_is_started_by_name_finds_its_imports(installed, module):
+    assert_runs(installed, *imports_of(file_of(module)))
 
 
 def test_the_inline_python_of_shell_scripts_finds_its_imports(installed):
@@ -84,7 +89,7 @@ def test_the_image_store_installs_all_that_it_imports(tmp_path, module):
         for file in SCRIPTS.glob(pattern):
             shutil.copy(file, tmp_path / folder)
 
-    assert_runs(tmp_path, f"import {module}")
+    assert_runs(tmp_path, *imports_of(file_of(module)))
 
 
 @pytest.mark.parametrize("module", remotely_called_modules())
