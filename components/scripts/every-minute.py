@@ -69,7 +69,7 @@ def main(node: str) -> None:
 
             update_unavailable_routes(node)
         if services_with(OWNER_LABEL):
-            from client.listening import record_all
+            from nodes.listening import record_all
 
             if URL_FILE.exists():
                 from checks.hosts import host_problems

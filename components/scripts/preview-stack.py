@@ -6,7 +6,6 @@ import sys
 from collections.abc import Iterator
 from dataclasses import fields, replace
 
-from client.listening import read_record
 from data.inventory import take_inventory
 from deploy.console import Console
 from deploy.inspect.swarm import inspect_for_plan
@@ -25,6 +24,7 @@ from files.scan import scan
 from files.subjects import Subject, subjects_of
 from model.mounts import has_disposable_label
 from model.swarm import Swarm
+from nodes.listening import read_record
 from release.attempt import AttemptStore
 from release.history import read_releases
 from shared.service_labels import IMAGE_CHECK_LABEL, NO_SHELL_LABEL

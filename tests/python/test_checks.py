@@ -8,12 +8,12 @@ import pytest
 from cluster import Cluster, request, service
 
 from checks.swarm import check_swarm
+from client import timers
 from model.health import is_failing
 from model.quorum import Quorum
 from model.service import State
 from model.swarm import Network, Node
 from model.traefik import routes_of
-from shared import timers
 
 CRASH, KILL, REBOOT = (f"task: non-zero exit ({status})" for status in (1, 137, 255))
 EVICTED = "assigned node no longer meets constraints"

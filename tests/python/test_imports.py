@@ -8,6 +8,7 @@ import re
 import shutil
 import subprocess
 import sys
+from configparser import ConfigParser
 from importlib import import_module
 from pathlib import Path
 
@@ -98,3 +99,13 @@ def test_a_module_for_another_node_is_packed_with_all_that_it_imports(tmp_path, 
     archive.write_bytes(zip_of(CALL_HANDLER, module))
 
     assert_runs(archive, f"import {CALL_HANDLER}, {module}")
+
+
+def test_every_package_has_a_layer():
+    config = ConfigParser()
+    config.read(COMPONENTS.parent / "tools/python/layers.ini")
+    # boot/ has scripts for user data, which are never imported.
+    packages = {file.parent.name for file in SCRIPTS.glob("*/*.py")} - {"boot"}
+
+    assert set(config["importlinter"]["root_packages"].split()) == packages
+    assert set(re.findall(r"\w+", config["importlinter:contract:packages"]["layers"])) == packages

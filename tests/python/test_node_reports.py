@@ -31,10 +31,10 @@ def swarm(monkeypatch):
     """As n0 sees it. A server that has listened runs on n1."""
     cluster = Cluster()
     cluster.deploy(request({"web": service(on="n1")}))
-    for module in ("checks.tasks", "client.observed", "cli.status"):
+    for module in ("checks.tasks", "nodes.observed", "cli.status"):
         monkeypatch.setattr(f"{module}.local_node_id", lambda: "n0")
     monkeypatch.setattr("checks.tasks.read_record", lambda: {"shop_web": []})
-    monkeypatch.setattr("client.observed.reported", {})
+    monkeypatch.setattr("nodes.observed.reported", {})
     monkeypatch.setattr("cli.status.inspect_swarm", lambda _: cluster.swarm)
     return cluster.swarm
 

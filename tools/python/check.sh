@@ -14,6 +14,7 @@ if [[ ${1-} == --format ]]; then
   exit
 fi
 files 'components/*.py' | xargs pyflakes
+PYTHONPATH=components/scripts lint-imports --config $HERE/layers.ini --no-cache
 checked '*.py' | xargs -r ruff check --quiet --config $HERE/ruff.toml
 checked '*.py' | xargs -r ruff format --quiet --config $HERE/ruff.toml --diff
 checked 'components/*.py' |

@@ -25,12 +25,12 @@ from checks.tasks import task_problems
 from checks.urls import UrlCheck, serving
 from checks.violation import Rule, Violation
 from client.inspect import inspect_networks, inspect_quorum
-from client.listening import may_listen
-from client.observed import observed
 from client.parse import parse_time
 from client.state import State, find_config
 from data.inventory import take_inventory
 from model.swarm import Swarm
+from nodes.listening import may_listen
+from nodes.observed import observed
 from release.index import required_pages
 from shared.progress import fail
 from shared.swarm import noted_generation

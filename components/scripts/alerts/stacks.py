@@ -14,9 +14,9 @@ from backups.settings import load_settings
 from checks.violation import Rule, Violation, redeploy_setting
 from client.inspect import list_objects
 from client.state import State, find_config
+from client.timers import has_volume_backups
 from model.swarm import Swarm
 from shared.progress import retry
-from shared.timers import has_volume_backups
 
 # Its value is the stack's name.
 RECORD_LABEL = "digitalocean-swarm.expected-stack"

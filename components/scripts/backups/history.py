@@ -10,6 +10,7 @@ from backups.bucket import SHORT_SECONDS, Bucket
 from backups.ownership import require_ownership
 from backups.restic import Repository
 from backups.settings import load_settings
+from client.timers import has_volume_backups
 from data.contents import record_origin
 from data.history import deletions
 from model.backups import name_in_key
@@ -17,7 +18,6 @@ from model.labels import DELETED_LABEL
 from model.snapshots import Snapshot
 from shared.progress import say
 from shared.settings import label_swarm
-from shared.timers import has_volume_backups
 
 LIST_SECONDS = 300
 

@@ -8,11 +8,10 @@ from typing import Optional
 from backups import BackupError
 from backups.bucket import Bucket
 from backups.history import save_times
-from checks.jobs import jobs_with_histories
 from data.contents import read_origins, read_outcomes, spare_copies
 from data.history import deletions, undeployed_data
 from data.inventory import take_inventory
-from jobs.runs import Job
+from jobs.runs import Job, jobs_with_histories
 from model.backups import OFF, Target, backup_targets
 from model.doubts import Outcomes, affected_data
 from model.jobs import History

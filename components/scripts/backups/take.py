@@ -22,13 +22,13 @@ from backups.restic import DOUBT, GOOD, INCOMPLETE, SPARE, Repository
 from backups.settings import Settings
 from backups.sources import Source, containers, disk_usage, groups_of, has_files, sources_of, writers_of
 from client.parse import iso_time
+from client.timers import next_runs
 from model.backups import PAUSE, Target
 from model.doubts import UNKNOWN_JOB, doubted_jobs, outcomes_for
 from model.mounts import is_path
 from model.snapshots import expired, shrinkages
 from shared.engine import EngineError
 from shared.progress import say
-from shared.timers import next_runs
 
 ERRORS = (BackupError, EngineError, OSError, subprocess.SubprocessError)
 # Each backup reads a part of the repository back, and all parts in turn: one part for each CHECKED_BYTES of

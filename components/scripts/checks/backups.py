@@ -12,11 +12,11 @@ from backups.results import Results
 from backups.settings import load_settings
 from checks.violation import Rule, Violation
 from client.parse import iso_time, parse_time
+from client.timers import has_volume_backups, is_overdue
 from model.backups import OFF, Target, backup_targets
 from model.swarm import Swarm
 from model.volume_templates import is_template
 from shared.engine import Json
-from shared.timers import has_volume_backups, is_overdue
 
 MISSED = {
     "backup": "the last two scheduled backups were missed",

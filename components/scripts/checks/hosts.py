@@ -8,10 +8,10 @@ from contextlib import suppress
 from checks.violation import Rule, Violation
 from client.containers import Containers
 from client.inspect import inspect_nodes
-from client.observed import use_report
 from model.swarm import Node
 from nodes import NodeError
 from nodes.messages import MOST_BYTES, result_in
+from nodes.observed import use_report
 from shared.words import printable
 
 # components/network/ports.ts has the same number.
@@ -21,7 +21,7 @@ MOST_ROWS = 20
 
 
 def host_problems(who: str) -> list[Violation]:
-    """Also passes each node's containers to client/observed.py."""
+    """Also passes each node's containers to nodes/observed.py."""
     nodes = [node for node in inspect_nodes(who) if node.is_ready and node.name and not node.is_retiring]
     with ThreadPoolExecutor(32) as pool:
         return [problem for found in pool.map(problems_of, nodes) for problem in found]

@@ -5,24 +5,19 @@ from collections.abc import Iterator
 from checks.violation import Rule, Violation
 from client.inspect import list_objects
 from client.parse import iso_time
-from jobs.runs import Job, ended_task, is_dismissed, job_of, name_for, outcome_of, settled
+from jobs.runs import (
+    ended_task,
+    is_dismissed,
+    jobs_with_histories,
+    name_for,
+)
 from model.health import STARTING_SECONDS, last_error
-from model.jobs import History
 from model.service import Service
 from model.swarm import Swarm
 from shared.service_labels import JOB_LABEL, RUN_LABEL
 from shared.swarm import labels_of
 
 OVERDUE_SECONDS = 300
-
-
-def jobs_with_histories(swarm: Swarm) -> Iterator[tuple[Job, History]]:
-    """A history includes the end of a run that the timer has not recorded yet."""
-    for name, service in sorted(swarm.services.items()):
-        if service.spec.defines_job:
-            job = job_of(swarm.services, name)
-            task = ended_task(job.run) if job.history.started else None
-            yield job, job.history.ended(*outcome_of(task)) if task else settled(job, swarm.now)
 
 
 def failed_jobs(swarm: Swarm) -> Iterator[Violation]:

@@ -7,12 +7,12 @@ from checks.replicas import Probe, statuses_of
 from checks.services import title_of
 from checks.violation import Rule, Violation, logs_or_restart
 from client.inspect import local_node_id
-from client.listening import may_listen, read_record
-from client.observed import container_of
 from model.service import Service, Task
 from model.sockets import open_ports
 from model.swarm import Swarm
 from model.traefik import Route, port_of, routes_of
+from nodes.listening import may_listen, read_record
+from nodes.observed import container_of
 from shared.service_labels import LISTENS_LABEL
 
 # How long a new task may take to listen before it is reported.

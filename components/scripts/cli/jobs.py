@@ -1,10 +1,10 @@
 """Describes the jobs and where their logs are, and dismisses their failures."""
 
-from checks.jobs import jobs_with_histories, removed_jobs
+from checks.jobs import removed_jobs
 from cli.dialog import COMMAND, Refusal, reply
 from client.inspect import inspect_swarm
 from client.parse import iso_time
-from jobs.runs import dismiss_run, name_for
+from jobs.runs import dismiss_run, jobs_with_histories, name_for
 from model.swarm import Swarm
 from shared.engine import Json
 

@@ -12,8 +12,6 @@ from typing import Optional
 
 from cli.dialog import COMMAND, Refusal, keep_waiting, reply
 from client.inspect import inspect_networks, inspect_swarm, list_objects, poll_stack
-from client.listening import record_listening
-from client.observed import watch_nodes
 from deploy.apply.client import StackClient
 from deploy.apply.covered import COPY_SECONDS
 from deploy.apply.extra_replica import remove_extra_replicas
@@ -29,6 +27,8 @@ from deploy.plan.describe import VARIABLE, values_of
 from deploy.plan.operations import Kind, Plan
 from images import store
 from model.swarm import Swarm
+from nodes.listening import record_listening
+from nodes.observed import watch_nodes
 from release.attempt import AttemptStore
 from release.history import read_releases
 from release.record import ReleaseRecord, Settings

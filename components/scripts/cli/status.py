@@ -24,9 +24,9 @@ from client.inspect import (
     local_node_id,
     without_runs,
 )
-from client.observed import use_report
 from client.parse import parse_swarm
 from client.state import State, find_config
+from client.timers import has_volume_backups, timer_of
 from data.inventory import Inventory
 from files.advice import unchecked, warnings_of
 from files.scan import Scan, scan, scans_of
@@ -34,11 +34,11 @@ from files.subjects import Subject, subjects_of
 from model.swarm import Swarm
 from nodes import NodeError
 from nodes.messages import result_in
+from nodes.observed import use_report
 from release.index import list_releases
 from shared.engine import Json
 from shared.progress import retry
 from shared.swarm import look_at_swarm
-from shared.timers import has_volume_backups, timer_of
 from volumes.look import describe_data
 
 

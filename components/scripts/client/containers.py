@@ -1,4 +1,4 @@
-"""Reads the containers of this node. client/observed.py has those of all nodes."""
+"""Reads the containers of this node. nodes/observed.py has those of all nodes."""
 
 import json
 import os

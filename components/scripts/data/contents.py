@@ -3,12 +3,12 @@
 from collections.abc import Collection, Mapping
 from typing import Optional
 
+from client.timers import has_volume_backups
 from data.history import labels_below
 from model.doubts import affected_data
 from model.labels import ORIGIN_LABEL, OUTCOME_LABEL
 from model.swarm import Swarm
 from shared.settings import label_swarm
-from shared.timers import has_volume_backups
 
 SUCCEEDED, FAILED = "succeeded", "failed"
 # The origin of data that was restored under its own name, or used since. Any other describes a spare copy.

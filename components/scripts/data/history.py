@@ -3,11 +3,11 @@
 import json
 from collections.abc import Collection
 
+from client.timers import has_volume_backups
 from model.labels import DELETED_LABEL, UNDEPLOYED_LABEL
 from shared.progress import retry
 from shared.settings import label_swarm
 from shared.swarm import labels_of, look_at_swarm
-from shared.timers import has_volume_backups
 
 
 def labels_below(who: str, prefix: str) -> dict[str, str]:

@@ -13,8 +13,7 @@ from alerts.stacks import deploying, expect_stack, has_alerts
 from backups.history import record_deletions
 from checks.proxy import Proxy
 from client.inspect import poll_stack
-from client.listening import record_listening
-from client.observed import watch_nodes
+from client.timers import has_volume_backups, timer_of
 from data.contents import record_use
 from data.history import record_deployment, record_new_data
 from data.inventory import Inventory, take_inventory
@@ -53,11 +52,12 @@ from model.labels import MEMORY
 from model.mounts import DISPOSABLE_LABEL
 from model.ports import port_routes
 from model.swarm import Swarm
+from nodes.listening import record_listening
+from nodes.observed import watch_nodes
 from nodes.temporary import remove_leftovers
 from release.history import read_releases
 from shared.engine import EngineError, look_at_engine
 from shared.swarm import HERE, refuse_damaged
-from shared.timers import has_volume_backups, timer_of
 
 
 def main() -> None:

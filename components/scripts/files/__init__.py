@@ -4,8 +4,10 @@
 `kinds` and `advice` do no I/O.
 """
 
+from nodes import ExpectedError
 
-class FilesError(Exception):
+
+class FilesError(ExpectedError):
     """A container's files could not be read or copied."""
 
 

@@ -1,7 +1,7 @@
 """Starts the runs of jobs, and records their results."""
 
 import json
-from collections.abc import Mapping
+from collections.abc import Iterator, Mapping
 from dataclasses import asdict, dataclass
 from typing import Optional
 
@@ -13,6 +13,7 @@ from data.contents import record_outcome
 from model.hashing import hash_of
 from model.jobs import MISSED_SECONDS, History, Triggers
 from model.service import Lifecycle, Service, Task
+from model.swarm import Swarm
 from shared.engine import EngineError, ask
 from shared.progress import say
 from shared.service_labels import JOB_LABEL, LIFECYCLE_LABEL, LOGIN_LABEL, OWNER_LABEL, RUN_LABEL, STACK_LABEL
@@ -168,3 +169,12 @@ def run_due_jobs(who: str, now: float) -> None:
                 say(who, f"started {name}")
         except EngineError as error:
             say(who, f"error: {name} was not started: {error}")
+
+
+def jobs_with_histories(swarm: Swarm) -> Iterator[tuple[Job, History]]:
+    """A history includes the end of a run that the timer has not recorded yet."""
+    for name, service in sorted(swarm.services.items()):
+        if service.spec.defines_job:
+            job = job_of(swarm.services, name)
+            task = ended_task(job.run) if job.history.started else None
+            yield job, job.history.ended(*outcome_of(task)) if task else settled(job, swarm.now)

@@ -2,7 +2,13 @@
 
 `ask` is the interface. For another node, `task` starts a temporary service with the modules that `code`
 packs. There, `answer` calls the function, and prints its result as `messages` encodes it.
+
+`observed` and `listening` use such calls to track the containers of all nodes.
 """
+
+
+class ExpectedError(Exception):
+    """A called function raises this error to send a message to its caller, instead of a traceback."""
 
 
 class NodeError(Exception):

@@ -7,11 +7,11 @@ from collections.abc import Iterator
 from importlib import import_module
 from inspect import signature
 
-from files import FilesError
+from nodes import ExpectedError
 from nodes.messages import LAST_PART, PART, PART_LENGTH, decode, encode, hints_of
 from shared.engine import EngineError
 
-FAILURES = (FilesError, EngineError, OSError, subprocess.SubprocessError)
+FAILURES = (ExpectedError, EngineError, OSError, subprocess.SubprocessError)
 
 
 def main() -> None:

@@ -7,6 +7,7 @@ from zoneinfo import ZoneInfoNotFoundError
 
 from client.inspect import list_of_stack
 from client.state import create_config, find_config, remove
+from client.timers import timer_of
 from deploy.apply.client import StackClient
 from deploy.model.logins import auth_header
 from deploy.plan.operations import Plan
@@ -16,7 +17,6 @@ from model.jobs import Triggers
 from model.service import Service
 from shared.service_labels import JOB_LABEL, LOGIN_LABEL, STACK_LABEL
 from shared.swarm import labels_of
-from shared.timers import timer_of
 
 
 def job_refusals(plan: Plan) -> list[str]:

@@ -9,12 +9,12 @@ from typing import Optional
 from client.containers import Ending
 from client.inspect import poll_stack
 from client.logs import task_log
-from client.observed import ending_of, runs_init_scripts, watch_nodes
 from deploy.apply.ports import PortMonitor, PortProblem
 from deploy.plan.operations import Action, Role, ServicePlan
 from model.health import OUTLIVE_FACTOR, RECOVERY_SECONDS, STEADY_SECONDS, is_failing
 from model.service import Lifecycle, Service, State, Task, UpdateState
 from model.spec import ServiceSpec
+from nodes.observed import ending_of, runs_init_scripts, watch_nodes
 
 # The pause between two polls. It grows with the time that a poll takes, to limit the load on a busy manager.
 SHORTEST_PAUSE, LONGEST_PAUSE, PAUSE_FACTOR = 0.1, 1.0, 4

@@ -3,11 +3,11 @@
 import shlex
 from collections.abc import Collection, Iterator
 
-from client.observed import ports_of, why_unobserved
 from deploy.apply.monitor import Monitor
 from deploy.plan.operations import Action, Plan, Role
 from model.service import Lifecycle
 from model.spec import Restart
+from nodes.observed import ports_of, why_unobserved
 from shared.service_labels import INGRESS_LABEL, LIFECYCLE_LABEL
 
 AFTER_EXIT = {

@@ -5,11 +5,11 @@ from collections.abc import Iterator
 from dataclasses import dataclass, replace
 from typing import Optional
 
-from client.observed import container_of, runs_init_scripts
 from deploy.plan.operations import ServicePlan
 from model.service import Service, Task
 from model.sockets import Socket, open_ports, wrongly_bound
 from model.traefik import INGRESS_NETWORK, routed_ports, urls_of
+from nodes.observed import container_of, runs_init_scripts
 
 # Some programs run a temporary server on another address while they set themselves up.
 WRONG_ADDRESS_SECONDS = 15

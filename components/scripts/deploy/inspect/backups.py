@@ -5,13 +5,13 @@ from dataclasses import replace
 
 from backups import BackupError
 from backups.history import read_history
+from client.timers import has_volume_backups
 from deploy.model.facts import Facts
 from deploy.model.request import Request
 from deploy.plan.folders import has_volume
 from deploy.plan.operations import Plan
 from model.swarm import Swarm
 from model.volume_templates import pattern_of
-from shared.timers import has_volume_backups
 
 
 def with_bucket_facts(who: str, request: Request, swarm: Swarm, facts: Facts, plan: Plan) -> Facts:

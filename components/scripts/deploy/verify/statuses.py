@@ -8,7 +8,6 @@ from typing import Optional
 from checks.proxy import PROXY_ERROR, is_proxy_error
 from checks.replicas import Probe, statuses_of
 from checks.visit import MORE_SAMPLES, NO_PAGE, NO_RESPONSE, SAMPLES, SHORT_SECONDS, Page, samples
-from client.observed import ports_of
 from deploy.apply.evidence import Finding, with_command
 from deploy.apply.monitor import Monitor
 from deploy.console import Console
@@ -27,6 +26,7 @@ from deploy.verify.waiting import overdue_problems
 from model.traefik import objects_of
 from nodes import NodeError
 from nodes.ask import ask_node
+from nodes.observed import ports_of
 from release.attempt import AttemptStore
 from shared.progress import WAIT_SECONDS
 from shared.service_labels import ALLOW_4XX_LABEL, ALLOW_5XX_LABEL

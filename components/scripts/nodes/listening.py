@@ -9,11 +9,11 @@ from collections.abc import Collection, Mapping, Sequence
 from dataclasses import replace
 
 from client.inspect import list_objects
-from client.observed import ports_of
 from client.parse import parse_services
 from client.state import State, create_or_update, find_config
 from model.health import STARTING_SECONDS
 from model.service import Lifecycle, Service, Task
+from nodes.observed import ports_of
 from shared.service_labels import OWNER_LABEL
 
 CONFIG = "digitalocean-swarm-listening"
