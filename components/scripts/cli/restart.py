@@ -11,12 +11,12 @@ from client.inspect import inspect_swarm
 from client.update import restore_service
 from deploy.apply.locks import DeploymentLock
 from deploy.apply.monitor import Monitor
-from deploy.plan.describe import is_one_off
 from deploy.plan.partial import plan_restart
 from files.across_nodes import scan_nodes
 from files.advice import unchecked, warnings_of
 from files.scan import scan_thoroughly
 from files.subjects import subjects_of
+from model.one_offs import is_one_off
 from model.service import Service
 from model.swarm import Swarm
 from release.attempt import is_rejected

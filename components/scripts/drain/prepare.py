@@ -6,7 +6,8 @@ from contextlib import contextmanager
 
 from client.inspect import inspect_swarm
 from drain.relocate import relocate, services_to_relocate
-from model.health import RECENT_SECONDS, follows_failure, unfinished_tasks
+from model.health import RECENT_SECONDS
+from model.one_offs import one_offs_running_on
 from model.service import Lifecycle
 from model.spec import Restart
 from model.swarm import Swarm
@@ -30,7 +31,7 @@ def prepare_drain(who: str, node_ids: Collection[str], seconds: int) -> list[str
         say(who, f"waits up to {seconds} s for {what}")
         wait_until(who, seconds, what, lambda: not awaited_services(inspect_swarm(who), node_ids))
         swarm = inspect_swarm(who)
-    if names := running_one_offs(swarm, node_ids):
+    if names := one_offs_running_on(swarm, node_ids):
         return [
             f"{name} is a one-off that is still running, and a drain would kill it (wait until it has"
             f" finished, or stop it with 'docker service rm {name}' on a manager)"
@@ -43,18 +44,6 @@ def prepare_drain(who: str, node_ids: Collection[str], seconds: int) -> list[str
         return relocate(who, services, node_ids, seconds)
 
 
-def running_one_offs(swarm: Swarm, node_ids: Collection[str]) -> list[str]:
-    """Returns the one-offs on these nodes, except those that only wait for their next attempt."""
-    return sorted(
-        {
-            name
-            for name, service in swarm.services.items()
-            for task in unfinished_tasks(swarm, service)
-            if task.node_id in node_ids and (task.has_process or not follows_failure(swarm, service, task))
-        }
-    )
-
-
 def awaited_services(swarm: Swarm, node_ids: Collection[str]) -> list[str]:
     """Returns the running one-offs, and the services that may be one-offs: they have started recently, and
     are set not to restart."""
@@ -65,7 +54,7 @@ def awaited_services(swarm: Swarm, node_ids: Collection[str]) -> list[str]:
         for task in swarm.active_tasks(service)
         if task.node_id in node_ids and swarm.now - task.created_at < RECENT_SECONDS
     }
-    return sorted({*running_one_offs(swarm, node_ids), *undeclared})
+    return sorted({*one_offs_running_on(swarm, node_ids), *undeclared})
 
 
 @contextmanager

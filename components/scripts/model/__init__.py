@@ -3,5 +3,6 @@
 Is this data?               mounts.py, and records.py for the copies on a node
 Does it fit on that node?   constraints.py and capacity.py
 Is it healthy?              health.py
-May it be stopped?          health.py for a task, and quorum.py for a manager
+Is it a one-off?            one_offs.py
+May it be stopped?          one_offs.py for a task, and quorum.py for a manager
 """

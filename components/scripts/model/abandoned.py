@@ -9,7 +9,8 @@ from collections.abc import Mapping, Sequence
 
 from model.labels import ABANDONED, ABANDONED_LABEL, HERE, INCOMING, MEMORY
 from model.mounts import is_path
-from model.service import Lifecycle, Service
+from model.one_offs import is_one_off_or_completed
+from model.service import Service
 from model.swarm import Node, Swarm
 
 
@@ -57,10 +58,8 @@ def is_replaced(swarm: Swarm, node: Node, name: str, writers: list[Service]) -> 
 def current_writers(swarm: Swarm, name: str) -> list[Service]:
     """Leaves out the one-offs of a stack that has other writers, because a one-off keeps its old pin."""
 
-    def is_one_off(service: Service) -> bool:
-        runs_once = service.lifecycle is Lifecycle.ONE_OFF or service.has_completed
-        return runs_once and not service.spec.defines_job
-
     writers = swarm.writers(name)
-    stacks = {writer.spec.stack for writer in writers if not is_one_off(writer)}
-    return [writer for writer in writers if not (is_one_off(writer) and writer.spec.stack in stacks)]
+    stacks = {writer.spec.stack for writer in writers if not is_one_off_or_completed(writer)}
+    return [
+        writer for writer in writers if not (is_one_off_or_completed(writer) and writer.spec.stack in stacks)
+    ]

@@ -128,13 +128,6 @@ def is_failing(swarm: Swarm, service: Service, lifecycle: Lifecycle) -> bool:
     return sum(map(is_sound, service.replicas)) < service.wanted or bool(crash_loop(swarm, service))
 
 
-def unfinished_tasks(swarm: Swarm, service: Service) -> Sequence[Task]:
-    """Returns the tasks that must not be stopped: those of a one-off, such as a migration, that has begun."""
-    if service.lifecycle is not Lifecycle.ONE_OFF:
-        return []
-    return [task for task in service.live_tasks if swarm.is_up(task.node_id)]
-
-
 def last_error(service: Service) -> str:
     return next((task.error for task in reversed(service.tasks) if task.error), "")
 

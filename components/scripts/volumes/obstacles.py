@@ -6,9 +6,9 @@ from collections.abc import Iterable, Iterator, Mapping
 
 from cli.dialog import Refusal
 from model.capacity import Capacity
-from model.health import unfinished_tasks
 from model.labels import INCOMING, MOVED
 from model.mounts import is_path
+from model.one_offs import unfinished_tasks
 from model.service import Lifecycle, Service, State
 from model.swarm import Availability, Node, Swarm, titles
 from model.volume_templates import is_template

@@ -7,11 +7,12 @@ from dataclasses import replace
 from deploy.apply.client import StackClient
 from deploy.apply.logins import store_logins
 from deploy.model.facts import Facts
-from deploy.plan.describe import deployed_version, describe_release, is_one_off, step_codes
+from deploy.plan.describe import deployed_version, describe_release, step_codes
 from deploy.plan.hold import with_hold, with_kept_hold, without_services
 from deploy.plan.operations import Kind, Plan
 from deploy.plan.pre_start import postponed_steps
 from deploy.plan.shared_images import partial_services
+from model.one_offs import is_one_off
 from model.service import Lifecycle, Service
 from model.swarm import Swarm
 from release.history import timestamp, write_release

@@ -22,6 +22,7 @@ from deploy.apply.monitor import Health, Monitor
 from deploy.apply.report import explain
 from deploy.plan.operations import Action, Kind, Plan, Role, ServicePlan, with_dependencies
 from deploy.plan.shared_images import databases_sharing_image
+from model.one_offs import has_acted_as_one_off
 from model.service import Lifecycle, Service, State
 from model.spec import ServiceSpec
 from shared.engine import EngineError
@@ -38,7 +39,7 @@ class RolledBack:
     kept: frozenset[str] = frozenset()
 
 
-def running_one_offs(client: StackClient, monitor: Monitor, plan: Plan) -> Mapping[str, frozenset[str]]:
+def one_offs_to_protect(client: StackClient, monitor: Monitor, plan: Plan) -> Mapping[str, frozenset[str]]:
     """Maps each running one-off to a set of itself and the services that it depends on. Excludes a one-off
     that has failed in this deployment and is only being retried."""
     found = {}
@@ -272,10 +273,7 @@ class Rollback:
     def is_one_off(self, name: str) -> bool:
         service, watched = self.failed.services[name], self.failed.watched.get(name)
         lifecycle = watched.lifecycle if watched else service.lifecycle
-        if service.spec.defines_job:
-            return False
-        has_run = service.may_exit and any(task.state is State.COMPLETE for task in service.replicas)
-        return lifecycle is Lifecycle.ONE_OFF or (lifecycle is Lifecycle.UNDECIDED and has_run)
+        return has_acted_as_one_off(service, lifecycle)
 
     def has_failed(self, name: str) -> bool:
         """Returns whether a one-off has failed in this deployment, or has not been able to start a

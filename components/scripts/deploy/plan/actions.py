@@ -10,11 +10,11 @@ from typing import Optional
 from deploy.model.facts import Facts
 from deploy.model.request import Request
 from deploy.plan.drafts import Draft
-from deploy.plan.lifecycle import may_be_one_off
 from deploy.plan.operations import Action, Needs, ServicePlan
 from deploy.plan.placement import Placement
 from deploy.plan.sites import Sites
 from model.health import is_failing
+from model.one_offs import may_be_one_off
 from model.service import Lifecycle, Service, State
 from model.spec import ServiceSpec
 from model.swarm import Node, Swarm

@@ -16,7 +16,8 @@ from deploy.plan.templates import escape_values
 from deploy.plan.translate import health_check, words
 from model.exposure import key_of
 from model.hashing import hash_of
-from model.service import Lifecycle, Service
+from model.one_offs import is_one_off
+from model.service import Service
 from model.spec import ServiceSpec, TaskTemplate
 from model.swarm import Swarm
 from model.traefik import urls_of
@@ -125,12 +126,6 @@ def step_codes(request: Request) -> Mapping[str, str]:
 
 def repository_of(spec: ServiceSpec) -> str:
     return spec.template.image.partition("@")[0].rsplit(":", 1)[0]
-
-
-def is_one_off(service: Service) -> bool:
-    """Returns whether an update could repeat a migration. The definition of a job runs nothing."""
-    has_finished = service.lifecycle is Lifecycle.UNDECIDED and service.has_completed
-    return (service.lifecycle is Lifecycle.ONE_OFF or has_finished) and not service.spec.defines_job
 
 
 def steps_of(services: Mapping[str, Service]) -> Mapping[str, str]:

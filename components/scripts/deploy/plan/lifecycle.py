@@ -8,17 +8,13 @@
 4. A one-off is never killed by a health check, and is not restarted after it has exited with 0.
 """
 
-from typing import Optional
-
 from deploy.model.facts import Facts
 from deploy.model.request import Release, Request
-from model.service import Lifecycle, Service
+from model.one_offs import has_completed_by_itself
+from model.service import Lifecycle
 from model.spec import Restart, ServiceSpec
 from model.swarm import Swarm
 from shared.service_labels import EXPLICIT_RESTART_LABEL, LIFECYCLE_LABEL
-
-# Tasks of one node that exit within this many seconds of each other were probably stopped by a reboot.
-TOGETHER_SECONDS = 5
 
 
 def decide(request: Request, swarm: Swarm, facts: Facts, key: str, spec: ServiceSpec) -> Lifecycle:
@@ -39,22 +35,6 @@ def decide(request: Request, swarm: Swarm, facts: Facts, key: str, spec: Service
     else:
         is_one_off = stays_exited or spec.template.command == running.spec.template.command
     return Lifecycle.ONE_OFF if is_one_off else Lifecycle.UNDECIDED
-
-
-def has_completed_by_itself(swarm: Swarm, service: Service, seconds: int) -> bool:
-    """Returns whether a service has completed within `seconds`. A worker also exits with 0 in a reboot."""
-    if not service.has_completed or service.spec.template.has_health_check:
-        return False
-    servers = (other for other in swarm.services.values() if not other.may_exit)
-    exits = [task for other in servers for task in other.tasks if task.has_exited]
-    return not any(
-        task.state_since - task.created_at > seconds
-        or any(
-            other.node_id == task.node_id and abs(other.state_since - task.state_since) < TOGETHER_SECONDS
-            for other in exits
-        )
-        for task in service.replicas
-    )
 
 
 def with_lifecycle(spec: ServiceSpec, lifecycle: Lifecycle, release: Release) -> ServiceSpec:
@@ -86,13 +66,3 @@ def has_one_try(spec: ServiceSpec, release: Release) -> bool:
     deployment is watching. A one-off with a bind mount keeps its restarts: its task fails on a node that
     lacks the host path, and only a restart lets the swarm try another node."""
     return bool(release.get("once")) and not any(mount.kind == "bind" for mount in spec.template.mounts)
-
-
-def may_be_one_off(spec: ServiceSpec, lifecycle: Lifecycle, running: Optional[Service]) -> bool:
-    """Returns whether a service that is set to always restart may still turn out to be a one-off, by exiting
-    with status 0. False for a service that the swarm has already been restarting, such as a queue worker that
-    exits regularly."""
-    is_worker = (
-        running is not None and not running.may_exit and any(task.has_container for task in running.tasks)
-    )
-    return lifecycle is Lifecycle.UNDECIDED and spec.template.restart is Restart.ANY and not is_worker

@@ -6,10 +6,10 @@ from dataclasses import replace
 from deploy.model.facts import Facts
 from deploy.model.logins import registry_of
 from deploy.plan.actions import with_changing_dependencies
-from deploy.plan.describe import is_one_off
 from deploy.plan.operations import Action, Condition, Kind, Plan, Role, ServicePlan
 from deploy.plan.order import extra_seconds
 from model.health import is_failing
+from model.one_offs import is_one_off
 from model.service import Service
 from model.spec import ServiceSpec
 from model.swarm import Swarm

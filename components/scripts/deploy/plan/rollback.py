@@ -6,7 +6,7 @@ from dataclasses import dataclass, replace
 from typing import Optional
 
 from deploy.model.facts import Facts
-from deploy.plan.describe import is_one_off, running_version, steps_of
+from deploy.plan.describe import running_version, steps_of
 from deploy.plan.hold import has_other_ports, with_hold
 from deploy.plan.operations import Kind, Notice, Plan
 from deploy.plan.outages import rollback_outages
@@ -24,6 +24,7 @@ from deploy.plan.targets import (
     steps_since,
 )
 from model.labels import INCOMING
+from model.one_offs import is_one_off
 from model.service import Service
 from model.spec import ServiceSpec
 from model.swarm import Swarm
