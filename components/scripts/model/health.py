@@ -1,4 +1,4 @@
-"""Decides whether a service is healthy, and whether its tasks may be stopped."""
+"""Decides whether a service is healthy."""
 
 import re
 from collections import Counter

@@ -20,8 +20,8 @@ from deploy.apply.failures import Failure, FailureDetector
 from deploy.apply.handover import release_for
 from deploy.apply.monitor import Health, Monitor
 from deploy.apply.report import explain
+from deploy.plan.databases import databases_sharing_image, may_be_database_in_plan
 from deploy.plan.operations import Action, Kind, Plan, Role, ServicePlan, with_dependencies
-from deploy.plan.shared_images import databases_sharing_image
 from model.one_offs import has_acted_as_one_off
 from model.service import Lifecycle, Service, State
 from model.spec import ServiceSpec
@@ -54,10 +54,6 @@ def one_offs_to_protect(client: StackClient, monitor: Monitor, plan: Plan) -> Ma
     return found
 
 
-def may_be_database(service: ServicePlan) -> bool:
-    return service.role.may_be_database(service.spec, service.is_built)
-
-
 @dataclass
 class Rollback:
     client: StackClient
@@ -87,7 +83,9 @@ class Rollback:
             name: old for name in sorted(services.keys() - one_offs) if (old := self.predecessor(name))
         }
         sound = {name for name in self.predecessors if not self.has_failed_itself(name)}
-        databases = {name for name in sound if may_be_database(self.plan.services[name])} - self.protected
+        databases = {
+            name for name in sound if may_be_database_in_plan(self.plan.services[name])
+        } - self.protected
         new_databases = set(filter(self.is_new_database, services)) - self.protected
         self.kept = {*self.protected, *databases, *new_databases}
         sharing = self.sharing_images()
@@ -174,7 +172,7 @@ class Rollback:
         """Maps each further job or service that must keep its new version to the databases with its image."""
         services = self.failed.services
         upgraded = (self.plan.services[name] for name in self.kept & self.predecessors.keys())
-        databases = [services[planned.name].spec for planned in upgraded if may_be_database(planned)]
+        databases = [services[planned.name].spec for planned in upgraded if may_be_database_in_plan(planned)]
         return {
             name: shared_with
             for name, planned in sorted(self.plan.services.items())

@@ -5,9 +5,9 @@ from collections.abc import Collection, Iterator, Mapping
 from dataclasses import replace
 
 from deploy.model.request import Request
+from deploy.plan.databases import upgraded_databases
 from deploy.plan.describe import as_text, describe_version, step_codes, values_of, with_values
 from deploy.plan.operations import Held, KeptHold, Needs, Notice, ServicePlan
-from deploy.plan.restore import may_be_database
 from model.service import Lifecycle
 from model.spec import ServiceSpec
 from model.swarm import Swarm
@@ -78,20 +78,6 @@ def as_before_redeploy(asked: Version, live: ReleaseRecord) -> Version:
         if files[0] == files[1] != files[2]:
             return replace(asked, source=rejected.source)
     return asked
-
-
-def upgraded_databases(swarm: Swarm, live: ReleaseRecord) -> set[str]:
-    """Returns the possible databases that a failed deployment has left on another image than the live one."""
-    specs = (
-        (swarm.services[name].spec, record)
-        for name, record in live.services.items()
-        if name in swarm.services
-    )
-    return {
-        spec.name
-        for spec, record in specs
-        if may_be_database(spec, record) and spec.template.image != record.version.image
-    }
 
 
 def without_services(hold: Hold, names: Collection[str]) -> Hold:

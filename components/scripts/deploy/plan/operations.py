@@ -58,12 +58,6 @@ class Role(Enum):
     APPLICATION = auto()
     OTHER = auto()
 
-    def may_be_database(self, spec: ServiceSpec, is_built: bool) -> bool:
-        """Even an application upgrades its files, and nothing shows what a pulled image does with them."""
-        if spec.declared_role:
-            return spec.declared_role != "application"
-        return self is Role.DATABASE or not is_built
-
 
 Needs = Mapping[str, Condition]
 # The task that has tried to pull an image, keyed by the image and the node's ID. None after a timeout.

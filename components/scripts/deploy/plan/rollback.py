@@ -6,13 +6,14 @@ from dataclasses import dataclass, replace
 from typing import Optional
 
 from deploy.model.facts import Facts
+from deploy.plan.databases import databases_sharing_image, may_be_database_in_release
 from deploy.plan.describe import running_version, steps_of
 from deploy.plan.hold import has_other_ports, with_hold
 from deploy.plan.operations import Kind, Notice, Plan
 from deploy.plan.outages import rollback_outages
 from deploy.plan.partial import plan_partial
-from deploy.plan.restore import Restored, may_be_application, may_be_database, restore
-from deploy.plan.shared_images import databases_sharing_image, partial_services
+from deploy.plan.restore import Restored, may_be_application, restore
+from deploy.plan.shared_images import partial_services
 from deploy.plan.targets import (
     CHOOSE,
     REVERT,
@@ -157,7 +158,7 @@ class Return:
         if name in self.choices.included or is_undone:
             return False
         records = (record.services[name] for record in (self.live, self.target) if name in record.services)
-        return any(may_be_database(self.running[name].spec, record) for record in records)
+        return any(may_be_database_in_release(self.running[name].spec, record) for record in records)
 
     def has_new_image(self, name: str) -> bool:
         old = self.target.versions.get(name)

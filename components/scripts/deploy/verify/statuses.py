@@ -12,6 +12,7 @@ from deploy.apply.evidence import Finding, with_command
 from deploy.apply.monitor import Monitor
 from deploy.console import Console
 from deploy.inspect.urls import Url, Urls, for_each
+from deploy.plan.databases import is_pulled_database
 from deploy.plan.operations import Kind, Plan, Role, ServicePlan
 from deploy.verify.downtime import Downtime
 from deploy.verify.suspects import (
@@ -272,10 +273,6 @@ class StatusCheck:
             self.console.say(f"note: could not check whether {name} causes that error: {error}")
             return False
         return any(found.get(probe.key) == status for probe, status in expected.items())
-
-
-def is_pulled_database(service: ServicePlan) -> bool:
-    return service.role is Role.DATABASE and not service.is_built
 
 
 def advice_for(url: Url, page: Page) -> str:
