@@ -1,6 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 
-import type { Findings } from "./account/findings";
+import type { ExistingCluster } from "./account/existing-cluster";
 import { deferred } from "./common/run";
 import { type PreflightResult, runPreflightChecks } from "./guards/guards";
 import type { Wanted } from "./guards/wanted";
@@ -20,7 +20,7 @@ export class ClusterGates {
   /** Resolves when the preflight checks have passed. Rejects if a check refuses the update. */
   public readonly preflight: Promise<PreflightResult>;
   /** The last Pulumi state and the account's droplets, as read by the preflight checks. */
-  public readonly found: Promise<Findings>;
+  public readonly found: Promise<ExistingCluster>;
   /** The cluster as the last Pulumi state records it. Resolves once the preflight checks have passed. */
   public readonly last: Promise<LastCluster>;
   /** Resolves when the Command that records `deleteData` in the swarm has run. */

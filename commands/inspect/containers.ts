@@ -4,7 +4,7 @@ import { Manager } from "../remote/manager";
 import type { Request } from "../remote/requests";
 import { type Session, untrusted } from "../remote/session";
 import type { FilesView, OtherNode } from "./data";
-import { type Inspected, inspected, type SwarmView, type Violation } from "./swarm";
+import { type Inspected, inspected, type SwarmView, type SwarmProblem } from "./swarm";
 
 const AT_A_TIME = 24;
 /** The time limit for one node, including its login. */
@@ -20,7 +20,7 @@ export async function withOtherNodes(session: Session, swarm: SwarmView): Promis
     AT_A_TIME,
     async node => [node.id, await reportOf(session, node)] as const,
   );
-  const checked = await inTime<{ violations: Violation[]; files: FilesView }>(
+  const checked = await inTime<{ violations: SwarmProblem[]; files: FilesView }>(
     session,
     { action: "check-tasks", reports: Object.fromEntries(reports) },
     swarm.from,

@@ -1,5 +1,5 @@
 /** The data and services of a swarm, as reported by components/scripts/volumes on a manager. */
-import type { Finding } from "./finding";
+import type { Problem } from "../../components/common/problem";
 
 /** A volume or a path on one node. */
 export interface Copy {
@@ -74,7 +74,7 @@ export interface OtherNode {
 
 /** What containers have written outside their named volumes. */
 export interface FilesView {
-  readonly warnings: readonly Finding[];
+  readonly warnings: readonly Problem[];
   /** What was not checked, and why. */
   readonly unchecked: readonly string[];
 }

@@ -6,7 +6,7 @@ import * as path from "node:path";
 import { type Inventory, inventoryIn } from "../remote/inventory";
 import type { Ssh } from "../remote/ssh";
 import type { EngineInfo } from "./engine-objects";
-import type { Finding } from "./finding";
+import type { Problem } from "../../components/common/problem";
 import { tasksIn, type TaskView } from "./listeners";
 import { type Usage, usageIn } from "./usage";
 
@@ -35,7 +35,7 @@ export interface HostView {
   /** The host's block volumes. `share` is missing for a volume that is not mounted. */
   readonly mounts: readonly { readonly folder: string; readonly share?: Share }[];
   /** The problems of its disks and backups. */
-  readonly problems: readonly Finding[];
+  readonly problems: readonly Problem[];
   /** The IDs of the containers in which the kernel has killed a process for lack of memory. */
   readonly outOfMemory: readonly string[];
   /** The total and the available memory. */

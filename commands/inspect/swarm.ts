@@ -10,7 +10,7 @@ import type { Ssh } from "../remote/ssh";
 import { CONTROL } from "../remote/ssh-files";
 import type { DataView, FilesView, OtherNode } from "./data";
 import type { EngineNode, EngineService, EngineTask } from "./engine-objects";
-import type { Finding } from "./finding";
+import type { Problem } from "../../components/common/problem";
 import type { Release } from "./releases";
 
 /** How long the control endpoint may take before the other managers are asked too. */
@@ -28,7 +28,7 @@ export interface Raft {
 }
 
 /** A problem that the manager has found. */
-export interface Violation extends Finding {
+export interface SwarmProblem extends Problem {
   /** The IDs of the containers that have failed. */
   readonly containers?: readonly string[];
   /** Set if the problem is that this node is unavailable. */
@@ -91,9 +91,9 @@ export interface SwarmView extends ServiceList, JobList {
   /** The live release of each stack. */
   readonly releases?: readonly Release[];
   readonly raft: Raft;
-  readonly violations: readonly Violation[];
+  readonly violations: readonly SwarmProblem[];
   /** Warnings of services whose replicas all run on one node. */
-  readonly placement?: readonly Finding[];
+  readonly placement?: readonly Problem[];
 }
 
 interface Views {

@@ -1,4 +1,5 @@
 /** Describes droplets that are deleted or powered off, in the same words for `pulumi up`, `status` and `doctor`. */
+import type { Problem } from "../common/problem";
 import { REVERT_FIRST } from "../common/rollback";
 import type { AccountDroplet } from "./checks";
 
@@ -8,15 +9,8 @@ export interface NodeInAccount {
   readonly droplet?: AccountDroplet;
 }
 
-/** A node whose droplet does not run, and the fix. */
-export interface Outage {
-  readonly about: string;
-  readonly what: string;
-  readonly todo: string;
-}
-
 /** Returns an outage for each node whose droplet is deleted or powered off. @param managers - All managers of the swarm. */
-export function outagesOf(nodes: readonly NodeInAccount[], managers: readonly NodeInAccount[]): Outage[] {
+export function outagesOf(nodes: readonly NodeInAccount[], managers: readonly NodeInAccount[]): Problem[] {
   return nodes.flatMap(({ name, droplet }) => {
     if (!droplet)
       return { about: name, what: `the droplet of ${name} was deleted`, todo: afterDeletion(managers) };

@@ -2,7 +2,7 @@
 import type * as digitalocean from "@pulumi/digitalocean";
 
 import { inOtherVpc, withoutTag } from "../account/checks";
-import type { Findings } from "../account/findings";
+import type { ExistingCluster } from "../account/existing-cluster";
 import { UserError } from "../common/errors";
 import { log } from "../common/log";
 import { known } from "../common/run";
@@ -14,7 +14,7 @@ import { namesInDeleteData, volumeNames } from "../nodes/volumes";
 import type { Wanted } from "./wanted";
 
 /** Warns of droplets that have lost the cluster's tag, or that are in another VPC than the first manager. */
-export function warnOfDroplets(found: Findings): void {
+export function warnOfDroplets(found: ExistingCluster): void {
   const ids = new Set([...found.last.droplets.values()].map(({ id }) => id));
   const droplets = found.droplets().filter(({ id }) => ids.has(id));
   const { tag } = found.last;
@@ -33,7 +33,7 @@ export function warnOfDroplets(found: Findings): void {
  *
  * @throws UserError if a volume was deleted, and neither `snapshot` nor `deleteData` says how to recreate it.
  */
-export async function missingVolumes({ nodes, args }: Wanted, found: Findings): Promise<MissingVolume[]> {
+export async function missingVolumes({ nodes, args }: Wanted, found: ExistingCluster): Promise<MissingVolume[]> {
   const keys = nodes.flatMap(node => Object.keys(node.volumes ?? {}).map(key => ({ node, key })));
   const missing = (await Promise.all(keys.map(({ node, key }) => missingVolume(node, key, found)))).flat();
   const unhandled = missing.filter(
@@ -46,7 +46,7 @@ export async function missingVolumes({ nodes, args }: Wanted, found: Findings): 
   return missing;
 }
 
-async function missingVolume(node: WantedNode, key: string, found: Findings): Promise<MissingVolume[]> {
+async function missingVolume(node: WantedNode, key: string, found: ExistingCluster): Promise<MissingVolume[]> {
   const { cluster, last, all, account } = found;
   const { dropletId = "", volumes = [] } = ofNode(last.nodeRecords, cluster, node) ?? {};
   const resources = volumeNames(cluster, node, key);

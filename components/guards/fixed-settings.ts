@@ -1,5 +1,5 @@
 /** Rejects changes to settings that are fixed once a cluster exists, such as its region. */
-import type { Findings } from "../account/findings";
+import type { ExistingCluster } from "../account/existing-cluster";
 import { type Fault, raise, UserError } from "../common/errors";
 import { known } from "../common/run";
 import { lastClusterNames } from "../last-state/last-cluster";
@@ -26,7 +26,7 @@ export async function refuseOtherName(name: string): Promise<void> {
  * @throws InvalidArgsError if fixed settings were changed. The error lists each such setting with its value in the
  * running cluster.
  */
-export async function refuseFixedSettings(wanted: Wanted, found: Findings): Promise<void> {
+export async function refuseFixedSettings(wanted: Wanted, found: ExistingCluster): Promise<void> {
   const { swarm, ssh, network, args } = wanted;
   const { last } = found;
   const running: RunningSettings = { ...last.settings, region: last.region ? [last.region] : [] };
@@ -75,7 +75,7 @@ export async function refuseFixedSettings(wanted: Wanted, found: Findings): Prom
   await refuseOtherAddress(wanted, found);
 }
 
-async function vpcErrors({ network: { vpc } }: Wanted, found: Findings): Promise<Fault[]> {
+async function vpcErrors({ network: { vpc } }: Wanted, found: ExistingCluster): Promise<Fault[]> {
   const { ownVpc, configuredVpc } = found.last;
   const currentVpc = found.droplets()[0]?.vpcId;
   if (!currentVpc) return [];
@@ -113,7 +113,7 @@ async function vpcErrors({ network: { vpc } }: Wanted, found: Findings): Promise
  * Refuses an update that would replace or release the control endpoint's reserved IP, unless the IP was already deleted
  * outside of Pulumi.
  */
-async function refuseOtherAddress({ subject, network }: Wanted, { last, account }: Findings): Promise<void> {
+async function refuseOtherAddress({ subject, network }: Wanted, { last, account }: ExistingCluster): Promise<void> {
   const { reserved, assigned, named: former } = last.control;
   if (assigned === undefined) return;
   const isLeftOut = former !== undefined && network.reservedIp === undefined;

@@ -6,7 +6,7 @@ import type * as pulumi from "@pulumi/pulumi";
 
 import { Account } from "../account/account";
 import { checkSameName } from "../account/checks";
-import { Findings } from "../account/findings";
+import { ExistingCluster } from "../account/existing-cluster";
 import { log } from "../common/log";
 import { stackChecks } from "../common/run";
 import { lastCluster } from "../last-state/last-cluster";
@@ -26,7 +26,7 @@ import type { Wanted } from "./wanted";
 
 /** The data that the preflight checks collected. It is available only if all checks passed. */
 export interface PreflightResult extends CheckedVolumes {
-  readonly found: Findings;
+  readonly found: ExistingCluster;
   readonly missing: readonly MissingVolume[];
 }
 
@@ -48,7 +48,7 @@ export async function runPreflightChecks(
     account.droplets(),
     refuseNewerState(),
   ]);
-  const found = new Findings(name, account, last, droplets);
+  const found = new ExistingCluster(name, account, last, droplets);
   await previewIfClusterChanged(found);
   await refuseFixedSettings(wanted, found);
   await refuseUnguardedRemovals(name, wanted);

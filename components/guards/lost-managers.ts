@@ -1,7 +1,7 @@
 /** Stops an update at once if DigitalOcean's API shows that no manager can respond. */
 import * as pulumi from "@pulumi/pulumi";
 
-import type { Findings } from "../account/findings";
+import type { ExistingCluster } from "../account/existing-cluster";
 import { outagesOf } from "../account/outages";
 import { UserError } from "../common/errors";
 import { log } from "../common/log";
@@ -15,7 +15,7 @@ import type { Wanted } from "./wanted";
  * @throws UserError if no manager runs, unless `swarm.generation` was raised and all of them are deleted or in `deleteData`.
  * Also if `swarm.generation` was lowered.
  */
-export function checkManagers({ swarm, args }: Wanted, found: Findings, last: LastSwarm): void {
+export function checkManagers({ swarm, args }: Wanted, found: ExistingCluster, last: LastSwarm): void {
   const latest = Math.max(0, ...last.generations);
   // The scripts rely on the generation to tell that services may have lost their data.
   if (swarm.generation < latest)
@@ -47,7 +47,7 @@ export function checkManagers({ swarm, args }: Wanted, found: Findings, last: La
 export function requireRunning(
   node: SwarmNode,
   generation: number,
-  facts: Promise<[Findings, LastSwarm]>,
+  facts: Promise<[ExistingCluster, LastSwarm]>,
 ): SwarmNode {
   const identity = pulumi.output(node.identity).apply(async id => {
     const [found, last] = await facts;

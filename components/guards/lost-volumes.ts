@@ -2,7 +2,7 @@
 import * as digitalocean from "@pulumi/digitalocean";
 import * as pulumi from "@pulumi/pulumi";
 
-import type { Findings } from "../account/findings";
+import type { ExistingCluster } from "../account/existing-cluster";
 import { UserError } from "../common/errors";
 import { known } from "../common/run";
 import type { VolumeOutputs } from "../last-state/cluster";
@@ -26,7 +26,7 @@ export interface CheckedVolumes {
 /** Compares the configured block volumes with those in the last state. @throws UserError if a volume would be lost. */
 export async function checkVolumes(
   wanted: Wanted,
-  found: Findings,
+  found: ExistingCluster,
   missing: readonly MissingVolume[],
 ): Promise<CheckedVolumes> {
   const { cluster, last } = found;
@@ -78,7 +78,7 @@ export async function checkVolumes(
  *
  * @throws UserError if the cluster has a block volume, or a droplet that this update would delete.
  */
-export function refuseUncheckedDataLoss({ nodes }: Wanted, found: Findings, tag: string): void {
+export function refuseUncheckedDataLoss({ nodes }: Wanted, found: ExistingCluster, tag: string): void {
   if (found.last.isKnown) return;
   if (!found.all) throw withoutState("whether it would delete data");
   // Pulumi appends a hyphen and seven random characters to a droplet's name.
@@ -127,7 +127,7 @@ function refuseAttached(
   node: WantedNode,
   key: string,
   id: string | undefined,
-  { cluster, last }: Findings,
+  { cluster, last }: ExistingCluster,
 ): void {
   const [holder] = [...last.allDroplets].find(([, { volumeIds }]) => volumeIds?.includes(id ?? "")) ?? [];
   if (!holder || [node.name, node.formerName].some(name => holder === `${cluster}-${name}`)) return;

@@ -7,7 +7,7 @@ import {
   checkSizes,
   checkStatus,
 } from "../account/checks";
-import type { Findings } from "../account/findings";
+import type { ExistingCluster } from "../account/existing-cluster";
 import { UserError } from "../common/errors";
 import { isUnitTest, known } from "../common/run";
 import { ofNode, REPLACED_DROPLETS, type WantedNode } from "../nodes/node";
@@ -24,10 +24,10 @@ interface NewDroplet {
 }
 
 /** The result of a check, and the new droplets that the result applies to. */
-type Finding = Check & { readonly of?: readonly NewDroplet[] };
+type DropletCheck = Check & { readonly of?: readonly NewDroplet[] };
 
 /** @throws UserError that lists every reason why DigitalOcean would refuse to create the new droplets. */
-export async function checkNewDroplets(wanted: Wanted, found: Findings): Promise<void> {
+export async function checkNewDroplets(wanted: Wanted, found: ExistingCluster): Promise<void> {
   if (!found.last.isKnown || isUnitTest()) return;
   const droplets = (await Promise.all(wanted.nodes.map(node => newDroplet(node, found)))).flat();
   if (droplets.length === 0) return;
@@ -54,7 +54,7 @@ export async function checkNewDroplets(wanted: Wanted, found: Findings): Promise
  * image or `revision` is assumed to replace the droplet. This is a precaution: a program cannot detect `pulumi up --replace`,
  * which deletes such a node's old droplet before it creates the new one.
  */
-async function newDroplet(node: WantedNode, { cluster, last }: Findings): Promise<NewDroplet[]> {
+async function newDroplet(node: WantedNode, { cluster, last }: ExistingCluster): Promise<NewDroplet[]> {
   const had = ofNode(last.droplets, cluster, node);
   const isNamed = process.env[REPLACED_DROPLETS]?.split(" ").includes(had?.id ?? "none");
   if (had && !isNamed && !node.volumes) return [];
@@ -67,8 +67,8 @@ async function newDroplet(node: WantedNode, { cluster, last }: Findings): Promis
 async function checkSizesAndImages(
   droplets: readonly NewDroplet[],
   region: string | undefined,
-  { account }: Findings,
-): Promise<Finding[]> {
+  { account }: ExistingCluster,
+): Promise<DropletCheck[]> {
   const names = [...new Set(droplets.flatMap(({ image }) => image ?? []))];
   const [sizes, images] = await Promise.all([
     account.sizes(),
@@ -95,8 +95,8 @@ async function checkSizesAndImages(
 async function checkLimits(
   droplets: readonly NewDroplet[],
   nodes: number,
-  { account, all, last }: Findings,
-): Promise<Finding[]> {
+  { account, all, last }: ExistingCluster,
+): Promise<DropletCheck[]> {
   const limits = await account.limits();
   if (!limits) return [];
   // A replacement needs a spare droplet, except for a node with volumes, whose old droplet is deleted first.
@@ -117,7 +117,7 @@ async function checkLimits(
   return [...status, { what: `${what} more`, todo: isReplacing ? `${todo}. ${batches}` : todo + fewer }];
 }
 
-async function checkAdditionalKeys({ args }: Wanted, { account }: Findings): Promise<Finding[]> {
+async function checkAdditionalKeys({ args }: Wanted, { account }: ExistingCluster): Promise<DropletCheck[]> {
   const named = (await known(args.ssh?.additionalKeys)) ?? [];
   const keys = named.length > 0 ? await account.keys() : undefined;
   return named
@@ -130,8 +130,8 @@ async function checkAdditionalKeys({ args }: Wanted, { account }: Findings): Pro
 
 async function checkAttachedVolumes(
   droplet: NewDroplet,
-  { cluster, last, all = [] }: Findings,
-): Promise<Finding[]> {
+  { cluster, last, all = [] }: ExistingCluster,
+): Promise<DropletCheck[]> {
   const { node, replaces } = droplet;
   const findings = Object.entries(node.volumes ?? {}).map(async ([key, { existing }]) => {
     const own = volumeNames(cluster, node, key).map(name => last.volumes.get(name)?.id);

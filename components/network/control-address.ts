@@ -1,7 +1,7 @@
 import * as digitalocean from "@pulumi/digitalocean";
 import * as pulumi from "@pulumi/pulumi";
 
-import type { Findings } from "../account/findings";
+import type { ExistingCluster } from "../account/existing-cluster";
 import { raise } from "../common/errors";
 import { formerly } from "../common/former-urns";
 import { isUnitTest } from "../common/run";
@@ -10,7 +10,7 @@ interface ControlArgs {
   readonly subject: string;
   readonly region: pulumi.Input<string>;
   readonly reservedIp?: pulumi.Input<string>;
-  readonly found: Promise<Findings>;
+  readonly found: Promise<ExistingCluster>;
 }
 
 /** Creates the reserved IP that points to the first manager, or reads the existing IP given in `reservedIp`. */

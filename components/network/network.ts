@@ -1,7 +1,7 @@
 import * as digitalocean from "@pulumi/digitalocean";
 import * as pulumi from "@pulumi/pulumi";
 
-import type { Findings } from "../account/findings";
+import type { ExistingCluster } from "../account/existing-cluster";
 import { raise } from "../common/errors";
 import { isPlain, map } from "../common/reader";
 import { known } from "../common/run";
@@ -20,7 +20,7 @@ export interface NetworkArgs extends NetworkSettings {
   readonly ports: SwarmPorts;
   /** Ranges from which overlay networks get their addresses. */
   readonly addressPools: pulumi.Input<readonly string[]>;
-  readonly found: Promise<Findings>;
+  readonly found: Promise<ExistingCluster>;
 }
 
 /**

@@ -1,7 +1,7 @@
 import * as digitalocean from "@pulumi/digitalocean";
 import * as pulumi from "@pulumi/pulumi";
 
-import type { Findings } from "../account/findings";
+import type { ExistingCluster } from "../account/existing-cluster";
 import { type Fault, raise } from "../common/errors";
 import { log } from "../common/log";
 import { isUnitTest, known } from "../common/run";
@@ -22,7 +22,7 @@ export interface WantedVpc extends VpcOptions {
   readonly region: pulumi.Input<string>;
   /** Ranges from which overlay networks get their addresses. They must not overlap the VPC. */
   readonly addressPools: pulumi.Input<readonly string[]>;
-  readonly found: Promise<Findings>;
+  readonly found: Promise<ExistingCluster>;
 }
 
 /**
@@ -44,7 +44,7 @@ export function vpcFor(wanted: WantedVpc, parent: pulumi.Resource): pulumi.Outpu
 /** Looks up a VPC by its id. */
 export function vpcOf(
   id: pulumi.Input<string> | undefined,
-  found: Promise<Findings>,
+  found: Promise<ExistingCluster>,
 ): pulumi.Output<FoundVpc & { readonly region: string }> {
   return pulumi.output(id).apply(async wanted => {
     const { id, ipRange, region } = await (await found).account.vpc(wanted);
@@ -58,7 +58,7 @@ export function vpcOf(
  *
  * @returns A list with the VPC, or an empty list.
  */
-export async function keepOwnVpc(found: Findings, parent: pulumi.Resource): Promise<digitalocean.Vpc[]> {
+export async function keepOwnVpc(found: ExistingCluster, parent: pulumi.Resource): Promise<digitalocean.Vpc[]> {
   const id = found.last.ownVpc?.id;
   if (!found.droplets().some(({ vpcId }) => vpcId === id)) return [];
   const { region, ipRange, default: isDefault } = await found.account.vpc(id);

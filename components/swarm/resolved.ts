@@ -2,7 +2,7 @@
 import type * as digitalocean from "@pulumi/digitalocean";
 import type * as pulumi from "@pulumi/pulumi";
 
-import type { Findings } from "../account/findings";
+import type { ExistingCluster } from "../account/existing-cluster";
 import type { ClusterStacks } from "../last-state/stacks";
 import type { Daemon } from "../nodes/daemon";
 import type { SshSettings } from "../ssh/resolve";
@@ -35,7 +35,7 @@ export interface CleanupSettings {
 
 /** The information that only a `SwarmCluster` can give its `Swarm`. A standalone `Swarm` has none of it. */
 interface ClusterFacts {
-  readonly found: Promise<Findings>;
+  readonly found: Promise<ExistingCluster>;
   /** Whether the cluster has no hosts yet, so that its reserved IP is unassigned. */
   readonly isNew: pulumi.Output<boolean>;
   /** Value of `firewall.sshFrom`. */

@@ -46,7 +46,7 @@ test.each([
     /has data: shop_rows.*volumes move shop_rows/,
   ],
   [found({ nodes: [...NODES, old] }), /a `pulumi up` has not finished/],
-])("fault %# of data is the only finding, and comes with advice that loses none", (look, text) => {
+])("case %# of data is the only problem, and comes with advice that loses none", (look, text) => {
   const findings = diagnose(CLUSTER, look, NOW).map(({ what, todo }) => `${what}. ${todo}`);
   expect(findings).toEqual([expect.stringMatching(text)]);
   expect(findings.join()).not.toContain("node rm");
@@ -79,7 +79,7 @@ function withAnonymous(states: readonly string[], changes: Partial<CheckedServic
   );
 }
 
-test("anonymous volumes with files are listed, and the one finding of their path has the line to add", () => {
+test("anonymous volumes with files are listed, and the one problem of their path has the line to add", () => {
   const report = withAnonymous(["exited", "running", "created"]);
   expect(textOf(report, NOW)).toMatch(
     /TASK\na{12} +web-0 +shop_db +\/state +current\nb{12} +web-0 +shop_db +\/state +earlier\n\n/,

@@ -159,7 +159,7 @@ test.each([
     /first manager/,
   ],
   ["another swarm", found({ clusterId: "other" }), "swarm", /in swarm other/, /raise `swarm.generation`/],
-])("%s is the only finding, and comes with advice", (_, look, about, what, todo) => {
+])("%s is the only problem, and comes with advice", (_, look, about, what, todo) => {
   expect(diagnose(CLUSTER, look, NOW)).toEqual([
     { about, what: expect.stringMatching(what) as string, todo: expect.stringMatching(todo) as string },
   ]);

@@ -6,7 +6,7 @@ import { checkAccount } from "../doctor/account";
 import { askApplication } from "./application";
 import { askBackend, type Backend, currentState } from "./backend";
 import type { Draft } from "./draft/draft";
-import { type Finding, titleOf } from "./draft/finding";
+import { type Suggestion, titleOf } from "./draft/suggestion";
 import { apiOf, askDroplet, askToken, type Droplet } from "./droplet";
 import { askImages, type Images } from "./images";
 import { askAlerts, askBackups, askDeletionProtection, type Backups } from "./protection";
@@ -72,7 +72,7 @@ export async function askAll(questions: Questions): Promise<Answers> {
 }
 
 /** Warns of the values that are still doubtful once the domain is known, and offers to set them. */
-async function reviewValues(questions: Questions, site: Site, earlier: readonly Finding[]): Promise<Review> {
+async function reviewValues(questions: Questions, site: Site, earlier: readonly Suggestion[]): Promise<Review> {
   const find = (draft: Draft) => [...doubtfulValues(draft, site), ...unreadEnvFiles(draft)];
   const found = find(site.draft);
   printWarnings(found);
@@ -86,7 +86,7 @@ async function reviewValues(questions: Questions, site: Site, earlier: readonly 
 
   // A value that was set meanwhile may have ended an earlier warning.
   const remaining = [...review(draft, () => false).open, ...unkeptData(draft), ...emptyPasswords(draft)];
-  const open = earlier.filter(finding => remaining.map(titleOf).includes(titleOf(finding)));
+  const open = earlier.filter(suggestion => remaining.map(titleOf).includes(titleOf(suggestion)));
   return { draft, open: [...open, ...later] };
 }
 

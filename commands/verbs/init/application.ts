@@ -11,7 +11,7 @@ import { requireValid } from "./checks";
 import { askFiles } from "./compose-files";
 import { type Application, Draft } from "./draft/draft";
 import { envFilesOf } from "./draft/env-files";
-import { namesOf } from "./draft/finding";
+import { namesOf } from "./draft/suggestion";
 import { COMPOSE_FOLDER, LOADED_FILES, PRODUCTION } from "./guesses";
 import { pathsIn, shown, textOf } from "./local-files";
 import { type Questions, refuse, say, warn } from "./questions";

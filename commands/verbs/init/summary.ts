@@ -6,7 +6,7 @@ import { quote } from "../../../components/common/quote";
 import type { Answers } from "./answers";
 import type { Draft } from "./draft/draft";
 import { envFilesOf } from "./draft/env-files";
-import { titleOf } from "./draft/finding";
+import { titleOf } from "./draft/suggestion";
 import { OVERRIDE_FILE } from "./draft/override";
 import { shown } from "./local-files";
 import type { Project } from "./project";
@@ -55,7 +55,7 @@ function valuesOf(draft: Draft): string[] {
 function* reminders(answers: Answers): Generator<string> {
   const { draft, open, site, droplet, backend, backups, isProtected } = answers;
   if (open.length > 0)
-    yield `Left for you to check, as the warnings above describe:\n${open.map(finding => `  ${titleOf(finding)}\n`).join("")}`;
+    yield `Left for you to check, as the warnings above describe:\n${open.map(suggestion => `  ${titleOf(suggestion)}\n`).join("")}`;
   yield `\`init\` cannot tell whether the application creates its database's schema, has a default key or login in its code, or needs more than ${droplet.memory / 1024} GB. Check its own guide to production.`;
 
   if (site.ingress)

@@ -6,7 +6,7 @@ import { DATABASE_FILE, isNamedLikeData } from "../../../components/stack/compos
 import { hasCode, isInside } from "../../../components/stack/compose/translate/folders";
 import { sourceMountsOf } from "../../../components/stack/compose/translate/source-mounts";
 import type { Draft } from "./draft/draft";
-import { type Change, type Finding, namesOf, titleOf } from "./draft/finding";
+import { type Change, type Suggestion, namesOf, titleOf } from "./draft/suggestion";
 import { apply } from "./draft/verify";
 import { volumeKeys } from "./draft/volume-keys";
 import { DATA_FOLDER } from "./guesses";
@@ -58,7 +58,7 @@ export async function askVolumes(questions: Questions, start: Draft): Promise<Dr
   const databases = folders.flatMap(code => databaseFolderOf(code, draft) ?? []);
 
   for (const { service } of questions.isInteractive ? folders : [])
-    for (const finding of unkeptSqlite(service, draft)) say(`${titleOf(finding)}.`);
+    for (const suggestion of unkeptSqlite(service, draft)) say(`${titleOf(suggestion)}.`);
 
   const changed = await questions.ask({
     text: `Which folders need a volume, such as ${path.join(first.target, "uploads")}`,
@@ -116,7 +116,7 @@ async function askRemaining(
         keys: service.keys,
         mount,
       }));
-      draft = apply(draft, { where, what, todo: "Remove it", changes });
+      draft = apply(draft, { where, what, fix: "Remove it", changes });
     }
   }
   return draft;
@@ -129,23 +129,23 @@ function addVolumes(wanted: readonly CodeFolder[], draft: Draft): Draft {
   return wanted.map(data => volumeAt(data, keys.get(pathOf(data)) ?? "", draft)).reduce(apply, draft);
 }
 
-function volumeAt({ service, folder, target }: CodeFolder, source: string, draft: Draft): Finding {
-  const todo = [`Mount the volume ${draft.application.name}_${source} at ${target}`];
+function volumeAt({ service, folder, target }: CodeFolder, source: string, draft: Draft): Suggestion {
+  const fix = [`Mount the volume ${draft.application.name}_${source} at ${target}`];
   const changes: Change[] = [
     { kind: "add-mount", keys: service.keys, mount: { type: "volume", source, target } },
     { kind: "set", keys: ["volumes", source], value: {} },
   ];
-  if (hasShippedFiles(folder)) todo.push("It gets the repository's files only in the first release");
+  if (hasShippedFiles(folder)) fix.push("It gets the repository's files only in the first release");
 
   // Docker fills a new volume from the image.
   const kept = trackedFilesIn(folder);
   if (pathsIn(folder, 5).some(file => isFile(file) && !kept.includes(file))) {
     changes.push({ kind: "exclude", file: folder, kept });
-    todo.push(
+    fix.push(
       `Add this machine's files in ${shown(folder)} to .dockerignore, so that production does not start with them`,
     );
   }
-  return { where: service.name, what: `keeps its files in ${target}`, todo: todo.join(". "), changes };
+  return { where: service.name, what: `keeps its files in ${target}`, fix: fix.join(". "), changes };
 }
 
 /** @param typed - `[SERVICE:]PATH`, where the path is in the container, or relative to the code's folder. */

@@ -6,7 +6,7 @@ import { byUrn, LastState } from "../../../components/last-state/state";
 import { attachAgain } from "../../../components/nodes/missing-volumes";
 import { Api } from "../../common/api";
 import { CommandFailed } from "../../common/process";
-import type { Finding } from "../../inspect/finding";
+import type { Problem } from "../../../components/common/problem";
 import type { Cluster } from "../../pulumi/cluster";
 import type { Config } from "../../pulumi/config";
 import type { StateResource } from "../../pulumi/state";
@@ -14,7 +14,7 @@ import { type Wanted, wantedOf } from "../../pulumi/wanted";
 
 /** The problems found in the account, or the reason why the account was not checked. */
 export interface AccountView {
-  readonly findings: readonly Finding[];
+  readonly findings: readonly Problem[];
   readonly unasked?: string;
   /** The names of the nodes whose droplets are known to be running. */
   readonly running?: readonly string[];
@@ -90,7 +90,7 @@ async function compareAccount(
   // The token may belong to another account, in which all other resources would seem deleted too.
   if (droplets.size === 0) return { findings: outages, running: [] };
   const [clusterVpcId] = cluster.nodes.flatMap(({ dropletId = "" }) => droplets.get(dropletId)?.vpcId ?? []);
-  const ofNodes = nodes.map(async ({ name: node, dropletId = "", droplet }): Promise<Finding[]> => {
+  const ofNodes = nodes.map(async ({ name: node, dropletId = "", droplet }): Promise<Problem[]> => {
     const finding = (what: string, todo: string) => ({ about: node, what, todo });
     if (!droplet) return [];
     if (droplet.vpcId !== clusterVpcId) return [{ about: node, ...inOtherVpc(node) }];
@@ -121,7 +121,7 @@ async function compareAccount(
   };
 }
 
-async function ofFirewall({ firewallId, tag }: LastCluster, api: Api): Promise<Finding[]> {
+async function ofFirewall({ firewallId, tag }: LastCluster, api: Api): Promise<Problem[]> {
   if (firewallId === undefined || tag === undefined) return [];
   const firewall = await api.find<{ tags: readonly string[] }>(`firewalls/${firewallId}`, "firewall");
   if (firewall?.tags.includes(tag)) return [];
@@ -136,8 +136,8 @@ async function ofAddresses(
   { addresses }: LastCluster,
   api: Api,
   droplets: ReadonlyMap<string, unknown>,
-): Promise<Finding[]> {
-  const findings = addresses.map(async ({ ip, node, dropletId = "" }): Promise<Finding[]> => {
+): Promise<Problem[]> {
+  const findings = addresses.map(async ({ ip, node, dropletId = "" }): Promise<Problem[]> => {
     const found = await api.find<{ droplet: { id: number; name: string } | null }>(
       `reserved_ips/${ip}`,
       "reserved_ip",

@@ -4,7 +4,7 @@ import { basename } from "node:path/posix";
 import { toFile } from "../../../components/common/advice";
 import type { Copy } from "../../inspect/data";
 import { percentUsed, stackOf } from "../../inspect/facts";
-import type { Finding } from "../../inspect/finding";
+import type { Problem } from "../../../components/common/problem";
 import type { ClusterView } from "../../inspect/inspect";
 import type { Cluster } from "../../pulumi/cluster";
 import { type AnonymousVolume, anonymousVolumes, type Inventories } from "../../remote/inventory";
@@ -27,7 +27,7 @@ export function anonymousOf(cluster: Cluster, inspection: ClusterView): Anonymou
 }
 
 /** Reports a problem for each container path where a service stores files in an anonymous volume. */
-export function ofAnonymous(cluster: Cluster, inspection: ClusterView): Finding[] {
+export function ofAnonymous(cluster: Cluster, inspection: ClusterView): Problem[] {
   if (!("view" in inspection.swarm)) return [];
   const [{ services }, checked] = [inspection.swarm.view, inspection.swarm.view.data.services];
   const all = anonymousOf(cluster, inspection);

@@ -2,7 +2,7 @@
 import { ALLOW_ACCESS } from "../../../components/common/advice";
 import type { NodeOutput } from "../../../components/nodes/node";
 import { hostnameOf, isShort, percentUsed } from "../../inspect/facts";
-import type { Finding } from "../../inspect/finding";
+import type { Problem } from "../../../components/common/problem";
 import type { HostView } from "../../inspect/host";
 import type { ClusterView } from "../../inspect/inspect";
 import { ofPartial } from "../../inspect/releases";
@@ -31,7 +31,7 @@ export function diagnose(
   inspection: ClusterView,
   now = new Date(),
   account: AccountView = { findings: [] },
-): Finding[] {
+): Problem[] {
   const unreachable = ofUnreachable(inspection, account);
   if (unreachable) return [...account.findings, ...unreachable];
   const swarm = "view" in inspection.swarm ? inspection.swarm.view : undefined;
@@ -72,7 +72,7 @@ export function diagnose(
 function ofSwarm(
   { clusterId, controlEndpoint, nodes }: Cluster,
   { swarm, controlError, hosts }: ClusterView,
-): Finding[] {
+): Problem[] {
   const about = "swarm";
   if ("error" in swarm)
     return [
@@ -112,8 +112,8 @@ function ofNode(
   { name, role, nodeId }: NodeOutput,
   swarm: SwarmView | undefined,
   host: Inspected<HostView>,
-): Finding[] {
-  const finding = (what: string, todo: string): Finding[] => [{ about: name, what: `${name} ${what}`, todo }];
+): Problem[] {
+  const finding = (what: string, todo: string): Problem[] => [{ about: name, what: `${name} ${what}`, todo }];
   const swarmNode = swarm?.nodes.find(({ ID }) => ID === nodeId);
   if (isLocked(host))
     return finding(
@@ -172,7 +172,7 @@ function isLocked(host: Inspected<HostView>): boolean {
   return "view" in host && host.view.engine?.Swarm?.LocalNodeState === "locked";
 }
 
-function ofHost(about: string, { problems, memory, certificate, lacking }: HostView, now: Date): Finding[] {
+function ofHost(about: string, { problems, memory, certificate, lacking }: HostView, now: Date): Problem[] {
   const findings = [...problems];
   const note = (what: string, todo: string) => findings.push({ about, what, todo });
   if (lacking !== "")
@@ -198,7 +198,7 @@ function ofHost(about: string, { problems, memory, certificate, lacking }: HostV
 }
 
 /** Finds managers that the swarm lists with another node's hostname: https://github.com/moby/moby/issues/46167. */
-function mixedUp({ nodes }: Cluster, swarm: SwarmView): Finding[] {
+function mixedUp({ nodes }: Cluster, swarm: SwarmView): Problem[] {
   return nodes.flatMap(({ name, role, nodeId, hostname }) => {
     const shown = swarm.nodes.find(({ ID }) => ID === nodeId)?.Description.Hostname;
     const other = nodes.find(node => node.hostname === shown);
@@ -212,7 +212,7 @@ function mixedUp({ nodes }: Cluster, swarm: SwarmView): Finding[] {
 }
 
 /** Finds swarm nodes that the Pulumi program does not declare. */
-function foreign({ nodes }: Cluster, swarm: SwarmView): Finding[] {
+function foreign({ nodes }: Cluster, swarm: SwarmView): Problem[] {
   const wanted = new Set(nodes.map(({ nodeId }) => nodeId));
   return swarm.nodes
     .filter(({ ID }) => !wanted.has(ID))

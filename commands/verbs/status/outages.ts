@@ -1,7 +1,7 @@
 /** Explains why a cluster does not respond although its droplets exist: SSH is blocked, a disk is full, or the swarm's state is damaged. */
 import { ALLOW_ACCESS } from "../../../components/common/advice";
 import { REVERT_FIRST } from "../../../components/common/rollback";
-import type { Finding } from "../../inspect/finding";
+import type { Problem } from "../../../components/common/problem";
 import type { ClusterView } from "../../inspect/inspect";
 import { TOO_SLOW } from "../../remote/ssh";
 import type { AccountView } from "./account";
@@ -13,7 +13,7 @@ const DAMAGED = /WAL|wal:|walpb:|snap:|snapshot/;
 export function ofUnreachable(
   { hosts }: ClusterView,
   { findings, running }: AccountView,
-): Finding[] | undefined {
+): Problem[] | undefined {
   const errors = [...hosts].flatMap(([name, host]) =>
     "error" in host && host.error !== TOO_SLOW ? { name, ...host } : [],
   );
@@ -37,7 +37,7 @@ export function ofUnreachable(
 }
 
 /** Finds the managers that cannot read their copy of the swarm's state. */
-export function ofDamagedState({ swarm, hosts }: ClusterView): Finding[] {
+export function ofDamagedState({ swarm, hosts }: ClusterView): Problem[] {
   return [...hosts].flatMap(([about, host]) => {
     const { LocalNodeState: state, Error: error = "" } =
       ("view" in host ? host.view.engine?.Swarm : undefined) ?? {};
@@ -54,7 +54,7 @@ export function ofDamagedState({ swarm, hosts }: ClusterView): Finding[] {
 }
 
 /** Finds the hosts whose disk is too full for Docker. components/scripts/shared/disk-problems.sh words that problem. */
-export function ofFullDisks({ hosts }: ClusterView): Finding[] {
+export function ofFullDisks({ hosts }: ClusterView): Problem[] {
   return [...hosts.values()].flatMap(host =>
     "view" in host ? host.view.problems.filter(({ what }) => what.endsWith("so Docker cannot run")) : [],
   );

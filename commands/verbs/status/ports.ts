@@ -8,7 +8,7 @@ import type { NodeOutput } from "../../../components/nodes/node";
 import { eachOf } from "../../common/process";
 import type { EngineService } from "../../inspect/engine-objects";
 import { liveTasks, taskCounts } from "../../inspect/facts";
-import type { Finding } from "../../inspect/finding";
+import type { Problem } from "../../../components/common/problem";
 import type { ClusterView } from "../../inspect/inspect";
 import type { Listener } from "../../inspect/listeners";
 import type { SwarmView } from "../../inspect/swarm";
@@ -31,11 +31,11 @@ export interface PortStatus {
   /** The nodes on which the port accepts a connection. Missing for UDP and SCTP ports, which are not probed. */
   readonly answersOn?: readonly string[];
   /** Why the port does not respond on all nodes. */
-  readonly causes: readonly Cause[];
+  readonly causes: readonly ReachabilityProblem[];
 }
 
 /** A reason why a port or URL does not respond. */
-export interface Cause extends Finding {
+export interface ReachabilityProblem extends Problem {
   /** Whether the cause may be intentional, as with a port that only a load balancer can reach. */
   readonly mayBeMeant: boolean;
 }
@@ -116,10 +116,10 @@ function causesOf(
   cluster: Cluster,
   swarm: SwarmView,
   { hosts }: ClusterView,
-): Cause[] {
+): ReachabilityProblem[] {
   const { service, number, protocol, isHostMode, nodes } = published;
   const [name, port] = [service.Spec.Name, `${number}/${protocol}`];
-  const causes: Cause[] = [];
+  const causes: ReachabilityProblem[] = [];
   const note = (mayBeMeant: boolean, what: string, todo: string) =>
     causes.push({ about: name, what: `the port ${port} of ${name} ${what}`, todo, mayBeMeant });
 

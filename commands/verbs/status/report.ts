@@ -4,7 +4,7 @@ import type { NodeOutput } from "../../../components/nodes/node";
 import { bytesText, table } from "../../common/table";
 import type { Copy, FilesView } from "../../inspect/data";
 import { backupOf, liveTasks, percentUsed, span, stackOf, taskCounts } from "../../inspect/facts";
-import type { Finding } from "../../inspect/finding";
+import type { Problem } from "../../../components/common/problem";
 import type { ClusterView } from "../../inspect/inspect";
 import { type Release, releaseLines } from "../../inspect/releases";
 import type { JobStatus, Raft, SwarmView } from "../../inspect/swarm";
@@ -15,7 +15,7 @@ import { anonymousTable, dataTable } from "../volumes/list";
 import type { AccountView } from "./account";
 import { anonymousOf, diskUsageOf, inventoriesOf } from "./data";
 import { diagnose } from "./diagnose";
-import type { Cause, PortStatus } from "./ports";
+import type { ReachabilityProblem, PortStatus } from "./ports";
 import { causesOfUrls, urlTable } from "./urls";
 
 /** A node of the stack, with its observed state. A field is missing if its value could not be determined. */
@@ -67,14 +67,14 @@ export interface StatusReport {
   /** Databases and uploads outside volumes. They do not affect `healthy`. */
   readonly files: FilesView;
   /** Services whose replicas all run on one node, although another node has room. They do not affect `healthy`. */
-  readonly placement: readonly Finding[];
+  readonly placement: readonly Problem[];
   readonly raft?: Raft;
   /** ISO time of the last backup of the swarm's state. */
   readonly backup?: string;
   /** ISO time of the last run that took a snapshot of every block volume. */
   readonly snapshots?: string;
   readonly backsUp?: SwarmView["backsUp"];
-  readonly findings: readonly Finding[];
+  readonly findings: readonly Problem[];
   /** Why the account was not checked for changes made in DigitalOcean's console. */
   readonly unasked?: string;
 }
@@ -122,7 +122,7 @@ export function reportOn(
   };
 }
 
-function causesOf({ ports, urls }: Pick<StatusReport, "ports" | "urls">): Cause[] {
+function causesOf({ ports, urls }: Pick<StatusReport, "ports" | "urls">): ReachabilityProblem[] {
   return [...ports.flatMap(({ causes }) => causes), ...causesOfUrls(urls)];
 }
 
@@ -226,7 +226,7 @@ export function textOf(report: StatusReport, now = new Date()): string {
   ].join("\n");
 }
 
-const paragraphOf = ({ what, todo }: Finding): string => `\n  ${what}.\n    ${todo}.`;
+const paragraphOf = ({ what, todo }: Problem): string => `\n  ${what}.\n    ${todo}.`;
 
 function serviceTable({ services }: StatusReport): string {
   const rows = services.map(({ name, stack = "", running, desired, cpuPercent, memoryBytes }) => {

@@ -2,7 +2,7 @@
 import { stacksIn } from "../../../components/last-state/commands";
 import { byUrn, LastState } from "../../../components/last-state/state";
 import { stackOf } from "../../inspect/facts";
-import type { Finding } from "../../inspect/finding";
+import type { Problem } from "../../../components/common/problem";
 import type { ClusterView } from "../../inspect/inspect";
 import type { SwarmView } from "../../inspect/swarm";
 import type { Cluster } from "../../pulumi/cluster";
@@ -12,7 +12,7 @@ import type { Stack } from "../../pulumi/state";
 const MORE_MEMORY = "Raise its memory limit or the node's `size`, or look for a leak";
 
 /** Returns the problems that the manager has found, except unavailable nodes. Adds what only the hosts know about exits. */
-export function ofChecks({ violations }: SwarmView, { hosts }: ClusterView): Finding[] {
+export function ofChecks({ violations }: SwarmView, { hosts }: ClusterView): Problem[] {
   return violations
     .filter(({ nodeId }) => !nodeId)
     .map(({ about, what, todo, containers = [] }) => {
@@ -30,7 +30,7 @@ export function ofChecks({ violations }: SwarmView, { hosts }: ClusterView): Fin
 }
 
 /** Finds the running tasks that have lost a process, such as a worker of gunicorn, for lack of memory. */
-export function ofKilledProcesses({ services, tasks }: SwarmView, { hosts }: ClusterView): Finding[] {
+export function ofKilledProcesses({ services, tasks }: SwarmView, { hosts }: ClusterView): Problem[] {
   return [...hosts].flatMap(([node, host]) => {
     const containers = "view" in host ? host.view.outOfMemory : [];
     const affected = tasks
@@ -55,7 +55,7 @@ export function clusterWithStacks(stack: Stack): Cluster {
 }
 
 /** Finds the stacks that Pulumi's state has and the swarm lacks. */
-export function ofMissingStacks({ stacks = [] }: Cluster, { services, violations }: SwarmView): Finding[] {
+export function ofMissingStacks({ stacks = [] }: Cluster, { services, violations }: SwarmView): Problem[] {
   return stacks
     .filter(stack => !violations.some(({ about }) => about === stack))
     .filter(stack => !services.some(service => stackOf(service) === stack))

@@ -7,7 +7,7 @@ import { table } from "../../common/table";
 import { span } from "../../inspect/facts";
 import type { AssetProblem, SwarmView } from "../../inspect/swarm";
 import type { Cluster } from "../../pulumi/cluster";
-import type { Cause } from "./ports";
+import type { ReachabilityProblem } from "./ports";
 
 const AT_A_TIME = 20;
 /** Enough to notice that half of all requests fail. */
@@ -49,7 +49,7 @@ export function withAssetProblem(page: UrlStatus, assets: readonly AssetProblem[
  * Returns the problems found by the URL checks. Some are marked as possibly intentional: a DNS name may point to a CDN, or a
  * certificate may come from a private CA.
  */
-export function causesOfUrls(urls: readonly UrlStatus[]): Cause[] {
+export function causesOfUrls(urls: readonly UrlStatus[]): ReachabilityProblem[] {
   const reported = new Set<string>();
   return urls.flatMap(({ service, problems, certificateExpires }) => {
     const leadsHere = problems.every(({ kind }) => kind !== "dns");

@@ -2,7 +2,7 @@
 import type { remote } from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
 
-import type { Findings } from "../../account/findings";
+import type { ExistingCluster } from "../../account/existing-cluster";
 import { log } from "../../common/log";
 import { lastMounts } from "../../last-state/stacks";
 import type { LastLeave } from "../../last-state/swarm";
@@ -131,7 +131,7 @@ export function recordData(
 function dropletsOf(
   former: readonly LastLeave[],
   leaving: readonly LastLeave[],
-  found?: Findings,
+  found?: ExistingCluster,
 ): Record<string, string> {
   const droplets = Object.fromEntries(former.map(({ nodeId }) => [nodeId, ""]));
   for (const { name, identity, nodeId } of leaving)

@@ -5,7 +5,7 @@ import fc from "fast-check";
 import { stringify } from "yaml";
 
 import { firstDraft } from "../../../commands/verbs/init/application";
-import type { Change } from "../../../commands/verbs/init/draft/finding";
+import type { Change } from "../../../commands/verbs/init/draft/suggestion";
 import { apply, verify } from "../../../commands/verbs/init/draft/verify";
 import * as protection from "../../../commands/verbs/init/protection";
 import { read, save } from "../../compose/folder";
@@ -225,7 +225,7 @@ describe("an unlisted change", () => {
   ])("of %s is refused", (label, change) => {
     save(programs.dir, FILES);
     const draft = firstDraft({ name: "shop", files: ["compose.yaml"], flags: { dir: "deploy" } });
-    const finding = { where: "web", what: "has a setting", todo: "Change it", changes: [change()] };
+    const finding = { where: "web", what: "has a setting", fix: "Change it", changes: [change()] };
 
     expect(() => verify(draft)).not.toThrow();
     expect(() => verify(draft.with(finding))).toThrow(`differ from your files in ${label} of web.`);

@@ -8,7 +8,7 @@ import { withSingleDefinitions } from "../../../values/layout";
 import { Values } from "../../../values/values";
 import { exactTextOf, textOf } from "../local-files";
 import type { Flags } from "../questions";
-import type { Change, Finding } from "./finding";
+import type { Change, Suggestion } from "./suggestion";
 import { overrideText } from "./override";
 import { readView, type View } from "./view";
 
@@ -32,12 +32,12 @@ export class Draft {
 
   public constructor(
     public readonly application: Application,
-    public readonly applied: readonly Finding[] = [],
+    public readonly applied: readonly Suggestion[] = [],
   ) {}
 
   /** Adds findings without a check. `apply` in verify.ts checks them. */
-  public with(...findings: Finding[]): Draft {
-    return new Draft(this.application, [...this.applied, ...findings]);
+  public with(...suggestions: Suggestion[]): Draft {
+    return new Draft(this.application, [...this.applied, ...suggestions]);
   }
 
   /** Returns the application as Docker Compose would run it. */

@@ -4,7 +4,7 @@ import * as path from "node:path";
 import { stringify } from "yaml";
 
 import { keyOf, type Mount } from "../../../../components/stack/compose/translate/folder-kinds";
-import { type Change, type Finding, type Keys, mountText, type Port, portText, titleOf } from "./finding";
+import { type Change, type Suggestion, type Keys, mountText, type Port, portText, titleOf } from "./suggestion";
 
 export const OVERRIDE_FILE = "compose.swarm.yaml";
 
@@ -31,15 +31,15 @@ export const literal = (text: string): string => text.split("$").join("$$");
 const item = (keys: Keys, value: unknown): Entry => ({ keys, yaml: literal(inline(value)), isItem: true });
 
 /** Returns the file's contents, or `undefined` if nothing is changed. @param folder - That of the first compose file. */
-export function overrideText(findings: readonly Finding[], folder: string): string | undefined {
+export function overrideText(suggestions: readonly Suggestion[], folder: string): string | undefined {
   const entries: Entry[] = [];
   const secretOf = secretNamer(folder);
-  for (const finding of findings)
-    for (const entry of (finding.changes ?? []).flatMap(change => entriesOf(change, secretOf))) {
+  for (const suggestion of suggestions)
+    for (const entry of (suggestion.changes ?? []).flatMap(change => entriesOf(change, secretOf))) {
       const { keys, yaml } = entry.cancels ?? {};
       const added = entries.findIndex(other => other.yaml === yaml && other.keys.join() === keys?.join());
       if (added >= 0) entries.splice(added, 1);
-      else entries.push({ ...entry, comment: `${titleOf(finding)}.` });
+      else entries.push({ ...entry, comment: `${titleOf(suggestion)}.` });
     }
 
   return entries.length > 0 ? [HEADER, ...linesOf(entries), ""].join("\n") : undefined;

@@ -12,7 +12,7 @@ import { exactTextOf, shown, textOf } from "../local-files";
 import { refuse } from "../questions";
 import type { Draft } from "./draft";
 import { openedFilesOf } from "./env-files";
-import { type Change, type Finding, mountText, type NewValue, type Port, portText } from "./finding";
+import { type Change, type Suggestion, mountText, type NewValue, type Port, portText } from "./suggestion";
 import { allSettingsOf, argumentLabel, labelOf } from "./settings";
 import type { ServiceView } from "./view";
 
@@ -29,16 +29,16 @@ interface Effective {
 export type Outcome = { readonly draft: Draft } | { readonly unlisted: readonly string[] };
 
 /** Applies a finding, unless that changes more than it lists. Values that refer to a changed variable are added to it. */
-export function tryToApply(draft: Draft, finding: Finding): Outcome {
-  const changed = draft.with(finding);
-  if (finding.isInput) return { draft: changed };
+export function tryToApply(draft: Draft, suggestion: Suggestion): Outcome {
+  const changed = draft.with(suggestion);
+  if (suggestion.isInput) return { draft: changed };
 
-  const followers = followersOf(finding, draft, changed);
+  const followers = followersOf(suggestion, draft, changed);
   const labels = [...new Set(followers.map(({ label }) => label))].join(", ");
   const complete = {
-    ...finding,
-    todo: `${finding.todo}. This also changes ${labels}`,
-    values: [...followers, ...(finding.values ?? [])],
+    ...suggestion,
+    fix: `${suggestion.fix}. This also changes ${labels}`,
+    values: [...followers, ...(suggestion.values ?? [])],
   };
 
   const unlisted = unlistedChanges(draft, changed, [complete]);
@@ -47,8 +47,8 @@ export function tryToApply(draft: Draft, finding: Finding): Outcome {
 }
 
 /** @throws CommandFailed if the finding changes more than it lists. */
-export function apply(draft: Draft, finding: Finding): Draft {
-  const outcome = tryToApply(draft, finding);
+export function apply(draft: Draft, suggestion: Suggestion): Draft {
+  const outcome = tryToApply(draft, suggestion);
   if ("draft" in outcome) return outcome.draft;
   return refuse(
     `this would also change ${outcome.unlisted.join(", ")}. Make the change in your compose file or env file instead (copy its sample if it is missing), and run \`init\` again`,
@@ -65,7 +65,7 @@ export function verify(draft: Draft): void {
     );
 }
 
-function followersOf({ changes = [], values = [] }: Finding, before: Draft, after: Draft): NewValue[] {
+function followersOf({ changes = [], values = [] }: Suggestion, before: Draft, after: Draft): NewValue[] {
   const variables = changes.flatMap(change => ("name" in change ? change.name : []));
   if (variables.length === 0) return [];
   const actual = effectiveOf(after);
@@ -81,9 +81,9 @@ function followersOf({ changes = [], values = [] }: Finding, before: Draft, afte
     });
 }
 
-function unlistedChanges(before: Draft, after: Draft, findings: readonly Finding[]): string[] {
+function unlistedChanges(before: Draft, after: Draft, suggestions: readonly Suggestion[]): string[] {
   const expected = effectiveOf(before);
-  for (const { changes = [], values = [] } of findings) {
+  for (const { changes = [], values = [] } of suggestions) {
     for (const change of changes) predict(change, expected);
     for (const { service, label, value } of values) expected.get(service)?.items.set(label, value);
   }

@@ -15,7 +15,7 @@ import { deployedName } from "../../../../components/stack/compose/translate/ser
 import { buildFor } from "../../../../components/stack/compose/translate/source-mounts";
 import { type Tree, treeOf } from "../../../../components/stack/compose/tree";
 import { refuse } from "../questions";
-import type { Keys } from "./finding";
+import type { Keys } from "./suggestion";
 
 export interface ServiceView {
   readonly name: string;

@@ -2,7 +2,7 @@
 import { imageOf, type Stage, stagesOf } from "../../../../components/stack/build/dockerfile";
 import type { Build } from "../../../../components/stack/compose/translate/builds";
 import type { Draft } from "../draft/draft";
-import type { Change, Finding } from "../draft/finding";
+import type { Change, Suggestion } from "../draft/suggestion";
 import { literal } from "../draft/override";
 import { apply } from "../draft/verify";
 import type { ServiceView } from "../draft/view";
@@ -25,14 +25,14 @@ export function developmentBuildOf({ build, stage }: ServiceView): string | unde
   return DEVELOPMENT.test(fileOf(build)) ? `the file ${fileOf(build)}` : undefined;
 }
 
-export function* developmentBuilds({ view }: Draft): Generator<Finding> {
+export function* developmentBuilds({ view }: Draft): Generator<Suggestion> {
   for (const service of view.services) {
     const { file = "", targets = [], needsChoice } = counterpartOf(service) ?? {};
     if (needsChoice)
       yield {
         where: service.name,
         what: `is not built from a stage of ${file} that may be for production: ${targets.join(", ")}`,
-        todo: `If such a stage is for this service, set \`build.target\` to that stage${file === fileOf(service.build) ? "" : `, and \`build.dockerfile\` to ${file}`}`,
+        fix: `If such a stage is for this service, set \`build.target\` to that stage${file === fileOf(service.build) ? "" : `, and \`build.dockerfile\` to ${file}`}`,
       };
     else if (targets.length > 0) yield rebuild(service, file, targets[0]);
   }
@@ -56,7 +56,7 @@ const commandOf = (stage?: Stage): string =>
   [stage?.entrypoint, stage?.command].filter(Boolean).join(" ") || `(that of ${stage?.base})`;
 
 /** @param isChosen - Whether the user has named the stage as this service's own. */
-function rebuild(service: ServiceView, file: string, target?: string, isChosen = false): Finding {
+function rebuild(service: ServiceView, file: string, target?: string, isChosen = false): Suggestion {
   const { name, keys, build, stage, declared, written } = service;
   const wanted = Object.entries({
     ...(file !== fileOf(build) && { dockerfile: file }),
@@ -84,7 +84,7 @@ function rebuild(service: ServiceView, file: string, target?: string, isChosen =
   return {
     where: name,
     what: `is built from ${developmentBuildOf(service) ?? `the file ${fileOf(build)}`}`,
-    todo: `Build it from ${wanted.map(([, value]) => value).join(", ")}${dropsCheck ? ", without that image's health check" : ""}${commands}`,
+    fix: `Build it from ${wanted.map(([, value]) => value).join(", ")}${dropsCheck ? ", without that image's health check" : ""}${commands}`,
     changes,
   };
 }

@@ -4,7 +4,7 @@ import * as path from "node:path";
 import { isFile } from "../../../../components/stack/compose/load/files";
 import { isInside } from "../../../../components/stack/compose/translate/folders";
 import type { Draft } from "../draft/draft";
-import type { Finding } from "../draft/finding";
+import type { Suggestion } from "../draft/suggestion";
 import type { ServiceView } from "../draft/view";
 import { DELETES_DATA, DEVELOPMENT_SERVER, IDLE_COMMAND } from "../guesses";
 import { codeOf, textOf } from "../local-files";
@@ -51,7 +51,7 @@ function startLineOf({ declared: { entrypoint, command }, stage }: ServiceView):
 /** Returns the command with which a service starts, followed by the scripts that it runs. */
 export const startScriptOf = (service: ServiceView): string => withScripts(startLineOf(service), service);
 
-export function* developmentCommands(draft: Draft): Generator<Finding> {
+export function* developmentCommands(draft: Draft): Generator<Suggestion> {
   const { services } = draft.view;
   const originals = draft.original().view.services;
 
@@ -78,7 +78,7 @@ export function* developmentCommands(draft: Draft): Generator<Finding> {
     yield {
       where: name,
       what: `runs a development server (${server})`,
-      todo: `Run the image's own command${hasSteps ? ". Other steps of the present command, such as a migration, then belong in `pre_start`" : ""}`,
+      fix: `Run the image's own command${hasSteps ? ". Other steps of the present command, such as a migration, then belong in `pre_start`" : ""}`,
       changes: ["entrypoint", "command"]
         .filter(key => key in declared)
         .map(key => ({ kind: "remove", keys: [...keys, key] })),
@@ -87,7 +87,7 @@ export function* developmentCommands(draft: Draft): Generator<Finding> {
 }
 
 /** Finds a port of a development server on which the production image does not listen. */
-export function* movedPorts(draft: Draft): Generator<Finding> {
+export function* movedPorts(draft: Draft): Generator<Suggestion> {
   const original = draft.original().view.services;
   const startOf = (service?: ServiceView) =>
     JSON.stringify([service?.build, service?.declared.command, service?.declared.entrypoint]);
@@ -106,7 +106,7 @@ export function* movedPorts(draft: Draft): Generator<Finding> {
       yield {
         where: name,
         what: `port ${port.target} belongs to the development server`,
-        todo: `Use the image's port ${target}`,
+        fix: `Use the image's port ${target}`,
         changes: [
           { kind: "remove-port", keys, port },
           { kind: "add-port", keys, port: { ...port, target } },
@@ -126,26 +126,26 @@ export function whyDevelopment(service: ServiceView): string | undefined {
   return build && `it is built from ${build}`;
 }
 
-export function* developmentMode({ view }: Draft): Generator<Finding> {
+export function* developmentMode({ view }: Draft): Generator<Suggestion> {
   for (const service of view.services) {
     const reason = whyDevelopment(service);
     if (reason && !counterpartOf(service)?.needsChoice)
       yield {
         where: service.name,
         what: `has NO PRODUCTION MODE in these files: ${reason}`,
-        todo: "Give it a Dockerfile and a `command` for production, as its framework's guide to deployment describes. If production does not need it, give it `profiles: [dev]`",
+        fix: "Give it a Dockerfile and a `command` for production, as its framework's guide to deployment describes. If production does not need it, give it `profiles: [dev]`",
       };
   }
 }
 
-export function* harmfulCommands({ view }: Draft): Generator<Finding> {
+export function* harmfulCommands({ view }: Draft): Generator<Suggestion> {
   for (const service of view.services) {
     const deletion = DELETES_DATA.exec(startScriptOf(service))?.[0];
     if (deletion)
       yield {
         where: service.name,
         what: `its start script can DELETE DATA at each release (${deletion})`,
-        todo: "Remove that step, or set another `entrypoint`",
+        fix: "Remove that step, or set another `entrypoint`",
       };
   }
 }

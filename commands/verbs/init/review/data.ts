@@ -14,7 +14,7 @@ import {
   NO_CONTENT,
 } from "../../../../components/stack/compose/translate/folders";
 import type { Draft } from "../draft/draft";
-import type { Finding } from "../draft/finding";
+import type { Suggestion } from "../draft/suggestion";
 import { settingsOf } from "../draft/settings";
 import type { ServiceView } from "../draft/view";
 import { DATA_FOLDER, DATABASE, DEVELOPMENT, PROXY, SETTINGS_FILE } from "../guesses";
@@ -98,7 +98,7 @@ export function dataFoldersIn(code: CodeFolder, draft: Draft): string[] {
     .filter(local => !isKept(inContainer(local, code), service));
 }
 
-export function* unkeptData(draft: Draft): Generator<Finding> {
+export function* unkeptData(draft: Draft): Generator<Suggestion> {
   for (const service of draft.view.services.filter(({ keys }) => keys[0] !== "jobs")) {
     const { command = [], entrypoint } = service.declared;
     const isServer =
@@ -111,7 +111,7 @@ export function* unkeptData(draft: Draft): Generator<Finding> {
       yield {
         where: service.name,
         what: "is a database without a volume, so its DATA IS LOST at each restart",
-        todo: "Mount a named volume at the database's folder",
+        fix: "Mount a named volume at the database's folder",
       };
     if (!isDataStore(service) && !PROXY.test(service.software)) yield* unkeptSqlite(service, draft);
 
@@ -120,7 +120,7 @@ export function* unkeptData(draft: Draft): Generator<Finding> {
       yield {
         where: service.name,
         what: `has no volume at ${folders.join(", ")}`,
-        todo: "If it writes files there, each release loses them. Mount a named volume at a folder that has only such files",
+        fix: "If it writes files there, each release loses them. Mount a named volume at a folder that has only such files",
       };
   }
 }
@@ -150,7 +150,7 @@ export function unkeptFolders(service: ServiceView, draft: Draft): string[] {
     .filter(folder => !writableTargetsOf(service).some(target => isInside(target, folder)));
 }
 
-export function* unkeptSqlite(service: ServiceView, draft: Draft): Generator<Finding> {
+export function* unkeptSqlite(service: ServiceView, draft: Draft): Generator<Suggestion> {
   const { source, file } = sqliteOf(service, draft) ?? {};
   if (!source || (file && isKept(file, service))) return;
 
@@ -160,7 +160,7 @@ export function* unkeptSqlite(service: ServiceView, draft: Draft): Generator<Fin
   yield {
     where: service.name,
     what: `seems to use SQLite (${source}), whose DATA IS LOST at each release`,
-    todo: "Have the application keep the database in a folder of its own, and mount a named volume there",
+    fix: "Have the application keep the database in a folder of its own, and mount a named volume there",
   };
 }
 

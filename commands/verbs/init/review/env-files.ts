@@ -11,7 +11,7 @@ import { isLocal } from "../../../../components/stack/compose/translate/folder-k
 import { sourceMountsOf } from "../../../../components/stack/compose/translate/source-mounts";
 import type { Draft } from "../draft/draft";
 import { envFilesOf, listedFilesOf, openedFilesOf } from "../draft/env-files";
-import { type Change, type Finding, namesOf } from "../draft/finding";
+import { type Change, type Suggestion, namesOf } from "../draft/suggestion";
 import { isUnset, settingsOf } from "../draft/settings";
 import type { ServiceView } from "../draft/view";
 import { DEVELOPMENT, PRODUCTION, PROXY } from "../guesses";
@@ -24,14 +24,14 @@ const MAX_NAMES = 10;
 
 const namesIn = (file: string): string[] => [...linesIn(textOf(file)).keys()];
 
-export function* missingEnvFiles(draft: Draft): Generator<Finding> {
+export function* missingEnvFiles(draft: Draft): Generator<Suggestion> {
   for (const file of wantedFiles(draft).filter(wanted => !draft.has(wanted))) {
     const sample = sampleFor(file, draft);
     if (sample)
       yield {
         where: shown(file),
         what: "does not exist",
-        todo: `Take production's values from ${shown(sample)}, and store them encrypted${overriddenDefaults(sample, file, draft)}`,
+        fix: `Take production's values from ${shown(sample)}, and store them encrypted${overriddenDefaults(sample, file, draft)}`,
         isInput: true,
         changes: [{ kind: "store-file", file, text: textOf(sample) }],
       };
@@ -102,7 +102,7 @@ function sampleFor(file: string, draft: Draft): string | undefined {
   return candidates.find(found => found.length === 1)?.[0];
 }
 
-export function* uncommittedEnvFiles(draft: Draft): Generator<Finding> {
+export function* uncommittedEnvFiles(draft: Draft): Generator<Suggestion> {
   let bytes = 0;
   for (const file of envFilesOf(draft).filter(used => !isCommitted(used))) {
     const title = {
@@ -120,31 +120,31 @@ export function* uncommittedEnvFiles(draft: Draft): Generator<Finding> {
     } else if (!isText || bytes > MAX_STORED_KIB * 1024)
       yield {
         ...title,
-        todo: `Give each machine the same file: \`init\` stores only UTF-8, and at most ${MAX_STORED_KIB} KiB`,
+        fix: `Give each machine the same file: \`init\` stores only UTF-8, and at most ${MAX_STORED_KIB} KiB`,
       };
     else
       yield {
         ...title,
-        todo: ["Store an encrypted copy for production", mounting.todo].filter(Boolean).join(". "),
+        fix: ["Store an encrypted copy for production", mounting.fix].filter(Boolean).join(". "),
         changes: [{ kind: "store-file", file, text }, ...mounting.changes],
       };
   }
 }
 
 /** Mounts a stored file wherever a container had the local one. */
-function mountsOf(file: string, draft: Draft): { todo: string; changes: Change[] } {
+function mountsOf(file: string, draft: Draft): { fix: string; changes: Change[] } {
   const { services } = draft.view;
   const uses = services
     .flatMap(service => openedFilesOf(service, draft).map(opened => ({ service, ...opened })))
     .filter(use => use.file === file && use.via !== "secret");
-  if (uses.length === 0) return { todo: "", changes: [] };
+  if (uses.length === 0) return { fix: "", changes: [] };
 
   const changes = uses.flatMap(({ service: { keys }, mount, target }): Change[] => [
     ...(mount ? [{ kind: "remove-mount" as const, keys, mount }] : []),
     { kind: "mount-file", keys, file, target },
   ]);
   const targets = [...new Set(uses.map(({ target }) => target))].join(", ");
-  const todo = [
+  const fix = [
     `Mount it read-only at ${targets} in ${namesOf(uses.map(({ service }) => service))}, which then cannot save settings in it`,
   ];
 
@@ -163,9 +163,9 @@ function mountsOf(file: string, draft: Draft): { todo: string; changes: Change[]
     !services.some(({ stage }) => stage && buildMayRead(file, stage))
   ) {
     changes.push({ kind: "exclude", file });
-    todo.push("Add it to .dockerignore");
+    fix.push("Add it to .dockerignore");
   }
-  return { todo: todo.join(". "), changes };
+  return { fix: fix.join(". "), changes };
 }
 
 /** Returns the env file or sample beside a built service's code, if the service lacks most of its settings. */
@@ -198,7 +198,7 @@ function getsSelectedValues(service: ServiceView, file: string, draft: Draft): b
   return isListed && references.some(name => names.includes(name));
 }
 
-export function* unreadEnvFiles(draft: Draft): Generator<Finding> {
+export function* unreadEnvFiles(draft: Draft): Generator<Suggestion> {
   for (const service of draft.view.services) {
     const file = unreadFileOf(service, draft);
     if (!file || getsSelectedValues(service, file, draft)) continue;
@@ -210,7 +210,7 @@ export function* unreadEnvFiles(draft: Draft): Generator<Finding> {
     yield {
       where: service.name,
       what: `does not get the settings of ${shown(file)}`,
-      todo: `Give it production's values of those that it needs${names.length <= MAX_NAMES ? `: ${names.join(", ")}` : ""}`,
+      fix: `Give it production's values of those that it needs${names.length <= MAX_NAMES ? `: ${names.join(", ")}` : ""}`,
     };
   }
 }

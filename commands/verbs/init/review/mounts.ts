@@ -14,7 +14,7 @@ import { hasCode, isFolder, isInside } from "../../../../components/stack/compos
 import { sourceMountsOf } from "../../../../components/stack/compose/translate/source-mounts";
 import type { Draft } from "../draft/draft";
 import { type OpenedFile, openedFilesOf } from "../draft/env-files";
-import { type Change, type Finding, mountText } from "../draft/finding";
+import { type Change, type Suggestion, mountText } from "../draft/suggestion";
 import type { ServiceView } from "../draft/view";
 import { ASSET_FOLDER, DEPENDENCY_FOLDER, PROXY } from "../guesses";
 import { pathsIn, shown } from "../local-files";
@@ -24,7 +24,7 @@ import { startScriptOf } from "./commands";
 /** Maps a service's source mounts to their local folders. */
 type SourceMounts = ReadonlyMap<Mount, string>;
 
-export function* sourceMounts(draft: Draft): Generator<Finding> {
+export function* sourceMounts(draft: Draft): Generator<Suggestion> {
   const { services } = draft.view;
   const all = new Map(
     services.flatMap(({ declared, build }) => [...sourceMountsOf(declared, build, draft.folder)]),
@@ -43,7 +43,7 @@ export function* sourceMounts(draft: Draft): Generator<Finding> {
   yield* needlessProjectMounts(draft);
 }
 
-function unmount(service: ServiceView, sources: SourceMounts, draft: Draft): Finding {
+function unmount(service: ServiceView, sources: SourceMounts, draft: Draft): Suggestion {
   const { name, keys } = service;
   const { volumes = [] } = service.declared;
   const { folders, faults } = draft.view.compose;
@@ -75,7 +75,7 @@ function unmount(service: ServiceView, sources: SourceMounts, draft: Draft): Fin
   return {
     where: name,
     what: `mounts ${[...sources.keys()].map(shownPath).join(", ")} over the code in its image`,
-    todo: `Remove the mount at ${targets}${instead}. Files that it writes among the code, such as SQLite or uploads, then need a volume`,
+    fix: `Remove the mount at ${targets}${instead}. Files that it writes among the code, such as SQLite or uploads, then need a volume`,
     isRequired:
       [...sources].some(([mount, folder]) => isLocal(mount) && isRefused(folder)) ||
       faults.some(fault => fault.kind === "local-mount" && fault.service === name),
@@ -92,7 +92,7 @@ export const hasProject = (folder: string, { flags }: Draft): boolean =>
   isInside(path.resolve(flags.dir), folder);
 
 /** Developers mount the repository into a database's container to exchange dumps. */
-function* needlessProjectMounts(draft: Draft): Generator<Finding> {
+function* needlessProjectMounts(draft: Draft): Generator<Suggestion> {
   for (const service of draft.view.services.filter(isDataStore))
     for (const mount of (service.declared.volumes ?? []).filter(isLocal)) {
       const { source = "", target = "" } = mount;
@@ -104,7 +104,7 @@ function* needlessProjectMounts(draft: Draft): Generator<Finding> {
         yield {
           where: service.name,
           what: `mounts the repository at ${target}, which a swarm cannot do`,
-          todo: "Remove that mount",
+          fix: "Remove that mount",
           changes: [{ kind: "remove-mount", keys: service.keys, mount }],
         };
     }
@@ -176,24 +176,24 @@ export function mountsWithoutImage(service: ServiceView, draft: Draft): Mount[] 
 export const copyIntoImage = ({ target }: Mount): string =>
   `Give the service a \`build\` whose Dockerfile copies that folder to ${target}, and installs its dependencies. Keep the mount: \`init\` then removes it for production, and asks which folders need a volume`;
 
-export function* missingCode(draft: Draft): Generator<Finding> {
+export function* missingCode(draft: Draft): Generator<Suggestion> {
   for (const service of draft.view.services)
     for (const mount of mountsWithoutImage(service, draft))
       if (hasProject(within(draft.folder, mount.source ?? ""), draft))
         yield {
           where: service.name,
           what: `has NO PRODUCTION MODE in these files: it gets its code only from the mount of ${shownPath(mount)}`,
-          todo: "It needs an image that contains the code",
+          fix: "It needs an image that contains the code",
         };
       else
         yield {
           where: service.name,
           what: `mounts ${shownPath(mount)}, whose files cannot be uploaded, so \`pulumi up\` refuses it`,
-          todo: `If it only writes to ${mount.target}, mount a named volume there, also in the service that reads or serves those files. If it needs this machine's files: ${copyIntoImage(mount)}`,
+          fix: `If it only writes to ${mount.target}, mount a named volume there, also in the service that reads or serves those files. If it needs this machine's files: ${copyIntoImage(mount)}`,
         };
 }
 
-export function* frozenAssets({ view }: Draft): Generator<Finding> {
+export function* frozenAssets({ view }: Draft): Generator<Suggestion> {
   const built = view.services.filter(({ build, software }) => build && !PROXY.test(software));
   const refills = (service: ServiceView) =>
     /\b(collectstatic|precompile|cp|rsync)\b/.test(startScriptOf(service));
@@ -206,7 +206,7 @@ export function* frozenAssets({ view }: Draft): Generator<Finding> {
         yield {
           where: name,
           what: `the volume ${source} gets the image's files of ${target} only in the first release`,
-          todo: "Make sure that the service copies its assets there at each start",
+          fix: "Make sure that the service copies its assets there at each start",
         };
     }
 }

@@ -13,7 +13,7 @@ import {
   variableFor,
 } from "../draft/assign";
 import type { Draft } from "../draft/draft";
-import { type Change, combine, type Edit, type Finding, namesOf } from "../draft/finding";
+import { type Change, combine, type Edit, type Suggestion, namesOf } from "../draft/suggestion";
 import { servicesOf, type Setting, settingsOf } from "../draft/settings";
 import { contentsOf, namesHost, type ServiceView } from "../draft/view";
 import { DATA_STORE, DATABASE, LOCAL_ADDRESS, NO_PASSWORD, PROXY, SERVER_PASSWORD } from "../guesses";
@@ -35,11 +35,11 @@ export interface Password {
   readonly isVisible: boolean;
 }
 
-export function* sharedPasswords(draft: Draft): Generator<Finding> {
+export function* sharedPasswords(draft: Draft): Generator<Suggestion> {
   for (const password of weakPasswords(draft).filter(({ isVisible }) => isVisible)) {
-    const finding = replacementOf(password, draft);
+    const suggestion = replacementOf(password, draft);
     // A sample password may stay, because only the stack's services reach the database.
-    if (finding.changes ?? !password.server.value) yield finding;
+    if (suggestion.changes ?? !password.server.value) yield suggestion;
   }
 }
 
@@ -132,7 +132,7 @@ function reachesClients(server: Setting, uses: readonly Setting[], draft: Draft)
 }
 
 /** Generates a password, and passes it to all its uses from one variable. */
-export function replacementOf({ server, uses }: Password, draft: Draft): Finding {
+export function replacementOf({ server, uses }: Password, draft: Draft): Suggestion {
   const variable = variableFor(server, draft);
   const value = randomSecret(PASSWORD_BYTES);
   const commands = draft.view.services.flatMap(service => inCommands(service, server, variable));
@@ -147,13 +147,13 @@ export function replacementOf({ server, uses }: Password, draft: Draft): Finding
     what: `${server.name} is ${server.value ? "a sample or committed password" : "empty"}`,
   };
   const places = `${namesOf(uses)}${commands.length > 0 ? `, and in the commands of ${namesOf(commanded)}` : ""}`;
-  const finding = { ...title, todo: `Generate a random one, and use it in ${places}`, ...edit };
+  const suggestion = { ...title, fix: `Generate a random one, and use it in ${places}`, ...edit };
 
-  const obstacle = obstacleTo(server, uses, draft.with(finding));
-  if (!obstacle) return finding;
+  const obstacle = obstacleTo(server, uses, draft.with(suggestion));
+  if (!obstacle) return suggestion;
   return {
     ...title,
-    todo: `It stays, because ${obstacle} has it too. To replace it, change it there and in ${places}`,
+    fix: `It stays, because ${obstacle} has it too. To replace it, change it there and in ${places}`,
   };
 }
 

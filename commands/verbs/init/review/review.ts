@@ -1,6 +1,6 @@
 /** Lists the development settings of a stack, and applies the changes that the user accepts. */
 import type { Draft } from "../draft/draft";
-import { type Finding, titleOf } from "../draft/finding";
+import { type Suggestion, titleOf } from "../draft/suggestion";
 import { OVERRIDE_FILE } from "../draft/override";
 import { tryToApply } from "../draft/verify";
 import { isYes, itemsOf, type Questions, refuse, say, warn } from "../questions";
@@ -14,7 +14,7 @@ import { neverRestarted, privatePorts, profiles, tools, unsupportedKeys } from "
 import { switches } from "./switches";
 
 /** A finder changes nothing. It gets the draft with the accepted findings of those before it. */
-const FINDERS: readonly ((draft: Draft) => Iterable<Finding>)[] = [
+const FINDERS: readonly ((draft: Draft) => Iterable<Suggestion>)[] = [
   missingEnvFiles,
   profiles,
   tools,
@@ -39,21 +39,21 @@ const FINDERS: readonly ((draft: Draft) => Iterable<Finding>)[] = [
 export interface Review {
   readonly draft: Draft;
   /** The findings that are left to the user. */
-  readonly open: readonly Finding[];
+  readonly open: readonly Suggestion[];
 }
 
-export function review(start: Draft, accepts: (finding: Finding) => boolean): Review {
-  const open: Finding[] = [];
+export function review(start: Draft, accepts: (suggestion: Suggestion) => boolean): Review {
+  const open: Suggestion[] = [];
   let draft = start;
 
   for (const finder of FINDERS)
-    for (const finding of finder(draft)) {
-      const outcome = finding.changes && accepts(finding) ? tryToApply(draft, finding) : undefined;
-      if (!outcome) open.push(finding);
+    for (const suggestion of finder(draft)) {
+      const outcome = suggestion.changes && accepts(suggestion) ? tryToApply(draft, suggestion) : undefined;
+      if (!outcome) open.push(suggestion);
       else if ("draft" in outcome) draft = outcome.draft;
       else {
-        const todo = `Change this in your own files, because \`init\` would also change ${outcome.unlisted.join(", ")}`;
-        open.push({ where: finding.where, what: finding.what, todo });
+        const fix = `Change this in your own files, because \`init\` would also change ${outcome.unlisted.join(", ")}`;
+        open.push({ where: suggestion.where, what: suggestion.what, fix });
       }
     }
   return { draft, open };
@@ -79,7 +79,7 @@ export async function askChanges(
   return asks ? confirm(questions, start, result, check) : result;
 }
 
-const proposalsOf = ({ draft }: Review, start: Draft): Finding[] => draft.applied.slice(start.applied.length);
+const proposalsOf = ({ draft }: Review, start: Draft): Suggestion[] => draft.applied.slice(start.applied.length);
 
 async function confirm(
   questions: Questions,
@@ -105,7 +105,7 @@ async function confirm(
         item => proposals[Number(item) - 1] ?? refuse(`${item} is not a number of the list`),
       );
       const declined = [...result.open.filter(({ changes }) => changes), ...chosen].map(titleOf);
-      const next = review(start, finding => isList && !declined.includes(titleOf(finding)));
+      const next = review(start, suggestion => isList && !declined.includes(titleOf(suggestion)));
       check(next.draft);
       return next;
     },
@@ -122,19 +122,19 @@ function print(result: Review, start: Draft): void {
     say(
       `\nDevelopment settings, and their changes in ${start.flags.dir}/${OVERRIDE_FILE} and the stack's configuration:`,
     );
-  for (const [i, finding] of proposals.entries())
-    say(`${String(i + 1).padStart(3)}. ${titleOf(finding)}.\n     ${finding.todo}.`);
+  for (const [i, suggestion] of proposals.entries())
+    say(`${String(i + 1).padStart(3)}. ${titleOf(suggestion)}.\n     ${suggestion.fix}.`);
 
   if (result.open.length > 0) say("\nDevelopment settings that are deployed unless you change them:");
   printWarnings(result.open);
   if (proposals.length + result.open.length > 0) say();
 }
 
-export function printWarnings(findings: Iterable<Finding>): void {
+export function printWarnings(suggestions: Iterable<Suggestion>): void {
   // Services often share an image or an env file.
   const places = new Map<string, string[]>();
-  for (const { where, what, todo, changes } of findings) {
-    const text = `${what}.\n     ${changes ? "Not applied: " : ""}${todo}.`;
+  for (const { where, what, fix, changes } of suggestions) {
+    const text = `${what}.\n     ${changes ? "Not applied: " : ""}${fix}.`;
     places.set(text, [...(places.get(text) ?? []), where]);
   }
   for (const [text, where] of places) warn(`${where.join(", ")}: ${text}`);
@@ -142,6 +142,6 @@ export function printWarnings(findings: Iterable<Finding>): void {
 
 /** Prints what an answer has changed, and returns the changed draft. */
 export function announce(before: Draft, after: Draft): Draft {
-  for (const { where, todo } of after.applied.slice(before.applied.length)) say(`  ${where}: ${todo}.`);
+  for (const { where, fix } of after.applied.slice(before.applied.length)) say(`  ${where}: ${fix}.`);
   return after;
 }

@@ -7,7 +7,7 @@ import { lenientEntries } from "../../../../components/stack/compose/load/env-li
 import { assign } from "../draft/assign";
 import type { Draft } from "../draft/draft";
 import { envFilesOf } from "../draft/env-files";
-import { type Finding, namesOf } from "../draft/finding";
+import { type Suggestion, namesOf } from "../draft/suggestion";
 import { grouped, servicesOf, type Setting, settingsOf } from "../draft/settings";
 import { PLACEHOLDER, SAMPLE_SECRET, SIGNING_KEY } from "../guesses";
 import { samplesIn, textOf } from "../local-files";
@@ -55,7 +55,7 @@ export function isReplaceableKey(group: readonly [Setting, ...Setting[]], all: r
   return uses.every(({ place, service }) => place !== "argument" && servicesOf(group).includes(service));
 }
 
-export function* signingKeys(draft: Draft): Generator<Finding> {
+export function* signingKeys(draft: Draft): Generator<Suggestion> {
   const samples = sampleFilesOf(draft).flatMap(file => [...lenientEntries(textOf(file)).values()]);
   const isSample = (value: string) =>
     !NO_SECRET.test(value) && (saysSample(value) || samples.includes(value));
@@ -69,7 +69,7 @@ export function* signingKeys(draft: Draft): Generator<Finding> {
       yield {
         where: namesOf(servicesOf(group)),
         what: `${name} is ${value ? "a sample secret" : "empty"}`,
-        todo: "Generate a random one",
+        fix: "Generate a random one",
         ...assign(group, { value: randomSecret(), isSecret: true }, draft),
       };
   }

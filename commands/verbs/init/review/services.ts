@@ -5,7 +5,7 @@ import { isLocal } from "../../../../components/stack/compose/translate/folder-k
 import { listOf, own, treeOf } from "../../../../components/stack/compose/tree";
 import { portsOf } from "../../../../components/stack/ports";
 import type { Draft } from "../draft/draft";
-import { type Change, type Finding, namesOf } from "../draft/finding";
+import { type Change, type Suggestion, namesOf } from "../draft/suggestion";
 import type { ServiceView, View } from "../draft/view";
 import { DEVELOPMENT, DEVELOPMENT_PROFILE, DISPENSABLE_KEY, PRODUCTION, PROXY } from "../guesses";
 import { codeOf, pathsIn } from "../local-files";
@@ -14,7 +14,7 @@ import { isDataStore, isTool, publishedPortsOf } from "../site/fronts";
 /** Without `profiles`, a stack follows this variable, which `.env` may set. */
 const NO_PROFILES: Change = { kind: "variable", name: "COMPOSE_PROFILES", value: "", isSecret: false };
 
-export function* profiles(draft: Draft): Generator<Finding> {
+export function* profiles(draft: Draft): Generator<Suggestion> {
   if (draft.profiles.length > 0) return;
 
   const { written, lookUp, services } = draft.view;
@@ -33,7 +33,7 @@ export function* profiles(draft: Draft): Generator<Finding> {
   yield {
     where: "profiles",
     what: `active on this machine: ${active.join(", ") || "none"}`,
-    todo: `Deploy ${wanted.join(", ") || "none of them"}`,
+    fix: `Deploy ${wanted.join(", ") || "none of them"}`,
     isRequired: services.length === 0,
     isInput: true,
     changes: [{ kind: "profiles", profiles: wanted }, ...(wanted.length > 0 ? [] : [NO_PROFILES])],
@@ -58,37 +58,37 @@ export function removalOf({ name, keys }: ServiceView, { services }: View): Chan
   return [keys, ...dependencies].map(removed => ({ kind: "remove", keys: removed }));
 }
 
-export function* tools(draft: Draft): Generator<Finding> {
+export function* tools(draft: Draft): Generator<Suggestion> {
   const { services } = draft.view;
   if (services.every(service => isTool(service) || isDataStore(service))) return;
 
   for (const service of services.filter(other => !isChosen(other, draft))) {
     const removal = { where: service.name, changes: removalOf(service, draft.view) };
-    if (isTool(service)) yield { ...removal, what: "a development tool", todo: "Do not deploy it" };
+    if (isTool(service)) yield { ...removal, what: "a development tool", fix: "Do not deploy it" };
     else if (isDockerProxy(service))
       yield {
         ...removal,
         what: "a proxy that finds containers through the Docker socket",
-        todo: "Do not deploy it, or its routes and middlewares. The cluster's HTTPS proxy serves your domain, and further routes need `x-ports`",
+        fix: "Do not deploy it, or its routes and middlewares. The cluster's HTTPS proxy serves your domain, and further routes need `x-ports`",
       };
   }
 }
 
-export function* privatePorts(draft: Draft): Generator<Finding> {
+export function* privatePorts(draft: Draft): Generator<Suggestion> {
   for (const service of draft.view.services.filter(other => isDataStore(other) && !isChosen(other, draft))) {
     const ports = publishedPortsOf(service, draft.view);
     if (ports.length > 0)
       yield {
         where: service.name,
         what: `publishes port ${ports.map(({ target }) => target).join(", ")}, which other services reach without that`,
-        todo: "Do not publish it",
+        fix: "Do not publish it",
         changes: ports.map(port => ({ kind: "remove-port", keys: service.keys, port })),
       };
   }
 }
 
 /** A one-off has `restart: "no"` too, so this looks for a server that has it. */
-export function* neverRestarted({ view }: Draft): Generator<Finding> {
+export function* neverRestarted({ view }: Draft): Generator<Suggestion> {
   const all = view.services.filter(
     ({ declared }) => declared.restart === "no" && !declared.deploy?.restart_policy,
   );
@@ -106,7 +106,7 @@ export function* neverRestarted({ view }: Draft): Generator<Finding> {
   yield {
     where: namesOf(servers),
     what,
-    todo: "Restart it",
+    fix: "Restart it",
     changes: servers.map(({ keys }) => ({
       kind: "set",
       keys: [...keys, "restart"],
@@ -114,16 +114,16 @@ export function* neverRestarted({ view }: Draft): Generator<Finding> {
     })),
   };
   for (const { name } of all.filter(service => !servers.includes(service)))
-    yield { where: name, what, todo: "Unless it is a one-off, give it `restart: unless-stopped`" };
+    yield { where: name, what, fix: "Unless it is a one-off, give it `restart: unless-stopped`" };
 }
 
-export function* unsupportedKeys({ view: { services, file } }: Draft): Generator<Finding> {
+export function* unsupportedKeys({ view: { services, file } }: Draft): Generator<Suggestion> {
   for (const { name, keys, written } of services)
     for (const key of Object.keys(written).filter(other => DISPENSABLE_KEY.test(other)))
       yield {
         where: name,
         what: `has \`${key}\`, which Swarm does not support`,
-        todo: "Leave it out",
+        fix: "Leave it out",
         changes: [{ kind: "remove", keys: [...keys, key] }],
       };
 
@@ -132,7 +132,7 @@ export function* unsupportedKeys({ view: { services, file } }: Draft): Generator
       yield {
         where: `networks.${key}`,
         what: "is external, but a new swarm has no such network, so `pulumi up` refuses it",
-        todo: "Create it with the stack",
+        fix: "Create it with the stack",
         changes: [{ kind: "remove", keys: ["networks", key, "external"] }],
       };
 }

@@ -1,7 +1,7 @@
 /** Turns off the debug switches and development modes whose meaning is known. */
 import { assign } from "../draft/assign";
 import type { Draft } from "../draft/draft";
-import { type Finding, namesOf } from "../draft/finding";
+import { type Suggestion, namesOf } from "../draft/suggestion";
 import { grouped, servicesOf, type Setting, settingsOf } from "../draft/settings";
 import { DEBUG_SWITCHES, MODES, ON } from "../guesses";
 import { whyDevelopment } from "./commands";
@@ -9,7 +9,7 @@ import { whyDevelopment } from "./commands";
 /** A switch keeps its spelling, because an application may accept no other. */
 const OFF: Readonly<Record<string, string>> = { 1: "0", True: "False", TRUE: "FALSE", yes: "no", on: "off" };
 
-export function* switches(draft: Draft): Generator<Finding> {
+export function* switches(draft: Draft): Generator<Suggestion> {
   for (const group of grouped(settingsOf(draft).filter(({ place }) => place !== "argument"))) {
     const [{ name, value }] = group;
     const better = productionValue(group);
@@ -18,7 +18,7 @@ export function* switches(draft: Draft): Generator<Finding> {
     yield {
       where: namesOf(servicesOf(group)),
       what: `${name} is ${value}`,
-      todo: `Set it to ${better}`,
+      fix: `Set it to ${better}`,
       ...assign(group, { value: better, isSecret: false }, draft),
     };
   }

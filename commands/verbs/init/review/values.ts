@@ -5,7 +5,7 @@ import { isCommitted } from "../../../../components/common/git";
 import { quote } from "../../../../components/common/quote";
 import { ADDRESS_VARIABLE, BUILD_VARIABLE } from "../../../values/secrecy";
 import type { Draft } from "../draft/draft";
-import { type Finding, namesOf } from "../draft/finding";
+import { type Suggestion, namesOf } from "../draft/suggestion";
 import { servicesOf, type Setting, settingsOf } from "../draft/settings";
 import { hostNamesOf, type ServiceView } from "../draft/view";
 import {
@@ -29,19 +29,19 @@ import { knownSecretTest, looksMadeUp } from "./secrets";
 
 interface Rule {
   readonly what: string;
-  readonly todo: string;
+  readonly fix: string;
   readonly test: (setting: Setting) => boolean;
 }
 
 const RULES: readonly Rule[] = [
   {
     what: "no key",
-    todo: "Generate one with your framework",
+    fix: "Generate one with your framework",
     test: ({ name, value }) => name === "APP_KEY" && !value,
   },
   {
     what: "NO PRODUCTION MODE, but settings for development",
-    todo: "Set those for production, as the application's guide to deployment describes",
+    fix: "Set those for production, as the application's guide to deployment describes",
     test: ({ name, value }) =>
       (/ENV|MODE|STAGE|PROFILES/i.test(name) &&
         name !== "RAILS_ENV" &&
@@ -51,7 +51,7 @@ const RULES: readonly Rule[] = [
   },
   {
     what: "a mail port that DigitalOcean blocks",
-    todo: "Use your mail provider's other port, usually 2525, or its API",
+    fix: "Use your mail provider's other port, usually 2525, or its API",
     test: ({ name, value }) => /(mail|smtp).*port/i.test(name) && /^(25|465|587)$/.test(value),
   },
 ];
@@ -107,7 +107,7 @@ function rulesFor(draft: Draft, site: Site): Rule[] {
   return [
     {
       what: "sample or committed secrets",
-      todo: "Replace them before the first deployment. Where two services share one, give both the new value",
+      fix: "Replace them before the first deployment. Where two services share one, give both the new value",
       test: setting =>
         !BUILD_VARIABLE.test(setting.name) &&
         isKnown(secretOf(setting)) &&
@@ -117,7 +117,7 @@ function rulesFor(draft: Draft, site: Site): Rule[] {
     ...RULES,
     {
       what: "local addresses",
-      todo: "Unless the service listens there, set your domain, or the address of a real service",
+      fix: "Unless the service listens there, set your domain, or the address of a real service",
       test: setting =>
         !namesSite(setting) &&
         !isDataStore(setting.service) &&
@@ -128,7 +128,7 @@ function rulesFor(draft: Draft, site: Site): Rule[] {
   ];
 }
 
-export function* doubtfulValues(draft: Draft, site: Site): Generator<Finding> {
+export function* doubtfulValues(draft: Draft, site: Site): Generator<Suggestion> {
   const rules = rulesFor(draft, site);
   const settings = settingsOf(draft).filter((setting, _, all) => !isUnusedAddress(setting, all));
   for (const rule of rules) {
@@ -139,14 +139,14 @@ export function* doubtfulValues(draft: Draft, site: Site): Generator<Finding> {
     const where = namesOf(
       servicesOf(found.filter(setting => !isDataStore(setting.service) || !isShared(setting))),
     );
-    if (where) yield { where, what: `${rule.what} in ${namesOf(found)}`, todo: rule.todo };
+    if (where) yield { where, what: `${rule.what} in ${namesOf(found)}`, fix: rule.fix };
   }
 
   yield* railsSettings(draft, settings);
   yield* secretFiles(draft);
 }
 
-function* railsSettings({ view }: Draft, settings: readonly Setting[]): Generator<Finding> {
+function* railsSettings({ view }: Draft, settings: readonly Setting[]): Generator<Suggestion> {
   for (const service of view.services) {
     const has = (pattern: RegExp) =>
       settings.some(
@@ -158,7 +158,7 @@ function* railsSettings({ view }: Draft, settings: readonly Setting[]): Generato
       yield {
         where: service.name,
         what: "has no key for Rails",
-        todo: "Set RAILS_MASTER_KEY or SECRET_KEY_BASE",
+        fix: "Set RAILS_MASTER_KEY or SECRET_KEY_BASE",
       };
 
     const startsServer = service.build && /\brails s(erver)?\b(?!.*production)/.test(startScriptOf(service));
@@ -166,12 +166,12 @@ function* railsSettings({ view }: Draft, settings: readonly Setting[]): Generato
       yield {
         where: service.name,
         what: "has NO PRODUCTION MODE in these files: Rails starts in development mode",
-        todo: "Set RAILS_ENV=production, SECRET_KEY_BASE and RAILS_SERVE_STATIC_FILES=true, and DATABASE_URL unless config/database.yml has the database for production. The image must precompile the assets, and start with `db:prepare`",
+        fix: "Set RAILS_ENV=production, SECRET_KEY_BASE and RAILS_SERVE_STATIC_FILES=true, and DATABASE_URL unless config/database.yml has the database for production. The image must precompile the assets, and start with `db:prepare`",
       };
   }
 }
 
-function* secretFiles(draft: Draft): Generator<Finding> {
+function* secretFiles(draft: Draft): Generator<Suggestion> {
   for (const [name, { file }] of Object.entries(draft.view.file.secrets ?? {})) {
     if (!file || draft.isStored(path.resolve(file))) continue;
     const key = `stacks.${draft.application.name}.storedFiles["${path.relative(draft.flags.dir, file)}"]`;
@@ -180,7 +180,7 @@ function* secretFiles(draft: Draft): Generator<Finding> {
       yield {
         where: `secrets.${name}`,
         what: `${shown(file)} has a sample or committed secret`,
-        todo: `Before the first \`pulumi up\`, give production its own with \`pulumi config set --secret --path ${quote(key)}\``,
+        fix: `Before the first \`pulumi up\`, give production its own with \`pulumi config set --secret --path ${quote(key)}\``,
       };
   }
 }

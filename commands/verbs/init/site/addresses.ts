@@ -2,7 +2,7 @@
 import { ADDRESS_VARIABLE } from "../../../values/secrecy";
 import { replacePart } from "../draft/assign";
 import type { Draft } from "../draft/draft";
-import { combine, type Finding, namesOf } from "../draft/finding";
+import { combine, type Suggestion, namesOf } from "../draft/suggestion";
 import { grouped, servicesOf, type Setting, settingsOf } from "../draft/settings";
 import { apply, tryToApply } from "../draft/verify";
 import { hostNamesOf } from "../draft/view";
@@ -58,7 +58,7 @@ export async function askAddresses(
     if (listed) return replace(listed, draft);
     if (/^\d/.test(item)) refuse(`${item} is not a number of the list`);
     const group = settingsNamed(item, draft);
-    return apply(draft, findingOf({ group, from: group[0].value, to: addressFor(group[0], host) }, draft));
+    return apply(draft, suggestionOf({ group, from: group[0].value, to: addressFor(group[0], host) }, draft));
   };
   const proposed = candidates.flatMap(({ isDefault }, i) => (isDefault ? i + 1 : [])).join(", ");
   const changed = await questions.ask({
@@ -74,15 +74,15 @@ export async function askAddresses(
 
 /** Tries the replacement. Returns `undefined` if it is impossible, or gives another value a second scheme. */
 function checked(candidate: Candidate, draft: Draft): Candidate | undefined {
-  const finding = findingOf(candidate, draft);
-  const hasSecret = finding.changes?.some(change => change.kind === "variable" && change.isSecret);
+  const suggestion = suggestionOf(candidate, draft);
+  const hasSecret = suggestion.changes?.some(change => change.kind === "variable" && change.isSecret);
   const isInBuild = candidate.group.some(({ place }) => place === "argument");
-  const outcome = tryToApply(draft, finding);
+  const outcome = tryToApply(draft, suggestion);
   if ((hasSecret && isInBuild) || !("draft" in outcome)) return undefined;
 
   const values = outcome.draft.applied.at(-1)?.values ?? [];
   if (values.some(({ value }) => /:\/\/\w+:\/\//.test(value))) return undefined;
-  return { ...candidate, isDefault: candidate.isDefault && values.length === finding.values?.length };
+  return { ...candidate, isDefault: candidate.isDefault && values.length === suggestion.values?.length };
 }
 
 /** A value may have followed an earlier one already. */
@@ -91,7 +91,7 @@ function replace(candidate: Candidate, draft: Draft): Draft {
   const [group] = grouped(
     settingsOf(draft).filter(setting => setting.name === name && setting.value === value),
   );
-  return group ? apply(draft, findingOf({ ...candidate, group }, draft)) : draft;
+  return group ? apply(draft, suggestionOf({ ...candidate, group }, draft)) : draft;
 }
 
 const addressFor = ({ name, value }: Setting, host: string): string =>
@@ -131,14 +131,14 @@ function portsOf({ service, target }: Route, draft: Draft): (number | undefined)
   return published.length > 0 ? published : [target];
 }
 
-function findingOf({ group, from, to }: Candidate, draft: Draft): Finding {
+function suggestionOf({ group, from, to }: Candidate, draft: Draft): Suggestion {
   const [{ name, value: old }] = group;
   const all = settingsOf(draft).filter(setting => setting.name === name && setting.value === old);
 
   return {
     where: namesOf(servicesOf(group)),
     what: `${name} is the application's own address`,
-    todo: `Use ${to} in ${name}`,
+    fix: `Use ${to} in ${name}`,
     ...combine((all.length > 0 ? all : group).map(setting => replacePart(setting, from, to, draft))),
   };
 }

@@ -2,7 +2,7 @@
 import { mayBeHttp } from "../../../../components/network/ports";
 import { listOf } from "../../../../components/stack/compose/tree";
 import { portsOf } from "../../../../components/stack/ports";
-import { type Port, portText } from "../draft/finding";
+import { type Port, portText } from "../draft/suggestion";
 import { namesHost, type ServiceView, type View } from "../draft/view";
 import { BARE_COMMAND, DASHBOARD, DATA_STORE, DEBUG_PORTS, FRONT, PROXY, TOOL } from "../guesses";
 

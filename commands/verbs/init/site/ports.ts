@@ -1,12 +1,12 @@
 /** Asks what becomes of the published ports. */
 import type { Draft } from "../draft/draft";
-import { type Change, type Finding, type Port, portText } from "../draft/finding";
+import { type Change, type Suggestion, type Port, portText } from "../draft/suggestion";
 import { apply } from "../draft/verify";
 import type { ServiceView, View } from "../draft/view";
 import { type Questions, refuse, say } from "../questions";
 import { announce } from "../review/review";
 import { defaultFront, frontsOf, publishedPortsOf } from "./fronts";
-import { type Route, routeFinding, routeUrl } from "./routes";
+import { type Route, routeSuggestion, routeUrl } from "./routes";
 
 /** The ports of the cluster's HTTPS proxy, if there is no load balancer. */
 const PROXY_PORTS = [80, 443];
@@ -85,11 +85,11 @@ export async function askMainPort(questions: Questions, view: View): Promise<Ser
   });
 }
 
-export function closing({ name, keys }: ServiceView, ports: readonly Port[]): Finding {
+export function closing({ name, keys }: ServiceView, ports: readonly Port[]): Suggestion {
   return {
     where: name,
     what: "publishes a port that production does not need",
-    todo: `Do not publish ${rangeText(ports)}`,
+    fix: `Do not publish ${rangeText(ports)}`,
     changes: ports.map((port): Change => ({ kind: "remove-port", keys, port })),
   };
 }
@@ -167,7 +167,7 @@ async function askAbout(
     parse(typed) {
       const url = routeUrl(typed.startsWith("/") ? ingress.host + typed : typed);
       const route = { url, service, target: ports[0]?.target ?? 0 };
-      const routed = apply(draft, routeFinding(route, draft.view));
+      const routed = apply(draft, routeSuggestion(route, draft.view));
       const [error] = routed.view.compose.faults;
       if (error && draft.view.compose.faults.length === 0) refuse(`${url}: ${error.reason}`);
       return { draft: routed, routes: [...routes, route], open };

@@ -3,7 +3,7 @@ import { domainToASCII } from "node:url";
 
 import { isHostName } from "../../../../components/network/ingress";
 import { mayBeHttp } from "../../../../components/network/ports";
-import { type Change, type Finding, namesOf, portText } from "../draft/finding";
+import { type Change, type Suggestion, namesOf, portText } from "../draft/suggestion";
 import type { ServiceView, View } from "../draft/view";
 import { type Questions, refuse, say, warn } from "../questions";
 import {
@@ -39,7 +39,7 @@ export function routeUrl(typed: string): string {
   return hostName(hostOf(written)) + written.slice(hostOf(written).length);
 }
 
-export function routeFinding({ url, service, target }: Route, view: View): Finding {
+export function routeSuggestion({ url, service, target }: Route, view: View): Suggestion {
   const { name, keys, declared } = service;
   const ports = publishedPortsOf(service, view).filter(
     port => port.target === target && port.protocol !== "udp",
@@ -55,7 +55,7 @@ export function routeFinding({ url, service, target }: Route, view: View): Findi
   return {
     where: name,
     what: "visitors reach it through the HTTPS proxy",
-    todo: `Route ${url} to its port ${target}${replaced.length > 0 ? `, in place of ${replaced.join(" and ")}` : ""}`,
+    fix: `Route ${url} to its port ${target}${replaced.length > 0 ? `, in place of ${replaced.join(" and ")}` : ""}`,
     changes: [
       { kind: "add-route", keys, url, target },
       ...ports.map((port): Change => ({ kind: "remove-port", keys, port })),

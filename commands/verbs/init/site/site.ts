@@ -11,7 +11,7 @@ import { announce } from "../review/review";
 import { askAddresses } from "./addresses";
 import { frontText, publishedPortsOf } from "./fronts";
 import { askFurtherPorts, askMainPort, firewallRule, isProxyPort } from "./ports";
-import { askFront, hostName, hostOf, type Route, routeFinding } from "./routes";
+import { askFront, hostName, hostOf, type Route, routeSuggestion } from "./routes";
 import { askTlsProxy, dropping, tlsProxyOf, warnOfKeptProxy, warnOfPlainHttp } from "./tls-proxy";
 
 /** In US dollars a month. The API has no prices of load balancers. */
@@ -61,7 +61,7 @@ export async function askSite(questions: Questions, api: GetApi, start: Draft): 
     proxy && answer === "drop" ? announce(start, apply(start, dropping(proxy, start.view))) : start;
 
   const route = { url, ...(await askFront(questions, draft.view, answer === "http" ? proxy : undefined)) };
-  const routed = announce(draft, apply(draft, routeFinding(route, draft.view)));
+  const routed = announce(draft, apply(draft, routeSuggestion(route, draft.view)));
   warnOfPlainHttp(route, draft.view);
   return throughIngress(questions, api, routed, { written, added: [route] });
 }
@@ -103,7 +103,7 @@ async function atPort(questions: Questions, start: Draft): Promise<Site> {
     : apply(start, {
         where: service.name,
         what: "visitors reach the site at this port",
-        todo: "Publish it",
+        fix: "Publish it",
         changes: [{ kind: "add-port", keys: service.keys, port }],
       });
 

@@ -1,6 +1,6 @@
 /** Asks what becomes of a proxy with which the application serves HTTPS itself. */
 import type { Draft } from "../draft/draft";
-import type { Finding } from "../draft/finding";
+import type { Suggestion } from "../draft/suggestion";
 import type { ServiceView, View } from "../draft/view";
 import { PROXY } from "../guesses";
 import { type Questions, say, warn } from "../questions";
@@ -34,11 +34,11 @@ export function askTlsProxy(
     : questions.choose(text, ["drop", "http"], "http");
 }
 
-export function dropping(proxy: ServiceView, view: View): Finding {
+export function dropping(proxy: ServiceView, view: View): Suggestion {
   return {
     where: proxy.name,
     what: "the cluster's proxy serves HTTPS instead",
-    todo: "Do not deploy it. Its routes to further services need `x-ports`",
+    fix: "Do not deploy it. Its routes to further services need `x-ports`",
     changes: removalOf(proxy, view),
   };
 }

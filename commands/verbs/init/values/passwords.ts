@@ -2,7 +2,7 @@
 import { isOptional } from "../../../../components/stack/compose/load/variables";
 import { ADDRESS_VARIABLE } from "../../../values/secrecy";
 import type { Draft } from "../draft/draft";
-import type { Finding } from "../draft/finding";
+import type { Suggestion } from "../draft/suggestion";
 import type { Setting } from "../draft/settings";
 import { apply } from "../draft/verify";
 import { isNone, itemsOf, type Questions, refuse } from "../questions";
@@ -14,11 +14,11 @@ import { settingsNamed } from "./settings";
 const emptyIn = (draft: Draft): Password[] =>
   weakPasswords(draft).filter(({ server, isVisible }) => !server.value && !isVisible);
 
-export const emptyPasswords = (draft: Draft): Finding[] =>
+export const emptyPasswords = (draft: Draft): Suggestion[] =>
   emptyIn(draft).map(({ server }) => ({
     where: server.service.name,
     what: `${server.name} is empty, so the database will not start`,
-    todo: "Give it and its clients a password",
+    fix: "Give it and its clients a password",
   }));
 
 export async function askPasswords(questions: Questions, start: Draft): Promise<Draft> {
@@ -46,11 +46,11 @@ function askClients(questions: Questions, password: Password, draft: Draft): Pro
     byDefault: "",
     parse(typed) {
       if (isNone(typed)) return draft;
-      const finding = replacementOf(
+      const suggestion = replacementOf(
         { ...password, uses: [...password.uses, ...itemsOf(typed).flatMap(clientsOf)] },
         draft,
       );
-      return finding.changes ? apply(draft, finding) : refuse(finding.todo);
+      return suggestion.changes ? apply(draft, suggestion) : refuse(suggestion.fix);
     },
   });
 }

@@ -3,7 +3,7 @@ import { isOptional } from "../../../../components/stack/compose/load/variables"
 import { isSecret, mayBePublic } from "../../../values/secrecy";
 import { assign, newSetting, QUOTE_IN_FILE } from "../draft/assign";
 import type { Draft } from "../draft/draft";
-import { type Finding, namesOf } from "../draft/finding";
+import { type Suggestion, namesOf } from "../draft/suggestion";
 import { grouped, servicesOf, type Setting, settingsOf } from "../draft/settings";
 import { apply } from "../draft/verify";
 import { PROXY } from "../guesses";
@@ -36,7 +36,7 @@ export async function askValues(questions: Questions, start: Draft): Promise<Dra
   return draft;
 }
 
-function typedValue(typedName: string, typed: string, draft: Draft): Finding {
+function typedValue(typedName: string, typed: string, draft: Draft): Suggestion {
   const settings = settingsNamed(typedName, draft);
   const [{ name, value: old }] = settings;
   const value = typed === "random" ? randomFor(name, old) : typed;
@@ -49,7 +49,7 @@ function typedValue(typedName: string, typed: string, draft: Draft): Finding {
   return {
     where: namesOf(servicesOf(settings)),
     what: `${name} differs in production`,
-    todo: `Set ${name}`,
+    fix: `Set ${name}`,
     ...edit,
   };
 }

@@ -4,7 +4,7 @@ import * as path from "node:path";
 import { assign } from "../draft/assign";
 import type { Draft } from "../draft/draft";
 import { envFilesOf } from "../draft/env-files";
-import { namesOf } from "../draft/finding";
+import { namesOf } from "../draft/suggestion";
 import { grouped, servicesOf, type Setting, settingsOf } from "../draft/settings";
 import { tryToApply } from "../draft/verify";
 import { PRODUCTION, SIGNING_KEY } from "../guesses";
@@ -45,7 +45,7 @@ async function offerNewKey(
   const outcome = tryToApply(draft, {
     where,
     what: `${name} differs in production`,
-    todo: `Generate a random ${name}`,
+    fix: `Generate a random ${name}`,
     ...assign(group, { value: randomFor(name, value), isSecret: true }, draft),
   });
 

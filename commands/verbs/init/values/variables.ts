@@ -4,7 +4,7 @@ import { isOptional } from "../../../../components/stack/compose/load/variables"
 import { isSecret, mayBePublic } from "../../../values/secrecy";
 import { openedCopies, QUOTE_IN_FILE, type Value } from "../draft/assign";
 import type { Draft } from "../draft/draft";
-import { type Change, namesOf } from "../draft/finding";
+import { type Change, namesOf } from "../draft/suggestion";
 import { allSettingsOf, servicesOf } from "../draft/settings";
 import { OWN_SECRET, SIGNING_KEY } from "../guesses";
 import { type Questions, refuse, say } from "../questions";
@@ -62,5 +62,5 @@ function withVariable(name: string, value: Value, draft: Draft): Draft {
     text: `${text.trimEnd()}\n${name}=${written}\n`,
   }));
   const changes: Change[] = [{ kind: "variable", name, ...value }, ...lines];
-  return draft.with({ where: name, what: "has no value", todo: "Set it", isInput: true, changes });
+  return draft.with({ where: name, what: "has no value", fix: "Set it", isInput: true, changes });
 }

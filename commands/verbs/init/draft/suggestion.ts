@@ -39,19 +39,19 @@ export interface Edit {
 }
 
 /** A setting that does not suit production. Its texts never quote a value that may be secret. */
-export interface Finding extends Partial<Edit> {
+export interface Suggestion extends Partial<Edit> {
   /** The service or file that has the setting. */
   readonly where: string;
   readonly what: string;
   /** What the changes do, or else what the user should do. */
-  readonly todo: string;
+  readonly fix: string;
   /** Whether `pulumi up` would refuse the stack without the changes. */
   readonly isRequired?: boolean;
   /** Whether the changes supply what Docker Compose would need too: a profile, a missing variable or a missing file. */
   readonly isInput?: boolean;
 }
 
-export const titleOf = ({ where, what }: Finding): string => `${where}: ${what}`;
+export const titleOf = ({ where, what }: Suggestion): string => `${where}: ${what}`;
 
 export const combine = (edits: readonly Edit[]): Edit => ({
   changes: edits.flatMap(({ changes }) => changes),

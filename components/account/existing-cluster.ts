@@ -6,7 +6,7 @@ import type { AccountDroplet } from "./checks";
  * Holds a cluster's last Pulumi state and the list of droplets in its DigitalOcean account. Both are read before the
  * cluster registers any resource.
  */
-export class Findings {
+export class ExistingCluster {
   /** @param all - All droplets of the account; `undefined` if they could not be listed. */
   public constructor(
     public readonly cluster: string,
