@@ -10,7 +10,7 @@ export type {
   SwarmClusterArgs,
 } from "./args";
 export { clusterFromStack, type ClusterOutputs } from "./cluster-from-stack";
-export { type Fault, InvalidArgsError, UserError } from "./common/errors";
+export { InvalidArgsError, UserError, type ValidationError as Fault } from "./common/errors";
 export { Dns, type LetsEncryptOptions, type ProxyImages, type SwarmIngressArgs } from "./ingress/args";
 export { SwarmIngress } from "./ingress/swarm-ingress";
 export { ControlEndpoint, type FirewallOptions, type FirewallRule, type VpcOptions } from "./network/args";

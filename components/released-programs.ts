@@ -5,7 +5,7 @@
 import * as pulumi from "@pulumi/pulumi";
 
 import type { SwarmClusterArgs as Args } from "./args";
-import { type Fault, InvalidArgsError, raise } from "./common/errors";
+import { type ValidationError, InvalidArgsError, raise } from "./common/errors";
 import { boolean, type Keys, plain, string } from "./common/kinds";
 import type { HostFacts, SwarmNode as TodaysSwarmNode } from "./nodes/node";
 import { resolve } from "./resolve";
@@ -55,7 +55,7 @@ export interface SwarmClusterArgs extends Omit<Args, "swarm"> {
 }
 
 /** Returns all validation errors in the arguments of a `SwarmCluster` named `name`. The list is empty if they are valid. */
-export function validate(name: string, args: Lenient<SwarmClusterArgs>): Fault[] {
+export function validate(name: string, args: Lenient<SwarmClusterArgs>): ValidationError[] {
   try {
     resolve(name, clusterArgs(name, args));
     return [];

@@ -13,8 +13,8 @@ export const OWNER = "urn:pulumi:dev::shop::SwarmStack::shop";
 export function stackInput(name: string, file: object | string, more: object = {}): string {
   const files = [typeof file === "string" ? file : JSON.stringify(file)];
   const read = readCompose({ name, files, variables: {}, profiles: [] });
-  const { file: compose, contents, release, faults } = read;
-  assert.deepEqual(faults, []);
+  const { file: compose, contents, release, errors } = read;
+  assert.deepEqual(errors, []);
   const values = {
     owner: OWNER,
     hidden: [],

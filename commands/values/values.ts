@@ -44,7 +44,7 @@ export class Values {
 
   public constructor(public readonly sources: Sources) {
     const { compose, merged } = inspectCompose(sources);
-    if (!merged) throw new CommandFailed(compose.faults.map(({ reason }) => reason).join("\n"));
+    if (!merged) throw new CommandFailed(compose.errors.map(({ reason }) => reason).join("\n"));
     this.compose = compose;
     this.merged = merged;
     this.origins = new VariableSources(sources);
@@ -111,8 +111,8 @@ export class Values {
 
   /** Returns the errors that only `other` has. */
   public newErrors(other: Values): ComposeError[] {
-    const old = new Set(this.compose.faults.map(error => JSON.stringify(error)));
-    return other.compose.faults.filter(error => !old.has(JSON.stringify(error)));
+    const old = new Set(this.compose.errors.map(error => JSON.stringify(error)));
+    return other.compose.errors.filter(error => !old.has(JSON.stringify(error)));
   }
 
   public isEquivalent(other: Values, ignored?: string): boolean {

@@ -4,7 +4,7 @@ import { addStackFlag } from "./advice";
 import { stackForAdvice } from "./log";
 
 /** A validation error in one argument. */
-export interface Fault {
+export interface ValidationError {
   /** Property path of the argument: `workers.web.count`. */
   readonly path: string;
   /** The problem, and how to fix it. */
@@ -33,7 +33,7 @@ export class InvalidArgsError extends UserError {
   public constructor(
     /** Names the source of the arguments in the error message: either a component, or the stack's configuration. */
     subject: string,
-    public readonly faults: readonly Fault[],
+    public readonly faults: readonly ValidationError[],
   ) {
     const lines = [
       `${subject}: ${faults.length === 1 ? "1 error" : `${faults.length} errors`} in the arguments`,
@@ -45,7 +45,7 @@ export class InvalidArgsError extends UserError {
 }
 
 /** Throws an {@link InvalidArgsError} unless the list of validation errors is empty. */
-export function raise(subject: string, faults: readonly Fault[]): void {
+export function raise(subject: string, faults: readonly ValidationError[]): void {
   if (faults.length > 0) throw new InvalidArgsError(subject, faults);
 }
 

@@ -1,6 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 
-import { type Fault, raise } from "./errors";
+import { type ValidationError, raise } from "./errors";
 
 /** Reports a validation error. `below` is an optional suffix for the argument's path, such as `[2]` or `.key`. */
 export type Report = (reason: string, below?: string) => void;
@@ -11,7 +11,7 @@ export type Report = (reason: string, below?: string) => void;
  * messages.
  */
 export class Reader {
-  public readonly errors: Fault[] = [];
+  public readonly errors: ValidationError[] = [];
 
   /** @param subject - Names the component in error messages, such as `SwarmCluster "prod"`. */
   public constructor(public readonly subject: string) {}
@@ -46,11 +46,11 @@ export class Reader {
     value: pulumi.Input<T>,
     parse: (value: pulumi.Unwrap<T>, report: Report) => R,
   ): pulumi.Input<R> {
-    const validate = (known: pulumi.Unwrap<T>, errors: Fault[]) =>
+    const validate = (known: pulumi.Unwrap<T>, errors: ValidationError[]) =>
       parse(known, (reason, below = "") => void errors.push({ path: `${path}${below}`, reason }));
     if (isPlain(value)) return validate(value as pulumi.Unwrap<T>, this.errors);
     return pulumi.output(value).apply((known): R => {
-      const errors: Fault[] = [];
+      const errors: ValidationError[] = [];
       const result = validate(known, errors);
       raise(this.subject, errors);
       return result;

@@ -1,6 +1,6 @@
 /** Rejects changes to settings that are fixed once a cluster exists, such as its region. */
 import type { ExistingCluster } from "../account/existing-cluster";
-import { type Fault, raise, UserError } from "../common/errors";
+import { type ValidationError, raise, UserError } from "../common/errors";
 import { known } from "../common/run";
 import { lastClusterNames } from "../last-state/last-cluster";
 import type { RunningSettings } from "../last-state/settings";
@@ -30,7 +30,7 @@ export async function refuseFixedSettings(wanted: Wanted, found: ExistingCluster
   const { swarm, ssh, network, args } = wanted;
   const { last } = found;
   const running: RunningSettings = { ...last.settings, region: last.region ? [last.region] : [] };
-  const compare = (path: string, value: string | number | undefined, advice = NEW_CLUSTER): Fault[] => {
+  const compare = (path: string, value: string | number | undefined, advice = NEW_CLUSTER): ValidationError[] => {
     const had = running[path] ?? [];
     return value === undefined || had[0] === undefined || had.includes(String(value))
       ? []
@@ -75,12 +75,12 @@ export async function refuseFixedSettings(wanted: Wanted, found: ExistingCluster
   await refuseOtherAddress(wanted, found);
 }
 
-async function vpcErrors({ network: { vpc } }: Wanted, found: ExistingCluster): Promise<Fault[]> {
+async function vpcErrors({ network: { vpc } }: Wanted, found: ExistingCluster): Promise<ValidationError[]> {
   const { ownVpc, configuredVpc } = found.last;
   const currentVpc = found.droplets()[0]?.vpcId;
   if (!currentVpc) return [];
   const isOwn = ownVpc?.id === currentVpc;
-  const error = (path: string, is: string, back: string): Fault[] => [
+  const error = (path: string, is: string, back: string): ValidationError[] => [
     {
       path,
       reason: `${is}, and the cluster runs in the VPC ${currentVpc}, which its droplets cannot leave. ${back}. ${NEW_CLUSTER}`,

@@ -2,7 +2,7 @@ import * as digitalocean from "@pulumi/digitalocean";
 import * as pulumi from "@pulumi/pulumi";
 
 import type { ExistingCluster } from "../account/existing-cluster";
-import { type Fault, raise } from "../common/errors";
+import { type ValidationError, raise } from "../common/errors";
 import { log } from "../common/log";
 import { isUnitTest, known } from "../common/run";
 import { SLOW_DELETES } from "../common/slow-deletes";
@@ -32,7 +32,7 @@ export interface WantedVpc extends VpcOptions {
 export function vpcFor(wanted: WantedVpc, parent: pulumi.Resource): pulumi.Output<FoundVpc> {
   const found = wanted.id === undefined ? pulumi.output(makeVpc(wanted, parent)) : existingVpc(wanted);
   return pulumi.all([found, wanted.addressPools]).apply(([vpc, pools]) => {
-    const errors: Fault[] = [];
+    const errors: ValidationError[] = [];
     keepOutOfVpc(pools, vpc.range, (reason, below = "") => {
       errors.push({ path: `swarm.addressPools${below}`, reason });
     });

@@ -1,6 +1,6 @@
 import { spawnSync } from "node:child_process";
 
-import type { Fault } from "../common/errors";
+import type { ValidationError } from "../common/errors";
 
 /** Timeout for connecting to the SSH agent, in ms. */
 const TIMEOUT_MS = 30_000;
@@ -11,7 +11,7 @@ const TIMEOUT_MS = 30_000;
 const DIAL = `require("node:net").connect(process.argv[1])
   .on("connect", () => process.exit(0))
   .on("error", error => process.stdout.write(String(error.code)));`;
-const checked = new Map<string, Fault[]>();
+const checked = new Map<string, ValidationError[]>();
 
 /**
  * Returns a validation error if `SSH_AUTH_SOCK` points to an SSH agent that does not respond. The command provider
@@ -20,14 +20,14 @@ const checked = new Map<string, Fault[]>();
  *
  * @param socket - Path of the agent's socket.
  */
-export function deadAgent(socket = process.env.SSH_AUTH_SOCK): Fault[] {
+export function deadAgent(socket = process.env.SSH_AUTH_SOCK): ValidationError[] {
   if (!socket) return [];
   const known = checked.get(socket) ?? checkAgent(socket);
   checked.set(socket, known);
   return known;
 }
 
-function checkAgent(socket: string): Fault[] {
+function checkAgent(socket: string): ValidationError[] {
   const { stdout, error } = spawnSync(process.execPath, ["-e", DIAL, socket], {
     encoding: "utf8",
     env: {},

@@ -2,7 +2,7 @@ import { createRequire } from "node:module";
 
 import type * as Sshpk from "sshpk";
 
-import type { Fault } from "../common/errors";
+import type { ValidationError } from "../common/errors";
 import { isPlain, type Reader } from "../common/reader";
 import type { SshOptions } from "./args";
 
@@ -30,8 +30,8 @@ export function isFingerprint(key: string | number): boolean {
 }
 
 /** Validates each key, and checks that the keys form a pair. The returned errors never contain key material. */
-export function keyErrors({ publicKey, privateKey, existingKey }: KnownKeys): Fault[] {
-  const errors: Fault[] = [];
+export function keyErrors({ publicKey, privateKey, existingKey }: KnownKeys): ValidationError[] {
+  const errors: ValidationError[] = [];
   const read = <T>(path: string, parse: () => T | string): T | undefined => {
     const key = parse();
     if (typeof key !== "string") return key;
@@ -85,7 +85,7 @@ export function checkSsh(reader: Reader, ssh: SshOptions = {}): void {
  *
  * @param publicKey - The public key that the account has for `existingKey`, if there is one.
  */
-export function unknownToAccount({ existingKey, privateKey = "" }: KnownKeys, publicKey?: string): Fault[] {
+export function unknownToAccount({ existingKey, privateKey = "" }: KnownKeys, publicKey?: string): ValidationError[] {
   const path = "ssh.existingKey";
   if (publicKey === undefined)
     return [{ path, reason: `${String(existingKey)} is not a key of the account: ${LISTED}` }];

@@ -1,5 +1,5 @@
 /** Refuses a machine from which `pulumi up` would create droplets and then fail to set them up. */
-import type { Fault } from "../common/errors";
+import type { ValidationError } from "../common/errors";
 import { deadAgent } from "./agent";
 
 /** Uploads from Windows get backslashes in their paths: https://github.com/pulumi/pulumi-command/issues/888 */
@@ -8,7 +8,7 @@ export const WINDOWS = {
   todo: "Install WSL 2 with `wsl --install`, and install and run Node.js and Pulumi inside it",
 } as const;
 
-export function machineErrors(): Fault[] {
+export function machineErrors(): ValidationError[] {
   if (process.platform !== "win32") return deadAgent();
   return [{ path: "this machine", reason: `${WINDOWS.what}. ${WINDOWS.todo}` }];
 }

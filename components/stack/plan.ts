@@ -64,7 +64,7 @@ export function planOf(context: StackContext): Plan {
     const secrets = secret.flatMap(key => requested.variables[key] ?? []);
     const { compose: real, merged } = inspectCompose({ ...requested, secrets });
     const unserved = cluster ? await unservedUrls(cluster.resource, name, real.urls) : [];
-    raise(subject, [...real.faults, ...reservedPorts(real, cluster?.ports ?? {}), ...unserved]);
+    raise(subject, [...real.errors, ...reservedPorts(real, cluster?.ports ?? {}), ...unserved]);
     if (!last.isKnown && Object.keys(real.file.volumes).length > 0)
       throw withoutState(
         `whether the stack ${name} is an existing stack under a new name, and would start on empty volumes`,

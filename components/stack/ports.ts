@@ -1,5 +1,5 @@
 /** Checks a stack's published ports against the cluster's firewall and the ports that the nodes reserve. */
-import type { Fault } from "../common/errors";
+import type { ValidationError } from "../common/errors";
 import { INGRESS_LABEL } from "../network/ingress";
 import {
   accessTo,
@@ -42,7 +42,7 @@ export function closedPorts({ file }: Compose, open: OpenPortsOutput): string[] 
  * @param ports - The cluster's ports that this program knows. The manager checks the rest, in
  * scripts/deploy/plan/conflicts.py.
  */
-export function reservedPorts({ file }: Compose, ports: Partial<SwarmPorts>): Fault[] {
+export function reservedPorts({ file }: Compose, ports: Partial<SwarmPorts>): ValidationError[] {
   const { ssh, listen, dataPath, report, store } = ports;
   const taken = new Map([
     [`${DOCKER_API_PORT}/tcp`, "the Docker API"],

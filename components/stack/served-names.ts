@@ -4,7 +4,7 @@
  */
 import type * as pulumi from "@pulumi/pulumi";
 
-import type { Fault } from "../common/errors";
+import type { ValidationError } from "../common/errors";
 import { isPlugin, oncePerRun } from "../common/run";
 import { hadIngress } from "../last-state/ingress";
 import { wildcardOf } from "../network/ingress";
@@ -21,7 +21,7 @@ export async function unservedUrls(
   cluster: pulumi.Resource,
   stack: string,
   urls: Readonly<Record<string, string>>,
-): Promise<Fault[]> {
+): Promise<ValidationError[]> {
   // The ingress may not have been constructed yet, which is not an error. A Pulumi program that is not written for Node.js,
   // or that uses `await`, may construct its `SwarmIngress` after its `SwarmStack`s.
   const mayComeLater = isPlugin() || (await hadIngress());

@@ -5,10 +5,10 @@
  * message, so a value such as `shop` on its own would make them unreadable.
  */
 import { isLineOf, joinLines } from "./compose/load/lines-by-name";
-import { type Complain, isTree, mapValues, type Tree } from "./compose/tree";
+import { type AddError, isTree, mapValues, type Tree } from "./compose/tree";
 
 /** Converts a configured stack to the arguments of a `SwarmStack`. */
-export function fromStoredByName(stack: Tree, complain: Complain): Tree {
+export function fromStoredByName(stack: Tree, addError: AddError): Tree {
   const converted = { ...stack };
   if (isTree(stack.storedFiles))
     converted.storedFiles = mapValues(stack.storedFiles, (copy, file) => {
@@ -17,7 +17,7 @@ export function fromStoredByName(stack: Tree, complain: Complain): Tree {
       const lines = mapValues(copy, String);
       for (const [name, line] of Object.entries(lines))
         if (!isLineOf(name, line))
-          complain(
+          addError(
             `storedFiles[${JSON.stringify(file)}].${name}`,
             `must be the whole line, as in ${name}=value. Remove it, and run \`digitalocean-swarm env set ${name}\``,
           );

@@ -11,7 +11,7 @@ import { mapValues } from "./compose/tree";
  * @throws InvalidArgsError for any other value, which would become `undefined` or `[object Object]`.
  */
 export function variablesAsText(subject: string, given: Readonly<Record<string, unknown>>): Variables {
-  const faults = Object.entries(given).flatMap(([name, value]) => {
+  const errors = Object.entries(given).flatMap(([name, value]) => {
     const path = `variables.${name}`;
     if (value === undefined || value === null)
       return {
@@ -23,7 +23,7 @@ export function variablesAsText(subject: string, given: Readonly<Record<string, 
       ? []
       : { path, reason: "must be a string; pass one field of the object, or convert it to JSON" };
   });
-  raise(subject, faults);
+  raise(subject, errors);
   return mapValues(given, String);
 }
 

@@ -52,8 +52,8 @@ export async function measureCompose(scratch: string): Promise<string> {
 if (require.main === module) {
   const [memory, start] = [process.memoryUsage.rss(), performance.now()];
   const files = [path.join(String(process.argv[2]), "compose.yaml")];
-  const { faults } = readCompose({ name: "shop", files, variables: {}, profiles: [] });
-  if (faults.length > 0) throw new Error(JSON.stringify(faults));
+  const { errors } = readCompose({ name: "shop", files, variables: {}, profiles: [] });
+  if (errors.length > 0) throw new Error(JSON.stringify(errors));
   process.stdout.write(
     JSON.stringify([performance.now() - start, (process.memoryUsage.rss() - memory) / 1e6]),
   );

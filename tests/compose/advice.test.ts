@@ -16,7 +16,7 @@ function adviceFor(mount: string, more: Contents, former: string[] = []): string
     ...more,
   };
   const stack = read(files, { builds: true, variables: {}, folders: former });
-  return [...stack.faults, ...stack.warnings, ...describeFolders("shop", stack, former).warnings].join("\n");
+  return [...stack.errors, ...stack.warnings, ...describeFolders("shop", stack, former).warnings].join("\n");
 }
 
 test.each<[string, Contents]>([

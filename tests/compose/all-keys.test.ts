@@ -65,8 +65,8 @@ test("all-keys.yaml has an example of each key that the table accepts", () => {
 });
 
 needing("python")("the Python code ignores no compose key that a manager receives", () => {
-  const { file, contents, faults } = read({ "compose.yaml": EXAMPLE, "values.txt": "NAME=value\n" });
-  expect(faults).toEqual([]);
+  const { file, contents, errors } = read({ "compose.yaml": EXAMPLE, "values.txt": "NAME=value\n" });
+  expect(errors).toEqual([]);
 
   const ignored = execFileSync("python3", ["-B", path.join(__dirname, "ignored_keys.py")], {
     input: JSON.stringify({ name: "shop", owner: "shop", seconds: 60, compose: file, contents }),

@@ -38,13 +38,13 @@ export function readBoth(files: readonly string[], variables: Record<string, str
     stdout,
     stderr: said,
   } = spawnSync(program, args, { encoding: "utf8", env, timeout: 60_000 });
-  const ours = read.faults.length > 0 ? undefined : meaningOf(read);
+  const ours = read.errors.length > 0 ? undefined : meaningOf(read);
   if (status !== 0) return { read, ours, said };
   const printed = path.join(folder, "printed.json");
   writeFileSync(printed, JSON.stringify(JSON.parse(stdout, asWritten(folder))));
   const theirs = readCompose({ name: "shop", files: [printed], variables, profiles: [] });
   rmSync(printed);
-  return { read, ours, said, theirs: theirs.faults.length > 0 ? theirs.faults : meaningOf(theirs) };
+  return { read, ours, said, theirs: theirs.errors.length > 0 ? theirs.errors : meaningOf(theirs) };
 }
 
 /** Takes back what Compose adds: whole paths of mounts, the default network, and names that begin with the project's. */

@@ -11,29 +11,29 @@ test("a build is merged as in Compose, and begins in the folder of its file", ()
     "sub/c": "services: {api: {build: {dockerfile: D}, platform: linux/arm64}}",
   };
   expect(read(files, { builds: true })).toMatchObject({
-    faults: [],
+    errors: [],
     builds: {
       web: { context: expect.stringMatching(/\/app$/) as string, target: "prod", args: { A: "a", B: "2" } },
       api: { context: expect.stringMatching(/\/sub$/) as string, platforms: ["linux/arm64"] },
     },
   });
-  expect(read(files).faults.join()).toContain("set `build.repository` on the stack");
+  expect(read(files).errors.join()).toContain("set `build.repository` on the stack");
 });
 
 /** Returns the faults and warnings of the build of `web`. The variable SECRET is a secret of Pulumi. */
-function leaks(keys: string, files: Contents = {}, rest = ""): { faults: string[]; warnings: string[] } {
+function leaks(keys: string, files: Contents = {}, rest = ""): { errors: string[]; warnings: string[] } {
   return inFolder({ "compose.yaml": `services: { web: { ${keys} } }\n${rest}`, ...files }, folder => {
     const sources = { name: "shop", files: [`${folder}/compose.yaml`], profiles: [], builds: true };
     const stack = readCompose({ ...sources, variables: { SECRET: "shop" } });
     const masked = readCompose({ ...sources, variables: { SECRET: HIDDEN } });
     const build = stack.builds.web;
-    if (!build || stack.faults.length > 0) throw new Error(JSON.stringify(stack.faults));
+    if (!build || stack.errors.length > 0) throw new Error(JSON.stringify(stack.errors));
     const warnings = [
       ...likelyPasswordsIn("web", build, stack),
       ...privateFilesIn("web", build, entriesOf(build), stack),
     ];
     return {
-      faults: secretsIn("web", build, masked.builds.web, stack).map(({ path }) => path),
+      errors: secretsIn("web", build, masked.builds.web, stack).map(({ path }) => path),
       warnings: warnings.map(warning => warning.replaceAll(`${folder}/`, "")),
     };
   });
@@ -47,17 +47,17 @@ const DOT_ENV = {
 
 test.each(["{ URL: '${URL}' }", "[NEXT_PUBLIC_MAPS_KEY]", "{ KEY: shop }"])(
   "the build args %s are no secrets, whatever their names and substrings",
-  args => expect(leaks(`build: { args: ${args} }`, DOT_ENV)).toEqual({ faults: [], warnings: [] }),
+  args => expect(leaks(`build: { args: ${args} }`, DOT_ENV)).toEqual({ errors: [], warnings: [] }),
 );
 
 test("a secret in a build is refused, and a value that is only named like one gets a warning", () => {
   const secret = "secrets: { key: { file: key } }";
-  expect(leaks("build: { args: { A: 'a${SECRET}' } }").faults).toEqual(["services.web.build.args"]);
+  expect(leaks("build: { args: { A: 'a${SECRET}' } }").errors).toEqual(["services.web.build.args"]);
   expect(
-    leaks("secrets: [key], build: { labels: { a: a0123456789 } }", { key: "0123456789\n" }, secret).faults,
+    leaks("secrets: [key], build: { labels: { a: a0123456789 } }", { key: "0123456789\n" }, secret).errors,
   ).toEqual(["services.web.build.labels"]);
   expect(leaks("build: { args: { A: '${TOKEN}' } }", DOT_ENV)).toEqual({
-    faults: [],
+    errors: [],
     warnings: [expect.stringContaining("build.args.A: contains the value of TOKEN")],
   });
 });

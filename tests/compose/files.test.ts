@@ -119,8 +119,8 @@ test.each<[string, Contents, string]>([
     "volumes: [{type: volume, source: data, target: /d, volume: {subpath: web}}]",
   ],
 ])("%s: the service is as in Compose", (_, files, wanted) => {
-  const { file, faults } = read(files);
-  expect(faults).toEqual([]);
+  const { file, errors } = read(files);
+  expect(errors).toEqual([]);
   expect(file.services.web).toEqual(parse(`{image: i, ${wanted}}`));
 });
 
@@ -210,9 +210,9 @@ test.each<[string, Contents, string]>([
     "compose: the stack has more than 500000 values",
   ],
 ])("%s is refused", (_, files, fault) => {
-  const { faults } = read(files);
-  expect(faults.map(one => one.slice(0, fault.length))).toEqual([fault]);
-  expect(faults.join()).not.toContain("hunter");
+  const { errors } = read(files);
+  expect(errors.map(one => one.slice(0, fault.length))).toEqual([fault]);
+  expect(errors.join()).not.toContain("hunter");
 });
 
 test("an override replaces the subnets of a network, and adds to its labels", () => {
@@ -229,8 +229,8 @@ test("an override replaces the subnets of a network, and adds to its labels", ()
 });
 
 test("a secret keeps its driver", () => {
-  const { file, faults } = read(lines("    secrets: [pw]\nsecrets: {pw: {driver: vault}}"));
-  expect([faults, file]).toMatchObject([[], { secrets: { pw: { driver: "vault" } } }]);
+  const { file, errors } = read(lines("    secrets: [pw]\nsecrets: {pw: {driver: vault}}"));
+  expect([errors, file]).toMatchObject([[], { secrets: { pw: { driver: "vault" } } }]);
 });
 
 test("a preview says what is left out", () => {

@@ -32,7 +32,7 @@ export function inFolder<T>(files: Contents, act: (folder: string) => T): T {
 export function read(files: Contents, more: Partial<Sources> = {}) {
   return inFolder(files, folder => {
     const sources = Object.keys(files).filter(name => name.startsWith("compose"));
-    const { faults, ...rest } = readCompose({
+    const { errors, ...rest } = readCompose({
       name: "shop",
       files: sources.map(name => path.join(folder, name)),
       variables: { A: "a", EMPTY: "" },
@@ -43,7 +43,7 @@ export function read(files: Contents, more: Partial<Sources> = {}) {
         Object.entries(more.storedFiles ?? {}).map(([file, text]) => [path.resolve(folder, file), text]),
       ),
     });
-    return { ...rest, faults: faults.map(one => `${one.path}: ${one.reason}`.replaceAll(`${folder}/`, "")) };
+    return { ...rest, errors: errors.map(one => `${one.path}: ${one.reason}`.replaceAll(`${folder}/`, "")) };
   });
 }
 

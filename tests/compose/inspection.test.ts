@@ -29,7 +29,7 @@ test.each([
   ["include: [none]\n", MISSING],
   [`${web("secrets: [s]")}secrets: { s: { file: none } }`, MISSING],
 ])("the error of %j has a kind", (compose, details) => {
-  expect(readCompose(sources(compose)).faults).toMatchObject([details]);
+  expect(readCompose(sources(compose)).errors).toMatchObject([details]);
 });
 
 test("`uninterpolated` keeps the references in the values that a service gets", () => {

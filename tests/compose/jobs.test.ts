@@ -6,11 +6,11 @@ const file = (job: string, web = "") => ({
 const at = (schedule: string) => `triggers: { schedule: [${schedule}] }`;
 
 test("a job becomes a service that never restarts, with overrides and short forms as for services", () => {
-  const { faults, file: result } = read({
+  const { errors, file: result } = read({
     ...file(`environment: [A=1], volumes: ["/srv:/srv"], ${at('"0 1 * * *"')}`),
     "compose.prod.yaml": `jobs: { dump: { ${at('{ cron: " 0  3 * * 1-5", timezone: europe/berlin }')} } }`,
   });
-  expect(faults).toEqual([]);
+  expect(errors).toEqual([]);
   expect(result.services.dump).toMatchObject({
     environment: { A: "1" },
     volumes: [{ type: "bind", source: "/srv" }],
@@ -33,10 +33,10 @@ test.each([
   [at('"0 0 * * *", "0 1 * * *"'), /only one entry/],
   ["restart: always, triggers: { manual: true }", /jobs.dump.restart.*only for services/],
   ["comand: x, triggers: { manual: true }", /compose.yaml: jobs.dump.comand.*did you mean command/],
-])("the job %j is refused", (job, reason) => expect(JSON.stringify(read(file(job)).faults)).toMatch(reason));
+])("the job %j is refused", (job, reason) => expect(JSON.stringify(read(file(job)).errors)).toMatch(reason));
 
 test("no service may depend on a job", () => {
-  expect(JSON.stringify(read(file("triggers: { manual: true }", "depends_on: [dump]")).faults)).toContain(
+  expect(JSON.stringify(read(file("triggers: { manual: true }", "depends_on: [dump]")).errors)).toContain(
     "names the job dump",
   );
 });

@@ -17,14 +17,14 @@ test.each([
   [web("restart: on-failure"), undefined, false],
   [awaiting("service_started"), undefined, false],
 ])("%s has the lifecycle %s; a note on `restart`: %s", (text, lifecycle, hasNote) => {
-  const { release, notes, faults } = read({ "compose.yaml": text });
-  expect([faults, release.web?.lifecycle]).toEqual([[], lifecycle]);
+  const { release, notes, errors } = read({ "compose.yaml": text });
+  expect([errors, release.web?.lifecycle]).toEqual([[], lifecycle]);
   expect(notes.join().includes("services.web.restart: does not apply to a server")).toBe(hasNote);
 });
 
 test("another word in the lifecycle label is refused", () => {
-  const { faults } = read({
+  const { errors } = read({
     "compose.yaml": web("deploy: { labels: { digitalocean-swarm.lifecycle: job } }"),
   });
-  expect(faults).toEqual([expect.stringMatching(/lifecycle: must be `server` or `one-off`/)]);
+  expect(errors).toEqual([expect.stringMatching(/lifecycle: must be `server` or `one-off`/)]);
 });

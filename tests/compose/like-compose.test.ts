@@ -20,7 +20,7 @@ test.each([
     { volumes: [{ tmpfs: { mode: 0o1770 } }] },
   ]),
 ])("%s is passed on", (keys, expected) => {
-  expect(of(keys)).toMatchObject({ faults: [], file: { services: { web: expected } } });
+  expect(of(keys)).toMatchObject({ errors: [], file: { services: { web: expected } } });
 });
 
 test("a tmpfs with the default options keeps the spec that earlier versions gave it", () => {
@@ -36,33 +36,33 @@ test.each([
   ["environment: { A: 'https://${UNSET}' }", "UNSET has no value"],
   ["environment: { A: '${UNSET:?}' }", "UNSET has no value"],
   ["command: '${UNSET}'", "UNSET has no value"],
-])("%s is refused", (keys, reason) => expect(of(keys).faults).toEqual([expect.stringContaining(reason)]));
+])("%s is refused", (keys, reason) => expect(of(keys).errors).toEqual([expect.stringContaining(reason)]));
 
 test("a value without variables has the same limit as one with them", () => {
-  expect(of(`environment: { TEXT: ${"a".repeat((1 << 20) + 1)} }`).faults).toEqual([
+  expect(of(`environment: { TEXT: ${"a".repeat((1 << 20) + 1)} }`).errors).toEqual([
     expect.stringContaining("is longer than 1 MiB"),
   ]);
 });
 
 test("an optional setting whose variable is unset is empty, with a warning", () => {
   expect(of("environment: { BUCKET_REGION: '${BUCKET_REGION}' }")).toMatchObject({
-    faults: [],
+    errors: [],
     file: { services: { web: { environment: { BUCKET_REGION: "" } } } },
     warnings: [expect.stringContaining("are left empty: BUCKET_REGION")],
   });
   expect(read({ "compose.yaml": web("build: { args: { SLUG: $SLUG } }") }, { builds: true })).toMatchObject({
-    faults: [],
+    errors: [],
     builds: { web: { args: { SLUG: "" } } },
   });
 });
 
 test("a service with a dot in its name gets hyphens, and that name as an alias", () => {
   const files = (more: string) => ({ "compose.yaml": `services: { shop.test: { image: i }, ${more} }` });
-  const { file, release, faults } = read(files("web: { image: i, depends_on: [shop.test] }"));
-  expect(faults).toEqual([]);
+  const { file, release, errors } = read(files("web: { image: i, depends_on: [shop.test] }"));
+  expect(errors).toEqual([]);
   expect(file.services["shop-test"]).toMatchObject({ networks: { default: { aliases: ["shop.test"] } } });
   expect(JSON.stringify(release.web)).toContain("shop-test");
-  expect(read(files("shop-test: { image: i }")).faults).toEqual([
+  expect(read(files("shop-test: { image: i }")).errors).toEqual([
     expect.stringContaining("rename one of them"),
   ]);
 });
@@ -95,7 +95,7 @@ test.each([
   ["x-Ports: ['a.example.com:80']", "x-Ports: is ignored; did you mean x-ports"],
   ["deploy: { x-ports: ['a.example.com:80'] }", "belongs next to `deploy`"],
 ])("%s gets a warning", (keys, warning) => {
-  expect(of(keys)).toMatchObject({ faults: [], warnings: [expect.stringMatching(warning)] });
+  expect(of(keys)).toMatchObject({ errors: [], warnings: [expect.stringMatching(warning)] });
 });
 
 test.each([
@@ -103,7 +103,7 @@ test.each([
   `${SOCKET}, command: [--providers.swarm]`,
   "volumes: ['/etc/localtime:/etc/localtime:ro', '/mnt/data/a:/a']",
   "x-logging: {}",
-])("%s gets no warning", keys => expect(of(keys)).toMatchObject({ faults: [], warnings: [] }));
+])("%s gets no warning", keys => expect(of(keys)).toMatchObject({ errors: [], warnings: [] }));
 
 test("a host path gets no warning once it is deployed", () => {
   const files = { "compose.yaml": web("volumes: ['/srv/media:/media']") };

@@ -75,8 +75,8 @@ test.each<[string, Contents, string, boolean]>([
   ["$HOME/no-such-folder", {}, "home-no-such-folder", false],
   ["./my data", {}, "my-data-facbb57e", false],
 ])("the folder %s becomes a volume", (source, files, key, hasFiles) => {
-  const { file, folders, faults } = mounting(`'${source}:/data'`, files);
-  expect(faults).toEqual([]);
+  const { file, folders, errors } = mounting(`'${source}:/data'`, files);
+  expect(errors).toEqual([]);
   expect(file).toMatchObject({
     services: { web: { volumes: [{ type: "volume", source: key }] } },
     volumes: { [key]: {} },
@@ -108,7 +108,7 @@ test.each<[string, Contents, string]>([
     "./d has more than 200 files",
   ],
 ])("the mount %s is refused", (mounts, files, reason) => {
-  expect(mounting(mounts, files).faults).toEqual([expect.stringContaining(`]: ${reason}`)]);
+  expect(mounting(mounts, files).errors).toEqual([expect.stringContaining(`]: ${reason}`)]);
 });
 
 test.each<[string, boolean, boolean, Contents, boolean]>([
@@ -119,11 +119,11 @@ test.each<[string, boolean, boolean, Contents, boolean]>([
   ["only a profile for development has ever written to its files", true, false, { "uploads/a": "a" }, false],
 ])("whether a folder that is only read is a volume, if %s", (_, hasWriter, wasVolume, files, isVolume) => {
   const writer = hasWriter ? "app: { image: i, profiles: [app], volumes: ['./uploads:/uploads'] }," : "";
-  const { file, faults } = read(
+  const { file, errors } = read(
     { "compose.yaml": `services: { ${writer} web: { image: i, volumes: ['./uploads:/www:ro'] } }`, ...files },
     { folders: wasVolume ? ["uploads"] : [] },
   );
-  expect(faults).toEqual([]);
+  expect(errors).toEqual([]);
   expect(file.services.web?.volumes).toMatchObject([isVolume ? { source: "uploads" } : { type: "tmpfs" }]);
 });
 
@@ -148,8 +148,8 @@ test.each<[string, Contents]>([
   ["./a:/a, ./a:/b:ro", { "a/a.conf": "a" }],
   ["./a:/a", { "a/large": Buffer.alloc(1000 * 1024) }],
 ])("the folder of %s may be data, so it is a volume that must get its files", (mounts, files) => {
-  const { folders, uploaded, faults } = mounting(mounts, files);
-  expect([Object.values(folders), uploaded, faults]).toMatchObject([[{ hasFiles: true }], [], []]);
+  const { folders, uploaded, errors } = mounting(mounts, files);
+  expect([Object.values(folders), uploaded, errors]).toMatchObject([[{ hasFiles: true }], [], []]);
 });
 
 test("a folder that was deployed as a volume stays one, and files that are added get a warning", () => {
@@ -164,11 +164,11 @@ test("a folder that was deployed as a volume stays one, and files that are added
 });
 
 test("a service that mounts a folder also gets the volumes inside it", () => {
-  const { file, faults } = read({
+  const { file, errors } = read({
     "compose.yaml":
       "services: { db: { image: i, volumes: [./data/db:/db] }, backup: { image: i, volumes: [./data:/all] } }",
   });
-  expect(faults).toEqual([]);
+  expect(errors).toEqual([]);
   expect(file.services.backup?.volumes).toMatchObject([
     { source: "data", target: "/all" },
     { source: "data-db", target: "/all/db" },

@@ -27,9 +27,9 @@ describe("x-remove", () => {
     ["ports", '"1-2:1-2"', '"1:1", "2:2"'],
     ["ports", '"${UNSET}:80"', '"${UNSET}:80"'],
   ])("removes from %s the item %s by %s", (key, item, entry) => {
-    const { file, faults, warnings, notes } = merged(`${key}: [${item}]`, `x-remove: { ${key}: [${entry}] }`);
+    const { file, errors, warnings, notes } = merged(`${key}: [${item}]`, `x-remove: { ${key}: [${entry}] }`);
     expect(file.services.web?.[key]).toEqual([]);
-    expect([...faults, ...warnings, ...notes]).toEqual([]);
+    expect([...errors, ...warnings, ...notes]).toEqual([]);
   });
 
   test("keeps other items and those of its own file, and notes an entry without a match", () => {
@@ -62,8 +62,8 @@ describe("x-remove", () => {
     ["x-remove: { ports: [{ published: 1 }] }", "needs a `target`"],
     ["x-remov: {}", "did you mean x-remove?"],
   ])("%s is reported", (override, text) => {
-    const { faults, warnings } = merged("", override);
-    expect([...faults, ...warnings]).toEqual([expect.stringContaining(text)]);
+    const { errors, warnings } = merged("", override);
+    expect([...errors, ...warnings]).toEqual([expect.stringContaining(text)]);
   });
 });
 

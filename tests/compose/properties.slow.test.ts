@@ -32,7 +32,7 @@ needing("compose")(
         const isTrue = (reason: string) =>
           TRUE_REASONS.some(([said, cause]) => said.test(reason) && cause.test(text));
         expect(
-          ours.faults.filter(fault => !/\.(yaml|env): \w/.test(fault.path) || !isTrue(fault.reason)),
+          ours.errors.filter(fault => !/\.(yaml|env): \w/.test(fault.path) || !isTrue(fault.reason)),
         ).toEqual([]);
         if (!meanings.ours) return;
         expect(meanings.ours).toEqual(meanings.theirs);
@@ -68,9 +68,9 @@ test("no input crashes the reader, and each refusal names a file", () => {
       const at = where % text.length;
       edited[name] = text.slice(0, at) + sign + text.slice(at + length);
     }
-    const { faults, file } = read(edited, { variables: VARIABLES });
-    expect(faults.filter(fault => !/^[\w./]*\.(yaml|env): /.test(fault))).toEqual([]);
-    if (faults.length === 0) expect(JSON.stringify(file)).not.toContain("\\u0000");
+    const { errors, file } = read(edited, { variables: VARIABLES });
+    expect(errors.filter(fault => !/^[\w./]*\.(yaml|env): /.test(fault))).toEqual([]);
+    if (errors.length === 0) expect(JSON.stringify(file)).not.toContain("\\u0000");
   });
   fc.assert(property, { seed, numRuns: 8 * numRuns, endOnFailure: true });
 }, 3_600_000);

@@ -35,8 +35,8 @@ test.each([
   ["healthcheck: {disable: true, test: a}", "healthcheck: {disable: true}"],
   ["user: '$A ${A}b $$A ${B:-${A}} ${EMPTY:-d}${EMPTY-e} ${A:+f}${B+g} 5$'", "user: a ab $A a d f 5$"],
 ])("a swarm gets `%s` as `%s`", (given, wanted) => {
-  const { file, faults } = read({ "compose.yaml": web(given) });
-  expect(faults).toEqual([]);
+  const { file, errors } = read({ "compose.yaml": web(given) });
+  expect(errors).toEqual([]);
   expect(file.services.web).toEqual(parse(`{image: i, ${wanted}}`));
 });
 
@@ -78,18 +78,18 @@ test.each([
   ["env_file: none.env", "env_file: none.env does not exist"],
   ["extends: web", "extends: names a service that does not exist, or that extends this one"],
 ])("`%s` is refused, with its file and path", (given, fault) => {
-  expect(read({ "compose.yaml": web(given) }).faults).toEqual([
+  expect(read({ "compose.yaml": web(given) }).errors).toEqual([
     expect.stringContaining(`compose.yaml: services.web.${fault}`),
   ]);
 });
 
-test("all faults come at once, each with the file that has it", () => {
-  const { faults } = read({
+test("all errors come at once, each with the file that has it", () => {
+  const { errors } = read({
     "compose.yaml": "services: { web: { build: ., pid: host, configs: [a] } }\nconfigs: { a: { file: a } }",
     "compose.prod.yaml": "services: { web: { user: $U$G } }\ninclude: [bad.yaml, compose.prod.yaml]",
     "bad.yaml": "services:\n\tweb: hunter2",
   });
-  expect(faults.map(fault => fault.split(": ", 2).join(" "))).toEqual([
+  expect(errors.map(fault => fault.split(": ", 2).join(" "))).toEqual([
     "bad.yaml line 2",
     "compose.prod.yaml include[1]",
     "compose.yaml services.web.pid",
@@ -98,7 +98,7 @@ test("all faults come at once, each with the file that has it", () => {
     "compose.yaml configs.a.file",
     "compose.prod.yaml services.web.image",
   ]);
-  expect(faults.join()).not.toContain("hunter2");
+  expect(errors.join()).not.toContain("hunter2");
 });
 
 test("anchors, extends, include, overrides and profiles make one file", () => {
@@ -113,9 +113,9 @@ services:
 secrets: { s: { file: e }, unused: { file: none } }`,
     "sub/e": "B=0\nC=2",
   };
-  const { file, contents, faults } = read(files);
+  const { file, contents, errors } = read(files);
   const secrets = [{ source: "s", mode: 0o440 }];
-  expect(faults).toEqual([]);
+  expect(errors).toEqual([]);
   expect(file.services).toEqual({
     db: { image: "d", environment: { B: "0", C: "2" }, secrets },
     web: {
@@ -128,7 +128,7 @@ secrets: { s: { file: e }, unused: { file: none } }`,
     },
   });
   expect(contents.secrets).toEqual({ s: btoa(files["sub/e"]) });
-  expect(read(files, { profiles: ["debug", "debgu"] }).faults.join()).toMatch(
+  expect(read(files, { profiles: ["debug", "debgu"] }).errors.join()).toMatch(
     /"debgu".*debug.image: is missing/,
   );
 });
@@ -163,7 +163,7 @@ test.each([
   ["URL=postgres://me:hunter@db/shop\nA=f00dfeed1\nB=correctHorse\nC=123456", []],
 ])("errors may show only the plain values of the env file %j", (text, plain) => {
   expect(read({ "compose.yaml": web("env_file: app.env"), "app.env": text })).toMatchObject({
-    faults: [],
+    errors: [],
     plain,
   });
 });

@@ -23,8 +23,8 @@ test.each([
   ["example.com/:8000/https", "example.com", "example_com", "Host(`example.com`)"],
   ["*.example.com:8000", "*.example.com", "_example_com", "HostRegexp(`^[^.]+\\.example\\.com$`)"],
 ])("%s is a route", (text, url, router, rule) => {
-  const { faults, urls, labels } = read({ "x-ports": [text] });
-  expect({ faults, urls }).toEqual({ faults: [], urls: { [url]: "web" } });
+  const { errors, urls, labels } = read({ "x-ports": [text] });
+  expect({ errors, urls }).toEqual({ errors: [], urls: { [url]: "web" } });
   expect(labels[`traefik.http.routers.${router}.rule`]).toBe(rule);
 });
 
@@ -38,17 +38,17 @@ test.each([
   ["a*.example.com:8000", /the whole first part/],
   ["*.com:8000", /the whole first part/],
 ])("%s is refused", (text, reason) => {
-  expect(read({ "x-ports": [text] }).faults).toEqual([
+  expect(read({ "x-ports": [text] }).errors).toEqual([
     { path: "compose: services.web.x-ports[0]", reason: expect.stringMatching(reason) as string },
   ]);
 });
 
 test("two paths with one router name are refused", () => {
-  const { faults } = read(
+  const { errors } = read(
     { "x-ports": ["a.org/v1.0:80"] },
     { api: { image: "i", "x-ports": ["a.org/v1_0:80"] } },
   );
-  expect(faults[0]?.reason).toMatch(/too similar to a.org\/v1.0, which services.web already uses/);
+  expect(errors[0]?.reason).toMatch(/too similar to a.org\/v1.0, which services.web already uses/);
 });
 
 test("Traefik labels under `labels` apply if they are about the routes, and get a warning otherwise", () => {
@@ -95,7 +95,7 @@ test.each([
   [["a.org:80/tcp"], "the ingress serves only `/https`"],
   [["a.org:80", "A.org:81"], "has a host name that services.web already uses"],
 ])("the `x-ports` %j are refused", (routes, reason) => {
-  expect(read({ "x-ports": routes }).faults.map(fault => fault.reason)).toEqual([
+  expect(read({ "x-ports": routes }).errors.map(fault => fault.reason)).toEqual([
     expect.stringContaining(String(reason)),
   ]);
 });

@@ -23,7 +23,7 @@ describe.each<Contents>([{}, { ".env": "PASSWORD=laptop\n" }])("with the local f
     ["include: [other.yaml]\n", []],
   ])("%j with the envFiles %j reads the copy", (compose, envFiles) => {
     const stack = withCopy(compose, { envFiles }, { ...local, "other.yaml": web("environment: [PASSWORD]") });
-    expect([...stack.faults, ...stack.warnings]).toEqual([]);
+    expect([...stack.errors, ...stack.warnings]).toEqual([]);
     expect(stack.file.services.web?.environment).toMatchObject({ PASSWORD: "stored-password-1234" });
     expect(stack.hidden).toContain("stored-password-1234");
   });
@@ -31,8 +31,8 @@ describe.each<Contents>([{}, { ".env": "PASSWORD=laptop\n" }])("with the local f
   test.each([mounting(), web('volumes: ["./.env:/app/.env:ro"]'), web('volumes: [".:/app:ro"]')])(
     "%j mounts the exact copy as a secret",
     compose => {
-      const { faults, contents, hidden } = withCopy(compose, { envFiles: [] }, local);
-      expect(faults).toEqual([]);
+      const { errors, contents, hidden } = withCopy(compose, { envFiles: [] }, local);
+      expect(errors).toEqual([]);
       expect(Object.values(contents.secrets)).toEqual([Buffer.from(COPY).toString("base64")]);
       expect(hidden).toContain("stored-password-1234");
     },
@@ -44,7 +44,7 @@ describe.each<Contents>([{}, { ".env": "PASSWORD=laptop\n" }])("with the local f
   });
 
   test("a config is refused", () => {
-    expect(withCopy(mounting().replaceAll("secrets", "configs"), {}, local).faults).toEqual([
+    expect(withCopy(mounting().replaceAll("secrets", "configs"), {}, local).errors).toEqual([
       expect.stringContaining("from `configs` to `secrets`"),
     ]);
   });
@@ -80,7 +80,7 @@ test("a variable that a mounted copy contradicts gives a warning, until the serv
 
 test("an unused copy gives a warning, and an error names the copy", () => {
   expect(withCopy(web(""), { envFiles: [] }).warnings).toEqual([expect.stringContaining("nothing reads")]);
-  expect(withCopy(web(""), { storedFiles: { ".env": "a b" } }).faults).toEqual([
+  expect(withCopy(web(""), { storedFiles: { ".env": "a b" } }).errors).toEqual([
     expect.stringMatching(/^storedFiles\[.*: line 1/),
   ]);
 });

@@ -122,7 +122,7 @@ describe("while labels are set", () => {
     );
   });
 
-  test("endless conflicts with other writers are a fault", async () => {
+  test("endless conflicts with other writers are an error", async () => {
     const host = new FakeHost().manager().node("w");
     host.engine.when(/^POST/, () => host.engine.node("w").Version.Index++);
     const { code, stderr } = await run(host);
@@ -130,7 +130,7 @@ describe("while labels are set", () => {
     expect(stderr).toMatch(/web-0: error: other changes of the nodes did not end\n$/);
   });
 
-  test("an update that gets no answer is a fault", async () => {
+  test("an update that gets no answer is an error", async () => {
     const host = new FakeHost().manager().node("w");
     host.engine.when(/^POST/, () => CUT);
     const { code, stderr } = await run(host);

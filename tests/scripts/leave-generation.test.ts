@@ -41,7 +41,7 @@ test.each<[string, string, number]>([
   ["an empty line", "\n", 0],
   ["the same later generation", "2\n", 2],
   ["an earlier generation", "1\n", 2],
-])("another swarm is a fault if the control host has noted %s", async (_, mark, GENERATION) => {
+])("another swarm is an error if the control host has noted %s", async (_, mark, GENERATION) => {
   const host = new FakeHost().manager("another").node("gone");
   if (mark) host.write("membership", mark);
   const { code, stderr } = await host.run("leave", { ...VARIABLES, GENERATION });

@@ -52,7 +52,7 @@ test("a new node passes if its ports answer; the manager itself and nodes with a
   });
 });
 
-describe("a closed port is a fault that names node and port", () => {
+describe("a closed port is an error that names node and port", () => {
   const refused = async (gossip: number, dataPath: number) => {
     const host = new FakeHost();
     const { code, stderr } = await look(host, gossip, dataPath);

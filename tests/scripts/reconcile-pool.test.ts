@@ -10,7 +10,7 @@ const MANAGER = { Role: "manager", Reachability: "reachable" } as const;
 const one = roster({ nodeId: "m1" });
 
 describe("managers", () => {
-  test("that do not become reachable are a fault that names the port", async () => {
+  test("that do not become reachable are an error that names the port", async () => {
     const host = new FakeHost().manager().node("m1").is({ promotesAtOnce: false });
     const { code, stderr } = await host.run("reconcile-pool", variables("manager", one));
     expect(code).toBe(1);

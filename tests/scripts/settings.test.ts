@@ -69,7 +69,7 @@ describe("the swarm's settings", () => {
     expect(host.engine.changes).toEqual([]);
   });
 
-  test("that are refused are a fault with the engine's message", async () => {
+  test("that are refused are an error with the engine's message", async () => {
     const host = new FakeHost().manager();
     host.engine.when(/^POST \/swarm/, () => refuse("invalid expiry"));
     const { code, stderr } = await reconcile(host, { CERT_HOURS: 1 });

@@ -119,7 +119,7 @@ test("the largest script fits into the user data", () => {
   expect(Buffer.byteLength(render(text))).toBeLessThan(62 * 1024);
 });
 
-test("no fault quotes `cloudInit`, which may be secret", () => {
+test("no error quotes `cloudInit`, which may be secret", () => {
   const reasons: string[] = [];
   for (const text of [
     "#cloud-config\npassword: 'SECRET\n",
@@ -172,7 +172,7 @@ test("nftables is accepted together with the feature `swarm-nftables`", () => {
   expect(faultsOf("demo", { ...CLUSTER, daemon: { raw } })).toEqual([]);
 });
 
-test("an engine without iptables gets a warning, not a fault: before Docker 28 a swarm works with it", async () => {
+test("an engine without iptables gets a warning, not an error: before Docker 28 a swarm works with it", async () => {
   const { warnings } = await makeCluster({ ...ONE_NODE, daemon: { raw: { iptables: false } } });
   expect(warnings).toEqual([
     expect.stringMatching(

@@ -197,7 +197,7 @@ describe("sound configuration", () => {
   });
 });
 
-describe("faults", () => {
+describe("errors", () => {
   test("every missing key is named, with the command that sets it", async () => {
     const how = (key: string) =>
       expect.stringContaining(
@@ -255,7 +255,7 @@ describe("faults", () => {
     );
   });
 
-  test("all faults come in one error, which the CLI prints without a stack trace", async () => {
+  test("all validation errors come in one message, which the CLI prints without a stack trace", async () => {
     await configure({ managers: { count: "x" }, colour: "red" });
     expect(() => readConfig()).toThrow(pulumi.RunError);
     expect(() => readConfig()).toThrow(

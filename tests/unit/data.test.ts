@@ -107,7 +107,7 @@ test.each<[Partial<SwarmClusterArgs>, string]>([
     },
     "workers.db.volumes",
   ],
-])("%j is a fault", (args, path) => {
+])("%j is an error", (args, path) => {
   expect(faultsOf("demo", { ...CLUSTER, ...args }).map(fault => fault.path)).toEqual([path]);
 });
 

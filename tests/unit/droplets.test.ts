@@ -72,7 +72,7 @@ test("a pool that has no volumes any more keeps its nodes' names, and warns of t
   expect(world.warnings).toEqual([expect.stringMatching(/^db-0 keeps volumes another, not none: /)]);
 });
 
-test("a volume's name is a fault if it is too long together with those of its cluster and pool", () => {
+test("a volume's name is an error if it is too long together with those of its cluster and pool", () => {
   const workers = {
     "database-replicas": { count: 2, volumes: { data: { size: 1 }, "postgres-archive": { size: 1 } } },
   };

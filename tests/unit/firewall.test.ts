@@ -86,7 +86,7 @@ describe("inbound rules", () => {
       /^"22" opens SSH .* to the world$/,
     ],
     [{ outbound: [{ ports: "53/udp" }] }, "firewall.outbound[0]", /^has no source or destination/],
-  ])("a wrong rule is a fault: %j", (firewall, path, reason) => {
+  ])("a wrong rule is an error: %j", (firewall, path, reason) => {
     expect(faultsOf("demo", { ...CLUSTER, firewall: { sshFrom: SSH, ...firewall } })).toEqual([
       { path, reason: expect.stringMatching(reason) as string },
     ]);

@@ -9,7 +9,7 @@ import { ECDSA, ED25519, OTHER } from "./key-pairs";
 const { publicKey, privateKey, fingerprint } = ED25519;
 
 describe("private keys", () => {
-  test.each(Object.entries(USABLE))("%s is no fault", (_, key) => {
+  test.each(Object.entries(USABLE))("%s is accepted", (_, key) => {
     expect(keyErrors({ privateKey: key })).toEqual([]);
   });
 
@@ -25,7 +25,7 @@ describe("private keys", () => {
 });
 
 describe("public keys", () => {
-  test.each([publicKey, publicKey.trim(), publicKey.replace(" me@laptop", "")])("%j is no fault", key => {
+  test.each([publicKey, publicKey.trim(), publicKey.replace(" me@laptop", "")])("%j is accepted", key => {
     expect(keyErrors({ publicKey: key, privateKey })).toEqual([]);
   });
 
@@ -42,7 +42,7 @@ describe("public keys", () => {
       "-----BEGIN PUBLIC KEY-----\nMCow\n-----END PUBLIC KEY-----",
       /^is not a public key in OpenSSH format/,
     ],
-  ])("one %s is a fault", (_, key, reason) => {
+  ])("one %s is an error", (_, key, reason) => {
     expect(keyErrors({ publicKey: key, privateKey })).toEqual([
       { path: "ssh.publicKey", reason: expect.stringMatching(reason) as string },
     ]);
@@ -50,7 +50,7 @@ describe("public keys", () => {
 });
 
 describe("an existing key", () => {
-  test.each([512190, "512190", fingerprint, fingerprint.toUpperCase()])("%j is no fault", existingKey => {
+  test.each([512190, "512190", fingerprint, fingerprint.toUpperCase()])("%j is accepted", existingKey => {
     expect(keyErrors({ existingKey, privateKey })).toEqual([]);
   });
 
@@ -59,14 +59,14 @@ describe("an existing key", () => {
     ["SHA256:abc", /^is neither the id/],
     [-1, /^is neither the id/],
     [OTHER.fingerprint, /^does not match `privateKey`: the two are not a pair/],
-  ])("%j is a fault", (existingKey, reason) => {
+  ])("%j is an error", (existingKey, reason) => {
     expect(keyErrors({ existingKey, privateKey })).toEqual([
       { path: "ssh.existingKey", reason: expect.stringMatching(reason) as string },
     ]);
   });
 });
 
-test("faults in keys that are plain values are reported together with all other faults", () => {
+test("errors in keys that are plain values are reported together with all other errors", () => {
   const args = { ...CLUSTER, ssh: { publicKey, privateKey: "~/.ssh/id" }, tags: ["not a tag"] };
   expect(faultsOf("demo", args).map(({ path }) => path)).toEqual(["ssh.privateKey", "tags[0]"]);
 });
@@ -90,7 +90,7 @@ describe("a key of the account", () => {
     expect(world.get("demo-bootstrap").secrets).toContain("connection");
   });
 
-  test("is a fault if it does not exist, or does not match `privateKey`", () => {
+  test("is an error if it does not exist, or does not match `privateKey`", () => {
     const keys = { existingKey: 512190, privateKey };
     const reasons = (publicKey?: string) => unknownToAccount(keys, publicKey).map(({ reason }) => reason);
     expect(reasons(publicKey)).toEqual([]);

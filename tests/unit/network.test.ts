@@ -85,7 +85,7 @@ test("in a preview, the droplets of a VPC that does not exist yet have an unknow
   expect(world.get("demo-web-0").inputs.vpcUuid).toBe(UNKNOWN);
 });
 
-test("address pools that overlap a VPC are faults that name both ranges", () => {
+test("address pools that overlap a VPC are errors that name both ranges", () => {
   const faults = (pools: string[], range?: string) => {
     const found: [string, string][] = [];
     keepOutOfVpc(pools, range, (reason, below = "") => void found.push([below, reason]));

@@ -148,7 +148,7 @@ const soundArgs: fc.Arbitrary<SwarmClusterArgs> = fc.record(
   { requiredKeys: ["region", "managers", "firewall"] },
 );
 
-test("sound arguments have no fault, and make distinct hostnames of at most 63 characters, Pulumi's suffix included", () => {
+test("sound arguments have no error, and make distinct hostnames of at most 63 characters, Pulumi's suffix included", () => {
   fc.assert(
     fc.property(name, soundArgs, (cluster, args) => {
       expect(faultsOf(cluster, args)).toEqual([]);

@@ -90,13 +90,13 @@ test("every argument is accepted, including a number for a revision and a read-o
   expect(world.get("demo-web-0-2").inputs.size).toBe("s-2vcpu-4gb");
 });
 
-test("validate gives the faults, and raise throws them", () => {
+test("validate gives the errors, and raise throws them", () => {
   const faults: Fault[] = validate("demo", { ...CLUSTER, managers: { count: 0 } });
   expect(faults).toMatchObject([{ path: "managers.count" }]);
   expect(() => raise("mine", faults)).toThrow(InvalidArgsError);
 });
 
-test("`rejoin` acts as `reconcile`, and `encryptedOverlays: true` is a fault", async () => {
+test("`rejoin` acts as `reconcile`, and `encryptedOverlays: true` is an error", async () => {
   const { inputs } = (await makeCluster({ swarm: { rejoin: 2 } })).get("demo-web-0-join");
   expect(inputs.triggers).toEqual([expect.any(String), "0 2"]);
   expect(validate("demo", { ...CLUSTER, swarm: { encryptedOverlays: true } })).toMatchObject([

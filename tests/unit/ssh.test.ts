@@ -31,12 +31,12 @@ const fault = (socket: string, why: string) => [
   },
 ];
 
-test.each([undefined, ""])("`SSH_AUTH_SOCK` that is %j is no fault", socket => {
+test.each([undefined, ""])("`SSH_AUTH_SOCK` that is %j is accepted", socket => {
   if (socket !== undefined) process.env.SSH_AUTH_SOCK = socket;
   expect(deadAgent()).toEqual([]);
 });
 
-test("an agent that answers is no fault", async () => {
+test("an agent that answers is accepted", async () => {
   const agent = createServer().listen(at("live"));
   await once(agent, "listening");
   process.env.SSH_AUTH_SOCK = at("live");
@@ -44,12 +44,12 @@ test("an agent that answers is no fault", async () => {
   agent.close();
 });
 
-test("an agent whose socket is gone is a fault", () => {
+test("an agent whose socket is gone is an error", () => {
   process.env.SSH_AUTH_SOCK = at("gone");
   expect(deadAgent()).toEqual(fault(at("gone"), "ENOENT"));
 });
 
-test("an agent that was killed and has left its socket is a fault", async () => {
+test("an agent that was killed and has left its socket is an error", async () => {
   const program = `require("node:net").createServer().listen(process.argv[1], () => console.log("listening"))`;
   const agent = spawn(process.execPath, ["-e", program, at("stale")], {
     stdio: ["ignore", "pipe", "inherit"],
@@ -60,7 +60,7 @@ test("an agent that was killed and has left its socket is a fault", async () => 
   expect(deadAgent(at("stale"))).toEqual(fault(at("stale"), "ECONNREFUSED"));
 });
 
-test("a path that is not a socket is a fault", () => {
+test("a path that is not a socket is an error", () => {
   writeFileSync(at("file"), "");
   expect(deadAgent(at("file"))).toEqual(fault(at("file"), "ECONNREFUSED"));
 });

@@ -87,7 +87,7 @@ test("a stack waits for the whole cluster if both are in one program, and is del
   expect(world.get("shop-stack-deploy").dependencies).toContain("Command shop-stack-remove-shop");
 });
 
-test("faults in the arguments are named at once", () => {
+test("errors in the arguments are named at once", () => {
   const args = { cluster, compose, varaibles: {}, timeoutSeconds: 0 };
   expect(() => new SwarmStack("my shop", args)).toThrow(
     /did you mean variables[^]*name: [^]*timeoutSeconds: /,

@@ -103,7 +103,7 @@ test.each(MEANT)("%s: %j is taken as it is meant", async (path, text, meant) => 
   if (meant !== undefined) expect(at(args, path)).toEqual(meant);
 });
 
-test.each(REFUSED)("%s: %j is refused, and the fault says what to do", async (path, text, reason) => {
+test.each(REFUSED)("%s: %j is refused, and the error says what to do", async (path, text, reason) => {
   const values = written(path, text);
   const found = Object.values(await faults(values));
   if (found.length === 0) {

@@ -19,7 +19,7 @@ import { firewall, NETWORK_CASES } from "./validate-network-cases";
 
 describe.each(
   Object.entries({ ...NODE_CASES, ...HOST_CASES, ...NETWORK_CASES, ...ACCESS_CASES, ...BACKUP_CASES }),
-)("faults: %s", (_, cases) => {
+)("errors: %s", (_, cases) => {
   test.each(cases)("%s", (_title, args, path, reason) => {
     expect(faultsOf("demo", { ...CLUSTER, ...args })).toEqual([
       { path, reason: reason instanceof RegExp ? (expect.stringMatching(reason) as string) : reason },
@@ -27,7 +27,7 @@ describe.each(
   });
 });
 
-test.each(["Demo", "1demo", "demo_1", "demo-", "", "d".repeat(21)])("the name %p is a fault", name => {
+test.each(["Demo", "1demo", "demo_1", "demo-", "", "d".repeat(21)])("the name %p is an error", name => {
   expect(faultsOf(name, CLUSTER)).toEqual([
     {
       path: "name",
@@ -36,7 +36,7 @@ test.each(["Demo", "1demo", "demo_1", "demo-", "", "d".repeat(21)])("the name %p
   ]);
 });
 
-test("names that make a hostname too long together are a fault", () => {
+test("names that make a hostname too long together are an error", () => {
   const args = (revision: string) => ({ ...CLUSTER, workers: { ["w".repeat(20)]: { count: 1, revision } } });
   const name = "d".repeat(20);
   expect(faultsOf(name, args("r".repeat(11)))).toEqual([]);
@@ -67,11 +67,11 @@ test.each<[string, Partial<SwarmClusterArgs>]>([
     { backup: { ...BACKUP, restore: { identity: `# made today\n${IDENTITY}\n` } } },
   ],
   ["the longest names", { workers: { [`w${"0".repeat(18)}z`]: { count: 1, revision: "r".repeat(12) } } }],
-])("there is no fault in %s", (_, args) => {
+])("there is accepted in %s", (_, args) => {
   expect(faultsOf("demo", { ...CLUSTER, ...args })).toEqual([]);
 });
 
-test("all faults come in one error, and nothing is made", async () => {
+test("all validation errors come in one message, and nothing is made", async () => {
   const world = await startRecording();
   const make = () =>
     new SwarmCluster("Demo", {
@@ -89,7 +89,7 @@ test("all faults come in one error, and nothing is made", async () => {
   expect(world.resources).toEqual([]);
 });
 
-test("no resource puts its name in front of the faults", () => {
+test("no resource puts its name in front of the errors", () => {
   const error = new InvalidArgsError("X", [{ path: "a", reason: "is b" }]);
   error.message = `error serializing property "c": ${error.message}`;
   expect(error.message).toBe("X: 1 error in the arguments\n  - a: is b");
@@ -169,7 +169,7 @@ test("the arguments may have other keys that are not typos", () => {
   expect(faultsOf("demo", withKeys(others))).toEqual([]);
 });
 
-test("a typo in a required argument is reported with the other faults", () => {
+test("a typo in a required argument is reported with the other errors", () => {
   const { managers, firewall, ...rest } = CLUSTER;
   expect(faultsOf("Demo", { ...rest, mangers: managers, firewal: firewall } as never)).toEqual([
     expect.objectContaining({ path: "name" }),
@@ -225,7 +225,7 @@ test.each<[string, object, object]>([
   ["logRetention .* set the number of days with", {}, { logRetention: 14 }],
   ["logRetention.days .*set a number of days", {}, { logRetention: {} }],
   ["logRetention.days .*3650", {}, { logRetention: { days: -1 } }],
-])("a pool has this one fault: %s", (fault, pool, args) => {
+])("a pool has this one error: %s", (fault, pool, args) => {
   const faults = faultsOf("demo", { ...CLUSTER, ...args, workers: { db: { count: 1, ...pool } } });
   expect(faults.map(({ path, reason }) => `${path} ${reason}`)).toEqual([expect.stringMatching(fault)]);
 });

@@ -37,7 +37,7 @@ describe.each(SAMPLED_COMMITS)("the stored values of %s", commit => {
   test("reach the services through the program", async () => {
     await configure(mapValues(decrypted, entry => entry.value));
     const { compose = "", variables = {}, storedFiles, environment } = readConfig().stacks?.shop ?? {};
-    const { faults, file, contents } = readCompose({
+    const { errors, file, contents } = readCompose({
       name: "shop",
       files: [compose],
       profiles: [],
@@ -51,7 +51,7 @@ describe.each(SAMPLED_COMMITS)("the stored values of %s", commit => {
       Object.entries(file.services[service]?.environment as Record<string, string>).map(pair =>
         pair.join("="),
       );
-    expect(faults).toEqual([]);
+    expect(errors).toEqual([]);
     expect(mapValues(deployed, (_, service) => linesOf(service).sort())).toEqual(deployed);
     expect(contents.secrets).toEqual({ licence: btoa("made-up-licence\n") });
   });

@@ -68,7 +68,7 @@ export class ConfiguredStack {
 
     for (const file of Object.keys(sources.storedFiles ?? {}))
       if (isParsed(file, values)) parsedLines(file, values);
-    for (const file of new Set(values.compose.faults.flatMap(error => error.file ?? [])))
+    for (const file of new Set(values.compose.errors.flatMap(error => error.file ?? [])))
       if (isParsed(file, values))
         report(
           `warning: ${path.relative(".", file)} is neither stored nor on this machine, so its values are unknown`,

@@ -1,7 +1,7 @@
 /** Says what `pulumi up` would say about a draft, before anything is billed. */
 import * as path from "node:path";
 
-import type { Fault } from "../../../components/common/errors";
+import type { ValidationError } from "../../../components/common/errors";
 import { swarmPorts } from "../../../components/network/ports";
 import { checkBuilds } from "../../../components/stack/build/images";
 import { readCompose } from "../../../components/stack/compose/compose";
@@ -34,7 +34,7 @@ export function requireValid(draft: Draft, asksVariables = false): void {
   const errors: ComposeError[] = [
     ...mounts,
     ...keys,
-    ...compose.faults.filter(fault => !isRepeated(fault)),
+    ...compose.errors.filter(fault => !isRepeated(fault)),
     ...reservedPorts(compose, swarmPorts()),
   ];
   if (errors.length === 0) errors.push(...buildErrors(draft));
@@ -87,7 +87,7 @@ function mountsOfProject(draft: Draft): ComposeError[] {
 
 /** `init` would ask for these variables and encrypt them, and the build would then refuse them. */
 function unsetBuildSecrets(draft: Draft): ComposeError[] {
-  const unset = draft.view.compose.faults.flatMap(({ variable }) => variable ?? []);
+  const unset = draft.view.compose.errors.flatMap(({ variable }) => variable ?? []);
   const buildArguments = draft.view.services.flatMap(service =>
     Object.entries(treeOf(treeOf(service.templates.build).args)).map(([name, template]) => ({
       service,
@@ -107,12 +107,12 @@ function unsetBuildSecrets(draft: Draft): ComposeError[] {
   );
 }
 
-function buildErrors({ view, sources, variables }: Draft): Fault[] {
+function buildErrors({ view, sources, variables }: Draft): ValidationError[] {
   const masked = mapValues(sources.variables, (value, name) =>
     variables.get(name)?.isSecret ? HIDDEN : value,
   );
   return checkBuilds(view.compose, readCompose({ ...sources, variables: masked }).builds, "", () => undefined)
-    .faults;
+    .errors;
 }
 
 /** Returns the warnings of the first preview. @param open - The ports that the firewall opens. */

@@ -1,5 +1,5 @@
 /** Asks where built images go, and for the logins with which the droplet pulls private images. */
-import type { Fault } from "../../../components/common/errors";
+import type { ValidationError } from "../../../components/common/errors";
 import { CLUSTER_REPOSITORY, STORE_PORT } from "../../../components/common/image-store";
 import { repositoryErrors } from "../../../components/stack/build/images";
 import { storeErrors } from "../../../components/stack/build/upload";
@@ -83,7 +83,7 @@ async function askRepository(questions: Questions, compose: Compose): Promise<st
   return name;
 }
 
-const errorsInStore = (compose: Compose): Fault[] => [
+const errorsInStore = (compose: Compose): ValidationError[] => [
   ...storeErrors(compose.builds),
   ...reservedPorts(compose, { store: STORE_PORT }),
 ];

@@ -4,7 +4,7 @@
  */
 import * as pulumi from "@pulumi/pulumi";
 
-import { type Fault, raise } from "../../common/errors";
+import { type ValidationError, raise } from "../../common/errors";
 import { CLUSTER_REPOSITORY, storeRepository } from "../../common/image-store";
 import { describesChanges, log, logActivity, logMessage } from "../../common/log";
 import { hasEngine, isUnitTest, stackChecks } from "../../common/run";
@@ -107,17 +107,17 @@ export async function provideImages(
 /** Returns the image name, tagged with its content hash, for each service that has a `build`. */
 function nameImages(real: Compose, building: BuildSettings): { images: Map<string, string>; hasher: Hasher } {
   const { subject, stack, cluster, repository, redeploy, masked, parent } = building;
-  const { tags, faults, hasher } = checkBuilds(real, masked, redeploy, text => void log.warn(text, parent));
+  const { tags, errors, hasher } = checkBuilds(real, masked, redeploy, text => void log.warn(text, parent));
   const usesStore = repository === CLUSTER_REPOSITORY;
   raise(subject, [
     ...(usesStore ? storeErrors(real.builds, cluster) : repositoryErrors(repository)),
-    ...faults,
+    ...errors,
   ]);
   const prefix = usesStore ? storeRepository(stack) : repository;
   return { images: new Map([...tags].map(([name, tag]) => [name, `${prefix}:${tag}`])), hasher };
 }
 
-export function repositoryErrors(repository: string): Fault[] {
+export function repositoryErrors(repository: string): ValidationError[] {
   if (repository === CLUSTER_REPOSITORY) return [];
   if (REPOSITORY.test(repository) && repository === repository.toLowerCase()) return [];
   const reason =
@@ -131,12 +131,12 @@ export function checkBuilds(
   masked: Compose["builds"],
   redeploy: string,
   warn: (text: string) => void,
-): { tags: Map<string, string>; faults: Fault[]; hasher: Hasher } {
-  const faults: Fault[] = [];
+): { tags: Map<string, string>; errors: ValidationError[]; hasher: Hasher } {
+  const errors: ValidationError[] = [];
   const hasher = new Hasher(redeploy, real.composeFiles);
   const tags = new Map<string, string>();
   for (const [name, build] of Object.entries(real.builds)) {
-    faults.push(...secretsIn(name, build, masked[name], real));
+    errors.push(...secretsIn(name, build, masked[name], real));
     try {
       tags.set(name, hasher.of(build));
       const { entries } = hasher.contextOf(build);
@@ -147,10 +147,10 @@ export function checkBuilds(
       ])
         warn(warning);
     } catch (error) {
-      faults.push({ path: `services.${name}.build`, reason: whyUnreadable(error, build) });
+      errors.push({ path: `services.${name}.build`, reason: whyUnreadable(error, build) });
     }
   }
-  return { tags, faults, hasher };
+  return { tags, errors, hasher };
 }
 
 function whyUnreadable(error: unknown, build: Build): string {

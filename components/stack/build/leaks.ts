@@ -2,7 +2,7 @@
 import { readFileSync } from "node:fs";
 import * as path from "node:path";
 
-import type { Fault } from "../../common/errors";
+import type { ValidationError } from "../../common/errors";
 import { isCommitted } from "../../common/git";
 import type { Compose } from "../compose/compose";
 import { isEnvFile, parseEnvFile } from "../compose/load/env-file";
@@ -28,7 +28,7 @@ const containsSecret = (text: string, secret: string): boolean =>
  * the stack's `secrets`.
  * @param masked - The same build with each secret variable replaced by `HIDDEN`.
  */
-export function secretsIn(name: string, build: Build, masked: Build | undefined, stack: Compose): Fault[] {
+export function secretsIn(name: string, build: Build, masked: Build | undefined, stack: Compose): ValidationError[] {
   const secrets = [
     ...Object.values(stack.contents.secrets).map(data => Buffer.from(data, "base64").toString()),
     ...Object.values(build.secrets).flatMap(secret => ("value" in secret ? secret.value : [])),

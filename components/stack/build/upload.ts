@@ -5,7 +5,7 @@ import { setMaxListeners } from "node:events";
 import * as pulumi from "@pulumi/pulumi";
 
 import { ALLOW_ACCESS } from "../../common/advice";
-import { type Fault, reasonOf, UserError } from "../../common/errors";
+import { type ValidationError, reasonOf, UserError } from "../../common/errors";
 import { log, logActivity, logMessage } from "../../common/log";
 import { isUnitTest } from "../../common/run";
 import type { OwnCluster } from "../../ssh/access";
@@ -18,8 +18,8 @@ import { Store } from "./store";
 const PROGRESS_MS = 2000;
 
 /** Returns the validation errors of a stack with `build.repository: cluster`. */
-export function storeErrors(builds: Compose["builds"], cluster?: OwnCluster): Fault[] {
-  const faults = Object.entries(builds)
+export function storeErrors(builds: Compose["builds"], cluster?: OwnCluster): ValidationError[] {
+  const errors = Object.entries(builds)
     .filter(([, { platforms }]) => platforms.length > 1)
     .map(([name]) => ({
       path: `services.${name}.build.platforms`,
@@ -27,10 +27,10 @@ export function storeErrors(builds: Compose["builds"], cluster?: OwnCluster): Fa
     }));
   const path = "build.repository";
   if (cluster && !cluster.ports.store)
-    faults.push({ path, reason: "`cluster` needs the cluster's `imageStore: true`" });
+    errors.push({ path, reason: "`cluster` needs the cluster's `imageStore: true`" });
   if (!isUnitTest() && spawnSync("ssh", ["-V"], { env: process.env, timeout: 30_000 }).error)
-    faults.push({ path, reason: "`cluster` sends images with `ssh`; install OpenSSH's client" });
-  return faults;
+    errors.push({ path, reason: "`cluster` sends images with `ssh`; install OpenSSH's client" });
+  return errors;
 }
 
 export class Upload {

@@ -7,10 +7,10 @@ import { list, type Shape, string } from "./shapes";
  * Validates `command` and `entrypoint`. A string is split into a list here only if Docker might split it differently from
  * Compose.
  */
-export const command: Shape<string | string[]> = (value, at, complain) => {
-  if (typeof value !== "string") return list(string)(value, at, complain);
-  const line = string(value, at, complain);
-  const words = line === undefined ? line : wordsOf(line, reason => complain(at, reason));
+export const command: Shape<string | string[]> = (value, at, addError) => {
+  if (typeof value !== "string") return list(string)(value, at, addError);
+  const line = string(value, at, addError);
+  const words = line === undefined ? line : wordsOf(line, reason => addError(at, reason));
   return words?.length && !/[#\\`(]/.test(value) ? value : words;
 };
 

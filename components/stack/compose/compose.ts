@@ -65,7 +65,7 @@ export interface Compose {
   readonly warnings: string[];
   /** Maps each `x-ports` URL, without its scheme, to the service that serves it. */
   readonly urls: Record<string, string>;
-  readonly faults: ComposeError[];
+  readonly errors: ComposeError[];
 }
 
 /** The merged compose files before their translation. */
@@ -84,7 +84,7 @@ export interface Merged {
   readonly mountedCopies: Readonly<Record<string, readonly string[]>>;
 }
 
-const NOTHING: Omit<Compose, "faults"> = {
+const NOTHING: Omit<Compose, "errors"> = {
   file: { services: {}, volumes: {} },
   contents: { configs: {}, secrets: {} },
   hidden: [],
@@ -106,28 +106,28 @@ export const readCompose = (sources: Sources): Compose => inspectCompose(sources
 
 /** Like `readCompose`, but also returns the merged files, unless they are too large. */
 export function inspectCompose(sources: Sources): { compose: Compose; merged?: Merged } {
-  const errors = new ErrorCollector();
+  const collector = new ErrorCollector();
   try {
-    const { merged, ...compose } = read(sources, errors);
-    const faults = errors.all.map(error =>
+    const { merged, ...compose } = read(sources, collector);
+    const errors = collector.all.map(error =>
       sources.settingPrefix && error.variable
         ? { ...error, reason: error.reason.replace(ADD_VARIABLE, setValue(error.variable, sources)) }
         : error,
     );
-    return { compose: { ...compose, faults }, merged };
+    return { compose: { ...compose, errors }, merged };
   } catch (error) {
     if (!(error instanceof TooLarge)) throw error;
-    return { compose: { ...NOTHING, faults: [{ path: "compose", reason: error.message }] } };
+    return { compose: { ...NOTHING, errors: [{ path: "compose", reason: error.message }] } };
   }
 }
 
-function read(sources: Sources, errors: ErrorCollector): Omit<Compose, "faults"> & { merged: Merged } {
+function read(sources: Sources, collector: ErrorCollector): Omit<Compose, "errors"> & { merged: Merged } {
   const { name: stack, variables, environment = {}, settingPrefix = "" } = sources;
-  const { tree: loaded, project, disk, files, lookUp, used } = loadSources(sources, errors);
+  const { tree: loaded, project, disk, files, lookUp, used } = loadSources(sources, collector);
   const notes = new Set<string>();
-  const note = (at: string, text: string) => void notes.add(`${errors.asWritten(at)}: ${text}`);
+  const note = (at: string, text: string) => void notes.add(`${collector.asWritten(at)}: ${text}`);
   const warnings = new Set<string>();
-  const warn = (at: string, text: string) => void warnings.add(`${errors.asWritten(at)}: ${text}`);
+  const warn = (at: string, text: string) => void warnings.add(`${collector.asWritten(at)}: ${text}`);
   const translation: TranslationContext = {
     stack,
     settingPrefix,
@@ -136,7 +136,7 @@ function read(sources: Sources, errors: ErrorCollector): Omit<Compose, "faults">
     variables,
     environment,
     disk,
-    complain: errors.complain,
+    addError: collector.addError,
     note,
     warn,
   };
@@ -147,21 +147,21 @@ function read(sources: Sources, errors: ErrorCollector): Omit<Compose, "faults">
     note(beside, "is not read unless you list it in `overrides`");
 
   const { jobs, ...tree } = loaded;
-  errors.jobs = Object.keys(treeOf(jobs));
+  collector.jobs = Object.keys(treeOf(jobs));
   if (jobs) tree.services = withJobs(treeOf(tree.services), jobs, translation);
   // Parse the services of all profiles, and ignore errors for now. Only the services in active profiles are validated
   // later.
   const allServices = FILE({ services: tree.services }, "", () => undefined)?.services ?? {};
   const written = treeOf(tree.services);
   if (isTree(tree.services))
-    tree.services = errors.services = inProfiles(tree.services, sources.profiles, translation);
+    tree.services = collector.services = inProfiles(tree.services, sources.profiles, translation);
   for (const [name, service] of Object.entries(treeOf(tree.services)))
     warnOfExtensions(name, treeOf(service), translation);
   warnOfTopLevelExtensions(tree, translation);
-  reportUnmatched(files.removals, errors, translation);
+  reportUnmatched(files.removals, collector, translation);
   const file = withoutDots(checked(emptyOptionalVariables(tree, translation), translation), translation);
-  if (Object.keys(file.services ?? {}).length === 0 && errors.all.length === 0)
-    errors.complain("services", "there is no service to deploy; add one, or list its profile in `profiles`", {
+  if (Object.keys(file.services ?? {}).length === 0 && collector.all.length === 0)
+    collector.addError("services", "there is no service to deploy; add one, or list its profile in `profiles`", {
       kind: "no-service",
     });
   const contents = {
@@ -181,7 +181,7 @@ function read(sources: Sources, errors: ErrorCollector): Omit<Compose, "faults">
   const awaited = awaitedIn(file);
   const services = mapValues(file.services ?? {}, (service, name) => {
     if (!service.image && !own(builds, name))
-      errors.complain(
+      collector.addError(
         `services.${name}.image`,
         service.build
           ? "is missing; set `build.repository` on the stack, so that the image is built from the service's `build`"
@@ -228,7 +228,7 @@ function read(sources: Sources, errors: ErrorCollector): Omit<Compose, "faults">
     merged: {
       file,
       written,
-      jobs: errors.jobs,
+      jobs: collector.jobs,
       used: new Set(used),
       lookUp,
       disk,
@@ -267,7 +267,7 @@ const inheritedNames = ({ environment = {} }: Service): string[] =>
 function inProfiles(
   services: Tree,
   requested: readonly string[],
-  { lookUp, complain }: TranslationContext,
+  { lookUp, addError }: TranslationContext,
 ): Tree {
   const of = (service: unknown) => listOf(treeOf(service).profiles).map(String);
   const known = new Set(Object.values(services).flatMap(of));
@@ -275,12 +275,12 @@ function inProfiles(
   // swarm.
   for (const profile of requested)
     if (!known.has(profile) && profile !== "*")
-      complain("profiles", `no service has the profile "${profile}"`);
+      addError("profiles", `no service has the profile "${profile}"`);
   const profiles =
     requested.length > 0
       ? requested
       : (lookUp("COMPOSE_PROFILES") ?? "").split(",").map(profile => profile.trim());
-  for (const profile of [...profiles, ...known]) reportMarkers(profile, "profiles", complain);
+  for (const profile of [...profiles, ...known]) reportMarkers(profile, "profiles", addError);
   const isOn = (profile: string) => profiles.includes(profile) || profiles.includes("*");
   return Object.fromEntries(
     Object.entries(services).filter(([, service]) => of(service).length === 0 || of(service).some(isOn)),
@@ -291,8 +291,8 @@ function inProfiles(
  * Validates the merged compose files. Errors in networks, volumes, configs and secrets that no deployed service uses are
  * ignored.
  */
-function checked(tree: Tree, { complain }: TranslationContext): ComposeFile {
-  const { services = {} } = FILE({ services: tree.services }, "", complain) ?? {};
+function checked(tree: Tree, { addError }: TranslationContext): ComposeFile {
+  const { services = {} } = FILE({ services: tree.services }, "", addError) ?? {};
   const used = new Set(["networks.default"]);
   for (const service of Object.values(services)) {
     for (const name of Object.keys(service.networks ?? {})) used.add(`networks.${name}`);
@@ -308,5 +308,5 @@ function checked(tree: Tree, { complain }: TranslationContext): ComposeFile {
     };
     return Object.fromEntries(Object.entries(objects).filter(isKept));
   });
-  return { ...FILE(others, "", complain), services };
+  return { ...FILE(others, "", addError), services };
 }

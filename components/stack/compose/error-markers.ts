@@ -3,7 +3,7 @@
  * The marker encodes the error message and survives merges and interpolation. It is reported only if it ends up in a
  * deployed service.
  */
-import type { Complain } from "./tree";
+import type { AddError } from "./tree";
 
 const MARKER = /\0([\da-f]{20,})(?:_(\w+)(!)?)?\0/g;
 
@@ -18,13 +18,13 @@ export const errorMarker = (reason: string, variable?: string, isRequired = fals
 export const hasErrorMarker = (text: string): boolean => text.includes("\0");
 
 /** Reports the errors that the markers in a string encode. */
-export function reportMarkers(text: string, at: string, complain: Complain): void {
+export function reportMarkers(text: string, at: string, addError: AddError): void {
   if (!hasErrorMarker(text)) return;
 
   const variables = new Map([...text.matchAll(MARKER)].map(([, hex = "", variable]) => [hex, variable]));
-  if (variables.size === 0) complain(at, "contains a NUL character, which is not allowed; remove it");
+  if (variables.size === 0) addError(at, "contains a NUL character, which is not allowed; remove it");
   for (const [hex, variable] of variables)
-    complain(at, Buffer.from(hex, "hex").toString(), variable ? { kind: "unset-variable", variable } : {});
+    addError(at, Buffer.from(hex, "hex").toString(), variable ? { kind: "unset-variable", variable } : {});
 }
 
 /** If a string starts with the marker of an unset variable that is not required, returns its name and the rest. */

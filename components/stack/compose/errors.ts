@@ -1,9 +1,9 @@
 /** Collects the validation errors in a stack's compose files, and attributes each error to the file that caused it. */
-import type { Fault } from "../../common/errors";
-import { type Complain, type ErrorDetails, isTree, listOf, own, type Tree, treeOf } from "./tree";
+import type { ValidationError } from "../../common/errors";
+import { type AddError, type ErrorDetails, isTree, listOf, own, type Tree, treeOf } from "./tree";
 
 /** A validation error in a stack's files. */
-export type ComposeError = Fault & ErrorDetails;
+export type ComposeError = ValidationError & ErrorDetails;
 
 /** Errors beyond this number are dropped, to keep the output readable. */
 const MAX_ERRORS = 100;
@@ -29,7 +29,7 @@ export class ErrorCollector {
   }
 
   /** Records an error at a key path of the merged compose files, such as `services.web.image`. */
-  public readonly complain: Complain = (at, reason, details) => {
+  public readonly addError: AddError = (at, reason, details) => {
     if (this.all.length >= MAX_ERRORS) return;
     const [, service = "", key = "", index, rest] = /^services\.([^.]+)\.(\w+)\[(\d+)\](.*)$/.exec(at) ?? [];
     const item = listOf(own(treeOf(own(this.services, service)), key))[Number(index)];

@@ -1,13 +1,13 @@
 /** Validators, called shapes, for the kinds of value in a compose file. */
 import { isTypoOf } from "../../common/typos";
 import { hasErrorMarker, reportMarkers, UNREADABLE } from "./error-markers";
-import { below, type Complain, isTree, mapValues, own, treeOf } from "./tree";
+import { below, type AddError, isTree, mapValues, own, treeOf } from "./tree";
 
 /**
  * Validates a value, and converts it to the type that scripts/deploy/model/compose.py expects. Returning `undefined` omits
  * the key.
  */
-export type Shape<T> = (value: unknown, at: string, complain: Complain) => T | undefined;
+export type Shape<T> = (value: unknown, at: string, addError: AddError) => T | undefined;
 /** The type that a validator returns. */
 export type Shaped<S> = S extends Shape<infer T> ? T : never;
 
@@ -17,8 +17,8 @@ export type Shaped<S> = S extends Shape<infer T> ? T : never;
  */
 export const refused =
   (reason: string, ...harmless: readonly unknown[]): Shape<never> =>
-  (value, at, complain) => {
-    if (!harmless.includes(typeof value === "string" ? value.toLowerCase() : value)) complain(at, reason);
+  (value, at, addError) => {
+    if (!harmless.includes(typeof value === "string" ? value.toLowerCase() : value)) addError(at, reason);
     return undefined;
   };
 /** A validator that silently drops a key that means nothing to Swarm. */
@@ -26,10 +26,10 @@ export const dropped: Shape<never> = () => undefined;
 
 const scalar =
   <T>(pattern: RegExp, what: string, read: (text: string) => T): Shape<T> =>
-  (value, at, complain) => {
+  (value, at, addError) => {
     if (typeof value === "string" && !hasErrorMarker(value) && pattern.test(value)) return read(value);
-    if (typeof value === "string" && hasErrorMarker(value)) reportMarkers(value, at, complain);
-    else complain(at, `must be ${what}`);
+    if (typeof value === "string" && hasErrorMarker(value)) reportMarkers(value, at, addError);
+    else addError(at, `must be ${what}`);
     return undefined;
   };
 
@@ -89,51 +89,51 @@ export const oneOf = (...words: readonly string[]): Shape<string> =>
   );
 
 /** Validates a size such as `512m`, and converts it to bytes. */
-export const bytes: Shape<number> = (value, at, complain) => {
-  const written = size(value, at, complain)?.toLowerCase();
+export const bytes: Shape<number> = (value, at, addError) => {
+  const written = size(value, at, addError)?.toLowerCase();
   if (written === undefined) return undefined;
   return Math.round(parseFloat(written) * 1024 ** "bkmgt".indexOf(/[kmgt]/.exec(written)?.[0] ?? "b"));
 };
 
 export const list =
   <T>(each: Shape<T>): Shape<T[]> =>
-  (value, at, complain) =>
+  (value, at, addError) =>
     Array.isArray(value)
-      ? value.map((item, i) => each(item, `${at}[${i}]`, complain)).filter(item => item !== undefined)
-      : refused("must be a list")(value, at, complain);
+      ? value.map((item, i) => each(item, `${at}[${i}]`, addError)).filter(item => item !== undefined)
+      : refused("must be a list")(value, at, addError);
 
 /**
  * Returns a validator for a list whose items may have been expanded from short syntax. An invalid item is replaced by
  * `{}` instead of being removed, so that error messages show the right index for the items after it.
  */
 export const items = <T extends object>(each: Shape<T>): Shape<Partial<T>[]> =>
-  list((item, at, complain) => {
+  list((item, at, addError) => {
     const unreadable = own(treeOf(item), UNREADABLE);
-    return (unreadable ? void string(unreadable, at, complain) : each(item, at, complain)) ?? {};
+    return (unreadable ? void string(unreadable, at, addError) : each(item, at, addError)) ?? {};
   });
 
 /** Returns a validator that uses `single` for a string, and `many` for a list or a mapping. */
 export const either =
   <Single, Many>(single: Shape<Single>, many: Shape<Many>): Shape<Single | Many> =>
-  (value, at, complain) =>
-    (typeof value === "string" ? single : many)(value, at, complain);
+  (value, at, addError) =>
+    (typeof value === "string" ? single : many)(value, at, addError);
 
 /** Returns a validator for a mapping whose keys are chosen by the user. */
 export const named =
   <T>(
-    each: (value: unknown, at: string, complain: Complain, name: string) => T | undefined,
+    each: (value: unknown, at: string, addError: AddError, name: string) => T | undefined,
     what = "a mapping of keys to values",
   ): Shape<Record<string, T>> =>
-  (value, at, complain) => {
+  (value, at, addError) => {
     if (!isTree(value) && value !== null) {
-      refused(`must be ${what}`)(value, at, complain);
+      refused(`must be ${what}`)(value, at, addError);
       return;
     }
     const read = mapValues(treeOf(value), (entry, name) => {
       if (name === "" || name === "__proto__")
-        complain(name ? below(at, name) : at, `cannot have the key "${name}"`);
-      else if (hasErrorMarker(name)) reportMarkers(name, at, complain);
-      else return each(entry, below(at, name), complain, name);
+        addError(name ? below(at, name) : at, `cannot have the key "${name}"`);
+      else if (hasErrorMarker(name)) reportMarkers(name, at, addError);
+      else return each(entry, below(at, name), addError, name);
       return undefined;
     });
     return Object.fromEntries(Object.entries(read).filter(([, entry]) => entry !== undefined)) as Record<
@@ -147,13 +147,13 @@ export function keys<Table extends Record<string, Shape<unknown>>>(
   table: Table,
   what?: string,
 ): Shape<{ [Key in keyof Table]?: Shaped<Table[Key]> }> {
-  return named((value, at, complain, key) => {
+  return named((value, at, addError, key) => {
     if (value === null || value === undefined) return undefined;
     const shape = own(table, key);
-    if (shape) return shape(value, at, complain);
+    if (shape) return shape(value, at, addError);
     if (key.startsWith("x-")) return undefined;
     const meant = Object.keys(table).find(known => isTypoOf(key, known));
-    complain(at, `is not a known key; ${meant ? `did you mean ${meant}?` : "remove it"}`);
+    addError(at, `is not a known key; ${meant ? `did you mean ${meant}?` : "remove it"}`);
     return undefined;
   }, what) as Shape<{ [Key in keyof Table]?: Shaped<Table[Key]> }>;
 }

@@ -32,8 +32,8 @@ import {
 } from "./shapes";
 
 const strings = list(string);
-export const values: Shape<Record<string, string>> = (value, at, complain) =>
-  named((entry, here) => string(entry ?? "", here, complain))(pairs(value), at, complain);
+export const values: Shape<Record<string, string>> = (value, at, addError) =>
+  named((entry, here) => string(entry ?? "", here, addError))(pairs(value), at, addError);
 const noDevices = refused("Swarm cannot pass devices to its tasks; run this container outside the swarm");
 const noFixedAddress = refused(
   "Swarm assigns network addresses itself; remove this key, and reach services by their names",
@@ -84,17 +84,17 @@ const unsupported = refused("Swarm stacks do not support this key; remove it");
  * Validates a tmpfs mode. The default, 1777, is omitted, because adding it to an existing service's spec would restart the
  * tasks.
  */
-export const tmpfsMode: Shape<number> = (value, at, complain) => {
-  const mode = fileMode(value, at, complain);
+export const tmpfsMode: Shape<number> = (value, at, addError) => {
+  const mode = fileMode(value, at, addError);
   return mode === 0o1777 ? undefined : mode;
 };
 /** Normalizes a `security_opt` entry to `no-new-privileges`, `label=disable` or `label=type:TYPE`. */
-const securityOption: Shape<string> = (value, at, complain) => {
-  const option = string(value, at, complain)?.trim().replace(/[:=]/, "=");
+const securityOption: Shape<string> = (value, at, addError) => {
+  const option = string(value, at, addError)?.trim().replace(/[:=]/, "=");
   if (option === undefined || /^no-new-privileges=(false|0)$/i.test(option)) return undefined;
   if (/^no-new-privileges(=true|=1)?$/i.test(option)) return "no-new-privileges";
   if (/^label=(disable|(user|role|type|level):.+)$/.test(option)) return option;
-  complain(at, "Swarm supports only `no-new-privileges` and SELinux's `label`; remove this option");
+  addError(at, "Swarm supports only `no-new-privileges` and SELinux's `label`; remove this option");
   return undefined;
 };
 const mount = keys({
@@ -112,8 +112,8 @@ const mount = keys({
  * Validates environment variables. A name without a value stays `null` here, and later gets the value of the stack's
  * variable with the same name.
  */
-export const environment: Shape<Record<string, string | null>> = (value, at, complain) =>
-  named((entry, here) => (entry === null ? null : string(entry, here, complain)))(pairs(value), at, complain);
+export const environment: Shape<Record<string, string | null>> = (value, at, addError) =>
+  named((entry, here) => (entry === null ? null : string(entry, here, addError)))(pairs(value), at, addError);
 const privileged = refused(
   "Swarm cannot run privileged tasks; list the capabilities that the service needs in `cap_add`",
   ...NO,

@@ -18,7 +18,7 @@ export type Tree = Record<string, unknown>;
  * Reports a validation error at a key path such as `services.web.image`. The reason must not quote values, which may be
  * secret.
  */
-export type Complain = (at: string, reason: string, details?: ErrorDetails) => void;
+export type AddError = (at: string, reason: string, details?: ErrorDetails) => void;
 
 export const isTree = (value: unknown): value is Tree =>
   typeof value === "object" && value !== null && !Array.isArray(value);

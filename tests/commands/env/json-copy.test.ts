@@ -43,7 +43,7 @@ test.each([
   ['{"KEY":"hunter2"}', LISTED, "entry 1 is not in the form"],
   [PRINTED, { ...LISTED, ...MOUNTED }, "also mounted"],
 ])("%j with %j is refused without its values", (text, web, reason) => {
-  const errors = JSON.stringify(withCopy(text, web).compose.faults);
+  const errors = JSON.stringify(withCopy(text, web).compose.errors);
   expect(errors).toContain(reason);
   expect(errors).not.toContain("hunter2");
 });

@@ -41,10 +41,10 @@ export function deployedWith(values: Values): Record<string, unknown> {
   const { storedFiles } = fromStoredByName({ storedFiles: storedFilesOf(values) }, (at, reason) => {
     throw new Error(`${at}: ${reason}`);
   });
-  const { file, faults } = readCompose({
+  const { file, errors } = readCompose({
     ...values.sources,
     storedFiles: storedFiles as Record<string, string>,
   });
-  expect(faults).toEqual([]);
+  expect(errors).toEqual([]);
   return mapValues(file.services, ({ environment }) => environment ?? {});
 }

@@ -242,8 +242,8 @@ test("an outranked line of a raw file ends too", () => {
 
 test("the error for an unset variable names the command that ends it", () => {
   const start = stackWith({ web: { command: "serve ${KEY}" } });
-  expect(start.compose.faults[0]?.reason).toContain("run `digitalocean-swarm env set KEY`");
-  expect(setValue(start, KEY, "1").compose.faults).toEqual([]);
+  expect(start.compose.errors[0]?.reason).toContain("run `digitalocean-swarm env set KEY`");
+  expect(setValue(start, KEY, "1").compose.errors).toEqual([]);
 });
 
 test.each([

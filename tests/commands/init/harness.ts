@@ -270,7 +270,7 @@ export function readBack(laterVariables: Record<string, string> = {}): Written {
     storedFiles: Object.fromEntries(stored.map(([file, text]) => [inProject(file), text])),
     builds: true,
   });
-  expect(stack.faults).toEqual([]);
+  expect(stack.errors).toEqual([]);
 
   return {
     ...stack,

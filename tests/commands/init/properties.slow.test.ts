@@ -178,7 +178,7 @@ test(
         // A swarm cannot mount the project's folder, so a volume stands in for it.
         const deployable = files["compose.yaml"].replace(".:/app", "files:/app");
         const original = read({ ...files, "compose.yaml": deployable }, { variables: {}, builds: true });
-        expect(original.faults).toEqual([]);
+        expect(original.errors).toEqual([]);
 
         await runInit(typed, { domain: "example.com", service: "web:3000", volumes: "none" });
         for (const file of [".env", "app.env"])

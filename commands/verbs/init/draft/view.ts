@@ -40,7 +40,7 @@ export interface View extends Merged {
 
 export function readView(sources: Sources): View {
   const { compose, merged } = inspectCompose(sources);
-  if (!merged) return refuse(`${sources.files[0]}: ${compose.faults[0]?.reason}`);
+  if (!merged) return refuse(`${sources.files[0]}: ${compose.errors[0]?.reason}`);
   const templates = uninterpolated(sources);
 
   const services = Object.entries(merged.file.services ?? {}).map(([name, declared]): ServiceView => {

@@ -67,7 +67,7 @@ function wantedFiles(draft: Draft): string[] {
     ];
   });
 
-  const lacksVariables = compose.faults.some(
+  const lacksVariables = compose.errors.some(
     ({ kind }) => kind === "unset-variable" || kind === "no-service",
   );
   if ((lacksVariables || settingsOf(draft).some(setting => isUnset(setting, draft))) && !draft.flags.envFile)
@@ -86,7 +86,7 @@ function sampleFor(file: string, draft: Draft): string | undefined {
       .join();
   const samples = samplesIn(path.dirname(file));
   const isDotEnv = path.basename(file) === ".env";
-  const unset = draft.view.compose.faults.flatMap(({ variable }) => variable ?? []);
+  const unset = draft.view.compose.errors.flatMap(({ variable }) => variable ?? []);
 
   const isNamedByBuild = (sample: string) =>
     draft.view.services.some(({ stage }) => stage && buildNames(sample, stage));

@@ -46,7 +46,7 @@ export function* sourceMounts(draft: Draft): Generator<Suggestion> {
 function unmount(service: ServiceView, sources: SourceMounts, draft: Draft): Suggestion {
   const { name, keys } = service;
   const { volumes = [] } = service.declared;
-  const { folders, faults } = draft.view.compose;
+  const { folders, errors } = draft.view.compose;
   const move = <T extends { target?: string }>(mount: T) => ({
     ...mount,
     target: pathInImage(mount.target ?? "", service, sources),
@@ -78,7 +78,7 @@ function unmount(service: ServiceView, sources: SourceMounts, draft: Draft): Sug
     fix: `Remove the mount at ${targets}${instead}. Files that it writes among the code, such as SQLite or uploads, then need a volume`,
     isRequired:
       [...sources].some(([mount, folder]) => isLocal(mount) && isRefused(folder)) ||
-      faults.some(fault => fault.kind === "local-mount" && fault.service === name),
+      errors.some(fault => fault.kind === "local-mount" && fault.service === name),
     changes: [
       ...[...removed, ...moved].map((mount): Change => ({ kind: "remove-mount", keys, mount })),
       ...added.map((mount): Change => ({ kind: "add-mount", keys, mount })),

@@ -168,8 +168,8 @@ async function askAbout(
       const url = routeUrl(typed.startsWith("/") ? ingress.host + typed : typed);
       const route = { url, service, target: ports[0]?.target ?? 0 };
       const routed = apply(draft, routeSuggestion(route, draft.view));
-      const [error] = routed.view.compose.faults;
-      if (error && draft.view.compose.faults.length === 0) refuse(`${url}: ${error.reason}`);
+      const [error] = routed.view.compose.errors;
+      if (error && draft.view.compose.errors.length === 0) refuse(`${url}: ${error.reason}`);
       return { draft: routed, routes: [...routes, route], open };
     },
   });

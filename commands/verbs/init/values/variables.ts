@@ -12,11 +12,11 @@ import { randomFor } from "../review/secrets";
 import { isDataStore } from "../site/fronts";
 
 export async function askVariables(questions: Questions, draft: Draft): Promise<Draft> {
-  const [name] = draft.view.compose.faults.flatMap(({ variable }) => variable ?? []);
+  const [name] = draft.view.compose.errors.flatMap(({ variable }) => variable ?? []);
   if (!name || !questions.isInteractive) return draft;
 
   const emptied = withVariable(name, { value: "", isSecret: false }, draft);
-  const mayBeEmpty = emptied.view.compose.faults.every(({ variable }) => variable && variable !== name);
+  const mayBeEmpty = emptied.view.compose.errors.every(({ variable }) => variable && variable !== name);
   const uses = allSettingsOf(emptied).filter(({ references }) => references.includes(name));
   // If only the database gets a password, its clients have theirs from elsewhere.
   const isForClients = uses.some(({ service }) => !isDataStore(service));

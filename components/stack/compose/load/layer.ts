@@ -8,7 +8,7 @@ import { errorMarker, hasErrorMarker } from "../error-markers";
 import type { ErrorCollector } from "../errors";
 import { type Budget, MAX_DEPTH } from "../limits";
 import * as shapes from "../shapes";
-import { type Complain, isTree, listOf, mapValues, own, type Tree, treeOf } from "../tree";
+import { type AddError, isTree, listOf, mapValues, own, type Tree, treeOf } from "../tree";
 import { isRemote, within } from "./disk";
 import { inLongForms, ITEMS, withShellFolder } from "./long-forms";
 import { type Resets, withoutRepeats } from "./merge";
@@ -55,9 +55,9 @@ const isPassedOn = ([section, , ...keys]: readonly string[]): boolean =>
   (section === "services" || section === "jobs") &&
   /^(environment|build\.args|command|entrypoint|healthcheck\.test)(\.|$)/.test(keys.join("."));
 
-const removedItems = shapes.list((item, at, complain) => {
+const removedItems = shapes.list((item, at, addError) => {
   if (typeof item === "string" || isTree(item)) return item;
-  complain(at, "must be a mount or a port, in the short or the long syntax");
+  addError(at, "must be a mount or a port, in the short or the long syntax");
   return undefined;
 });
 const REMOVE = shapes.keys(
@@ -90,11 +90,11 @@ export function layerOf(document: Tree, layerContext: LayerContext): Layer {
 /** Deletes `x-remove` from the services or the jobs, and returns its entries. */
 function takeRemovals(tree: Tree, section: string, layerContext: LayerContext): ListItem[] {
   const { file, errors } = layerContext;
-  const complain: Complain = (...error) => errors.add(file, ...error);
+  const addError: AddError = (...error) => errors.add(file, ...error);
 
   return Object.entries(treeOf(tree[section])).flatMap(([service, definition]) => {
     if (!isTree(definition) || definition["x-remove"] === undefined) return [];
-    const written = REMOVE(definition["x-remove"], `${section}.${service}.x-remove`, complain);
+    const written = REMOVE(definition["x-remove"], `${section}.${service}.x-remove`, addError);
     delete definition["x-remove"];
 
     const lists = withLongItems(written ?? {}, layerContext);

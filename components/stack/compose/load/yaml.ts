@@ -4,7 +4,7 @@
  */
 import { FAILSAFE_SCHEMA, loadAll, Type, YAMLException } from "js-yaml";
 
-import type { Complain } from "../tree";
+import type { AddError } from "../tree";
 
 /**
  * Represents a YAML value tagged `!override` or `!reset`. Both tags discard the value that earlier files set for the
@@ -39,7 +39,7 @@ const SCHEMA = FAILSAFE_SCHEMA.extend({
 });
 
 /** Returns the YAML documents in `text`. For invalid YAML, reports the error and returns an empty list. */
-export function parseYaml(text: string, complain: Complain): unknown[] {
+export function parseYaml(text: string, addError: AddError): unknown[] {
   try {
     const options = { schema: SCHEMA, maxTotalMergeKeys: 500_000 };
     return loadAll(text, null, options);
@@ -49,7 +49,7 @@ export function parseYaml(text: string, complain: Complain): unknown[] {
     const reason = /alias|tag/.test(error.reason)
       ? 'it has an unknown alias or tag; put a value that begins with "*" or "!" in quotes'
       : error.reason;
-    complain(`line ${error.mark.line + 1}`, `is not valid YAML: ${reason}`);
+    addError(`line ${error.mark.line + 1}`, `is not valid YAML: ${reason}`);
     return [];
   }
 }

@@ -50,12 +50,12 @@ const BUILD = keys({
 /** Returns the build settings of each service that has a `build`, indexed by service name. */
 export function buildsOf(
   file: ComposeFile,
-  { disk, lookUp, complain }: TranslationContext,
+  { disk, lookUp, addError }: TranslationContext,
 ): Record<string, Build> {
   const builds = Object.entries(file.services ?? {}).flatMap(([name, service]): [string, Build][] => {
     const at = `services.${name}.build`;
     if (service.build === undefined) return [];
-    const build = BUILD(service.build, at, complain) ?? {};
+    const build = BUILD(service.build, at, addError) ?? {};
     const {
       context = build["x-folder"] ?? ".",
       dockerfile = "Dockerfile",
@@ -63,9 +63,9 @@ export function buildsOf(
       labels = {},
       target,
     } = build;
-    if (isRemote(context)) complain(`${at}.context`, "is a remote URL; clone it, and use the local folder");
+    if (isRemote(context)) addError(`${at}.context`, "is a remote URL; clone it, and use the local folder");
     const args = Object.entries(mapValues(build.args ?? {}, (value, key) => value ?? lookUp(key)));
-    for (const [key, value = ""] of args) reportMarkers(value, `${at}.args.${key}`, complain);
+    for (const [key, value = ""] of args) reportMarkers(value, `${at}.args.${key}`, addError);
     const secrets = (build.secrets ?? []).map(
       ({ source = "", target: id = source }, i): readonly [string, Build["secrets"][string]] => {
         const {
@@ -74,16 +74,16 @@ export function buildsOf(
           content = lookUp(variable),
         } = own(file.secrets, source) ?? {};
         if (!/^[\w.-]+$/.test(id) || (secretFile ?? content) === undefined)
-          complain(
+          addError(
             `${at}.secrets[${i}]`,
             "needs a secret at the top level of the file, with a `file` or a variable that has a value",
             variable && content === undefined ? { kind: "unset-variable", variable } : {},
           );
-        reportMarkers(content ?? "", `${at}.secrets[${i}]`, complain);
+        reportMarkers(content ?? "", `${at}.secrets[${i}]`, addError);
         if (secretFile && disk.stored.has(secretFile)) {
           const copy = disk.readSecret(
             secretFile,
-            reason => complain(`${at}.secrets[${i}]`, reason),
+            reason => addError(`${at}.secrets[${i}]`, reason),
             TOO_LARGE.secrets,
           );
           return [id, { value: copy?.toString() ?? "" }];

@@ -3,7 +3,7 @@
  * earlier.
  */
 import type { ComposeFile, Service } from "../table";
-import { type Complain, own } from "../tree";
+import { type AddError, own } from "../tree";
 import type { TranslationContext } from "./context";
 
 /** Reports the validation errors of a service. */
@@ -13,48 +13,48 @@ export function checkService(
   file: ComposeFile,
   translation: TranslationContext,
 ): void {
-  const complain: Complain = (key, reason) => translation.complain(`services.${name}.${key}`, reason);
+  const addError: AddError = (key, reason) => translation.addError(`services.${name}.${key}`, reason);
   const { depends_on = {}, pre_start = [], links = [], ulimits = {}, healthcheck, deploy = {} } = service;
   if (!/^[\w-]{1,62}[a-z\d]$/i.test(`${translation.stack}_${name}`))
-    translation.complain(
+    translation.addError(
       `services.${name}`,
       'a service name may contain only letters, digits, "-" and "_", and at most 63 characters including the stack\'s name; rename the service',
     );
-  checkNames(service, file, complain);
-  checkMounts(service, file, complain);
+  checkNames(service, file, addError);
+  checkMounts(service, file, addError);
   for (const [other, { required = true }] of Object.entries(depends_on))
     if (required && !own(file.services, other))
-      complain(`depends_on.${other}`, "refers to a service that is not deployed");
+      addError(`depends_on.${other}`, "refers to a service that is not deployed");
   pre_start.forEach((step, i) => {
-    if (!step.command && !step.image) complain(`pre_start[${i}]`, "has nothing to run; give it a `command`");
+    if (!step.command && !step.image) addError(`pre_start[${i}]`, "has nothing to run; give it a `command`");
   });
   if (links.some(link => new Set(link.split(":")).size > 1))
-    complain(
+    addError(
       "links",
       "Swarm does not support link aliases; add the alias to `aliases` under the linked service's network",
     );
   for (const [key, limit] of Object.entries(ulimits))
     if (typeof limit === "object" && (limit.soft === undefined || limit.hard === undefined))
-      complain(`ulimits.${key}`, "must be one number, or have both `soft` and `hard`");
+      addError(`ulimits.${key}`, "must be one number, or have both `soft` and `hard`");
   if (
     Array.isArray(healthcheck?.test) &&
     !["NONE", "CMD", "CMD-SHELL", undefined].includes(healthcheck.test[0])
   )
-    complain("healthcheck.test", "must begin with CMD, CMD-SHELL or NONE when written as a list");
+    addError("healthcheck.test", "must begin with CMD, CMD-SHELL or NONE when written as a list");
   if (deploy.mode?.startsWith("global") && (deploy.replicas ?? service.scale) !== undefined)
-    complain("deploy.replicas", "a global service has one task on each node; remove `replicas` or `scale`");
+    addError("deploy.replicas", "a global service has one task on each node; remove `replicas` or `scale`");
   if (service.entrypoint?.length === 0 && !service.command?.length)
-    complain(
+    addError(
       "entrypoint",
       "is empty, which makes Swarm drop the image's default command too; give the service a `command`",
     );
 }
 
 /** Reports an error if a service uses a network, volume, config or secret that the compose file does not declare. */
-function checkNames(service: Service, file: ComposeFile, complain: Complain): void {
+function checkNames(service: Service, file: ComposeFile, addError: AddError): void {
   const need = (kind: "networks" | "volumes" | "configs" | "secrets", name: string, at: string) => {
     if (!own<unknown>(file[kind], name))
-      complain(at, `is not declared under \`${kind}\` at the top level of the file; add it there`);
+      addError(at, `is not declared under \`${kind}\` at the top level of the file; add it there`);
   };
   for (const name of Object.keys(service.networks ?? {}))
     if (name !== "default") need("networks", name, `networks.${name}`);
@@ -65,10 +65,10 @@ function checkNames(service: Service, file: ComposeFile, complain: Complain): vo
   });
 }
 
-function checkMounts({ volumes = [] }: Service, file: ComposeFile, complain: Complain): void {
+function checkMounts({ volumes = [] }: Service, file: ComposeFile, addError: AddError): void {
   volumes.forEach((mount, i) => {
     const { type, source, target } = mount;
-    const refuse = (reason: string) => complain(`volumes[${i}]`, reason);
+    const refuse = (reason: string) => addError(`volumes[${i}]`, reason);
     if (!type || !target?.startsWith("/")) refuse("needs a `type`, and a target that begins with a slash");
     else if (type === "tmpfs" ? source : type !== "volume" && !source)
       refuse(`a mount of type ${type} ${source ? "must not have a" : "needs a"} source`);

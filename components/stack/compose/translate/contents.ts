@@ -43,7 +43,7 @@ function readFile(kind: Kind, file: string, disk: Disk, report: Report): Buffer 
 export function readContents(
   kind: Kind,
   compose: ComposeFile,
-  { disk, lookUp, complain }: TranslationContext,
+  { disk, lookUp, addError }: TranslationContext,
 ): Contents {
   const mounts = Object.values(compose.services ?? {}).flatMap(service => service[kind] ?? []);
   const used = new Set(mounts.map(({ source }) => source));
@@ -53,28 +53,28 @@ export function readContents(
     declared[name] = withName(rest);
     const at = `${kind}.${name}`;
     if (rest.driver && kind === "configs")
-      complain(`${at}.driver`, "only secrets can have a driver; remove this key");
+      addError(`${at}.driver`, "only secrets can have a driver; remove this key");
     // A secret with a `driver` gets its value from that driver, so its data is left empty.
     if (rest.driver && !rest.external) data[name] = "";
     if ([rest.external, rest.driver].some(Boolean)) continue;
     if ([file, content, environment].filter(source => source !== undefined).length > 1)
-      complain(
+      addError(
         at,
         "must have only one of `file`, `content` and `environment`; remove the others (in an override file, with `!reset`)",
       );
     const text = content ?? lookUp(environment ?? "") ?? "";
-    reportMarkers(text, at, complain);
-    const report: Report = (reason, details) => complain(`${at}.file`, reason, details);
+    reportMarkers(text, at, addError);
+    const report: Report = (reason, details) => addError(`${at}.file`, reason, details);
     const bytes = file ? readFile(kind, file, disk, report) : Buffer.from(text);
     if (bytes?.length === 0 && environment)
-      complain(at, `the variable ${environment} has no value; ${ADD_VARIABLE}`, {
+      addError(at, `the variable ${environment} has no value; ${ADD_VARIABLE}`, {
         kind: "unset-variable",
         variable: environment,
       });
     else if (bytes?.length === 0)
-      complain(at, "is empty, which Swarm does not allow; give it a non-empty `file` or `environment`");
+      addError(at, "is empty, which Swarm does not allow; give it a non-empty `file` or `environment`");
     if (bytes && bytes.length >= TOO_LARGE[kind].bytes)
-      complain(
+      addError(
         at,
         `is too large: the limit is ${TOO_LARGE[kind].bytes / KIB} KiB; ${TOO_LARGE[kind].advice}`,
       );

@@ -1,6 +1,6 @@
 import type { Disk } from "../load/disk";
 import type { LookUp, Variables } from "../load/variables";
-import type { Complain } from "../tree";
+import type { AddError } from "../tree";
 
 /** The context shared by the steps that translate merged compose files into a Swarm stack. */
 export interface TranslationContext {
@@ -16,7 +16,7 @@ export interface TranslationContext {
   /** The stack's argument `environment`. */
   readonly environment: Readonly<Record<string, Variables>>;
   readonly disk: Disk;
-  readonly complain: Complain;
+  readonly addError: AddError;
   /** Adds an informational message to the preview about how a key was translated. */
   readonly note: (at: string, text: string) => void;
   /** Adds a warning to the preview about a key that may not do what the user expects. */

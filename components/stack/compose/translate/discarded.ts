@@ -6,7 +6,7 @@ import type { ErrorCollector } from "../errors";
 import { within } from "../load/disk";
 import { type Discarded, identityOf, type Removals } from "../load/removals";
 import { type ComposeFile, type Service, SERVICE_KEYS } from "../table";
-import { type Complain, own, type Tree, treeOf } from "../tree";
+import { type AddError, own, type Tree, treeOf } from "../tree";
 import type { Build } from "./builds";
 import type { TranslationContext } from "./context";
 import { DATABASE_FILE, isLocal, type Mount, shownPath } from "./folder-kinds";
@@ -27,7 +27,7 @@ export interface DeployedService {
 }
 
 /** A discarded item is not deployed, so it need not be valid. */
-const ignore: Complain = () => undefined;
+const ignore: AddError = () => undefined;
 
 const itemsOf = ({ discarded }: DeployedService, list: string): Tree[] =>
   discarded.filter(({ key }) => key === list).map(({ item }) => item);
@@ -43,7 +43,7 @@ export function reportUnmatched(
 ): void {
   for (const { file, service, key, item } of unmatched) {
     const at = `services.${service}.x-remove.${key}[${errors.origins.get(item)?.index}]`;
-    const complain: Complain = (below, reason, details) =>
+    const addError: AddError = (below, reason, details) =>
       errors.add(
         file,
         below.replace("[0]", () => at),
@@ -51,7 +51,7 @@ export function reportUnmatched(
         details,
       );
 
-    SERVICE_KEYS[key]([item], "", complain);
+    SERVICE_KEYS[key]([item], "", addError);
     if (item.target) note(at, `matches nothing in the earlier files, so you can delete it from ${file}`);
     else errors.add(file, at, "needs a `target`");
   }

@@ -37,13 +37,13 @@ const TRIGGERS = keys({
 
 /** Returns the services together with one for each job. */
 export function withJobs(services: Tree, jobs: unknown, translation: TranslationContext): Tree {
-  const { complain, note } = translation;
+  const { addError, note } = translation;
   note("jobs", "Docker calls this key experimental, so its syntax may change");
   const added = named((job, at, _, name) => {
     const { triggers, ...service } = treeOf(job);
-    if (own(services, name)) complain(at, "has the name of a service; rename one of them");
+    if (own(services, name)) addError(at, "has the name of a service; rename one of them");
     for (const key of FOR_SERVICES)
-      if (own(service, key)) complain(`${at}.${key}`, "is only for services; remove it");
+      if (own(service, key)) addError(`${at}.${key}`, "is only for services; remove it");
     const labels = {
       [JOB_LABEL]: JSON.stringify(triggersOf(triggers, `${at}.triggers`, translation)),
       [LIFECYCLE_LABEL]: "one-off",
@@ -52,36 +52,36 @@ export function withJobs(services: Tree, jobs: unknown, translation: Translation
       ...service,
       deploy: { replicas: "1", endpoint_mode: "dnsrr", restart_policy: { condition: "none" }, labels },
     };
-  })(jobs, "jobs", complain);
+  })(jobs, "jobs", addError);
   const all = { ...services, ...added };
   for (const [name, service] of Object.entries(all))
     for (const needed of Object.keys(treeOf(treeOf(service).depends_on)))
       if (own(added, needed))
-        complain(
+        addError(
           `services.${name}.depends_on`,
           `names the job ${needed}, which no deployment runs; make it a service`,
         );
   return all;
 }
 
-function triggersOf(written: unknown, at: string, { complain }: TranslationContext): object {
-  const { manual, schedule = [] } = TRIGGERS(written ?? {}, at, complain) ?? {};
+function triggersOf(written: unknown, at: string, { addError }: TranslationContext): object {
+  const { manual, schedule = [] } = TRIGGERS(written ?? {}, at, addError) ?? {};
   const [entry, ...more] = [schedule].flat();
   if (entry === undefined) {
-    if (!manual) complain(at, "needs a `schedule`, or `manual: true`");
+    if (!manual) addError(at, "needs a `schedule`, or `manual: true`");
     return {};
   }
   if (manual)
-    complain(
+    addError(
       `${at}.manual`,
       "cannot be true with a `schedule`; remove it, as a scheduled job can be run by hand too",
     );
   if (more.length > 0)
-    complain(`${at}.schedule`, "takes only one entry; use lists in its fields, or a second job");
+    addError(`${at}.schedule`, "takes only one entry; use lists in its fields, or a second job");
   const { cron = "", timezone = "UTC", ...rest } = typeof entry === "string" ? { cron: entry } : entry;
   const [error, zone] = [cronError(cron), zoneNamed(timezone.trim())];
-  if (error && !cron.includes(HIDDEN)) complain(`${at}.schedule[0].cron`, error);
+  if (error && !cron.includes(HIDDEN)) addError(`${at}.schedule[0].cron`, error);
   if (!zone && !timezone.includes(HIDDEN))
-    complain(`${at}.schedule[0].timezone`, `"${timezone}" is not a time zone such as Europe/Berlin`);
+    addError(`${at}.schedule[0].timezone`, `"${timezone}" is not a time zone such as Europe/Berlin`);
   return { manual, cron: cron.trim().split(/\s+/).join(" "), timezone: zone, ...rest };
 }

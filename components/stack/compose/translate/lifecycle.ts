@@ -61,12 +61,12 @@ export function checkLifecycle(
 ): void {
   const label = labelOf(service);
   if (label !== undefined && !LIFECYCLES.some(word => word === label))
-    translation.complain(
+    translation.addError(
       `services.${name}.deploy.labels.${LIFECYCLE_LABEL}`,
       "must be `server` or `one-off`",
     );
   if (![undefined, "application", "database"].includes(labelOf(service, ROLE_LABEL)))
-    translation.complain(
+    translation.addError(
       `services.${name}.${service.deploy?.labels?.[ROLE_LABEL] === undefined ? "" : "deploy."}labels.${ROLE_LABEL}`,
       "must be `application` or `database`",
     );

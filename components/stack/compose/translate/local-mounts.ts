@@ -125,7 +125,7 @@ export class LocalMounts {
       } catch (error) {
         const { code } = error as NodeJS.ErrnoException;
         if (!code) throw error;
-        this.translation.complain(use.at, `${use.absolutePath} cannot be read (${code})`, detailsOf(use));
+        this.translation.addError(use.at, `${use.absolutePath} cannot be read (${code})`, detailsOf(use));
         return {};
       }
     });
@@ -168,7 +168,7 @@ export class LocalMounts {
 
   private refuse(use: Use, reason: string): Translated {
     const { at, mount, isSource } = use;
-    this.translation.complain(
+    this.translation.addError(
       at,
       `${shownPath(mount)} ${isSource ? `cannot be mounted on a swarm. ${REMOVE_SOURCE}` : reason}`,
       detailsOf(use),

@@ -16,7 +16,7 @@ export const LOOPBACK = /^(127(\.\d{1,3}){3}|::1|localhost)$/;
  * Returns the ports to publish, without their host addresses. Ports bound to a loopback address are meant to be private, so
  * they are dropped.
  */
-export function publishedPorts(name: string, ports: Ports, { complain, note }: TranslationContext): Ports {
+export function publishedPorts(name: string, ports: Ports, { addError, note }: TranslationContext): Ports {
   const at = `services.${name}.ports`;
   const published = new Map<string, Port>();
   const inside = new Set<number>();
@@ -24,15 +24,15 @@ export function publishedPorts(name: string, ports: Ports, { complain, note }: T
     const { target, protocol = "tcp", mode = "ingress" } = port;
     if (port.published === 0) delete port.published;
     const key = port.published ? `${port.published}/${protocol} ${mode}` : `${protocol} ${mode} to ${target}`;
-    if (!target) complain(`${at}[${i}]`, "needs a `target`: the port in the container");
+    if (!target) addError(`${at}[${i}]`, "needs a `target`: the port in the container");
     else if (LOOPBACK.test(host_ip)) inside.add(target);
     else if (!ALL_ADDRESSES.includes(host_ip))
-      complain(
+      addError(
         `${at}[${i}]`,
         "has a host address, but Swarm publishes a port on all addresses; remove the address, and restrict access with the firewall",
       );
     else if ((published.get(key)?.target ?? target) !== target)
-      complain(
+      addError(
         `${at}[${i}]`,
         "publishes a port that is already mapped to another target; choose another published port",
       );

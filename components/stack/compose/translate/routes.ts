@@ -84,7 +84,7 @@ export class Routes {
   private read(service: string, text: string, at: string): Route | undefined {
     const route = parse(text);
     if (typeof route === "string") {
-      this.translation.complain(at, route);
+      this.translation.addError(at, route);
       return undefined;
     }
     const [url, router] = [urlOf(route), routerOf(route).toLowerCase()];
@@ -92,7 +92,7 @@ export class Routes {
     if (other !== undefined) {
       const problem = other === url ? "a host name that" : `a path too similar to ${other}, which`;
       const reason = `has ${problem} services.${this.urls[other]} already uses; give each name to only one service and one port`;
-      this.translation.complain(at, reason);
+      this.translation.addError(at, reason);
       return undefined;
     }
     this.routers.set(router, url);

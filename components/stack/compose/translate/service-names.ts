@@ -17,7 +17,7 @@ export function withoutDots(file: ComposeFile, translation: TranslationContext):
   if (dotted.length === 0) return file;
   for (const name of dotted)
     if (Object.keys(services).some(other => other !== name && deployedName(other) === deployedName(name)))
-      translation.complain(
+      translation.addError(
         `services.${name}`,
         `would be deployed as ${deployedName(name)}, which collides with another service; rename one of them`,
       );

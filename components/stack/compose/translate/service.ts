@@ -7,7 +7,7 @@ import { mergeService } from "../load/merge";
 import type { LookUp, Variables } from "../load/variables";
 import { bytes } from "../shapes";
 import { type Service, tmpfsMode } from "../table";
-import { type Complain, mapValues, own, type Tree } from "../tree";
+import { type AddError, mapValues, own, type Tree } from "../tree";
 import type { TranslationContext } from "./context";
 import { publishedPorts } from "./ports";
 import { warnOfContradictions } from "./warnings";
@@ -26,7 +26,7 @@ export function translate(
   translation: TranslationContext,
 ): Tree {
   const at = `services.${name}`;
-  const complain: Complain = (key, reason, details) => translation.complain(`${at}.${key}`, reason, details);
+  const addError: AddError = (key, reason, details) => translation.addError(`${at}.${key}`, reason, details);
   const {
     container_name,
     cpus,
@@ -58,7 +58,7 @@ export function translate(
   const withValues = (written: typeof environment = {}) =>
     mapValues(written, (value, key) => value ?? translation.lookUp(key));
   const valuesOf = (key: string, entries: Service["env_file"] = [], lookUp: LookUp): Tree => {
-    const report: Report = (reason, details) => complain(key, reason, details);
+    const report: Report = (reason, details) => addError(key, reason, details);
     const files = entries.flatMap(({ path, required = true, format }) =>
       path !== undefined && (required || translation.disk.stored.has(path) || existsSync(path))
         ? { path, format, report }
@@ -68,7 +68,7 @@ export function translate(
   };
   const reportMarkedErrors = (key: string, values: Tree): Tree => {
     for (const [variable, value] of Object.entries(values))
-      reportMarkers(String(value), `${key}.${variable}`, complain);
+      reportMarkers(String(value), `${key}.${variable}`, addError);
     return values;
   };
   const fromFiles = valuesOf(
@@ -94,7 +94,7 @@ export function translate(
         ? mapValues(kept.networks ?? { default: {} }, () => ({ aliases: [container_name] }))
         : undefined,
     volumes: [...tmpfs, ...(shm_size ? [`/dev/shm:size=${shm_size}`] : [])].map(short =>
-      tmpfsMount(short, complain),
+      tmpfsMount(short, addError),
     ),
     deploy: {
       replicas: scale,
@@ -103,7 +103,7 @@ export function translate(
         reservations: { memory: mem_reservation },
       },
       restart_policy: restartPolicy(restart ?? (isAwaited ? "on-failure" : undefined)),
-      placement: { constraints: platform ? constraintsFor(platform, complain) : [] },
+      placement: { constraints: platform ? constraintsFor(platform, addError) : [] },
     },
   };
   return mergeService(withoutEmpty(translated), kept) as Tree;
@@ -116,31 +116,31 @@ function restartPolicy(restart?: string): Tree {
   return { condition: word === "no" || word === "false" ? "none" : "any" };
 }
 
-function tmpfsMount(short: string, complain: Complain): Tree {
+function tmpfsMount(short: string, addError: AddError): Tree {
   const [target, ...options] = short.split(/[:,]/);
   const valueOf = (key: string) =>
     options.findLast(option => option.startsWith(`${key}=`))?.slice(key.length + 1);
   const lastOf = (...words: readonly string[]) => options.findLast(option => words.includes(option));
   // `nosuid` and `nodev` are accepted because Docker applies them to every tmpfs anyway.
   if (options.some(option => !/^((size|mode)=.*|r[ow]|(no)?exec|nosuid|nodev)$/.test(option)))
-    complain(
+    addError(
       "tmpfs",
       "Swarm supports only the tmpfs options `size`, `mode`, `exec` and `ro`; remove the others",
     );
   const [size, mode] = [valueOf("size"), valueOf("mode")];
   const tmpfs = {
-    size: size && bytes(size, "tmpfs", complain),
-    mode: mode && tmpfsMode(mode, "tmpfs", complain),
+    size: size && bytes(size, "tmpfs", addError),
+    mode: mode && tmpfsMode(mode, "tmpfs", addError),
     exec: lastOf("exec", "noexec") === "exec" || undefined,
   };
   return { type: "tmpfs", target, read_only: lastOf("ro", "rw") === "ro" || undefined, tmpfs };
 }
 
-function constraintsFor(platform: string, complain: Complain): string[] {
+function constraintsFor(platform: string, addError: AddError): string[] {
   const [system, architecture] = platform.split("/");
   const known = architecture && own(ARCHITECTURES, architecture);
   if (system !== "linux" || (architecture && !known))
-    complain("platform", "nodes run linux/amd64 or linux/arm64; use an image for one of these platforms");
+    addError("platform", "nodes run linux/amd64 or linux/arm64; use an image for one of these platforms");
   return known ? [`node.platform.arch == ${known}`] : [];
 }
 

@@ -63,7 +63,7 @@ export function warnOfStoredFiles(
       translation.disk.formats.has(copy) &&
       hasJsonLines(stored.read(copy) ?? "")
     )
-      translation.complain(
+      translation.addError(
         stored.settingOf(copy),
         "is JSON, but this env file is also mounted unchanged. Store the file as NAME=value lines: see docs/variables.md",
       );

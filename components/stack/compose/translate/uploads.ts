@@ -41,8 +41,8 @@ export class Uploads {
    */
   public add(file: string, at: string): Omit<Upload, "target"> | undefined {
     if (this.byFile.has(file)) return this.byFile.get(file);
-    const { disk, complain } = this.translation;
-    const report: Report = (reason, details) => complain(at, reason, details);
+    const { disk, addError } = this.translation;
+    const report: Report = (reason, details) => addError(at, reason, details);
     const isStored = disk.stored.has(file);
     const bytes = isStored
       ? disk.readSecret(file, report, TOO_LARGE.secrets)
