@@ -24,13 +24,13 @@ export class ClusterGates {
   /** The cluster as the last Pulumi state records it. Resolves once the preflight checks have passed. */
   public readonly last: Promise<LastCluster>;
   /** Resolves when the Command that records `deleteData` in the swarm has run. */
-  public readonly deleteDataRecorded: Promise<unknown>;
+  public readonly deleteDataSaved: Promise<unknown>;
   private readonly resolvePreflight: (result: Promise<PreflightResult>) => void;
   private readonly resolveDeleteData: (urn: unknown) => void;
 
   public constructor() {
     [this.preflight, this.resolvePreflight] = deferred<PreflightResult>();
-    [this.deleteDataRecorded, this.resolveDeleteData] = deferred<unknown>();
+    [this.deleteDataSaved, this.resolveDeleteData] = deferred<unknown>();
     this.found = this.preflight.then(({ found }) => found);
     this.last = this.found.then(({ last }) => last);
   }
@@ -48,7 +48,7 @@ export class ClusterGates {
     this.resolvePreflight(runPreflightChecks(name, wanted, { parent: cluster }));
   }
 
-  /** Resolves {@link deleteDataRecorded} as soon as the given Command has run. */
+  /** Resolves {@link deleteDataSaved} as soon as the given Command has run. */
   public watchDeleteData(command: pulumi.Resource): void {
     command.urn.apply(this.resolveDeleteData);
   }

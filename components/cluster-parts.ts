@@ -67,7 +67,7 @@ export function createPools(context: ClusterContext, network: Network, key: Logi
     firewall: network.firewall,
     last: gates.last,
     missing: gates.preflight.then(({ missing }) => missing),
-    deletionPermitted: gates.deleteDataRecorded,
+    deletionPermitted: gates.deleteDataSaved,
   };
   // The first entry is always the manager pool: `resolve` lists that pool first, and rejects a cluster without
   // managers.

@@ -21,7 +21,7 @@ import { warnOfSameNames } from "./nodes/droplet-names";
 import type { NodeOutput } from "./nodes/node";
 import { outputsOf } from "./outputs";
 import { type ClusterSettings, resolve } from "./resolve";
-import { type AccessOutput, recordCluster } from "./ssh/access";
+import { type AccessOutput, registerCluster } from "./ssh/access";
 import type { SshProxyOutput } from "./ssh/args";
 import { loginKey } from "./ssh/login-key";
 import { proxyOutput } from "./ssh/resolve";
@@ -139,7 +139,7 @@ export class SwarmCluster extends pulumi.ComponentResource {
     this.vpcId = orLast("vpcId", vpc.id);
     this.vpcRange = orLast("vpcRange", vpc.range);
 
-    this.recordForStacks(name, settings, pools, swarm, resources);
+    this.registerForStacks(name, settings, pools, swarm, resources);
     this.registerOutputs({ ...outputsOf(this), stateFormat: STATE_FORMAT });
   }
 
@@ -164,7 +164,7 @@ export class SwarmCluster extends pulumi.ComponentResource {
   }
 
   /** Records the cluster, so that the stacks and the ingress of the same program can look it up by its `access`. */
-  private recordForStacks(
+  private registerForStacks(
     name: string,
     settings: ClusterSettings,
     { managers, firstManager }: Pools,
@@ -173,7 +173,7 @@ export class SwarmCluster extends pulumi.ComponentResource {
   ): void {
     const { deletionProtection = false } = settings.args;
     const constructed = [this.access, swarm.scheduled];
-    recordCluster(this.access, this.sshHostKey, {
+    registerCluster(this.access, this.sshHostKey, {
       resource: this,
       dependencies: () => resources.dependencies(constructed),
       protection: new DeletionProtection(name, this, deletionProtection, constructed),

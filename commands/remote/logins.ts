@@ -9,7 +9,7 @@ export class Logins {
   private hasConnected = false;
   private hasTimedOut = false;
 
-  public record({ code, stderr }: ExitStatus): void {
+  public addResult({ code, stderr }: ExitStatus): void {
     if (code === NO_CONNECTION) this.hasTimedOut ||= NO_RESPONSE.test(stderr);
     else if (code !== null) this.hasConnected = true;
   }

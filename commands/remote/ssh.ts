@@ -97,7 +97,7 @@ export class Ssh {
       });
     let result = await attempt();
     if (this.isBusy(result)) result = await attempt(...LONG_TIMEOUT);
-    this.logins.record(result);
+    this.logins.addResult(result);
     if (this.isBusy(result)) throw new Error(TOO_SLOW);
     if (result.code === null || result.code === NO_CONNECTION)
       throw new Error(/[^\n]+\n*$/.exec(result.stderr)?.[0].trim() ?? "the connection was lost");
@@ -107,7 +107,7 @@ export class Ssh {
   /** Starts a program on a host, as root. */
   public start(host: string, words: readonly string[]): ChildProcessWithoutNullStreams {
     const child = startPiped("ssh", [...LONG_TIMEOUT, ...this.asRoot(host, words)], this.signal);
-    void waitForExit(child).then(status => this.logins.record(status));
+    void waitForExit(child).then(status => this.logins.addResult(status));
     return child;
   }
 
@@ -115,7 +115,7 @@ export class Ssh {
   public async shell(host: string, command: readonly string[]): Promise<number> {
     const code = await runInTerminal("ssh", [...LONG_TIMEOUT, "-F", this.config, host, ...command]);
     // The reason went to the terminal, so a second, short login has to find it out.
-    if (code === NO_CONNECTION) this.logins.record(await run("ssh", ["-F", this.config, host, "true"]));
+    if (code === NO_CONNECTION) this.logins.addResult(await run("ssh", ["-F", this.config, host, "true"]));
     return code;
   }
 

@@ -48,7 +48,7 @@ export async function missingVolumes({ nodes, args }: Wanted, found: ExistingClu
 
 async function missingVolume(node: WantedNode, key: string, found: ExistingCluster): Promise<MissingVolume[]> {
   const { cluster, last, all, account } = found;
-  const { dropletId = "", volumes = [] } = ofNode(last.nodeRecords, cluster, node) ?? {};
+  const { dropletId = "", volumes = [] } = ofNode(last.savedNodes, cluster, node) ?? {};
   const resources = volumeNames(cluster, node, key);
   const volume = volumes.find(({ resource }) => resources.includes(resource));
   const droplet = all?.find(({ id }) => id === dropletId);

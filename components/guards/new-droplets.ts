@@ -59,7 +59,7 @@ async function newDroplet(node: WantedNode, { cluster, last }: ExistingCluster):
   const isNamed = process.env[REPLACED_DROPLETS]?.split(" ").includes(had?.id ?? "none");
   if (had && !isNamed && !node.volumes) return [];
   const [size, image] = await Promise.all([known(node.droplet.size), known(node.droplet.image)]);
-  const { revision = "" } = ofNode(last.nodeRecords, cluster, node) ?? {};
+  const { revision = "" } = ofNode(last.savedNodes, cluster, node) ?? {};
   const isSame = had && !isNamed && revision === node.revision && size === had.size && image === had.image;
   return isSame ? [] : [{ node, size, image, replaces: had?.id }];
 }

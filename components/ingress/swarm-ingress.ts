@@ -8,7 +8,7 @@ import { deferred, known } from "../common/run";
 import { ifCreated, orLastValue, wasSkipped } from "../common/skipped";
 import { balancerWithoutProxyProtocol } from "../last-state/ingress";
 import { lastOutput } from "../last-state/outputs";
-import { type AccessOutput, recordIngress, withOwnCluster } from "../ssh/access";
+import { type AccessOutput, registerIngressAccess, withOwnCluster } from "../ssh/access";
 import { proxyStacks, registerIngress } from "../stack/own-ingress";
 import { SwarmStack } from "../stack/swarm-stack";
 import { INGRESS, type SwarmIngressArgs } from "./args";
@@ -106,7 +106,7 @@ export class SwarmIngress extends pulumi.ComponentResource {
     this.access = pulumi
       .secret(pulumi.all([args.cluster, isReady]))
       .apply(([access]) => access as AccessOutput);
-    recordIngress(this, this.access, args.cluster);
+    registerIngressAccess(this, this.access, args.cluster);
     withOwnCluster(args.cluster, cluster => {
       cluster?.protection.include(name, this);
       if (cluster)

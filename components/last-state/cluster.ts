@@ -31,7 +31,7 @@ export interface VolumeOutputs {
  * Information about one node with volumes, which the node's pool stores in its outputs. `pulumi refresh` removes
  * deleted droplets and volumes from the state, but leaves this record in place.
  */
-export interface NodeRecord {
+export interface SavedNode {
   readonly dropletId: string;
   /** The node's `revision`. Absent in states written by earlier releases. */
   readonly revision?: string;
@@ -61,7 +61,7 @@ export interface LastCluster {
   readonly allDroplets: ReadonlyMap<string, Partial<DropletOutputs>>;
   /** The cluster's block volumes, including `existing` volumes that Pulumi only reads. */
   readonly volumes: ReadonlyMap<string, Partial<VolumeOutputs>>;
-  readonly nodeRecords: ReadonlyMap<string, NodeRecord>;
+  readonly savedNodes: ReadonlyMap<string, SavedNode>;
   /** The VPC that the cluster created, if any. */
   readonly ownVpc?: { readonly id?: string; readonly ipRange?: string };
   /** The ID of the VPC that the `vpc` argument selected or created. */
@@ -130,7 +130,7 @@ export function clusterIn(state: LastState, name: string): LastCluster {
     droplets,
     allDroplets: state.byName("Droplet"),
     volumes,
-    nodeRecords: nodeRecordsOf(state, droplets, volumes),
+    savedNodes: savedNodesOf(state, droplets, volumes),
     ownVpc: state.byName<{ id: string; ipRange: string }>("Vpc").get(name),
     configuredVpc: network?.vpc?.id,
     control: {
@@ -172,12 +172,12 @@ function machinesOf(state: LastState, cluster: string, tag = ""): Pick<LastClust
  * Returns the record of each node with volumes, as stored in its pool's outputs. Earlier releases stored no such
  * records, so a missing record is derived from the droplet's `volumeIds` in the state.
  */
-function nodeRecordsOf(
+function savedNodesOf(
   state: LastState,
   droplets: LastCluster["droplets"],
   volumes: LastCluster["volumes"],
-): Map<string, NodeRecord> {
-  const pools = state.all<{ notes: Record<string, NodeRecord> }>("NodePool");
+): Map<string, SavedNode> {
+  const pools = state.all<{ notes: Record<string, SavedNode> }>("NodePool");
   const records = new Map(pools.flatMap(({ outputs }) => Object.entries(outputs.notes ?? {})));
   for (const [name, { id: dropletId = "", volumeIds = [] }] of droplets)
     if (records.get(name)?.dropletId !== dropletId && volumeIds.length > 0) {

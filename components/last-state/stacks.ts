@@ -33,7 +33,7 @@ export interface Attempts {
 }
 
 /** What Pulumi's state remembers of a stack's data. See stack/mounts.ts. */
-export interface MountRecord {
+export interface SavedMounts {
   /** The Docker stack's name in the swarm. */
   readonly stack: string;
   /** The volumes and host paths that any deployment of the stack was to mount. */
@@ -72,7 +72,7 @@ export interface StackHistory {
   /** The keys of the volumes that the last deployment created from local folders. */
   readonly folders: readonly string[];
   /** Absent if the stack is new, or if the state has format 4 or lower. */
-  readonly record?: MountRecord;
+  readonly savedMounts?: SavedMounts;
 }
 
 const namesInProgram = oncePerRun(() => new Set<string>());
@@ -93,7 +93,7 @@ export async function historyOf(stem: string, name: string): Promise<StackHistor
   const deployedFor = state.byName<CommandOutputs>("Command").get(`${stem}-stack-deploy`)?.triggers;
   // The deploy Command's second trigger holds the settings of the last deployment: see `triggers` in stack/deploy.ts.
   const settings = deployedFor?.[1] as { readonly versions?: { readonly folders?: object } } | undefined;
-  const records = mountRecords(state);
+  const records = savedMountsOf(state);
   const namesakes = last.filter(stack => stack.name === name);
   const same = namesakes.find(stack => stack.stem === stem) ?? namesakes.at(0);
   const stdin = same && state.byName<CommandOutputs>("Command").get(`${same.stem}-stack-deploy`)?.stdin;
@@ -101,7 +101,7 @@ export async function historyOf(stem: string, name: string): Promise<StackHistor
   const hasSucceeded = deployedFor?.includes(copiedFor) ?? stdin !== undefined;
   return {
     // A renamed `SwarmStack` finds its record by the name in the swarm.
-    record: records.get(`${stem}-stack-mounts`) ?? [...records.values()].find(({ stack }) => stack === name),
+    savedMounts: records.get(`${stem}-stack-mounts`) ?? [...records.values()].find(({ stack }) => stack === name),
     isKnown: state.readError === undefined,
     isNew: !same,
     removed: undeclaredStacks(state),
@@ -132,8 +132,8 @@ export interface ClusterStacks {
 export async function stacksOn(cluster: object): Promise<ClusterStacks> {
   const stacks = stacksInProgram().filter(stack => stack.cluster === cluster);
   const deployed = stacks.map(async ({ name, history }) => {
-    const { isNew, deployedFor, record } = await history;
-    return !isNew && (deployedFor ?? record?.wasDeployed) ? [name] : [];
+    const { isNew, deployedFor, savedMounts } = await history;
+    return !isNew && (deployedFor ?? savedMounts?.wasDeployed) ? [name] : [];
   });
   return { declared: stacks.map(({ name }) => name), deployed: (await Promise.all(deployed)).flat() };
 }
@@ -145,15 +145,15 @@ export function undeclaredStacks(state: LastState): LastStack[] {
 
 /** Returns the volumes and host paths that the last state records for any stack. */
 export async function lastMounts(): Promise<string[]> {
-  return [...mountRecords(await lastState()).values()].flatMap(({ mounts }) => mounts);
+  return [...savedMountsOf(await lastState()).values()].flatMap(({ mounts }) => mounts);
 }
 
-function mountRecords(state: LastState): Map<string, MountRecord> {
+function savedMountsOf(state: LastState): Map<string, SavedMounts> {
   return new Map(
     state
       .all<CommandOutputs>("local Command")
       .flatMap(({ name, outputs: { stdin } }) =>
-        name.endsWith("-stack-mounts") && stdin ? [[name, JSON.parse(stdin) as MountRecord] as const] : [],
+        name.endsWith("-stack-mounts") && stdin ? [[name, JSON.parse(stdin) as SavedMounts] as const] : [],
       ),
   );
 }

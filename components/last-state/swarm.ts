@@ -70,7 +70,7 @@ export class LastSwarm {
   }
 
   /** Returns the settings that the last update recorded in the triggers of the local Command `<name>-settings`. */
-  public recordedSettings(name: string): readonly unknown[] | undefined {
+  public savedSettings(name: string): readonly unknown[] | undefined {
     return this.localCommands.get(`${this.stem}-${name}-settings`)?.triggers;
   }
 

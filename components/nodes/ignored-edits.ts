@@ -59,7 +59,7 @@ export async function revisionOf(
   dropletId: string,
   { cluster, last }: VolumeSite,
 ): Promise<string> {
-  const recorded = ofNode((await last).nodeRecords, cluster, node);
+  const recorded = ofNode((await last).savedNodes, cluster, node);
   return (recorded?.dropletId === dropletId ? recorded.revision : undefined) ?? node.revision;
 }
 

@@ -5,7 +5,7 @@ import * as tls from "@pulumi/tls";
 import { UserError } from "../common/errors";
 import { ifCreated } from "../common/skipped";
 import { SLOW_DELETES } from "../common/slow-deletes";
-import type { NodeRecord } from "../last-state/cluster";
+import type { SavedNode } from "../last-state/cluster";
 import type { SwarmPorts } from "../network/ports";
 import { KEPT, revisionOf, warnOfIgnoredEdits } from "./ignored-edits";
 import { withoutVolume } from "./missing-volumes";
@@ -118,7 +118,7 @@ export class NodePool extends pulumi.ComponentResource {
     this.vpcId = first && ifCreated(first, first.vpcUuid);
     const notes = droplets.map(({ node, droplet, disks }) => [
       `${args.cluster}-${node.name}`,
-      wanted && recordOf(node, droplet, disks, args),
+      wanted && nodeToSave(node, droplet, disks, args),
     ]);
     this.registerOutputs({ hostKey: this.hostKey, notes: wanted && (Object.fromEntries(notes) as object) });
   }
@@ -216,12 +216,12 @@ async function dependenciesWithVolumes(node: WantedNode, args: NodePoolArgs): Pr
  * Returns a node's droplet ID, revision and attached volumes, which the pool stores in its outputs. The Output fails if
  * a volume was detached or deleted and the droplet is still running without it.
  */
-function recordOf(
+function nodeToSave(
   node: WantedNode,
   droplet: digitalocean.Droplet,
   disks: readonly Disk[],
   site: VolumeSite,
-): pulumi.Output<NodeRecord> {
+): pulumi.Output<SavedNode> {
   const volumes = pulumi.all(disks.map(({ resource, volume: { id, name } }) => ({ resource, id, name })));
   const dropletId = droplet.id.apply(async id => {
     const lacking = (await site.missing).filter(volume => volume.dropletId === id);

@@ -92,13 +92,13 @@ export const otherClusters = new WeakMap<object, OtherCluster>();
  * Records a cluster so that this program's `SwarmStack`s can find it. A `SwarmStack` that finds its cluster waits for it
  * before deploying, and skips the removal of its services when the whole cluster is being deleted.
  */
-export function recordCluster(access: object, hostKey: pulumi.Output<string>, cluster: OwnCluster): void {
+export function registerCluster(access: object, hostKey: pulumi.Output<string>, cluster: OwnCluster): void {
   const all = clusters().set(access, cluster);
   hostKey.apply(key => void all.set(key, cluster));
 }
 
 /** Records that an ingress's `access` output refers to the same cluster as the `original` access. */
-export function recordIngress(ingress: pulumi.Resource, access: object, original: object): void {
+export function registerIngressAccess(ingress: pulumi.Resource, access: object, original: object): void {
   const cluster = clusters().get(original);
   if (cluster) clusters().set(access, { ...cluster, ingress });
 }

@@ -18,7 +18,7 @@ import { mapValues } from "./compose/tree";
 import type { StackContext } from "./context";
 import { foldersForManager } from "./folders";
 import { loginsIn } from "./logins";
-import { mountsOf, recordMounts } from "./mounts";
+import { mountsOf, saveMounts } from "./mounts";
 import type { Plan } from "./plan";
 import { confirmed } from "./preview/confirmation";
 import { previewRelease } from "./preview/preview";
@@ -157,7 +157,7 @@ export function deploy(context: StackContext, plan: Plan, removal: pulumi.Resour
     {
       parent,
       protect: false,
-      dependsOn: [removal, copied, recordMounts(context, mounts, snapshot, attempt, copied)],
+      dependsOn: [removal, copied, saveMounts(context, mounts, snapshot, attempt, copied)],
       deleteBeforeReplace: true,
       // Redeploy only when the triggers change. In particular, `create` contains the names of other stacks that were
       // removed, and removing another stack must not redeploy this one.
@@ -196,8 +196,8 @@ async function afterUpload(context: StackContext, planned: Plan["upload"], attem
 /** Returns the number of this attempt. It also increases, which redeploys the stack, if another project has formed a new swarm. */
 function attemptNumber({ history, clusterId }: StackContext): pulumi.Output<number> {
   return pulumi.unsecret(pulumi.output(clusterId)).apply(async id => {
-    const { attempt, record } = await history;
-    return id && record?.clusterId && id !== record.clusterId ? attempt + 1 : attempt;
+    const { attempt, savedMounts } = await history;
+    return id && savedMounts?.clusterId && id !== savedMounts.clusterId ? attempt + 1 : attempt;
   });
 }
 

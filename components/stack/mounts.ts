@@ -5,7 +5,7 @@
 import { local } from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
 
-import type { MountRecord, Snapshot, StackHistory } from "../last-state/stacks";
+import type { SavedMounts, Snapshot, StackHistory } from "../last-state/stacks";
 import { HIDDEN } from "./compose/load/variables";
 import { listOf, own, treeOf } from "./compose/tree";
 import type { StackContext } from "./context";
@@ -18,12 +18,12 @@ export interface Mounts {
 }
 
 /** Returns the mounts of earlier deployments, and those that a translated compose file adds. */
-export function mountsOf(stack: string, file: unknown, { record, isNew, deployedFor }: StackHistory): Mounts {
+export function mountsOf(stack: string, file: unknown, { savedMounts, isNew, deployedFor }: StackHistory): Mounts {
   const present = sourcesIn(stack, file);
   // Older states have no record. Unless they show all mounts of the last deployment, every mount counts as an earlier one.
   const deployed = deployedFor && sourcesIn(stack, deployedFor[0]);
   const assumed = deployed?.every(name => !name.includes(HIDDEN)) ? deployed : present;
-  const earlier = record?.mounts ?? (isNew ? [] : assumed);
+  const earlier = savedMounts?.mounts ?? (isNew ? [] : assumed);
   return { earlier_mounts: [...earlier], new_mounts: present.filter(name => !earlier.includes(name)) };
 }
 
@@ -45,7 +45,7 @@ function sourcesIn(stack: string, file: unknown): string[] {
  *
  * @param copied - The upload of the scripts. Waiting for it keeps a mount out of the record while the manager is unreachable.
  */
-export function recordMounts(
+export function saveMounts(
   { resourceName, name, parent, clusterId, history }: StackContext,
   mounts: pulumi.Output<Mounts>,
   snapshot: pulumi.Output<Snapshot>,
@@ -56,15 +56,15 @@ export function recordMounts(
     .all([mounts, clusterId, attempt, snapshot])
     .apply(async ([{ earlier_mounts, new_mounts }, id, next, planned]) => {
       const last = await history;
-      const { record, deployedFor } = last;
+      const { savedMounts, deployedFor } = last;
       return JSON.stringify({
         stack: name,
         mounts: [...earlier_mounts, ...new_mounts],
         clusterId: id,
         // The record changes only together with the stack, so that an unchanged `pulumi up` changes nothing.
-        wasDeployed: deployedFor && !deployedFor.includes(next) ? true : record?.wasDeployed,
-        attempts: deployedFor?.includes(next) ? record?.attempts : withAttempt(last, planned),
-      } satisfies MountRecord);
+        wasDeployed: deployedFor && !deployedFor.includes(next) ? true : savedMounts?.wasDeployed,
+        attempts: deployedFor?.includes(next) ? savedMounts?.attempts : withAttempt(last, planned),
+      } satisfies SavedMounts);
     });
   return new local.Command(
     `${resourceName}-stack-mounts`,

@@ -39,7 +39,7 @@ export function cameWithDaemon(last: LastSwarm, first: string, others: string): 
   return (
     join !== undefined &&
     copiedTo === undefined &&
-    (last.recordedSettings("rollout")?.[0] ?? "any ") === others
+    (last.savedSettings("rollout")?.[0] ?? "any ") === others
   );
 }
 

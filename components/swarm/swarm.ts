@@ -12,7 +12,7 @@ import { completePlainMocks } from "../testing/mocks";
 import type { SwarmArgs } from "./args";
 import { backUp } from "./backup/backup";
 import { resolveBackup } from "./backup/resolve";
-import { recordSettings, SwarmContext } from "./commands/context";
+import { saveSettings, SwarmContext } from "./commands/context";
 import { DockerApi, type DockerApiOutput } from "./docker-api/docker-api";
 import { unlockKey } from "./membership/credentials";
 import { joinAll, settle } from "./membership/form";
@@ -117,7 +117,7 @@ export class Swarm extends pulumi.ComponentResource {
 
     // Changing the Docker API's settings restarts the engines, so such changes are applied only after all nodes have
     // joined and have their roles and labels.
-    const change = recordSettings(`${name}-managers`, settingsOfManagers(resolved), this);
+    const change = saveSettings(`${name}-managers`, settingsOfManagers(resolved), this);
     const served = api.reconcile(change, [...this.settled, recorded], this.unlockKey);
     this.scheduled = applySettings(context, members, timers);
     backUp(context, clusterId, change, this.settled);

@@ -55,7 +55,7 @@ const ALL = ["shop_a", "own", "c", "/srv"];
 
 test.each([
   ["a new stack", { isNew: true }, []],
-  ["a record", { record: { stack: "shop", mounts: ["own", "dropped"] } }, ["own", "dropped"]],
+  ["saved mounts", { savedMounts: { stack: "shop", mounts: ["own", "dropped"] } }, ["own", "dropped"]],
   ["an older state after a failed deployment", {}, ALL],
   ["an older state", { deployedFor: [fileWith({ a: null }, "a:/a")] }, ["shop_a"]],
   ["an older state with a masked path", { deployedFor: [fileWith({}, "/[secret]:/a")] }, ALL],

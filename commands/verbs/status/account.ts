@@ -94,7 +94,7 @@ async function compareAccount(
     const finding = (what: string, todo: string) => ({ about: node, what, todo });
     if (!droplet) return [];
     if (droplet.vpcId !== clusterVpcId) return [{ about: node, ...inOtherVpc(node) }];
-    const lacking = last.nodeRecords
+    const lacking = last.savedNodes
       .get(`${name}-${node}`)
       ?.volumes.filter(({ id }) => !droplet.volumeIds.includes(id));
     return Promise.all(

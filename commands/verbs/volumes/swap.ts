@@ -66,7 +66,7 @@ function originOf(backup: Backup, name: string): Origin {
   return { name, doubts: backup.doubts, spare: name === backup.name ? undefined : titleOf(backup) };
 }
 
-function recordOrigins(
+function saveOrigins(
   session: Session,
   origins: readonly Origin[],
 ): Promise<{ formerDoubts: Record<string, string[]> }> {
@@ -98,7 +98,7 @@ export function download(
         );
       },
     );
-    await recordOrigins(session, [originOf(backup, name)]);
+    await saveOrigins(session, [originOf(backup, name)]);
     await manager.answer("done");
     return node.hostname;
   });
@@ -161,7 +161,7 @@ async function swapAll(session: Session, swaps: readonly Swap[], contents: Conte
   };
 
   // This record stays true wherever the command ends.
-  const { formerDoubts } = await recordOrigins(
+  const { formerDoubts } = await saveOrigins(
     session,
     swaps.flatMap(({ backup, name, kept }) => [
       { ...originOf(backup, kept), spare: `either the former files of ${name}, or ${titleOf(backup)}` },
@@ -176,7 +176,7 @@ async function swapAll(session: Session, swaps: readonly Swap[], contents: Conte
       throw error;
     });
 
-  await recordOrigins(
+  await saveOrigins(
     session,
     swaps.flatMap(({ backup, name, kept }) => [
       { name: kept, spare: `the former files of ${name}`, doubts: formerDoubts[name] },

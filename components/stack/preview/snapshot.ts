@@ -21,13 +21,13 @@ export function baselineOf({
   isNew,
   hasSucceeded,
   deployment,
-  record,
+  savedMounts,
 }: StackHistory): Attempts | undefined {
   if (!isKnown) return undefined;
   if (isNew) return { before: NOTHING, touched: [] };
-  if (!deployment) return record?.attempts;
+  if (!deployment) return savedMounts?.attempts;
   // After a failure, Pulumi may keep the deleted Command in the state until it is replaced.
-  return { before: snapshotOf(deployment), touched: hasSucceeded ? [] : (record?.attempts?.touched ?? []) };
+  return { before: snapshotOf(deployment), touched: hasSucceeded ? [] : (savedMounts?.attempts?.touched ?? []) };
 }
 
 /** Returns the baseline that the next preview needs if this deployment fails. */

@@ -226,7 +226,7 @@ export class SwarmContext {
  * the settings have this ID in their triggers or stdin. Every change of the settings gives a new ID, so those Commands run
  * again even if the user merely reverts a change that failed halfway. See "Changes that failed" in docs/architecture.md.
  */
-export function recordSettings(
+export function saveSettings(
   name: string,
   settings: readonly unknown[],
   parent: pulumi.Resource,

@@ -48,7 +48,7 @@ export function permitDeletion(
  * Creates the Command that records in the swarm which nodes hold data. It runs whenever a node has joined or is about
  * to leave, and before any stack is deployed.
  */
-export function recordData(
+export function saveDataLabels(
   context: SwarmContext,
   members: readonly Member[],
   clusterId: pulumi.Output<string>,

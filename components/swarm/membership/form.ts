@@ -11,7 +11,7 @@ import type { SoftwareChange } from "../updates/software";
 import { type Bootstrap, bootstrap } from "./bootstrap";
 import { assignToFirstManager } from "./control-endpoint";
 import { joinTokens } from "./credentials";
-import { permitDeletion, recordData } from "./data";
+import { permitDeletion, saveDataLabels } from "./data";
 import { admission, join, type Member } from "./join";
 import { knownMembers } from "./known-members";
 import { leave } from "./leave";
@@ -105,7 +105,7 @@ export function settle(
     .apply(() => first.joined);
   const permitted = permitDeletion(context, clusterId, [first.joined, afterAssignment]);
   context.args.cluster?.onPermitted(permitted);
-  const recorded = recordData(context, members, clusterId, [
+  const recorded = saveDataLabels(context, members, clusterId, [
     ...pools.map(pool => pool.reconciled),
     permitted,
   ]);

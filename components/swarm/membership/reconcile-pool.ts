@@ -46,7 +46,7 @@ export function reconcilePool(
   );
   const stdin = wanted.apply(async values => {
     const last = await context.last;
-    return sentBefore(last.sentTo(name), last.recordedSettings(`${name}-pool`), values) ?? input(values);
+    return sentBefore(last.sentTo(name), last.savedSettings(`${name}-pool`), values) ?? input(values);
   });
   return context.apply(
     {

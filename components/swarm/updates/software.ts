@@ -5,7 +5,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { isPlain, map } from "../../common/reader";
 import type { LastSwarm } from "../../last-state/swarm";
 import type { Daemon } from "../../nodes/daemon";
-import { recordSettings } from "../commands/context";
+import { saveSettings } from "../commands/context";
 import type { Inputs } from "../commands/script";
 import { cameWithDaemon } from "../released-states";
 import type { ResolvedSwarmArgs, RolloutSettings } from "../resolved";
@@ -60,7 +60,7 @@ export function changeOf(
   return {
     wanted,
     pools: Object.fromEntries(pools),
-    id: recordSettings(`${stem}-rollout`, [map(wanted, softwareText), ...ofPools], parent),
+    id: saveSettings(`${stem}-rollout`, [map(wanted, softwareText), ...ofPools], parent),
     isApplied: pulumi.unsecret(isApplied),
   };
 }

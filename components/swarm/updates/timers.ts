@@ -4,7 +4,7 @@ import { createHmac } from "node:crypto";
 import * as pulumi from "@pulumi/pulumi";
 
 import { volumeBackupInput } from "../backup/volumes";
-import { recordSettings } from "../commands/context";
+import { saveSettings } from "../commands/context";
 import { input, type Inputs } from "../commands/script";
 import { SCRIPTS_VERSION } from "../commands/script-archive";
 import type { ResolvedSwarmArgs } from "../resolved";
@@ -18,7 +18,7 @@ export function timersOf(stem: string, args: ResolvedSwarmArgs, parent: pulumi.R
   const backups = volumeBackups
     ? volumeBackupInput(
         volumeBackups,
-        recordSettings(`${stem}-volume-backups`, [], parent),
+        saveSettings(`${stem}-volume-backups`, [], parent),
         settings.generation,
       )
     : input({ SCHEDULE: "", SETTINGS: "" } satisfies Inputs["volume-backups"]);

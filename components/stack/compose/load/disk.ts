@@ -54,7 +54,7 @@ export class Disk {
   public readonly envPaths = new Set<string>();
   /** The `format` of each env file that was parsed, by its absolute path. */
   public readonly formats = new Map<string, string | undefined>();
-  private readonly recorded = new Set<string>();
+  private readonly seenLines = new Set<string>();
   private readonly settings = new Map<string, readonly Setting[]>();
   private readonly entriesByText = new Map<string, ReadonlyMap<string, string>>();
 
@@ -95,7 +95,7 @@ export class Disk {
   public readSecret(file: string, report: Report, tooLarge: SizeLimit): Buffer | undefined {
     const content = this.readCopyOrFile(file, report, tooLarge);
     if (this.stored.has(file)) this.stored.mounted.add(path.resolve(file));
-    if (content) for (const [name, value] of this.storedEntries(file)) this.record(name, value);
+    if (content) for (const [name, value] of this.storedEntries(file)) this.addValue(name, value);
     return content;
   }
 
@@ -155,7 +155,7 @@ export class Disk {
       for (const [name, value] of valuesOf(this.settingsOf(file), this.nameOf(file.path), lookUp, all)) {
         this.budget.spend(1, value.length);
         all.set(name, value);
-        if (this.replacementIn(file.path, name) === undefined) this.record(name, value);
+        if (this.replacementIn(file.path, name) === undefined) this.addValue(name, value);
       }
     // COMPOSE_PROFILES is never masked, because the masked stack in a preview must have the same services as the real one.
     if (this.hides) for (const name of all.keys()) if (name !== "COMPOSE_PROFILES") all.set(name, HIDDEN);
@@ -164,14 +164,14 @@ export class Disk {
 
   /** Treats further values like those of an env file. */
   public asSecrets(values: Variables): Variables {
-    for (const [name, value] of Object.entries(values)) this.record(name, value);
+    for (const [name, value] of Object.entries(values)) this.addValue(name, value);
     return this.hides ? mapValues(values, () => HIDDEN) : values;
   }
 
-  private record(name: string, value: string): void {
+  private addValue(name: string, value: string): void {
     const line = `${name}=${value}`;
-    if (!hasErrorMarker(value) && !this.recorded.has(line)) this.values.push([name, value]);
-    this.recorded.add(line);
+    if (!hasErrorMarker(value) && !this.seenLines.has(line)) this.values.push([name, value]);
+    this.seenLines.add(line);
   }
 
   /** Returns what an error in an env file calls that file. */

@@ -118,7 +118,7 @@ function interpolated(
   layerContext: LayerContext,
 ): unknown {
   if (value instanceof Replacing) {
-    if (!keys.includes("")) recordReset(resets, keys);
+    if (!keys.includes("")) addReset(resets, keys);
     return value.value === undefined
       ? undefined
       : interpolated(value.value, keys, above, resets, layerContext);
@@ -157,10 +157,10 @@ function isDecimalMode(mode: number, at: string): boolean {
   return /^(services|jobs)\..*\.(configs|secrets)\.\.mode$/.test(at);
 }
 
-function recordReset(resets: Resets, [first = "", ...rest]: readonly string[]): void {
+function addReset(resets: Resets, [first = "", ...rest]: readonly string[]): void {
   const inner = rest.length === 0 || (resets.get(first) ?? new Map<string, Resets>());
   resets.set(first, inner);
-  if (inner !== true) recordReset(inner, rest);
+  if (inner !== true) addReset(inner, rest);
 }
 
 /**

@@ -43,7 +43,7 @@ export class Removals {
 
     for (const section of SECTIONS.filter(key => layer.resets.has(key)))
       for (const [service, definition] of Object.entries(treeOf(reduced[section])))
-        this.record(service, treeOf(definition), treeOf(own(treeOf(kept[section]), service)), layer);
+        this.collectRemoved(service, treeOf(definition), treeOf(own(treeOf(kept[section]), service)), layer);
     return kept;
   }
 
@@ -57,7 +57,7 @@ export class Removals {
     );
   }
 
-  private record(service: string, earlier: Tree, kept: Tree, { file }: Layer): void {
+  private collectRemoved(service: string, earlier: Tree, kept: Tree, { file }: Layer): void {
     for (const key of ["volumes", "ports", "env_file"] as const)
       if (kept[key] === undefined)
         for (const item of listOf(earlier[key]).filter(isTree))
