@@ -6,7 +6,7 @@ import { parseDocument } from "yaml";
 
 import { stackFiles } from "../../components/common/pulumi-stacks";
 import { PrivateFolder } from "../../components/ssh/private-folder";
-import { own, treeOf } from "../../components/stack/compose/tree";
+import { getOwnProperty, treeOf } from "../../components/stack/compose/tree";
 import { report } from "../common/print";
 import { CommandFailed, run } from "../common/process";
 import { parse, pulumi, type Source } from "./cli";
@@ -64,7 +64,7 @@ export class ConfigFile {
     return [key, key.replace(/^.*:/, "")].some(
       written =>
         ["config", written, ...below, "secure"].reduce(
-          (tree, part) => own(treeOf(tree), part),
+          (tree, part) => getOwnProperty(treeOf(tree), part),
           this.parsed,
         ) !== undefined,
     );

@@ -4,7 +4,7 @@ import * as path from "node:path";
 import { escaped, parseEnvFile, parseRawFile } from "../../components/stack/compose/load/env-file";
 import { linesIn, replaceLines, withoutLines } from "../../components/stack/compose/load/env-lines";
 import { expandJsonLines } from "../../components/stack/compose/load/lines-by-name";
-import { own } from "../../components/stack/compose/tree";
+import { getOwnProperty } from "../../components/stack/compose/tree";
 import type { Place } from "../../components/stack/variable-sources";
 import { CommandFailed } from "../common/process";
 import type { Values } from "./values";
@@ -16,7 +16,7 @@ export function withValueAt(values: Values, place: Place, value: string | undefi
     case "variable":
       return values.with({ variables: withKey(variables, place.name, value) });
     case "environment": {
-      const ofService = withKey(own(environment, place.service) ?? {}, place.name, value);
+      const ofService = withKey(getOwnProperty(environment, place.service) ?? {}, place.name, value);
       const isEmpty = Object.keys(ofService).length === 0;
       return values.with({
         environment: withKey(environment, place.service, isEmpty ? undefined : ofService),

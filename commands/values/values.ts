@@ -11,7 +11,7 @@ import { hasErrorMarker } from "../../components/stack/compose/error-markers";
 import { type ComposeError, ErrorCollector } from "../../components/stack/compose/errors";
 import { COMMIT_VARIABLE, loadSources } from "../../components/stack/compose/load/sources";
 import { deployedName } from "../../components/stack/compose/translate/service-names";
-import { listOf, own, treeOf } from "../../components/stack/compose/tree";
+import { listOf, getOwnProperty, treeOf } from "../../components/stack/compose/tree";
 import { type Source, VariableSources } from "../../components/stack/variable-sources";
 import { CommandFailed } from "../common/process";
 import { byName } from "./by-name";
@@ -92,7 +92,7 @@ export class Values {
 
   /** Returns the lines of the stored env files that a service mounts. */
   public mountedLines(service: string): Entry[] {
-    return (own(this.merged.mountedCopies, service) ?? []).flatMap(file =>
+    return (getOwnProperty(this.merged.mountedCopies, service) ?? []).flatMap(file =>
       [...this.merged.disk.storedEntries(file)].map(([name, value]) => ({
         name,
         service,
@@ -153,7 +153,7 @@ export class Values {
 
   private effectOn(service: string, ignored?: string): unknown {
     const { file, builds, contents, release } = this.compose;
-    const settings = own(file.services, service);
+    const settings = getOwnProperty(file.services, service);
     const values = this.entries.filter(entry => entry.service === service && entry.name !== ignored);
 
     // The lines of a stored file are among the values.
@@ -167,7 +167,7 @@ export class Values {
       .filter(data => !copies.includes(data));
 
     const environment = new Map(values.map(({ name, value }) => [name, value]));
-    return [{ ...settings, environment }, mounted, own(builds, service), own(release, service)];
+    return [{ ...settings, environment }, mounted, getOwnProperty(builds, service), getOwnProperty(release, service)];
   }
 
   private entriesOf(service: string): Entry[] {
@@ -178,7 +178,7 @@ export class Values {
     const inEnvironment = Object.keys({ ...treeOf(declared.environment), ...environment }).map(
       (name): Entry => {
         const { source, variable } = this.origins.definitionOf(service, name);
-        const value = known(own(environment, name));
+        const value = known(getOwnProperty(environment, name));
         const ofVariable = variable === undefined ? undefined : this.origins.ofVariable(variable);
         return {
           name,

@@ -76,27 +76,27 @@ export async function refuseFixedSettings(wanted: Wanted, found: ExistingCluster
 }
 
 async function vpcErrors({ network: { vpc } }: Wanted, found: ExistingCluster): Promise<ValidationError[]> {
-  const { ownVpc, configuredVpc } = found.last;
+  const { managedVpc, configuredVpc } = found.last;
   const currentVpc = found.droplets()[0]?.vpcId;
   if (!currentVpc) return [];
-  const isOwn = ownVpc?.id === currentVpc;
+  const isManaged = managedVpc?.id === currentVpc;
   const error = (path: string, is: string, back: string): ValidationError[] => [
     {
       path,
       reason: `${is}, and the cluster runs in the VPC ${currentVpc}, which its droplets cannot leave. ${back}. ${NEW_CLUSTER}`,
     },
   ];
-  const back = `Set \`vpc\` to \`${isOwn ? `{ range: ${ownVpc.ipRange} }` : `{ id: ${currentVpc} }`}\``;
+  const back = `Set \`vpc\` to \`${isManaged ? `{ range: ${managedVpc.ipRange} }` : `{ id: ${currentVpc} }`}\``;
   if (!vpc) {
-    const isLeft = configuredVpc === currentVpc && (isOwn || !(await found.account.vpc(currentVpc)).default);
+    const isLeft = configuredVpc === currentVpc && (isManaged || !(await found.account.vpc(currentVpc)).default);
     return isLeft ? error("vpc", "is not set", back) : [];
   }
   if (vpc.id !== undefined) {
     const id = (await known(vpc.id)) ?? currentVpc;
     return id.toLowerCase() === currentVpc ? [] : error("vpc.id", `is ${id}`, back);
   }
-  if (!isOwn) {
-    const begun = ownVpc
+  if (!isManaged) {
+    const begun = managedVpc
       ? `. If you changed \`vpc.range\` with an earlier version of this package, run ${TAKE_BACK} instead`
       : "";
     return error(
@@ -105,8 +105,8 @@ async function vpcErrors({ network: { vpc } }: Wanted, found: ExistingCluster): 
       `Remove \`vpc\`, or set it to \`{ id: ${currentVpc} }\`${begun}`,
     );
   }
-  const range = (await known(vpc.range)) ?? ownVpc.ipRange;
-  return range === ownVpc.ipRange ? [] : error("vpc.range", `is ${range}`, back);
+  const range = (await known(vpc.range)) ?? managedVpc.ipRange;
+  return range === managedVpc.ipRange ? [] : error("vpc.range", `is ${range}`, back);
 }
 
 /**

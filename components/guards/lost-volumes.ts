@@ -51,7 +51,7 @@ export async function checkVolumes(
       if (!isRestored) await refuseReplacement(node, key, last.volumes.get(name ?? ""));
     }
   const own = [...last.volumes]
-    .filter(([, volume]) => isOwn(volume))
+    .filter(([, volume]) => isManaged(volume))
     .map(([name, volume]) => {
       const names = namesInDeleteData(cluster, name, volume);
       return {
@@ -104,7 +104,7 @@ export function releaseVolumes(checked: Promise<CheckedVolumes>, pool: pulumi.Re
 }
 
 /** Returns whether the cluster created the volume, and would therefore delete it when it is removed from the arguments. */
-function isOwn({ initialFilesystemType, snapshotId }: Partial<VolumeOutputs>): boolean {
+function isManaged({ initialFilesystemType, snapshotId }: Partial<VolumeOutputs>): boolean {
   return [initialFilesystemType, snapshotId].some(Boolean);
 }
 
@@ -113,7 +113,7 @@ async function refuseReplacement(node: WantedNode, key: string, had?: Partial<Vo
   if (!had) return;
   const { snapshot, existing } = node.volumes?.[key] ?? {};
   const isCopied = ((await known(snapshot)) ?? had.snapshotId) !== had.snapshotId;
-  if (isCopied || (isOwn(had) && ((await known(existing)) ?? had.id) !== had.id))
+  if (isCopied || (isManaged(had) && ((await known(existing)) ?? had.id) !== had.id))
     throw new UserError(
       `workers.${node.pool}.volumes.${key}.${isCopied ? "snapshot" : "existing"} would replace a volume that exists, and its data would be lost. Add a volume with another name instead: see docs/backups.md`,
     );

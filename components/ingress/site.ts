@@ -2,7 +2,7 @@
 import * as pulumi from "@pulumi/pulumi";
 
 import { InvalidArgsError, raise } from "../common/errors";
-import { type ClusterSite, withOwnCluster } from "../ssh/access";
+import { type ClusterSite, withProgramCluster } from "../ssh/access";
 import type { SwarmIngressArgs } from "./args";
 
 const FACTS = [
@@ -36,7 +36,7 @@ export function siteOf(access: SwarmIngressArgs["cluster"], isBalanced: boolean,
   const fact = (key: keyof ClusterSite) =>
     [
       key,
-      withOwnCluster<unknown>(access, cluster => (cluster ? pulumi.output(cluster.site[key]) : refusal())),
+      withProgramCluster<unknown>(access, cluster => (cluster ? pulumi.output(cluster.site[key]) : refusal())),
     ] as const;
   const site = Object.fromEntries(FACTS.map(fact)) as Site;
   const checked = site.availabilities.apply(all => {

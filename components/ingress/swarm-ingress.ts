@@ -8,8 +8,8 @@ import { deferred, known } from "../common/run";
 import { ifCreated, orLastValue, wasSkipped } from "../common/skipped";
 import { balancerWithoutProxyProtocol } from "../last-state/ingress";
 import { lastOutput } from "../last-state/outputs";
-import { type AccessOutput, registerIngressAccess, withOwnCluster } from "../ssh/access";
-import { proxyStacks, registerIngress } from "../stack/own-ingress";
+import { type AccessOutput, registerIngressAccess, withProgramCluster } from "../ssh/access";
+import { proxyStacks, registerIngress } from "../stack/program-ingress";
 import { SwarmStack } from "../stack/swarm-stack";
 import { INGRESS, type SwarmIngressArgs } from "./args";
 import { makeBalancer } from "./balancer";
@@ -107,7 +107,7 @@ export class SwarmIngress extends pulumi.ComponentResource {
       .secret(pulumi.all([args.cluster, isReady]))
       .apply(([access]) => access as AccessOutput);
     registerIngressAccess(this, this.access, args.cluster);
-    withOwnCluster(args.cluster, cluster => {
+    withProgramCluster(args.cluster, cluster => {
       cluster?.protection.include(name, this);
       if (cluster)
         registerIngress(cluster.resource, { address: this.address, hasBalancer, certificateNames });

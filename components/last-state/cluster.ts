@@ -63,7 +63,7 @@ export interface LastCluster {
   readonly volumes: ReadonlyMap<string, Partial<VolumeOutputs>>;
   readonly savedNodes: ReadonlyMap<string, SavedNode>;
   /** The VPC that the cluster created, if any. */
-  readonly ownVpc?: { readonly id?: string; readonly ipRange?: string };
+  readonly managedVpc?: { readonly id?: string; readonly ipRange?: string };
   /** The ID of the VPC that the `vpc` argument selected or created. */
   readonly configuredVpc?: string;
   /**
@@ -131,7 +131,7 @@ export function clusterIn(state: LastState, name: string): LastCluster {
     allDroplets: state.byName("Droplet"),
     volumes,
     savedNodes: savedNodesOf(state, droplets, volumes),
-    ownVpc: state.byName<{ id: string; ipRange: string }>("Vpc").get(name),
+    managedVpc: state.byName<{ id: string; ipRange: string }>("Vpc").get(name),
     configuredVpc: network?.vpc?.id,
     control: {
       named: network?.reservedIp,

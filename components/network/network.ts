@@ -10,7 +10,7 @@ import { controlAddress } from "./control-address";
 import { type Firewall, inboundRules, outboundRules, type Peers, type Rule } from "./firewall";
 import type { SwarmPorts } from "./ports";
 import type { NetworkSettings } from "./resolve";
-import { type FoundVpc, keepOwnVpc, vpcFor } from "./vpc";
+import { type FoundVpc, keepManagedVpc, vpcFor } from "./vpc";
 
 /** Arguments of {@link Network}. */
 export interface NetworkArgs extends NetworkSettings {
@@ -56,7 +56,7 @@ export class Network extends pulumi.ComponentResource {
     const first = pulumi.output(known(this.tag.name).then(async tag => (await found).droplets(tag)[0]));
     this.isNew = first.apply(async droplet => !droplet && (await found).isComplete);
     if (vpc) this.vpc = vpcFor({ ...args, ...vpc }, this);
-    const kept = vpc && vpc.id === undefined ? [] : found.then(all => keepOwnVpc(all, this));
+    const kept = vpc && vpc.id === undefined ? [] : found.then(all => keepManagedVpc(all, this));
     const currentVpc = this.vpc?.id ?? first.apply(droplet => droplet?.vpcId);
     // The ID may resolve to `undefined`, which a droplet treats as an omitted property. The cast is needed because
     // Pulumi's types do not allow `undefined` here.

@@ -58,11 +58,11 @@ export function vpcOf(
  *
  * @returns A list with the VPC, or an empty list.
  */
-export async function keepOwnVpc(found: ExistingCluster, parent: pulumi.Resource): Promise<digitalocean.Vpc[]> {
-  const id = found.last.ownVpc?.id;
+export async function keepManagedVpc(found: ExistingCluster, parent: pulumi.Resource): Promise<digitalocean.Vpc[]> {
+  const id = found.last.managedVpc?.id;
   if (!found.droplets().some(({ vpcId }) => vpcId === id)) return [];
   const { region, ipRange, default: isDefault } = await found.account.vpc(id);
-  return [ownVpc(found.cluster, { region, ipRange }, isDefault, parent)];
+  return [managedVpc(found.cluster, { region, ipRange }, isDefault, parent)];
 }
 
 function existingVpc({ subject, id, region, found }: WantedVpc): pulumi.Output<FoundVpc> {
@@ -80,8 +80,8 @@ async function makeVpc(
   const [{ cluster, account, last }, where] = await Promise.all([found, known(region)]);
   const standard = where === undefined ? {} : await account.defaultVpc(where);
   if (!standard) raise(subject, [{ path: "vpc", reason: wouldBeDefault(String(where)) }]);
-  const isDefault = last.ownVpc !== undefined && last.ownVpc.id === standard?.id;
-  const made = ownVpc(
+  const isDefault = last.managedVpc !== undefined && last.managedVpc.id === standard?.id;
+  const made = managedVpc(
     cluster,
     { region, ...(range === undefined ? {} : { ipRange: range }) },
     isDefault,
@@ -94,7 +94,7 @@ async function makeVpc(
  * Registers the VPC that the cluster owns. DigitalOcean cannot delete a region's default VPC, so `pulumi destroy` skips
  * the VPC if it is the default.
  */
-function ownVpc(
+function managedVpc(
   name: string,
   args: digitalocean.VpcArgs,
   isDefault: boolean,

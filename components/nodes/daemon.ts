@@ -21,7 +21,7 @@ const REGISTRY = /^[^\s/]+(\/\d{1,3})?$/;
 const ADDRESS = /^([\w.-]+|\[[0-9a-fA-F:]+\]):\d{1,5}$/;
 
 /** Maps each daemon.json key that has a dedicated argument to the name of that argument. */
-const OWN_OPTION: Readonly<Record<string, string>> = {
+const DEDICATED_ARGUMENTS: Readonly<Record<string, string>> = {
   "log-driver": "daemon.logDriver",
   "log-opts": "daemon.logOptions",
   "registry-mirrors": "daemon.registryMirrors",
@@ -126,7 +126,7 @@ function logKeys(driver = DRIVER, options: Readonly<Record<string, string>> = {}
 
 function checkRaw(raw: Readonly<Record<string, unknown>>, report: Report): void {
   for (const key of Object.keys(raw)) {
-    const own = OWN_OPTION[key];
+    const own = DEDICATED_ARGUMENTS[key];
     if (own !== undefined) report(`has an option of its own: use \`${own}\``, `.raw.${key}`);
     const reason = REFUSED[key];
     if (reason !== undefined) report(reason, `.raw.${key}`);

@@ -112,7 +112,7 @@ export class NodePool extends pulumi.ComponentResource {
     this.addresses = droplets.flatMap(({ address }) => address ?? []);
     this.urns = droplets.flatMap(({ droplet, disks }) => [
       droplet.dropletUrn,
-      ...disks.filter(({ isOwn }) => isOwn).map(({ volume }) => volume.volumeUrn),
+      ...disks.filter(({ isManaged }) => isManaged).map(({ volume }) => volume.volumeUrn),
     ]);
     const first = droplets[0]?.droplet;
     this.vpcId = first && ifCreated(first, first.vpcUuid);

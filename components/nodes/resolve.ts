@@ -111,7 +111,7 @@ export function resolvePool(
   });
   const numbers = isCount && args.count < MAX_NODES ? indices(args.count, args.skip) : [];
   const common = resolveNode(reader, path, args);
-  const own = new Map<number, OwnSettings>();
+  const own = new Map<number, NodeOrPoolSettings>();
   for (const [key, node] of Object.entries(args.nodes ?? {})) {
     const at = `${path}.nodes.${key}`;
     own.set(Number(key), resolveNode(reader, at, node));
@@ -159,11 +159,11 @@ export function indices(count: number, skip: readonly number[] = []): number[] {
 type Labels = pulumi.Input<Record<string, string>>;
 
 /** The validated settings of a single node or of a pool. */
-type OwnSettings = Partial<Pick<WantedNode, "labels" | "availability" | "revision">> & {
+type NodeOrPoolSettings = Partial<Pick<WantedNode, "labels" | "availability" | "revision">> & {
   readonly droplet: Partial<DropletSettings>;
 };
 
-function resolveNode(reader: Reader, path: string, args: NodeOptions): OwnSettings {
+function resolveNode(reader: Reader, path: string, args: NodeOptions): NodeOrPoolSettings {
   const { labels, availability } = args;
   const revision = args.revision as string | undefined;
   if (revision !== undefined && !REVISION.test(revision))

@@ -154,7 +154,7 @@ export interface Disk {
   /** The volume's ID. The Output fails if the volume cannot be attached, because it was deleted or is in another region. */
   readonly id: pulumi.Output<string>;
   /** Whether the cluster manages the volume, meaning that it creates and deletes it. False for an `existing` volume. */
-  readonly isOwn: boolean;
+  readonly isManaged: boolean;
 }
 
 /** The properties of a node that determine its volumes and their names. */
@@ -211,7 +211,7 @@ export function makeVolumes(node: WantedNode, site: VolumeSite, opts: pulumi.Cus
       if (gone) throw new UserError(deletedVolume(gone));
       return id;
     });
-    return { name, resource, volume, id, isOwn: existing === undefined };
+    return { name, resource, volume, id, isManaged: existing === undefined };
   });
 }
 

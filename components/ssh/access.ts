@@ -54,7 +54,7 @@ export interface ClusterSite {
 }
 
 /** A cluster that this Pulumi program creates, as opposed to one referenced from another stack. */
-export interface OwnCluster {
+export interface ProgramCluster {
   readonly resource: pulumi.Resource;
   /** Waits for all of the cluster's resources, and returns the `dependsOn` of a stack's deployment. */
   readonly dependencies: () => Promise<pulumi.Resource[]>;
@@ -77,7 +77,7 @@ export interface OwnCluster {
 }
 
 /** The clusters that this program creates, keyed both by their `access` output and by their managers' SSH host key. */
-const clusters = oncePerRun(() => new Map<unknown, OwnCluster>());
+const clusters = oncePerRun(() => new Map<unknown, ProgramCluster>());
 
 /** The outputs of a cluster in another Pulumi stack. Each resolves to `undefined` if that stack does not export it. */
 interface OtherCluster {
@@ -92,7 +92,7 @@ export const otherClusters = new WeakMap<object, OtherCluster>();
  * Records a cluster so that this program's `SwarmStack`s can find it. A `SwarmStack` that finds its cluster waits for it
  * before deploying, and skips the removal of its services when the whole cluster is being deleted.
  */
-export function registerCluster(access: object, hostKey: pulumi.Output<string>, cluster: OwnCluster): void {
+export function registerCluster(access: object, hostKey: pulumi.Output<string>, cluster: ProgramCluster): void {
   const all = clusters().set(access, cluster);
   hostKey.apply(key => void all.set(key, cluster));
 }
@@ -108,9 +108,9 @@ export function registerIngressAccess(ingress: pulumi.Resource, access: object, 
  * cluster is found by the identity of the `access` object. YAML and Python programs pass a copy of that object, so
  * their cluster is found by its SSH host key instead.
  */
-export function withOwnCluster<Made>(
+export function withProgramCluster<Made>(
   access: pulumi.Input<{ readonly hostKey?: pulumi.Input<string> }>,
-  make: (cluster?: OwnCluster) => pulumi.Output<Made>,
+  make: (cluster?: ProgramCluster) => pulumi.Output<Made>,
 ): pulumi.Output<Made> {
   const all = clusters();
   if (!isPlugin() || all.size === 0) return make(all.get(access));

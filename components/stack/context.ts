@@ -2,7 +2,7 @@ import * as pulumi from "@pulumi/pulumi";
 
 import type { StackHistory } from "../last-state/stacks";
 import type { OpenPortsOutput } from "../network/ports";
-import type { OwnCluster } from "../ssh/access";
+import type { ProgramCluster } from "../ssh/access";
 import { type Connection, dialLimitsFor } from "../swarm/commands/connections";
 import type { ClusterAccess, SwarmStackArgs } from "./args";
 
@@ -27,7 +27,7 @@ export interface StackContext {
   /** The URN of the `SwarmStack`. Each deployed service carries this URN as a label. */
   readonly owner: pulumi.Output<string>;
   /** The cluster, if it is defined in the same Pulumi program as the stack. */
-  readonly cluster?: OwnCluster;
+  readonly cluster?: ProgramCluster;
   /** The ports that the cluster's firewall opens, if this program knows them. */
   readonly openPorts?: pulumi.Output<OpenPortsOutput | undefined>;
   /** The swarm's ID, if the cluster comes from `clusterFromStack`. */

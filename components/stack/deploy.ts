@@ -9,7 +9,7 @@ import { quote } from "../common/quote";
 import { known, oncePerRun } from "../common/run";
 import type { Deployment } from "../last-state/stacks";
 import { httpRanges } from "../network/ports";
-import type { OwnCluster } from "../ssh/access";
+import type { ProgramCluster } from "../ssh/access";
 import { SilenceWatch } from "../ssh/silence";
 import { relayWarnings } from "../swarm/commands/result";
 import { ARCHIVE, scriptArchive } from "../swarm/commands/script-copy";
@@ -253,7 +253,7 @@ function hiddenParts(real: Compose, shown: Compose, versionOf: VersionOf): objec
  * `connection` would also change with every node pool. Another swarm is then detected by its different SSH key, which
  * changes the hashes in the triggers.
  */
-const onMove = (cluster?: OwnCluster): string[] => (cluster ? [] : ["connection"]);
+const onMove = (cluster?: ProgramCluster): string[] => (cluster ? [] : ["connection"]);
 
 /**
  * Returns the folder on the manager that holds a stack's scripts. Each stack has its own folder, because one stack may

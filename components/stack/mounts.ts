@@ -7,7 +7,7 @@ import * as pulumi from "@pulumi/pulumi";
 
 import type { SavedMounts, Snapshot, StackHistory } from "../last-state/stacks";
 import { HIDDEN } from "./compose/load/variables";
-import { listOf, own, treeOf } from "./compose/tree";
+import { listOf, getOwnProperty, treeOf } from "./compose/tree";
 import type { StackContext } from "./context";
 import { withAttempt } from "./preview/snapshot";
 
@@ -33,7 +33,7 @@ function sourcesIn(stack: string, file: unknown): string[] {
   const sources = mounts.map(treeOf).flatMap(({ type, source }) => {
     if (typeof source !== "string") return [];
     if (type === "bind") return [source];
-    const { name, external, driver_opts: options } = treeOf(own(treeOf(volumes), source));
+    const { name, external, driver_opts: options } = treeOf(getOwnProperty(treeOf(volumes), source));
     return [name ?? (external ? source : `${stack}_${source}`), treeOf(options).device];
   });
   return [...new Set(sources.filter(source => typeof source === "string"))];

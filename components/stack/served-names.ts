@@ -8,7 +8,7 @@ import type { ValidationError } from "../common/errors";
 import { isPlugin, oncePerRun } from "../common/run";
 import { hadIngress } from "../last-state/ingress";
 import { wildcardOf } from "../network/ingress";
-import { ingressOf, type OwnIngress } from "./own-ingress";
+import { ingressOf, type ProgramIngress } from "./program-ingress";
 
 /** Records which stack serves each URL. There is one map for each cluster. */
 const owners = oncePerRun(() => new Map<pulumi.Resource, Map<string, string>>());
@@ -43,7 +43,7 @@ export async function unservedUrls(
   });
 }
 
-function whyNotServed(host: string, { hasBalancer, certificateNames }: OwnIngress): string | undefined {
+function whyNotServed(host: string, { hasBalancer, certificateNames }: ProgramIngress): string | undefined {
   if (host.startsWith("*") && !hasBalancer)
     return `${host} needs a wildcard certificate, which requires a load balancer; list each host name, or set \`loadBalancer: true\``;
   if (!certificateNames || certificateNames.some(name => name === host || name === wildcardOf(host)))

@@ -7,14 +7,14 @@ import { log, logMessage } from "../common/log";
 import { integer, Reader } from "../common/reader";
 import { isUnitTest, known } from "../common/run";
 import { historyOf, registerStack } from "../last-state/stacks";
-import { otherClusters, withOwnCluster } from "../ssh/access";
+import { otherClusters, withProgramCluster } from "../ssh/access";
 import { machineErrors } from "../ssh/machine";
 import { resultOf } from "../swarm/commands/result";
 import { completePlainMocks } from "../testing/mocks";
 import { STACK, type SwarmStackArgs } from "./args";
 import { connectionTo, type StackContext } from "./context";
 import type * as Deployments from "./deploy";
-import { proxyStacks } from "./own-ingress";
+import { proxyStacks } from "./program-ingress";
 import type * as Plans from "./plan";
 import { removal } from "./removal";
 import { namesOf } from "./setting-names";
@@ -85,7 +85,7 @@ export class SwarmStack extends pulumi.ComponentResource {
     const { planOf } = require("./plan") as typeof Plans;
     // eslint-disable-next-line @typescript-eslint/no-require-imports
     const { deploy } = require("./deploy") as typeof Deployments;
-    this.services = withOwnCluster(args.cluster, cluster => {
+    this.services = withProgramCluster(args.cluster, cluster => {
       cluster?.protection.include(`${name}-stack`, this);
       const context = {
         ...common,

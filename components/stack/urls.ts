@@ -16,7 +16,7 @@ import {
   type UrlStatus,
 } from "../network/url-check";
 import type { StackContext } from "./context";
-import { ingressOf } from "./own-ingress";
+import { ingressOf } from "./program-ingress";
 
 /**
  * How long to retry a URL. A load balancer needs two health checks to detect a new proxy, and a new load balancer is slow to

@@ -9,7 +9,7 @@ import { loadSources, type Sources } from "./compose/load/sources";
 import { onlyVariable, referencedNames } from "./compose/load/variables";
 import { isLocal } from "./compose/translate/folder-kinds";
 import { deployedName } from "./compose/translate/service-names";
-import { listOf, own, type Tree, treeOf } from "./compose/tree";
+import { listOf, getOwnProperty, type Tree, treeOf } from "./compose/tree";
 
 export interface Source {
   /** What messages call it. */
@@ -60,14 +60,14 @@ export class VariableSources {
 
   /** Returns what gives a service an environment variable, without following references. */
   public definitionOf(service: string, name: string): Definition {
-    if (own(own(this.sources.environment, service), name) !== undefined)
+    if (getOwnProperty(getOwnProperty(this.sources.environment, service), name) !== undefined)
       return {
         source: { name: "the stack's `environment`", place: { kind: "environment", name, service } },
         references: [],
       };
 
     const { environment, env_file } = treeOf(this.services.get(service));
-    const written = own(treeOf(environment), name);
+    const written = getOwnProperty(treeOf(environment), name);
     if (written === undefined)
       return this.lineOf(listOf(env_file) as EnvFile[], name) ?? { source: COMPOSE_FILE, references: [] };
 
@@ -131,7 +131,7 @@ export class VariableSources {
     const files = Object.values(merged.file.services ?? {}).flatMap(({ env_file, volumes, secrets }) => {
       const mounted = [
         ...(volumes ?? []).filter(isLocal).map(({ source = "" }) => within(project, source)),
-        ...(secrets ?? []).flatMap(({ source = "" }) => own(merged.file.secrets, source)?.file ?? []),
+        ...(secrets ?? []).flatMap(({ source = "" }) => getOwnProperty(merged.file.secrets, source)?.file ?? []),
       ];
       return [...(env_file ?? []).flatMap(entry => entry.path ?? []), ...mounted.filter(isEnvFile)];
     });

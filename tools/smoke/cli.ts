@@ -13,7 +13,7 @@ import { CommandFailed, interruptible, messageOf, run } from "../../commands/com
 import { confirm } from "../../commands/common/prompt";
 import { redactor } from "../../commands/common/redact";
 import { wantedOf } from "../../commands/pulumi/wanted";
-import { checkMachine, ownAddress } from "../../commands/verbs/doctor/machine";
+import { checkMachine, fetchPublicAddress } from "../../commands/verbs/doctor/machine";
 import { checkLeftovers, destroy, inventory } from "./cleanup";
 import { Project, ROOT } from "./project";
 import { Report } from "./report";
@@ -50,7 +50,7 @@ async function main(options: Options): Promise<boolean> {
   if (earlier)
     throw new CommandFailed("the earlier cluster is destroyed, and nothing was tested. Run this again");
 
-  const address = options.address ?? (await ownAddress()) ?? "";
+  const address = options.address ?? (await fetchPublicAddress()) ?? "";
   if (!isIP(address))
     throw new CommandFailed("this machine's public IP address is not known: add `--address`");
   const before = await inventory(api, options.domain);

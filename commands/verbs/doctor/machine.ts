@@ -42,7 +42,7 @@ export async function checkAddress(sshFrom: readonly string[], address?: string)
         todo: `Run \`pulumi config set --path 'firewall.sshFrom[0]' "$(curl -s ${ADDRESS_SERVICE})/32"\``,
       },
     ];
-  const own = address ?? (await ownAddress());
+  const own = address ?? (await fetchPublicAddress());
   if (own === undefined || !isIP(own))
     return [
       {
@@ -63,7 +63,7 @@ export async function checkAddress(sshFrom: readonly string[], address?: string)
 }
 
 /** Requests this machine's public IP address from `ADDRESS_SERVICE`. */
-export async function ownAddress(): Promise<string | undefined> {
+export async function fetchPublicAddress(): Promise<string | undefined> {
   try {
     const response = await fetch(ADDRESS_SERVICE, { signal: AbortSignal.timeout(10_000) });
     return (await response.text()).trim();

@@ -5,7 +5,7 @@ import { isDeepStrictEqual } from "node:util";
 import { type ComposeError, ErrorCollector } from "../../../components/stack/compose/errors";
 import { loadSources, type Sources } from "../../../components/stack/compose/load/sources";
 import { HIDDEN } from "../../../components/stack/compose/load/variables";
-import { isTree, mapValues, own, type Tree, treeOf } from "../../../components/stack/compose/tree";
+import { isTree, mapValues, getOwnProperty, type Tree, treeOf } from "../../../components/stack/compose/tree";
 import { fromStoredByName } from "../../../components/stack/stored-by-name";
 import { report } from "../../common/print";
 import { CommandFailed, messageOf } from "../../common/process";
@@ -181,7 +181,7 @@ function differences(old: unknown, wanted: unknown, at: string): ConfigChange[] 
   if (old === undefined || old === null) return added;
   if (isTree(old) && isTree(wanted))
     return Object.keys({ ...old, ...wanted }).flatMap(key =>
-      differences(own(old, key), own(wanted, key), pathBelow(at, key)),
+      differences(getOwnProperty(old, key), getOwnProperty(wanted, key), pathBelow(at, key)),
     );
   if (isTree(old) || typeof wanted !== "string") return [{ path: at }, ...added];
   return texts({ old }).old === wanted ? [] : added;

@@ -4,7 +4,7 @@ import * as path from "node:path";
 
 import { inspectCompose } from "../../../components/stack/compose/compose";
 import { isFile, overridesBeside } from "../../../components/stack/compose/load/files";
-import { listOf, own, treeOf } from "../../../components/stack/compose/tree";
+import { listOf, getOwnProperty, treeOf } from "../../../components/stack/compose/tree";
 import { offerComposeFile } from "./dockerfile";
 import type { ComposeFiles } from "./draft/draft";
 import { COMPOSE_FOLDER, DEVELOPMENT, PRODUCTION } from "./guesses";
@@ -88,7 +88,7 @@ function servicesIn(...files: string[]) {
     type === "volume" &&
     typeof source === "string" &&
     !source.includes("\0") &&
-    !own(merged?.file.volumes, source);
+    !getOwnProperty(merged?.file.volumes, source);
   const isWhole = services.every(
     ({ image, build, depends_on, volumes }) =>
       (image ?? build) &&

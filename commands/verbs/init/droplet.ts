@@ -3,7 +3,7 @@ import { isIPv4 } from "node:net";
 
 import { checkSizes, type Size } from "../../../components/account/checks";
 import { Api } from "../../common/api";
-import { ownAddress } from "../doctor/machine";
+import { fetchPublicAddress } from "../doctor/machine";
 import { type Questions, refuse, requirePassed, say } from "./questions";
 
 const TOKENS = "https://cloud.digitalocean.com/account/api/tokens";
@@ -65,7 +65,7 @@ export async function askDroplet(questions: Questions, api: Api): Promise<Drople
 async function askAddress(questions: Questions): Promise<string> {
   if (questions.flags.address === undefined) {
     say("Asking api.ipify.org for this machine's address, the only one that may use SSH.");
-    const found = await ownAddress();
+    const found = await fetchPublicAddress();
     if (found && isIPv4(found)) return found;
   }
   return questions.ask({

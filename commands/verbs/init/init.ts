@@ -76,7 +76,7 @@ function projectOf(dir: string, answers: Answers): Project {
 function stackConfig(dir: string, { draft, images: { repository, logins } }: Answers): object {
   const [compose, ...overrides] = draft.application.files.map(file => path.relative(dir, file));
   if (draft.override) overrides.push(OVERRIDE_FILE);
-  const plain = draft.ownVariables(false);
+  const plain = draft.variablesOutsideFiles(false);
 
   return {
     compose,
@@ -93,7 +93,7 @@ function stackConfig(dir: string, { draft, images: { repository, logins } }: Ans
 
 function* stackSecrets(dir: string, { draft, images }: Answers): Generator<[path: string, value: string]> {
   for (const [i, { password }] of images.logins.entries()) yield [`registries[${i}].password`, password];
-  for (const [name, value] of draft.ownVariables(true)) yield [`variables.${name}`, value];
+  for (const [name, value] of draft.variablesOutsideFiles(true)) yield [`variables.${name}`, value];
   for (const [file, copy] of Object.entries(storedFilesOf(draft.values)))
     yield* leavesOf(copy, `storedFiles[${JSON.stringify(path.relative(dir, file))}]`);
 }

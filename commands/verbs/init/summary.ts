@@ -39,7 +39,7 @@ Next: cd ${/^[\w./-]+$/.test(folder) ? folder : quote(folder)} && digitalocean-s
 }
 
 function valuesOf(draft: Draft): string[] {
-  const variables = (isSecret: boolean) => draft.ownVariables(isSecret).map(([name]) => name);
+  const variables = (isSecret: boolean) => draft.variablesOutsideFiles(isSecret).map(([name]) => name);
   const local = envFilesOf(draft).filter(file => !draft.isStored(file));
   const kinds = {
     encrypted: [...[...draft.storedFiles.keys()].map(file => `a copy of ${shown(file)}`), ...variables(true)],

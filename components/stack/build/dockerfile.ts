@@ -8,7 +8,7 @@ import * as path from "node:path";
 import { interpolate } from "../compose/load/variables";
 import type { Build } from "../compose/translate/builds";
 import { isFolder, isInside, unlessUnreadable } from "../compose/translate/folders";
-import { own } from "../compose/tree";
+import { getOwnProperty } from "../compose/tree";
 import { isIgnored } from "./context";
 
 /** Stands for `$BUILDARCH`, which differs between the machines of a team. */
@@ -80,7 +80,7 @@ export function stagesOf(build: Build): Stage[] {
     const stage = stages.at(-1) ?? preamble;
     const [, keyword = "", flags = "", rest = ""] = /^(\w+)\s+((?:--\S+\s+)*)(.*)/.exec(line) ?? [];
     const lookUp = (name: string) =>
-      own({ ...preamble.args, ...stage.args, ...build.args, ...stage.environment }, name) ?? "";
+      getOwnProperty({ ...preamble.args, ...stage.args, ...build.args, ...stage.environment }, name) ?? "";
     const expand = (text: string) =>
       wordsOf(text).map(word => interpolate(word, lookUp).replaceAll("\0", ""));
     const words = expand(rest);

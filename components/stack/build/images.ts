@@ -8,7 +8,7 @@ import { type ValidationError, raise } from "../../common/errors";
 import { CLUSTER_REPOSITORY, storeRepository } from "../../common/image-store";
 import { describesChanges, log, logActivity, logMessage } from "../../common/log";
 import { hasEngine, isUnitTest, stackChecks } from "../../common/run";
-import type { OwnCluster } from "../../ssh/access";
+import type { ProgramCluster } from "../../ssh/access";
 import type { Compose } from "../compose/compose";
 import { HIDDEN } from "../compose/load/variables";
 import type { Build } from "../compose/translate/builds";
@@ -31,7 +31,7 @@ export interface BuildSettings {
   readonly subject: string;
   /** The stack's name in the swarm. */
   readonly stack: string;
-  readonly cluster?: OwnCluster;
+  readonly cluster?: ProgramCluster;
   readonly repository: string;
   readonly redeploy: string;
   readonly commit: string;

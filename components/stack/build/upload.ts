@@ -8,7 +8,7 @@ import { ALLOW_ACCESS } from "../../common/advice";
 import { type ValidationError, reasonOf, UserError } from "../../common/errors";
 import { log, logActivity, logMessage } from "../../common/log";
 import { isUnitTest } from "../../common/run";
-import type { OwnCluster } from "../../ssh/access";
+import type { ProgramCluster } from "../../ssh/access";
 import { type Login, NO_CONNECTION, RemoteError } from "../../ssh/remote-program";
 import type { Compose } from "../compose/compose";
 import { allBuilt, type BuildRun } from "./buildx";
@@ -18,7 +18,7 @@ import { Store } from "./store";
 const PROGRESS_MS = 2000;
 
 /** Returns the validation errors of a stack with `build.repository: cluster`. */
-export function storeErrors(builds: Compose["builds"], cluster?: OwnCluster): ValidationError[] {
+export function storeErrors(builds: Compose["builds"], cluster?: ProgramCluster): ValidationError[] {
   const errors = Object.entries(builds)
     .filter(([, { platforms }]) => platforms.length > 1)
     .map(([name]) => ({

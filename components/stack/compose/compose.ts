@@ -23,7 +23,7 @@ import { LocalVariables } from "./translate/local-variables";
 import { type Release, releaseOf } from "./translate/release";
 import { Routes } from "./translate/routes";
 import { translate } from "./translate/service";
-import { deployedName, withoutDots, withOwnName } from "./translate/service-names";
+import { deployedName, withoutDots, withLoopbackHostEntry } from "./translate/service-names";
 import { buildFor, sourceMountsOf, warnOfFrozenCode } from "./translate/source-mounts";
 import { mountedCopies, setValue, warnOfStoredFiles, warnOfUnknownServices } from "./translate/stored-copies";
 import { Uploads } from "./translate/uploads";
@@ -33,7 +33,7 @@ import {
   warnOfPrivateFiles,
   warnOfTopLevelExtensions,
 } from "./translate/warnings";
-import { isTree, listOf, mapValues, own, type Tree, treeOf } from "./tree";
+import { isTree, listOf, mapValues, getOwnProperty, type Tree, treeOf } from "./tree";
 
 export type { Sources };
 
@@ -180,7 +180,7 @@ function read(sources: Sources, collector: ErrorCollector): Omit<Compose, "error
   const referenced = new Set([...used, ...deployed.flatMap(inheritedNames)]);
   const awaited = awaitedIn(file);
   const services = mapValues(file.services ?? {}, (service, name) => {
-    if (!service.image && !own(builds, name))
+    if (!service.image && !getOwnProperty(builds, name))
       collector.addError(
         `services.${name}.image`,
         service.build
@@ -192,7 +192,7 @@ function read(sources: Sources, collector: ErrorCollector): Omit<Compose, "error
     warnOfHostMounts(name, service, sources.deployed ?? "", translation);
     const sourceMounts = sourceMountsOf(service, buildFor(name, file, builds), project);
     warnOfFrozenCode(name, sourceMounts.keys(), file, translation);
-    const reachable = routes.of(name, withOwnName(name, service, translation));
+    const reachable = routes.of(name, withLoopbackHostEntry(name, service, translation));
     const mounted = local.of(name, reachable, sourceMounts);
     warnOfPrivateFiles(name, mounted, translation);
     return translate(name, mounted, awaited.completed.has(name), translation);

@@ -1,6 +1,6 @@
 /** Collects the validation errors in a stack's compose files, and attributes each error to the file that caused it. */
 import type { ValidationError } from "../../common/errors";
-import { type AddError, type ErrorDetails, isTree, listOf, own, type Tree, treeOf } from "./tree";
+import { type AddError, type ErrorDetails, isTree, listOf, getOwnProperty, type Tree, treeOf } from "./tree";
 
 /** A validation error in a stack's files. */
 export type ComposeError = ValidationError & ErrorDetails;
@@ -32,7 +32,7 @@ export class ErrorCollector {
   public readonly addError: AddError = (at, reason, details) => {
     if (this.all.length >= MAX_ERRORS) return;
     const [, service = "", key = "", index, rest] = /^services\.([^.]+)\.(\w+)\[(\d+)\](.*)$/.exec(at) ?? [];
-    const item = listOf(own(treeOf(own(this.services, service)), key))[Number(index)];
+    const item = listOf(getOwnProperty(treeOf(getOwnProperty(this.services, service)), key))[Number(index)];
     const origin = isTree(item) ? this.origins.get(item) : undefined;
     if (origin) this.add(origin.file, `services.${service}.${key}[${origin.index}]${rest}`, reason, details);
     else this.add(this.fileOf(this.asWritten(at)), at, reason, details);

@@ -1,7 +1,7 @@
 /** Validators, called shapes, for the kinds of value in a compose file. */
 import { isTypoOf } from "../../common/typos";
 import { hasErrorMarker, reportMarkers, UNREADABLE } from "./error-markers";
-import { below, type AddError, isTree, mapValues, own, treeOf } from "./tree";
+import { below, type AddError, isTree, mapValues, getOwnProperty, treeOf } from "./tree";
 
 /**
  * Validates a value, and converts it to the type that scripts/deploy/model/compose.py expects. Returning `undefined` omits
@@ -108,7 +108,7 @@ export const list =
  */
 export const items = <T extends object>(each: Shape<T>): Shape<Partial<T>[]> =>
   list((item, at, addError) => {
-    const unreadable = own(treeOf(item), UNREADABLE);
+    const unreadable = getOwnProperty(treeOf(item), UNREADABLE);
     return (unreadable ? void string(unreadable, at, addError) : each(item, at, addError)) ?? {};
   });
 
@@ -149,7 +149,7 @@ export function keys<Table extends Record<string, Shape<unknown>>>(
 ): Shape<{ [Key in keyof Table]?: Shaped<Table[Key]> }> {
   return named((value, at, addError, key) => {
     if (value === null || value === undefined) return undefined;
-    const shape = own(table, key);
+    const shape = getOwnProperty(table, key);
     if (shape) return shape(value, at, addError);
     if (key.startsWith("x-")) return undefined;
     const meant = Object.keys(table).find(known => isTypoOf(key, known));

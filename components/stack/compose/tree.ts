@@ -32,7 +32,7 @@ export const listOf = (value: unknown): unknown[] => [value ?? []].flat();
 export const below = (at: string, key: string): string => (at === "" ? key : `${at}.${key}`);
 
 /** Looks up a user-chosen key, ignoring inherited properties such as `valueOf`. */
-export function own<T>(tree: Readonly<Record<string, T>> | undefined, key: string): T | undefined {
+export function getOwnProperty<T>(tree: Readonly<Record<string, T>> | undefined, key: string): T | undefined {
   return tree && Object.hasOwn(tree, key) ? tree[key] : undefined;
 }
 

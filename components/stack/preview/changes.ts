@@ -3,7 +3,7 @@ import * as path from "node:path";
 
 import { isCommitted } from "../../common/git";
 import type { Attempts, ServiceSnapshot, Snapshot } from "../../last-state/stacks";
-import { own } from "../compose/tree";
+import { getOwnProperty } from "../compose/tree";
 import type { VariableSources } from "../variable-sources";
 import { briefly } from "./brief";
 import { changedKeys } from "./snapshot";
@@ -21,15 +21,15 @@ export class Changes {
     private readonly sources: VariableSources,
   ) {
     const names = changedKeys(before.services, after.services);
-    const added = names.filter(name => !own(before.services, name));
-    const removed = names.filter(name => after.prune && !own(after.services, name));
+    const added = names.filter(name => !getOwnProperty(before.services, name));
+    const removed = names.filter(name => after.prune && !getOwnProperty(after.services, name));
     const changed = grouped(names, name => {
-      const old = own(before.services, name);
-      const next = own(after.services, name);
+      const old = getOwnProperty(before.services, name);
+      const next = getOwnProperty(after.services, name);
       return old && next && this.ofService(name, old, next);
     });
     const leftOver = touched.filter(
-      name => !names.includes(name) && (own(after.services, name) ?? after.prune),
+      name => !names.includes(name) && (getOwnProperty(after.services, name) ?? after.prune),
     );
 
     this.lines = [
@@ -54,12 +54,12 @@ export class Changes {
 
   private ofService(service: string, before: ServiceSnapshot, after: ServiceSnapshot): string {
     const settings = changedKeys(before.settings, after.settings).map(key => {
-      const inFile = changedKeys(own(before.envFiles, key), own(after.envFiles, key));
+      const inFile = changedKeys(getOwnProperty(before.envFiles, key), getOwnProperty(after.envFiles, key));
       return inFile.length > 0 ? `${key} (${briefly(inFile, MAX_NAMES)})` : key;
     });
 
     const variables = grouped(changedKeys(before.variables, after.variables), variable => {
-      if (!own(after.variables, variable)) return "removed";
+      if (!getOwnProperty(after.variables, variable)) return "removed";
       const sources = this.sources.of(service, variable);
       for (const { file } of sources) if (file) this.files.add(file);
       return `from ${[...new Set(sources.map(({ name }) => name))].join(" and ")}`;

@@ -3,7 +3,7 @@ import * as path from "node:path";
 
 import type { Snapshot } from "../../last-state/stacks";
 import type { Compose } from "../compose/compose";
-import { listOf, own, treeOf } from "../compose/tree";
+import { listOf, getOwnProperty, treeOf } from "../compose/tree";
 
 /** The official images of PostgreSQL, MySQL, MariaDB and MongoDB read these only while their volume is empty. */
 const INITIAL_PASSWORD = /^(POSTGRES|(MYSQL|MARIADB)(_ROOT)?|MONGO_INITDB_ROOT)_PASSWORD(_FILE)?$/;
@@ -11,8 +11,8 @@ const DATA_FOLDER = /\/var\/lib\/(postgresql|mysql)|\/data\/db/;
 
 export function changedPasswords({ file }: Compose, before: Snapshot, after: Snapshot): string[] {
   const changed = Object.entries(file.services).flatMap(([name, { environment, volumes }]) => {
-    const old = own(before.services, name);
-    const next = own(after.services, name);
+    const old = getOwnProperty(before.services, name);
+    const next = getOwnProperty(after.services, name);
     if (!old || !next || !DATA_FOLDER.test(JSON.stringify(listOf(volumes)))) return [];
 
     return Object.entries(treeOf(environment)).flatMap(([variable, value]) => {
@@ -40,7 +40,7 @@ export function unpulledLatest(
   const names = Object.entries(file.services)
     .filter(([, { image }]) => (isKept ? /(:latest|(^|\/)[\w.-]+)$/ : /:latest$/).test(String(image)))
     .map(([name]) => name)
-    .filter(name => own(before.services, name)?.settings.image === own(after.services, name)?.settings.image)
+    .filter(name => getOwnProperty(before.services, name)?.settings.image === getOwnProperty(after.services, name)?.settings.image)
     .filter(name => !release[name]?.always_pull);
   if (names.length === 0 || (before.redeploy ?? "") !== after.redeploy) return [];
   return [

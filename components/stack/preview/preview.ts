@@ -9,7 +9,7 @@ import { hasEngine, known } from "../../common/run";
 import type { Snapshot } from "../../last-state/stacks";
 import { folderOf } from "../compose/load/files";
 import type { StackContext } from "../context";
-import { proxyStacks } from "../own-ingress";
+import { proxyStacks } from "../program-ingress";
 import type { Plan } from "../plan";
 import { VariableSources } from "../variable-sources";
 import { Changes } from "./changes";

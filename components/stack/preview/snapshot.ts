@@ -3,7 +3,7 @@ import { createHash } from "node:crypto";
 
 import type { Attempts, Deployment, ServiceSnapshot, Snapshot, StackHistory } from "../../last-state/stacks";
 import { isEnvFile, parseEnvFile } from "../compose/load/env-file";
-import { isTree, listOf, mapValues, own, type Tree, treeOf } from "../compose/tree";
+import { isTree, listOf, mapValues, getOwnProperty, type Tree, treeOf } from "../compose/tree";
 
 const NOTHING: Snapshot = { services: {} };
 
@@ -42,13 +42,13 @@ export function withAttempt(history: StackHistory, next: Snapshot): Attempts | u
 /** Returns the keys that were added, changed or removed. */
 export function changedKeys(before: Readonly<Tree> = {}, after: Readonly<Tree> = {}): string[] {
   return Object.keys({ ...before, ...after })
-    .filter(key => canonical(own(before, key)) !== canonical(own(after, key)))
+    .filter(key => canonical(getOwnProperty(before, key)) !== canonical(getOwnProperty(after, key)))
     .sort();
 }
 
 function serviceSnapshot(service: Tree, { compose, contents }: Deployment): ServiceSnapshot {
   const { environment, deploy, configs, secrets, ...others } = service;
-  const declared = (kind: string, key: unknown) => own(treeOf(treeOf(compose)[kind]), String(key));
+  const declared = (kind: string, key: unknown) => getOwnProperty(treeOf(treeOf(compose)[kind]), String(key));
   const settings: Tree = {
     ...others,
     ...Object.fromEntries(Object.entries(treeOf(deploy)).map(([key, value]) => [`deploy.${key}`, value])),
@@ -63,7 +63,7 @@ function serviceSnapshot(service: Tree, { compose, contents }: Deployment): Serv
   for (const [kind, mounts] of Object.entries({ configs, secrets }))
     for (const mount of listOf(mounts) as { source: string; target?: string }[]) {
       const { source, target = source } = mount;
-      const data = own(contents[kind], source) ?? "";
+      const data = getOwnProperty(contents[kind], source) ?? "";
       const name = `${kind.slice(0, -1)} ${target}`;
       settings[name] = [mount, declared(kind, source), data];
       if (isEnvFile(target)) envFiles[name] = mapValues(variablesIn(data), digest);

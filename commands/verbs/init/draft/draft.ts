@@ -121,7 +121,7 @@ export class Draft {
   }
 
   /** Returns the variables that no stored file takes. */
-  public ownVariables(areSecret: boolean): [name: string, value: string][] {
+  public variablesOutsideFiles(areSecret: boolean): [name: string, value: string][] {
     return Object.entries(this.values.sources.variables).filter(
       ([name]) => this.variables.get(name)?.isSecret === areSecret,
     );

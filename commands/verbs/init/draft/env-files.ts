@@ -6,7 +6,7 @@ import { within } from "../../../../components/stack/compose/load/disk";
 import { isEnvFile } from "../../../../components/stack/compose/load/env-file";
 import { isLocal, type Mount } from "../../../../components/stack/compose/translate/folder-kinds";
 import { sourceMountsOf } from "../../../../components/stack/compose/translate/source-mounts";
-import { own } from "../../../../components/stack/compose/tree";
+import { getOwnProperty } from "../../../../components/stack/compose/tree";
 import { LOADED_FILES } from "../guesses";
 import { pathsIn } from "../local-files";
 import type { Draft } from "./draft";
@@ -45,7 +45,7 @@ export function envFilesOf(draft: Draft): string[] {
 
 function* mountedFiles({ declared }: ServiceView, { view, folder }: Draft): Generator<OpenedFile> {
   for (const { source = "", target = source } of declared.secrets ?? []) {
-    const file = own(view.file.secrets, source)?.file;
+    const file = getOwnProperty(view.file.secrets, source)?.file;
     if (file) yield { file: path.resolve(file), target: path.resolve("/run/secrets", target), via: "secret" };
   }
 

@@ -4,7 +4,7 @@ import * as path from "node:path";
 import { hasErrorMarker } from "../../../../components/stack/compose/error-markers";
 import { linesIn, unquoted } from "../../../../components/stack/compose/load/env-lines";
 import { onlyVariable, referencedNames } from "../../../../components/stack/compose/load/variables";
-import { own, treeOf } from "../../../../components/stack/compose/tree";
+import { getOwnProperty, treeOf } from "../../../../components/stack/compose/tree";
 import { LOADED_FILES } from "../guesses";
 import type { Draft } from "./draft";
 import { listedFilesOf, openedFilesOf } from "./env-files";
@@ -100,13 +100,13 @@ function* fromCompose(service: ServiceView, draft: Draft): Generator<Setting> {
   };
 
   for (const [name, value] of Object.entries(service.environment)) {
-    const written = own(treeOf(service.templates.environment), name);
+    const written = getOwnProperty(treeOf(service.templates.environment), name);
     const origin = written === undefined ? inEnvFile(name, value) : inComposeFile(name, written);
     yield { service, name, value, place: "environment", ...origin };
   }
 
-  for (const [name, value] of Object.entries(own(view.compose.builds, service.name)?.args ?? {})) {
-    const written = own(treeOf(treeOf(service.templates.build).args), name);
+  for (const [name, value] of Object.entries(getOwnProperty(view.compose.builds, service.name)?.args ?? {})) {
+    const written = getOwnProperty(treeOf(treeOf(service.templates.build).args), name);
     yield { service, name, value, place: "argument", ...inComposeFile(name, written) };
   }
 }

@@ -7,7 +7,7 @@ import { linesIn, replaceLines } from "../../../../components/stack/compose/load
 import { isFile } from "../../../../components/stack/compose/load/files";
 import type { Mount } from "../../../../components/stack/compose/translate/folder-kinds";
 import { deployedName } from "../../../../components/stack/compose/translate/service-names";
-import { own } from "../../../../components/stack/compose/tree";
+import { getOwnProperty } from "../../../../components/stack/compose/tree";
 import { exactTextOf, shown, textOf } from "../local-files";
 import { refuse } from "../questions";
 import type { Draft } from "./draft";
@@ -155,7 +155,7 @@ function* itemsOf(
 ): Generator<[string, string]> {
   yield ["the image", declared.image ?? ""];
   yield* Object.entries(environment);
-  for (const [key, value] of Object.entries(own(view.compose.builds, name)?.args ?? {}))
+  for (const [key, value] of Object.entries(getOwnProperty(view.compose.builds, name)?.args ?? {}))
     yield [argumentLabel(key), value];
   for (const mount of declared.volumes ?? []) yield [mountLabel(mount), mountValue(mount)];
   for (const port of declared.ports ?? []) yield [portLabel(port), ""];

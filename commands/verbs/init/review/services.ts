@@ -2,7 +2,7 @@
 import { INGRESS_NETWORK } from "../../../../components/network/ingress";
 import { within } from "../../../../components/stack/compose/load/disk";
 import { isLocal } from "../../../../components/stack/compose/translate/folder-kinds";
-import { listOf, own, treeOf } from "../../../../components/stack/compose/tree";
+import { listOf, getOwnProperty, treeOf } from "../../../../components/stack/compose/tree";
 import { portsOf } from "../../../../components/stack/ports";
 import type { Draft } from "../draft/draft";
 import { type Change, type Suggestion, namesOf } from "../draft/suggestion";
@@ -53,7 +53,7 @@ const isDockerProxy = ({ software, declared }: ServiceView): boolean =>
 
 export function removalOf({ name, keys }: ServiceView, { services }: View): Change[] {
   const dependencies = services
-    .filter(other => own(other.declared.depends_on, name))
+    .filter(other => getOwnProperty(other.declared.depends_on, name))
     .map(other => [...other.keys, "depends_on", ...keys.slice(1)]);
   return [keys, ...dependencies].map(removed => ({ kind: "remove", keys: removed }));
 }

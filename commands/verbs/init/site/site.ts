@@ -56,7 +56,7 @@ export async function askSite(questions: Questions, api: GetApi, start: Draft): 
 
   const proxy = questions.mayChange ? tlsProxyOf(start.view) : undefined;
   const answer = proxy && (await askTlsProxy(questions, proxy, start.view));
-  if (proxy && answer === "keep") return throughOwnProxy(questions, proxy, url, start);
+  if (proxy && answer === "keep") return throughApplicationProxy(questions, proxy, url, start);
   const draft =
     proxy && answer === "drop" ? announce(start, apply(start, dropping(proxy, start.view))) : start;
 
@@ -121,7 +121,7 @@ async function atPort(questions: Questions, start: Draft): Promise<Site> {
   };
 }
 
-async function throughOwnProxy(
+async function throughApplicationProxy(
   questions: Questions,
   proxy: ServiceView,
   host: string,

@@ -6,7 +6,7 @@ import { openedCopies, QUOTE_IN_FILE, type Value } from "../draft/assign";
 import type { Draft } from "../draft/draft";
 import { type Change, namesOf } from "../draft/suggestion";
 import { allSettingsOf, servicesOf } from "../draft/settings";
-import { OWN_SECRET, SIGNING_KEY } from "../guesses";
+import { INTERNAL_SECRET, SIGNING_KEY } from "../guesses";
 import { type Questions, refuse, say } from "../questions";
 import { randomFor } from "../review/secrets";
 import { isDataStore } from "../site/fronts";
@@ -28,10 +28,10 @@ export async function askVariables(questions: Questions, draft: Draft): Promise<
         (servicesOf(uses).some(user => user.name === service.name) ||
           String(service.templates.command).includes(name)),
     );
-  if (OWN_SECRET.test(name) && !isBetween && uses.length > 0)
+  if (INTERNAL_SECRET.test(name) && !isBetween && uses.length > 0)
     say(`Only ${namesOf(servicesOf(uses))} gets ${name}. It must equal what the other side uses.`);
 
-  const isRandom = SIGNING_KEY.test(name) || (OWN_SECRET.test(name) && isBetween);
+  const isRandom = SIGNING_KEY.test(name) || (INTERNAL_SECRET.test(name) && isBetween);
   const otherDefault = mayBeEmpty && isOptional(name) ? "empty" : undefined;
   const value = await questions.ask({
     text: `Production's value of ${name} (or the word random${mayBeEmpty ? " or empty" : ""})`,

@@ -5,7 +5,7 @@ import * as path from "node:path";
 import type { ErrorCollector } from "../errors";
 import { MAX_DEPTH, TooLarge } from "../limits";
 import { either, keys, list, string } from "../shapes";
-import { isTree, listOf, mapValues, own, type Tree, treeOf } from "../tree";
+import { isTree, listOf, mapValues, getOwnProperty, type Tree, treeOf } from "../tree";
 import { type Disk, type EnvFile, isRemote, type Report, within } from "./disk";
 import { type Layer, layerOf } from "./layer";
 import { merge, mergeService, without } from "./merge";
@@ -173,7 +173,7 @@ export class Files {
 
   /** Returns a service merged with the base service that its `extends` names. */
   private extended(among: Extending, name: string, scope: Scope, depth: number): unknown {
-    const service = own(treeOf(among.tree.services), name);
+    const service = getOwnProperty(treeOf(among.tree.services), name);
     if (!isTree(service) || !service.extends) return service;
     if (among.done.has(name)) return among.done.get(name);
     if (depth > MAX_BASES) throw new TooLarge(`more than ${MAX_BASES} services extend each other in a chain`);

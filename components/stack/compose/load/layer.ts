@@ -8,7 +8,7 @@ import { errorMarker, hasErrorMarker } from "../error-markers";
 import type { ErrorCollector } from "../errors";
 import { type Budget, MAX_DEPTH } from "../limits";
 import * as shapes from "../shapes";
-import { type AddError, isTree, listOf, mapValues, own, type Tree, treeOf } from "../tree";
+import { type AddError, isTree, listOf, mapValues, getOwnProperty, type Tree, treeOf } from "../tree";
 import { isRemote, within } from "./disk";
 import { inLongForms, ITEMS, withShellFolder } from "./long-forms";
 import { type Resets, withoutRepeats } from "./merge";
@@ -179,7 +179,7 @@ function withInheritedEnvironment(service: Tree, { lookUp, keepsReferences }: La
 function withLongItems(service: Tree, layerContext: LayerContext): Tree {
   return mapValues(service, (value, key) => {
     if (key === "build" && isTree(value)) return withContext(value, layerContext.folder);
-    const long = own(ITEMS, key);
+    const long = getOwnProperty(ITEMS, key);
     if (!long || value === null) return value;
     return listOf(value).flatMap((written, index) => {
       const items: unknown[] = typeof written === "string" ? long(written) : [written];

@@ -1,5 +1,5 @@
 /** Converts an env file that is stored as a map, from each name to its whole line, back to text. */
-import { own } from "../tree";
+import { getOwnProperty } from "../tree";
 import { parseEnvFile } from "./env-file";
 import { referencedNames } from "./variables";
 
@@ -14,7 +14,7 @@ export const isLineOf = (name: string, line: string): boolean =>
 export function joinLines(lines: Readonly<Record<string, string>>): string {
   const seen = new Set<string>();
   const withReferences = (name: string): string[] => {
-    const line = own(lines, name);
+    const line = getOwnProperty(lines, name);
     if (line === undefined || seen.has(name)) return [];
     seen.add(name);
 

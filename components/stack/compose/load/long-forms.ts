@@ -1,6 +1,6 @@
 /** Converts service keys that have several syntaxes to Compose's long syntax, so that files can be merged. */
 import { errorMarker, hasErrorMarker, leadingUnset, UNREADABLE } from "../error-markers";
-import { isTree, listOf, mapValues, own, type Tree } from "../tree";
+import { isTree, listOf, mapValues, getOwnProperty, type Tree } from "../tree";
 
 /** Converts a list of `KEY=value` strings to a mapping. A key without a value maps to `null`. */
 export function pairs(value: unknown): unknown {
@@ -17,7 +17,7 @@ export function pairs(value: unknown): unknown {
  * Converts a service, network or volume to the long syntax. Values that cannot be parsed are left for validation to report.
  */
 export function inLongForms(service: Tree): Tree {
-  return mapValues(service, (value, key) => (value === null ? value : (own(FORMS, key)?.(value) ?? value)));
+  return mapValues(service, (value, key) => (value === null ? value : (getOwnProperty(FORMS, key)?.(value) ?? value)));
 }
 
 const FORMS: Readonly<Record<string, (value: unknown) => unknown>> = {
@@ -110,7 +110,7 @@ function range(text: string): string[] {
  */
 export function withShellFolder(source: string): string {
   const { variable = "", rest } = leadingUnset(source);
-  const folder = own({ PWD: ".", HOME: "~" }, variable);
+  const folder = getOwnProperty({ PWD: ".", HOME: "~" }, variable);
   return folder && /^([/:]|$)/.test(rest) ? folder + rest : source;
 }
 

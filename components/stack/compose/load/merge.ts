@@ -1,7 +1,7 @@
 /** Merges compose files as Compose does: https://github.com/compose-spec/compose-go/tree/v2.15.0/override */
 import * as path from "node:path";
 
-import { isTree, mapValues, own, type Tree, treeOf } from "../tree";
+import { isTree, mapValues, getOwnProperty, type Tree, treeOf } from "../tree";
 
 /** Merges a value from a later compose file into the value from an earlier file. */
 type Rule = (earlier: unknown, later: unknown) => unknown;
@@ -18,7 +18,7 @@ const keys =
       return lastOf([earlier, later].flat(), JSON.stringify);
     if (!isTree(earlier) || !isTree(later)) return later;
     const merged = mapValues(later, (value, key) =>
-      (own(rules, key) ?? others ?? plain)(own(earlier, key), value),
+      (getOwnProperty(rules, key) ?? others ?? plain)(getOwnProperty(earlier, key), value),
     );
     return { ...earlier, ...merged };
   };
@@ -90,7 +90,7 @@ const SETS = ["cap_add", "cap_drop", "dns", "dns_search", "extra_hosts"];
 export function withoutRepeats(service: Tree): Tree {
   return mapValues(service, (list, key) => {
     if (!Array.isArray(list)) return list;
-    const identityOf = own(IDENTITIES, key);
+    const identityOf = getOwnProperty(IDENTITIES, key);
     // A malformed item has no identity. Keep it, so that validation can report it.
     if (identityOf) return lastOf(list, item => [identityOf(treeOf(item))].find(Boolean) ?? item);
     if (key === "tmpfs") return lastOf(list, item => String(item).split(":")[0]);

@@ -2,7 +2,7 @@
 import * as path from "node:path";
 
 import { UNREADABLE } from "../error-markers";
-import { isTree, listOf, mapValues, own, type Tree, treeOf } from "../tree";
+import { isTree, listOf, mapValues, getOwnProperty, type Tree, treeOf } from "../tree";
 import { within } from "./disk";
 import type { Layer, ListItem } from "./layer";
 import { without } from "./merge";
@@ -43,7 +43,7 @@ export class Removals {
 
     for (const section of SECTIONS.filter(key => layer.resets.has(key)))
       for (const [service, definition] of Object.entries(treeOf(reduced[section])))
-        this.collectRemoved(service, treeOf(definition), treeOf(own(treeOf(kept[section]), service)), layer);
+        this.collectRemoved(service, treeOf(definition), treeOf(getOwnProperty(treeOf(kept[section]), service)), layer);
     return kept;
   }
 

@@ -3,7 +3,7 @@ import * as path from "node:path";
 
 import { git } from "../../../common/git";
 import type { ErrorCollector } from "../errors";
-import { own, type Tree } from "../tree";
+import { getOwnProperty, type Tree } from "../tree";
 import { Disk, type Report } from "./disk";
 import { Files, folderOf } from "./files";
 import { StoredFiles } from "./stored-files";
@@ -60,9 +60,9 @@ export function loadSources(
   let commit: string | undefined;
   const given: LookUp = name => {
     used.add(name);
-    if (name === COMMIT_VARIABLE && !own(variables, name))
+    if (name === COMMIT_VARIABLE && !getOwnProperty(variables, name))
       return (commit ??= git(folderOf(sources.files), "rev-parse", "HEAD")?.trim());
-    return own(variables, name);
+    return getOwnProperty(variables, name);
   };
 
   const stored = new StoredFiles(sources.storedFiles, name =>

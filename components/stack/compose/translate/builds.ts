@@ -5,7 +5,7 @@ import { reportMarkers } from "../error-markers";
 import { isRemote } from "../load/disk";
 import { all, boolean, dropped, items, keys, list, refused, string } from "../shapes";
 import { type ComposeFile, environment, values } from "../table";
-import { mapValues, own } from "../tree";
+import { mapValues, getOwnProperty } from "../tree";
 import { TOO_LARGE } from "./contents";
 import type { TranslationContext } from "./context";
 
@@ -72,7 +72,7 @@ export function buildsOf(
           file: secretFile,
           environment: variable = "",
           content = lookUp(variable),
-        } = own(file.secrets, source) ?? {};
+        } = getOwnProperty(file.secrets, source) ?? {};
         if (!/^[\w.-]+$/.test(id) || (secretFile ?? content) === undefined)
           addError(
             `${at}.secrets[${i}]`,

@@ -3,7 +3,7 @@
  * earlier.
  */
 import type { ComposeFile, Service } from "../table";
-import { type AddError, own } from "../tree";
+import { type AddError, getOwnProperty } from "../tree";
 import type { TranslationContext } from "./context";
 
 /** Reports the validation errors of a service. */
@@ -23,7 +23,7 @@ export function checkService(
   checkNames(service, file, addError);
   checkMounts(service, file, addError);
   for (const [other, { required = true }] of Object.entries(depends_on))
-    if (required && !own(file.services, other))
+    if (required && !getOwnProperty(file.services, other))
       addError(`depends_on.${other}`, "refers to a service that is not deployed");
   pre_start.forEach((step, i) => {
     if (!step.command && !step.image) addError(`pre_start[${i}]`, "has nothing to run; give it a `command`");
@@ -53,7 +53,7 @@ export function checkService(
 /** Reports an error if a service uses a network, volume, config or secret that the compose file does not declare. */
 function checkNames(service: Service, file: ComposeFile, addError: AddError): void {
   const need = (kind: "networks" | "volumes" | "configs" | "secrets", name: string, at: string) => {
-    if (!own<unknown>(file[kind], name))
+    if (!getOwnProperty<unknown>(file[kind], name))
       addError(at, `is not declared under \`${kind}\` at the top level of the file; add it there`);
   };
   for (const name of Object.keys(service.networks ?? {}))
@@ -80,7 +80,7 @@ function checkMounts({ volumes = [] }: Service, file: ComposeFile, addError: Add
         "has `create_host_path`, but Swarm does not create folders on nodes; use a volume, or create the folder in `cloudInit`",
       );
     const { o = "", device = "/" } =
-      own(file.volumes, (type === "volume" ? source : undefined) ?? "")?.driver_opts ?? {};
+      getOwnProperty(file.volumes, (type === "volume" ? source : undefined) ?? "")?.driver_opts ?? {};
     if (/\br?bind\b/.test(o) && !device.startsWith("/"))
       refuse(
         "is a volume whose `device` is a path on this machine, which the nodes do not have; mount that path directly, or remove `driver_opts`",

@@ -6,7 +6,7 @@ import type { ErrorCollector } from "../errors";
 import { within } from "../load/disk";
 import { type Discarded, identityOf, type Removals } from "../load/removals";
 import { type ComposeFile, type Service, SERVICE_KEYS } from "../table";
-import { type AddError, own, type Tree, treeOf } from "../tree";
+import { type AddError, getOwnProperty, type Tree, treeOf } from "../tree";
 import type { Build } from "./builds";
 import type { TranslationContext } from "./context";
 import { DATABASE_FILE, isLocal, type Mount, shownPath } from "./folder-kinds";
@@ -106,7 +106,7 @@ function lostMounts(service: DeployedService, file: ComposeFile, project: string
     const isReplaced = [...added, ...configs, ...secrets].some(other => other.target === target);
     if (isMoved || isReplaced) return false;
 
-    if (type === "volume") return own(file.volumes, source) !== undefined;
+    if (type === "volume") return getOwnProperty(file.volumes, source) !== undefined;
     return !isLocal(mount) || !comesFromImage(path.resolve(within(project, source)), target, build, project);
   });
 }

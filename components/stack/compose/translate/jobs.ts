@@ -2,7 +2,7 @@
 import { cronError, zoneNamed } from "../../../common/cron";
 import { HIDDEN } from "../load/variables";
 import { boolean, either, keys, list, named, oneOf, string } from "../shapes";
-import { own, type Tree, treeOf } from "../tree";
+import { getOwnProperty, type Tree, treeOf } from "../tree";
 import type { TranslationContext } from "./context";
 import { JOB_LABEL, LIFECYCLE_LABEL } from "./lifecycle";
 
@@ -41,9 +41,9 @@ export function withJobs(services: Tree, jobs: unknown, translation: Translation
   note("jobs", "Docker calls this key experimental, so its syntax may change");
   const added = named((job, at, _, name) => {
     const { triggers, ...service } = treeOf(job);
-    if (own(services, name)) addError(at, "has the name of a service; rename one of them");
+    if (getOwnProperty(services, name)) addError(at, "has the name of a service; rename one of them");
     for (const key of FOR_SERVICES)
-      if (own(service, key)) addError(`${at}.${key}`, "is only for services; remove it");
+      if (getOwnProperty(service, key)) addError(`${at}.${key}`, "is only for services; remove it");
     const labels = {
       [JOB_LABEL]: JSON.stringify(triggersOf(triggers, `${at}.triggers`, translation)),
       [LIFECYCLE_LABEL]: "one-off",
@@ -56,7 +56,7 @@ export function withJobs(services: Tree, jobs: unknown, translation: Translation
   const all = { ...services, ...added };
   for (const [name, service] of Object.entries(all))
     for (const needed of Object.keys(treeOf(treeOf(service).depends_on)))
-      if (own(added, needed))
+      if (getOwnProperty(added, needed))
         addError(
           `services.${name}.depends_on`,
           `names the job ${needed}, which no deployment runs; make it a service`,

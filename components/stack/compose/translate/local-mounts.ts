@@ -6,7 +6,7 @@ import * as path from "node:path";
 
 import { MIB } from "../limits";
 import type { ComposeFile, Service } from "../table";
-import { type ErrorDetails, own } from "../tree";
+import { type ErrorDetails, getOwnProperty } from "../tree";
 import type { Kind } from "./contents";
 import type { TranslationContext } from "./context";
 import {
@@ -201,7 +201,7 @@ export class LocalMounts {
         "contains the compose file, so it cannot become a volume; add `:ro`, or put the files into the image",
       );
     const other = this.folders.get(key);
-    if (own(this.file.volumes, key) ?? (other && other.path !== shown))
+    if (getOwnProperty(this.file.volumes, key) ?? (other && other.path !== shown))
       return this.refuse(
         use,
         `would become the volume ${key}, but the compose file already has a volume with that name; rename one of them`,

@@ -7,7 +7,7 @@ import { Disk, within } from "../load/disk";
 import { lenientEntries } from "../load/env-lines";
 import { isFile } from "../load/files";
 import type { ComposeFile } from "../table";
-import { own, treeOf } from "../tree";
+import { getOwnProperty, treeOf } from "../tree";
 import type { TranslationContext } from "./context";
 import { type DeployedService, discardedMounts } from "./discarded";
 import { isLocal } from "./folder-kinds";
@@ -130,7 +130,7 @@ export class LocalVariables {
     if (!reset) return;
 
     for (const [name, written] of Object.entries(treeOf(reset.earlier.environment))) {
-      const value = own(service.environment, name);
+      const value = getOwnProperty(service.environment, name);
       if (written === null || written === value) continue;
 
       // If services had different values, the variable is named SERVICE__NAME.

@@ -3,7 +3,7 @@
  * service spec.
  */
 import type { ComposeFile } from "../table";
-import { mapValues, own } from "../tree";
+import { mapValues, getOwnProperty } from "../tree";
 import { type Awaited, hasRestartPolicy, type Lifecycle, lifecycleOf } from "./lifecycle";
 
 /** The deployment settings of one service, in the format that scripts/deploy/model/request.py expects. */
@@ -34,7 +34,7 @@ export function releaseOf(file: ComposeFile, awaited: Awaited): Record<string, R
     const { depends_on, links = [], deploy, pull_policy, restart } = service;
     const linked: typeof depends_on = Object.fromEntries(links.map(link => [link.replace(/:.*/, ""), {}]));
     const needs = Object.entries({ ...linked, ...depends_on })
-      .filter(([other]) => own(services, other))
+      .filter(([other]) => getOwnProperty(services, other))
       .map(([other, { condition = "service_started" }]) => [other, condition] as const);
     const isAllReady = needs.length > 0 && needs.every(([, condition]) => condition !== "service_started");
     return {

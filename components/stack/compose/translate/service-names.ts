@@ -1,6 +1,6 @@
 /** Ensures that the DNS names by which services reach each other under Docker Compose also resolve on a swarm. */
 import type { ComposeFile, Service } from "../table";
-import { mapValues, own } from "../tree";
+import { mapValues, getOwnProperty } from "../tree";
 import type { TranslationContext } from "./context";
 
 export const deployedName = (name: string): string => name.replaceAll(".", "-");
@@ -26,7 +26,7 @@ export function withoutDots(file: ComposeFile, translation: TranslationContext):
     mapValues(Object.keys(networks).length > 0 ? networks : { default: {} }, (attachment, key) =>
       // Do not add the alias on an external network. Other stacks share that network, and a second stack deployed from the
       // same file would get the same alias, so the name would resolve to the services of both stacks.
-      own(file.networks, key)?.external
+      getOwnProperty(file.networks, key)?.external
         ? attachment
         : { ...attachment, aliases: [...(attachment.aliases ?? []), name] },
     );
@@ -43,7 +43,7 @@ export function withoutDots(file: ComposeFile, translation: TranslationContext):
  * Swarm adds a task to its DNS only once the task is healthy, so a health check that calls its own service by name
  * would never pass. This function therefore maps the service's name to 127.0.0.1 in `extra_hosts`.
  */
-export function withOwnName(name: string, service: Service, translation: TranslationContext): Service {
+export function withLoopbackHostEntry(name: string, service: Service, translation: TranslationContext): Service {
   const { healthcheck = {}, container_name = [], hostname, networks = {}, extra_hosts = [] } = service;
   const check = healthcheck.disable ? "" : [healthcheck.test ?? []].flat().join(" ");
   const aliases = Object.values(networks).flatMap(attachment => attachment.aliases ?? []);

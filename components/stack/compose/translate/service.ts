@@ -7,7 +7,7 @@ import { mergeService } from "../load/merge";
 import type { LookUp, Variables } from "../load/variables";
 import { bytes } from "../shapes";
 import { type Service, tmpfsMode } from "../table";
-import { type AddError, mapValues, own, type Tree } from "../tree";
+import { type AddError, mapValues, getOwnProperty, type Tree } from "../tree";
 import type { TranslationContext } from "./context";
 import { publishedPorts } from "./ports";
 import { warnOfContradictions } from "./warnings";
@@ -74,9 +74,9 @@ export function translate(
   const fromFiles = valuesOf(
     "env_file",
     env_file,
-    key => translation.lookUp(key) ?? own(environment, key) ?? undefined,
+    key => translation.lookUp(key) ?? getOwnProperty(environment, key) ?? undefined,
   );
-  const ofStack = translation.disk.asSecrets(own(translation.environment, name) ?? {});
+  const ofStack = translation.disk.asSecrets(getOwnProperty(translation.environment, name) ?? {});
   warnOfContradictions(name, fromFiles, { ...environment, ...ofStack }, translation);
   const translated = {
     environment: reportMarkedErrors("environment", {
@@ -138,7 +138,7 @@ function tmpfsMount(short: string, addError: AddError): Tree {
 
 function constraintsFor(platform: string, addError: AddError): string[] {
   const [system, architecture] = platform.split("/");
-  const known = architecture && own(ARCHITECTURES, architecture);
+  const known = architecture && getOwnProperty(ARCHITECTURES, architecture);
   if (system !== "linux" || (architecture && !known))
     addError("platform", "nodes run linux/amd64 or linux/arm64; use an image for one of these platforms");
   return known ? [`node.platform.arch == ${known}`] : [];

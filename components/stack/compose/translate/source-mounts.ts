@@ -6,7 +6,7 @@ import { isIgnored } from "../../build/context";
 import { destinationsOf, imageOf } from "../../build/dockerfile";
 import { within } from "../load/disk";
 import type { ComposeFile, Service } from "../table";
-import { own } from "../tree";
+import { getOwnProperty } from "../tree";
 import type { Build } from "./builds";
 import type { TranslationContext } from "./context";
 import { isLocal, isNamedLikeData, type Mount } from "./folder-kinds";
@@ -24,9 +24,9 @@ export function buildFor(
   { services = {} }: ComposeFile,
   builds: Readonly<Record<string, Build>>,
 ): Build | undefined {
-  const image = own(services, name)?.image;
+  const image = getOwnProperty(services, name)?.image;
   return (
-    own(builds, name) ??
+    getOwnProperty(builds, name) ??
     Object.entries(builds).find(([other]) => image && services[other]?.image === image)?.[1]
   );
 }
@@ -97,7 +97,7 @@ export function warnOfFrozenCode(
 ): void {
   for (const { type, source = "", target } of mounts) {
     if (type !== "volume") continue;
-    const declared = own(file.volumes, source);
+    const declared = getOwnProperty(file.volumes, source);
     const volume = declared?.name ?? (declared?.external ? source : `${stack}_${source}`);
     warn(
       `services.${name}.volumes`,

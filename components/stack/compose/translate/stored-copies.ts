@@ -6,7 +6,7 @@ import { within } from "../load/disk";
 import { hasJsonLines } from "../load/lines-by-name";
 import type { Variables } from "../load/variables";
 import type { ComposeFile } from "../table";
-import { own } from "../tree";
+import { getOwnProperty } from "../tree";
 import type { TranslationContext } from "./context";
 import type { DeployedService } from "./discarded";
 import { isLocal } from "./folder-kinds";
@@ -33,7 +33,7 @@ export function mountedCopies(
   { disk, project }: TranslationContext,
 ): string[] {
   const mounted = [
-    ...(declared.secrets ?? []).flatMap(({ source = "" }) => own(file.secrets, source)?.file ?? []),
+    ...(declared.secrets ?? []).flatMap(({ source = "" }) => getOwnProperty(file.secrets, source)?.file ?? []),
     ...(declared.volumes ?? []).filter(isLocal).map(({ source = "" }) => within(project, source)),
   ];
   return [...disk.stored.used].filter(copy => mounted.some(source => isInside(copy, path.resolve(source))));
@@ -89,7 +89,7 @@ export function warnOfUnknownServices(
 }
 
 const isOutranked = (name: string, written: string, variables: Variables): boolean =>
-  (own(variables, name) ?? written) !== written && written !== `\${${name}}`;
+  (getOwnProperty(variables, name) ?? written) !== written && written !== `\${${name}}`;
 
 /** A program may replace a line on purpose, as with another resource's output. */
 function warnOfOutrankedLines(
@@ -135,7 +135,7 @@ function warnOfMountedLines(
 ): void {
   const { disk, variables, warn } = translation;
   for (const [name, value] of disk.storedEntries(copy)) {
-    if ((own(variables, name) ?? value) === value) continue;
+    if ((getOwnProperty(variables, name) ?? value) === value) continue;
 
     const lacking = mounting
       .filter(service => !Object.hasOwn(service.environment, name))

@@ -1,7 +1,7 @@
 /** Warns about settings that work with Docker Compose but may not work on a swarm. */
 import { isTypoOf } from "../../../common/typos";
 import type { Service } from "../table";
-import { own, type Tree, treeOf } from "../tree";
+import { getOwnProperty, type Tree, treeOf } from "../tree";
 import type { TranslationContext } from "./context";
 
 const SERVICE_EXTENSIONS = ["x-ports", "x-remove"];
@@ -90,7 +90,7 @@ export function warnOfContradictions(
   { variables, warn }: TranslationContext,
 ): void {
   for (const [key, value] of Object.entries(variables))
-    if ((own(fromFiles, key) ?? value) !== value && !Object.hasOwn(environment, key))
+    if ((getOwnProperty(fromFiles, key) ?? value) !== value && !Object.hasOwn(environment, key))
       warn(
         `services.${name}.env_file`,
         `the service gets ${key} from this file, and not the other value in \`variables\`. To use that value, add \`${key}: \${${key}}\` to the service's \`environment\``,

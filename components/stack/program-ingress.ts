@@ -4,7 +4,7 @@ import type * as pulumi from "@pulumi/pulumi";
 import { oncePerRun } from "../common/run";
 
 /** The properties of a `SwarmIngress` that the `SwarmStack`s in the same program need. */
-export interface OwnIngress {
+export interface ProgramIngress {
   readonly address: pulumi.Output<string>;
   readonly hasBalancer: boolean;
   /**
@@ -17,10 +17,10 @@ export interface OwnIngress {
 /** The Pulumi names of the stacks that run an ingress's proxy. */
 export const proxyStacks = oncePerRun(() => new Set<string>());
 
-const byCluster = oncePerRun(() => new Map<pulumi.Resource, OwnIngress>());
+const byCluster = oncePerRun(() => new Map<pulumi.Resource, ProgramIngress>());
 
-export function registerIngress(cluster: pulumi.Resource, ingress: OwnIngress): void {
+export function registerIngress(cluster: pulumi.Resource, ingress: ProgramIngress): void {
   byCluster().set(cluster, ingress);
 }
 
-export const ingressOf = (cluster: pulumi.Resource): OwnIngress | undefined => byCluster().get(cluster);
+export const ingressOf = (cluster: pulumi.Resource): ProgramIngress | undefined => byCluster().get(cluster);
