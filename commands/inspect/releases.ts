@@ -1,6 +1,6 @@
 /** The releases that the swarm has recorded: see components/scripts/release/record.py. */
 import { printable } from "../../components/common/advice";
-import { describeHold, holds, ROLE_LABEL, type Rollback } from "../../components/common/rollback";
+import { describeHold, hasHold, ROLE_LABEL, type Rollback } from "../../components/common/rollback";
 import { table } from "../common/table";
 
 export interface Summary {
@@ -52,12 +52,12 @@ export function releaseLines(releases: readonly Release[] = []): string[] {
     table(["STACK", "RELEASE", "RESTORES", "TIME", "BY", "COMMIT", "SUBJECT"], rows),
     "",
     ...releases.flatMap(release =>
-      release.live && holds(release) ? [holding(release.stack, release), ""] : [],
+      release.live && hasHold(release) ? [holdSentence(release.stack, release), ""] : [],
     ),
   ];
 }
 
-export const holding = (stack: string, rollback: Rollback): string =>
+export const holdSentence = (stack: string, rollback: Rollback): string =>
   `${stack} is ${describeHold(stack, rollback)}.`;
 
 /** Returns the problem of a partial rollback, and its fix. */

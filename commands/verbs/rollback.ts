@@ -1,10 +1,10 @@
 /** `rollback`: returns a stack to an earlier release. See components/scripts/cli/rollback.py. */
 import { currentUser } from "../../components/common/git";
-import { holds, ROLE_LABEL, type Rollback } from "../../components/common/rollback";
+import { hasHold, ROLE_LABEL, type Rollback } from "../../components/common/rollback";
 import { EXIT_PROBLEM, print, report } from "../common/print";
 import { CommandFailed } from "../common/process";
 import { confirm, prompt } from "../common/prompt";
-import { describeRelease, holding, ofPartial, type Release, type Summary } from "../inspect/releases";
+import { describeRelease, holdSentence, ofPartial, type Release, type Summary } from "../inspect/releases";
 import { withView } from "../inspect/swarm";
 import type { Source } from "../pulumi/cli";
 import { clusterToChange } from "../pulumi/current-cluster";
@@ -110,7 +110,7 @@ function reportOutcome(stack: string, { hasPassed, isLive, release }: Outcome): 
     return EXIT_PROBLEM;
   }
 
-  print(holds(release) ? `${holding(stack, release)}\n` : `${stack} runs release ${restores} again.\n`);
+  print(hasHold(release) ? `${holdSentence(stack, release)}\n` : `${stack} runs release ${restores} again.\n`);
   return 0;
 }
 

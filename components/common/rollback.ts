@@ -15,7 +15,7 @@ export const ROLE_LABEL = "digitalocean-swarm.role";
 export const REVERT_FIRST =
   "A new swarm knows of no `rollback`, so first revert a commit that you have rolled back, or its migration runs again";
 
-export const holds = ({ restores, deployed, held }: Rollback): boolean =>
+export const hasHold = ({ restores, deployed, held }: Rollback): boolean =>
   held ? held.length > 0 : restores !== deployed;
 
 /** Returns the rest of a sentence that begins with "shop is" or "shop stays". */

@@ -66,6 +66,6 @@ test.each([
   [[3], /rows_a holds either.*\n.*Keep it.*\n.*rows_b is unchanged\n.*kept_b holds the backup/],
   [[4], /rows_a is unchanged\n.*kept_a holds the backup.*\n.*rows_b holds either/],
   [[4, 5], /rows_a holds either.*\n.*Keep it.*\n.*rows_b holds either/],
-])("if the steps %j fail, the restore says what each volume holds", async (failing, text) =>
+])("if the steps %j fail, the restore says what each volume contains", async (failing, text) =>
   expect((await restore(...failing)).printed).toMatch(text),
 );

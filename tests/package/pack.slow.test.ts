@@ -41,7 +41,7 @@ describe("the package", () => {
     expect(packed.size).toBeLessThan(2 * 1024 * 1024);
   });
 
-  test("holds only the compiled component, its sources, the scripts for nodes, and the files that describe it", () => {
+  test("contains only the compiled component, its sources, the scripts for nodes, and the files that describe it", () => {
     const allowed = [
       /^(package\.json|README\.md|LICENSE|CHANGELOG\.md)$/,
       // Errors name these pages.

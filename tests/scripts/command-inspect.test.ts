@@ -131,7 +131,7 @@ test("if the control endpoint leads to no manager, the next one is asked", async
   expect(raft?.voters).toBe(3);
 });
 
-test("a manager that hangs does not hold up the report", async () => {
+test("a manager that hangs does not delay the report", async () => {
   cluster(SWARM);
   fake.write("manager-1/status", JSON.stringify(SWARM.status));
   for (const host of ["control-endpoint", "manager-0"]) fake.write(`${host}/hangs`, "");

@@ -81,7 +81,7 @@ test.each<[string, NodeState, RegExp]>([
   ["the node is down", { ...HAS_ROWS, State: "down" }, /Switch its droplet on/],
   ["it is being copied", { labels: { [ROWS]: "held:here" } }, /which is being copied/],
   ["the new copy is gone", { labels: { [ROWS]: "moved" } }, /which was moved/],
-])("a record holds its node, also if %s", async (_, state, reason) => {
+])("a data label protects its node, also if %s", async (_, state, reason) => {
   const host = swarmWith({ "web-0": state });
   expect((await leave(host)).stderr).toMatch(reason);
   expect(host.hasNode("web-0")).toBe(true);
@@ -90,7 +90,7 @@ test.each<[string, NodeState, RegExp]>([
 test.each([
   [[PIN], false],
   [[PIN, "node.hostname==host-web-0"], true],
-])("an old copy holds its node until the service runs on the new one: %j", async (constraints, stays) => {
+])("an old copy protects its node until the service runs on the new one: %j", async (constraints, stays) => {
   const host = swarmWith({ "web-0": { labels: { [ROWS]: "moved" } }, "web-1": HAS_ROWS });
   host.engine.specs.add("db", { mounts: ["shop_rows"], constraints });
   await leave(host);

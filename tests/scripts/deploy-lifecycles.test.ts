@@ -105,7 +105,7 @@ describe.each<[string, string, (version: number) => object]>([
     },
   );
 
-  test("holds up the next version of itself and of its database", async () => {
+  test("blocks the next version of itself and of its database", async () => {
     const host = await timedOut();
     expect((await deploy(host, file(3))).stderr).toContain(`shop_${key} has not finished`);
     expect([startsOf(host, key), startsOf(host, "db")]).toEqual([2, 2]);

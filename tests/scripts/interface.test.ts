@@ -197,7 +197,7 @@ const OTHERS = [
   "unlock",
 ];
 
-test("no command line holds a secret or an address: they are shown when a Command fails", async () => {
+test("no command line contains a secret or an address: they are shown when a Command fails", async () => {
   const world = await makeCluster(EVERYTHING);
   const ran = new Set<string>();
   for (const { name, inputs } of world.commands()) {

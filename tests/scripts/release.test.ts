@@ -75,7 +75,7 @@ describe("stages", () => {
     ]);
   });
 
-  test("a service whose health check does not succeed holds up those that wait for it, and no others", async () => {
+  test("a service whose health check does not succeed blocks those that wait for it, and no others", async () => {
     const services = {
       db: service(1, { command: "unhealthy", healthcheck: { test: ["CMD", "false"] } }),
       web: service(1, after("db", "service_healthy")),

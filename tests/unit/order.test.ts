@@ -67,7 +67,7 @@ test("a reserved IP that may lead to a droplet that is there waits until the fir
   expectOrder(first, /bootstrap$/, /^ReservedIpAssignment/);
 });
 
-test("the reserved IP's assignment holds nothing up on a new cluster", async () => {
+test("the reserved IP's assignment blocks nothing on a new cluster", async () => {
   const world = await makeCluster({}, { slow: ["demo-control"] });
   const assignment = world.get("demo-control", "ReservedIpAssignment");
   for (const one of world.commands())
@@ -91,7 +91,7 @@ test.each(["demo-control", "demo-bootstrap"])(
   },
 );
 
-test("a slow worker does not hold the managers up", async () => {
+test("a slow worker does not delay the managers", async () => {
   const world = await makeCluster({}, { slow: ["demo-web-1"] });
   expect(world.get("demo-manager-reconcile").finished).toBeLessThan(world.get("demo-web-1-join").started);
 });

@@ -9,7 +9,7 @@ import { Disk, FilesChanged } from "../../remote/disk";
 import { Manager } from "../../remote/manager";
 import type { Session } from "../../remote/session";
 import { CONTROL } from "../../remote/ssh-files";
-import { awaitStop, type Hold, reportCompleted } from "./hold";
+import { awaitStop, type VolumeLock, reportCompleted } from "./lock";
 import { ANONYMOUS, findAnonymous } from "./list";
 import { archiveOutput, transfer } from "./transfer";
 
@@ -63,7 +63,7 @@ export async function exportData(
     return stop ? send(origin, [], writers) : send(origin, writers);
   }
   await Manager.with(session, { action: "export", name, source, stop }, async manager => {
-    const plan = await manager.answer<{ from: string; writers: string[]; hold?: Hold }>();
+    const plan = await manager.answer<{ from: string; writers: string[]; hold?: VolumeLock }>();
     const origin = new Disk(session, plan.from);
     if (plan.hold) await awaitStop(session, origin, [name], plan.hold);
     await send(origin, plan.writers);
@@ -123,7 +123,7 @@ export async function importData(
   await Manager.with(session, request, async manager => {
     const plan = await manager.answer<{ to: string }>();
     const target = new Disk(session, plan.to);
-    reportCompleted(session, (await manager.answer<Pick<Hold, "completed">>("go")).completed);
+    reportCompleted(session, (await manager.answer<Pick<VolumeLock, "completed">>("go")).completed);
     const stdout = Readable.from(completeTar(input), { objectMode: false });
     const from = { stdout, done: finished(stdout), kill: () => void input.destroy() };
     await transfer(from, target.start("receive", name), bytes =>

@@ -7,7 +7,7 @@ import { nodeOf } from "../../pulumi/cluster";
 import { Disk } from "../../remote/disk";
 import { Manager } from "../../remote/manager";
 import type { Session } from "../../remote/session";
-import { awaitStop, type Hold } from "./hold";
+import { awaitStop, type VolumeLock } from "./lock";
 import { transfer } from "./transfer";
 
 type Plan =
@@ -43,10 +43,10 @@ export async function move(session: Session, name: string, to: string, from?: st
       }
       const origin = new Disk(session, plan.from);
       const { names, uncreated } = plan;
-      const hold = await manager.answer<Hold>("go");
-      const { stopped } = hold;
+      const lock = await manager.answer<VolumeLock>("go");
+      const { stopped } = lock;
       try {
-        await awaitStop(session, origin, [...names, ...uncreated], hold);
+        await awaitStop(session, origin, [...names, ...uncreated], lock);
         // Check again the volumes that did not exist when the move was planned. If a task has created one since, fail,
         // because its files would not be copied.
         const found = uncreated.length > 0 ? await origin.inspect(uncreated, false) : {};

@@ -10,7 +10,7 @@ import type { Session } from "../../remote/session";
 import { type Backup, sizeOf } from "./backups";
 import type { RestoreOptions } from "./choose-backup";
 import type { Contents } from "./contents";
-import { awaitStop, type Hold, reportCompleted } from "./hold";
+import { awaitStop, type VolumeLock, reportCompleted } from "./lock";
 import { removeData } from "./remove";
 
 /** The replacement of a volume's or a path's files with a backup. */
@@ -89,7 +89,7 @@ export function download(
   return Manager.with(session, { action: "import", name, to }, async manager => {
     const node = nodeOf(session.cluster, (await manager.answer<{ to: string }>()).to);
     onStart();
-    reportCompleted(session, (await manager.answer<Pick<Hold, "completed">>("go")).completed);
+    reportCompleted(session, (await manager.answer<Pick<VolumeLock, "completed">>("go")).completed);
     session.report(`restoring ${backup.name} of ${backup.time} (${sizeOf(backup)})`);
     await Manager.request(session, { action: "fetch", backup, name, prefix, without }, node.name).catch(
       (error: unknown) => {
@@ -124,11 +124,11 @@ export async function replaceData(
   }
 
   await Manager.with(session, { action: "stop-for-swap", places: placesOf(swaps) }, async manager => {
-    const holds = await manager.answer<Record<string, Hold>>();
+    const locks = await manager.answer<Record<string, VolumeLock>>();
     for (const [disk, local] of byDisk(swaps)) {
-      const hold = holds[disk.hostname];
+      const lock = locks[disk.hostname];
       const names = local.flatMap(({ name, outer }) => [name, ...outer]);
-      if (hold) await awaitStop(session, disk, names, hold);
+      if (lock) await awaitStop(session, disk, names, lock);
     }
     await swapAll(session, swaps, contents);
     await manager.finish();

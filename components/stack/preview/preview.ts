@@ -4,7 +4,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { printable } from "../../common/advice";
 import { describesChanges, log, logMessage } from "../../common/log";
 import { asksDuringUpdate } from "../../common/question";
-import { describeHold, holds } from "../../common/rollback";
+import { describeHold, hasHold } from "../../common/rollback";
 import { hasEngine, known } from "../../common/run";
 import type { Snapshot } from "../../last-state/stacks";
 import { folderOf } from "../compose/load/files";
@@ -78,7 +78,7 @@ async function describeRelease(
     isUnchanged(context, attempt),
     startedPlanner,
   ]);
-  const rollback = live && holds(live) ? live : undefined;
+  const rollback = live && hasHold(live) ? live : undefined;
   const baseline = baselineOf(history);
   if (shown && baseline && after)
     unpulledLatest(shown, baseline.before, after, isKept, settingPrefix).forEach(warn);
