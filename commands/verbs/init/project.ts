@@ -28,7 +28,7 @@ export interface Project {
   readonly files: Readonly<Record<string, string>>;
 }
 
-type Step = (program: string, args: readonly string[], stdin?: string) => Promise<void>;
+type RunProgram = (program: string, args: readonly string[], stdin?: string) => Promise<void>;
 
 export function refuseExisting(dir: string): void {
   if (fs.existsSync(path.join(dir, "Pulumi.yaml")))
@@ -45,7 +45,7 @@ export function createProject(project: Project, finish: () => void): Promise<voi
   refuseExisting(dir);
   return interruptible(async signal => {
     // A step is not killed, so that nothing still writes to the folder when it is removed. Ctrl-C reaches the step itself.
-    const step: Step = async (program, args, stdin) => {
+    const runProgram: RunProgram = async (program, args, stdin) => {
       const { code, stderr } = await run(program, args, { cwd: dir, stdin, seconds: SECONDS });
       signal.throwIfAborted();
       if (code !== 0)
@@ -54,10 +54,10 @@ export function createProject(project: Project, finish: () => void): Promise<voi
     const created = fs.mkdirSync(dir, { recursive: true }) ?? dir;
     let mayHaveStack = false;
     try {
-      await install(dir, step);
+      await install(dir, runProgram);
       writeFiles(project);
       mayHaveStack = true;
-      await step("pulumi", ["stack", "init", stack, "--non-interactive"]);
+      await runProgram("pulumi", ["stack", "init", stack, "--non-interactive"]);
       say("Encrypting the secrets with Pulumi.");
       const set = ["config", "set", "--stack", stack, "--secret", "--path"];
       const secrets = Object.entries(project.secrets).flatMap(([key, value]) =>
@@ -69,7 +69,7 @@ export function createProject(project: Project, finish: () => void): Promise<voi
       );
       signal.throwIfAborted();
       for (const { path: key, value } of secrets.filter(secret => !done.includes(secret)))
-        await step("pulumi", [...set, key], configInput(value));
+        await runProgram("pulumi", [...set, key], configInput(value));
       finish();
     } catch (error) {
       // Without --force, Pulumi removes only a stack that has no resources.
@@ -83,12 +83,12 @@ export function createProject(project: Project, finish: () => void): Promise<voi
 const template = (name: string): string => fs.readFileSync(path.join(PACKAGE_ROOT, "template", name), "utf8");
 
 /** The project gets its own tarball of this package, so that `npm ci` needs no access to the package's repository. */
-async function install(dir: string, step: Step): Promise<void> {
+async function install(dir: string, runProgram: RunProgram): Promise<void> {
   say("Installing the project's packages with npm.");
   fs.writeFileSync(path.join(dir, "package.json"), template("package.json"));
   fs.writeFileSync(path.join(dir, ".npmrc"), NPMRC);
   // --prefix keeps npm away from the application's own workspaces.
-  const npm = (...args: string[]) => step("npm", [...args, "--prefix", dir, "--loglevel=error"]);
+  const npm = (...args: string[]) => runProgram("npm", [...args, "--prefix", dir, "--loglevel=error"]);
   if (fs.existsSync(path.join(PACKAGE_ROOT, "tools/build.ts")))
     await npm("pack", "--ignore-scripts=false", PACKAGE_ROOT);
   else {

@@ -119,7 +119,7 @@ const privileged = refused(
   ...NO,
 );
 /** A step of `pre_start`. */
-const step = keys({
+const preStartHook = keys({
   ...all(string, "image", "user", "working_dir"),
   command,
   environment,
@@ -179,7 +179,7 @@ const TRANSLATED = {
       restart: dropped,
     }),
   ),
-  pre_start: list(step),
+  pre_start: list(preStartHook),
   restart,
   shm_size: bytes,
   "x-ports": list(string),

@@ -25,17 +25,17 @@ export interface NodeSetting {
 }
 
 /** Describes the Command that applies a setting on one node. */
-interface Step {
+interface SettingCommand {
   readonly version: pulumi.Input<string>;
   /** Whether the Command runs in this `pulumi up`. If not, it only stays in the state to record the node's version. */
   readonly runs: boolean;
 }
 
 /** A promise rather than an Output, because a preview must also register the Commands of a node whose ID it does not know. */
-type NeededStep = Promise<Step | undefined>;
+type NeededCommand = Promise<SettingCommand | undefined>;
 
 export interface PlannedSetting extends NodeSetting {
-  readonly steps: ReadonlyMap<SwarmNode, NeededStep>;
+  readonly neededCommands: ReadonlyMap<SwarmNode, NeededCommand>;
 }
 
 /** Decides which nodes need a Command. An unreachable node causes a warning, and is updated by a later `pulumi up`. */
@@ -45,7 +45,7 @@ export function planSetting(
   last: Promise<LastSwarm>,
   parent: pulumi.Resource,
 ): PlannedSetting {
-  const stepOf = async (node: SwarmNode): NeededStep => {
+  const stepOf = async (node: SwarmNode): NeededCommand => {
     const { join } = (await last).node(node.name);
     const [appliedTo, applied] = (await last).triggersOf(`${node.name}-${setting.script}`) ?? [];
     if (applied === undefined && setting.version === setting.initial(join)) return undefined;
@@ -74,7 +74,7 @@ export function planSetting(
     void log.warn(`${node.name} ${warning}`, parent);
     return kept;
   };
-  return { ...setting, steps: new Map(nodes.map(node => [node, stepOf(node)])) };
+  return { ...setting, neededCommands: new Map(nodes.map(node => [node, stepOf(node)])) };
 }
 
 /** Creates the Commands of all settings. Each setting waits for the earlier ones. */
@@ -94,12 +94,12 @@ export function applySettings(
 function applySetting(
   context: SwarmContext,
   members: readonly Member[],
-  { script, stdin, steps }: PlannedSetting,
+  { script, stdin, neededCommands }: PlannedSetting,
   earlier: pulumi.Output<pulumi.Resource[]>,
 ): pulumi.Output<pulumi.Resource[]> {
   const commandsOf = (some: readonly Member[], after: pulumi.Input<unknown>) => {
     const made = some.map(async ({ node, joined }) => {
-      const create = ({ version }: Step) =>
+      const create = ({ version }: SettingCommand) =>
         context.run(
           {
             name: `${node.name}-${script}`,
@@ -113,7 +113,7 @@ function applySetting(
           },
           { ignoreChanges: ["connection", "create", "stdin"] },
         );
-      const step = await steps.get(node);
+      const step = await neededCommands.get(node);
       return step ? [create(step)] : [];
     });
     return pulumi.output(Promise.all(made)).apply(all => all.flat());

@@ -37,7 +37,7 @@ export function planUpdates(stem: string, args: ResolvedSwarmArgs, parent: pulum
   const ofWorker = async (node: SwarmNode, copy: () => pulumi.Resource[]): Promise<pulumi.Resource[]> => {
     const { join, copiedTo, updatedFor } = (await last).node(node.name);
     if (!join || copiedTo === COPY) return copy();
-    const needed = await Promise.all(timers.map(async ({ steps }) => steps.get(node)));
+    const needed = await Promise.all(timers.map(async ({ neededCommands }) => neededCommands.get(node)));
     const isJoined = join.identity === (await known(node.identity)) && join.asked === asked;
     const isUpdated =
       !id || (await known(isApplied)) === true || updatedFor.includes((await known(id)) ?? "");
