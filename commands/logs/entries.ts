@@ -27,7 +27,7 @@ export async function receive<Summary>(
       entries = [],
       warning,
       summary,
-    } = await script.answer<{
+    } = await script.response<{
       entries?: unknown[][];
       warning?: string;
       summary?: Summary;

@@ -57,7 +57,7 @@ export async function pulumi(
 }
 
 /** Asks for the passphrase if Pulumi's error says that it lacks one. Later runs of Pulumi get it. */
-export async function askedForPassphrase(error: string): Promise<boolean> {
+export async function promptIfPassphraseMissing(error: string): Promise<boolean> {
   const isMissing =
     error.includes("PULUMI_CONFIG_PASSPHRASE") && process.env.PULUMI_CONFIG_PASSPHRASE === undefined;
   if (!isMissing || !process.stdin.isTTY) return false;

@@ -75,28 +75,28 @@ export class Manager {
   }
 
   /** Sends a request that has a single response. */
-  public static request<Answer>(session: Session, request: Request, host = CONTROL): Promise<Answer> {
-    return Manager.with(session, request, manager => manager.answer<Answer>(), host);
+  public static request<Result>(session: Session, request: Request, host = CONTROL): Promise<Result> {
+    return Manager.with(session, request, manager => manager.response<Result>(), host);
   }
 
   /**
    * Sends `word`, if given, and returns the script's next response.
    * @throws CommandFailed with the script's error, if the script exits without responding.
    */
-  public async answer<Answer>(word?: "go" | "done" | "yes" | "no"): Promise<Answer> {
+  public async response<Result>(word?: "go" | "done" | "yes" | "no"): Promise<Result> {
     if (word) this.say(word);
     const { value } = await this.bounded(this.lines.next());
     if (value !== undefined) {
-      if (!value.startsWith("{")) return this.answer();
-      const answer = JSON.parse(value) as Answer & DiskRequest & { readonly progress?: string };
+      if (!value.startsWith("{")) return this.response();
+      const answer = JSON.parse(value) as Result & DiskRequest & { readonly progress?: string };
       if (answer.progress !== undefined) {
         this.session.report(answer.progress);
-        return this.answer();
+        return this.response();
       }
       if (!answer.inspect) return answer;
       const { hostname, names, measure } = answer.inspect;
       this.say(JSON.stringify(await new Disk(this.session, hostname).inspect(names, measure)));
-      return this.answer();
+      return this.response();
     }
     const { stderr } = await this.exit;
     throw new CommandFailed(stderr.replace(ERROR_PREFIX, "") || "the connection to the manager was lost");

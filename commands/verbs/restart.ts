@@ -25,7 +25,7 @@ export async function main(
     const { error, hasHealthCheck } = await Manager.with(
       session,
       { action: "restart", name, force, address, http_ranges: openPorts ? httpRanges(openPorts) : [] },
-      manager => manager.answer<Outcome>(),
+      manager => manager.response<Outcome>(),
       swarm.from === control ? control : fallbackManager(cluster, swarm),
     );
     if (error) report(`error: ${error}`);

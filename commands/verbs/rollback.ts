@@ -51,7 +51,7 @@ export async function main(source: Source, named: string | undefined, options: O
         asks: !options.yes && process.stdin.isTTY,
         who: currentUser(),
       },
-      manager => askAndRun(manager, stack, options),
+      manager => confirmAndRun(manager, stack, options),
       // Only this manager has the locks of deployments.
       control,
     );
@@ -70,19 +70,19 @@ export function stackIn(releases: readonly Release[], named?: string): string {
   throw new CommandFailed(`${problem}: name one of ${stacks.join(", ")}`);
 }
 
-async function askAndRun(manager: Manager, stack: string, { yes }: Options): Promise<number> {
-  let plan = await manager.answer<Plan | Question>();
-  while ("service" in plan) plan = await manager.answer<Plan | Question>(await answerTo(plan));
+async function confirmAndRun(manager: Manager, stack: string, { yes }: Options): Promise<number> {
+  let plan = await manager.response<Plan | Question>();
+  while ("service" in plan) plan = await manager.response<Plan | Question>(await confirmDatabaseRollback(plan));
   print(textOf(stack, plan));
   if (!yes && !(await confirm())) throw new CommandFailed("nothing was changed");
 
   report(
     "The manager continues if this command is interrupted. `digitalocean-swarm releases` then shows the result.",
   );
-  return reportOutcome(stack, await manager.answer<Outcome>("go"));
+  return reportOutcome(stack, await manager.response<Outcome>("go"));
 }
 
-async function answerTo({ service, change }: Question): Promise<"yes" | "no"> {
+async function confirmDatabaseRollback({ service, change }: Question): Promise<"yes" | "no"> {
   print(
     `${service} has data and may be a database, which an older version can damage. The label \`${ROLE_LABEL}\` answers this in advance.\n`,
   );

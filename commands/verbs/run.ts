@@ -37,7 +37,7 @@ export async function main(
 }
 
 async function reportDismissal(manager: Manager, name: string): Promise<number> {
-  const { dismissed } = await manager.answer<{ dismissed: string }>();
+  const { dismissed } = await manager.response<{ dismissed: string }>();
   report(
     dismissed
       ? `the failure of ${name} in its run of ${dismissed} is dismissed; its alert ends within three minutes`
@@ -49,7 +49,7 @@ async function reportDismissal(manager: Manager, name: string): Promise<number> 
 /** Prints the run's output, and returns its exit status. */
 async function follow(manager: Manager, name: string): Promise<number> {
   for (;;) {
-    const { stdout = "", stderr = "", status, error } = await manager.answer<Message>();
+    const { stdout = "", stderr = "", status, error } = await manager.response<Message>();
     process.stdout.write(stdout);
     process.stderr.write(stderr);
     if (error) report(`${name} failed: ${error}`);

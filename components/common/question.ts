@@ -11,4 +11,4 @@ export const STATE_VARIABLE = "DIGITALOCEAN_SWARM_STATE";
 /** The update keeps Pulumi's lock while it waits for the answer. */
 export const ANSWER_MINUTES = 5;
 
-export const asksDuringUpdate = (): boolean => ANSWER_VARIABLE in process.env;
+export const promptsDuringUpdate = (): boolean => ANSWER_VARIABLE in process.env;

@@ -1,12 +1,12 @@
 /** An update that asks for confirmation targets only the releases, so it must not go on if the cluster may need a change. */
 import type { ExistingCluster } from "../account/existing-cluster";
-import { asksDuringUpdate, STATE_VARIABLE } from "../common/question";
+import { promptsDuringUpdate, STATE_VARIABLE } from "../common/question";
 import { clusterHash } from "../last-state/cluster-hash";
 import { encryptedState } from "../last-state/read";
 import { requirePreview } from "../stack/preview/confirmation";
 
 export async function previewIfClusterChanged(found: ExistingCluster): Promise<void> {
-  if (!asksDuringUpdate()) return;
+  if (!promptsDuringUpdate()) return;
 
   // The preview reports why the export fails.
   const hash = await encryptedState().then(clusterHash, () => undefined);

@@ -6,10 +6,10 @@ import type { LastResource, LastState } from "./state";
 /** The Commands that ran on one node, as recorded in the last Pulumi state. */
 export interface LastNode {
   /**
-   * The inputs of the Command that joined the node to the swarm. `asked` is the arguments `swarm.generation` and
+   * The inputs of the Command that joined the node to the swarm. `rejoinTrigger` is the arguments `swarm.generation` and
    * `swarm.reconcile`, separated by a space. `imageDays` is missing if an earlier release ran the Command.
    */
-  readonly join?: { readonly identity?: string; readonly asked: string; readonly imageDays?: number };
+  readonly join?: { readonly identity?: string; readonly rejoinTrigger: string; readonly imageDays?: number };
   /** The path on the node to which the scripts were uploaded. */
   readonly copiedTo?: string;
   /** The triggers of the node's last software update. */
@@ -58,7 +58,7 @@ export class LastSwarm {
     return {
       // Join Commands of release 6a7ebbe have no trigger for `generation` and `reconcile`, so assume the defaults: "0 "
       // means generation 0 and an empty `reconcile`.
-      join: joined && { ...ranWith(joined), asked: joined.triggers?.[1] ?? "0 " },
+      join: joined && { ...ranWith(joined), rejoinTrigger: joined.triggers?.[1] ?? "0 " },
       copiedTo: this.copies.get(`${this.stem}-${name}-scripts`)?.remotePath,
       updatedFor: this.triggersOf(`${name}-update`) ?? [],
     };

@@ -26,8 +26,8 @@ async function restore(...failing: number[]) {
   const session = { ...SESSION, report: (line: string) => void lines.push(line) };
 
   jest.spyOn(Manager, "with").mockImplementation((_session, request, talk) => {
-    const answer = () => Promise.resolve({ ...request, completed: [] });
-    return talk({ answer, finish: answer } as unknown as Manager);
+    const response = () => Promise.resolve({ ...request, completed: [] });
+    return talk({ response, finish: response } as unknown as Manager);
   });
   jest.spyOn(Manager, "request").mockImplementation((_session, request, host = "") => {
     if (request.action === "record-origins")

@@ -5,12 +5,12 @@ import { RELEASE_TARGETS } from "../../../components/last-state/cluster-hash";
 import { EXIT_PROBLEM, report } from "../../common/print";
 import { CommandFailed } from "../../common/process";
 import { confirm } from "../../common/prompt";
-import { askedForPassphrase, type Source } from "../../pulumi/cli";
+import { promptIfPassphraseMissing, type Source } from "../../pulumi/cli";
 import { adviceForLogin } from "../../pulumi/login";
 import { discardBaseline, readBaseline, saveBaseline } from "./baseline";
 import { runEngine } from "./engine";
 import { Narrator } from "./narrator";
-import { AskingNarrator } from "./question";
+import { PromptingNarrator } from "./question";
 import { Screen } from "./screen";
 import { settingsHash } from "./settings-hash";
 
@@ -32,7 +32,7 @@ export async function main(source: Source, { yes }: { readonly yes?: boolean }):
 
 /** Asks during an update that targets only the releases. Returns `undefined`, with nothing changed, if a preview is needed. */
 async function releaseInOneRun(source: Source, screen: Screen, state: string): Promise<number | undefined> {
-  const narrator = new AskingNarrator(screen, true);
+  const narrator = new PromptingNarrator(screen, true);
   const status = await run(source, narrator, [...UP, ...RELEASE_TARGETS.map(urn => `--target=${urn}`)], {
     ...DESCRIBE,
     [ANSWER_VARIABLE]: narrator.answerFile,
@@ -74,7 +74,7 @@ async function run(
     () => narrator.awaited(),
     () => runEngine([...args, ...stack], env, narrator),
   );
-  if (status !== 0 && !narrator.hasBegun && (await askedForPassphrase(errors))) {
+  if (status !== 0 && !narrator.hasBegun && (await promptIfPassphraseMissing(errors))) {
     narrator.start = Date.now();
     return run(source, narrator, args, env);
   }

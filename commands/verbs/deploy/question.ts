@@ -10,7 +10,7 @@ import { PrivateFolder } from "../../../components/ssh/private-folder";
 import { confirm } from "../../common/prompt";
 import { Narrator } from "./narrator";
 
-export class AskingNarrator extends Narrator {
+export class PromptingNarrator extends Narrator {
   public phase: "running" | "needs-preview" | "asking" | "declined" = "running";
   private readonly folder = new PrivateFolder();
   public readonly answerFile = path.join(this.folder.path, "yes");
@@ -22,7 +22,7 @@ export class AskingNarrator extends Narrator {
     const { kind } = parseMessage(event.diagnosticEvent?.message.trim() ?? "");
     this.hasChanges ||= kind === "changes";
     if (this.phase === "running" && kind === "needs-preview") this.phase = kind;
-    else if (this.phase === "running" && kind === "question") void this.askUser();
+    else if (this.phase === "running" && kind === "question") void this.promptUser();
     else this.show(() => super.onEvent(event));
   }
 
@@ -42,7 +42,7 @@ export class AskingNarrator extends Narrator {
     this.show(() => super.finish(status, errors));
   }
 
-  private async askUser(): Promise<void> {
+  private async promptUser(): Promise<void> {
     this.phase = "asking";
     super.finish(0, "");
 

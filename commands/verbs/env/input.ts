@@ -53,7 +53,7 @@ export async function targetOf(values: Values, name: string, given?: readonly st
 }
 
 export async function readValue(name: string, isRaw: boolean): Promise<string> {
-  const text = process.stdin.isTTY ? await askValue(name) : (await buffer(process.stdin)).toString();
+  const text = process.stdin.isTTY ? await promptForValue(name) : (await buffer(process.stdin)).toString();
   if (isRaw) return text;
 
   // A key with several lines needs its last line break. A single line loses its line break and any blank lines below.
@@ -64,7 +64,7 @@ export async function readValue(name: string, isRaw: boolean): Promise<string> {
   return value;
 }
 
-async function askValue(name: string): Promise<string> {
+async function promptForValue(name: string): Promise<string> {
   let typed = "";
   const record = (chunk: Buffer) => (typed += chunk.toString());
   process.stdin.prependListener("data", record);

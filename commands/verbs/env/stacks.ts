@@ -9,7 +9,7 @@ import { isTree, mapValues, getOwnProperty, type Tree, treeOf } from "../../../c
 import { fromStoredByName } from "../../../components/stack/stored-by-name";
 import { report } from "../../common/print";
 import { CommandFailed, messageOf } from "../../common/process";
-import { askedForPassphrase, type Source } from "../../pulumi/cli";
+import { promptIfPassphraseMissing, type Source } from "../../pulumi/cli";
 import { type ConfigChange, ConfigFile } from "../../pulumi/config-file";
 import { enterProjectAbove } from "../../pulumi/project-folder";
 import { leavesOf, pathBelow, storedFilesOf } from "../../values/layout";
@@ -25,7 +25,7 @@ export async function configuredStacks(source: Source): Promise<ConfiguredStack[
     throw new CommandFailed("`env` needs the Pulumi stack itself: leave out --outputs");
   const file = await ConfigFile.of(source);
   const config = await file.read().catch(async (error: unknown) => {
-    if (await askedForPassphrase(messageOf(error))) return file.read();
+    if (await promptIfPassphraseMissing(messageOf(error))) return file.read();
     throw error;
   });
 

@@ -3,21 +3,21 @@ import { type AccountDroplet, checkSameName } from "../../../components/account/
 import type { Api } from "../../common/api";
 import { wantedOf } from "../../pulumi/wanted";
 import { checkAccount } from "../doctor/account";
-import { askApplication } from "./application";
-import { askBackend, type Backend, currentState } from "./backend";
+import { promptForApplication } from "./application";
+import { promptForBackend, type Backend, currentState } from "./backend";
 import type { Draft } from "./draft/draft";
 import { type Suggestion, titleOf } from "./draft/suggestion";
-import { apiOf, askDroplet, askToken, type Droplet } from "./droplet";
-import { askImages, type Images } from "./images";
-import { askAlerts, askBackups, askDeletionProtection, type Backups } from "./protection";
+import { apiOf, promptForDroplet, promptForToken, type Droplet } from "./droplet";
+import { promptForImages, type Images } from "./images";
+import { promptForAlerts, promptForBackups, promptForDeletionProtection, type Backups } from "./protection";
 import { type Questions, requirePassed, say } from "./questions";
 import { unkeptData } from "./review/data";
 import { unreadEnvFiles } from "./review/env-files";
 import { printWarnings, type Review, review } from "./review/review";
 import { doubtfulValues } from "./review/values";
-import { askSite, checkSiteFlags, type Site } from "./site/site";
+import { promptForSite, checkSiteFlags, type Site } from "./site/site";
 import { emptyPasswords } from "./values/passwords";
-import { askValues } from "./values/settings";
+import { promptForValues } from "./values/settings";
 
 const DEFAULT_CLUSTER = "swarm";
 
@@ -36,25 +36,25 @@ export interface Answers extends Review, Cluster {
   readonly alertUrl: string;
 }
 
-export async function askAll(questions: Questions): Promise<Answers> {
+export async function promptForAnswers(questions: Questions): Promise<Answers> {
   const state = await currentState(questions.flags);
-  const reviewed = await askApplication(questions);
+  const reviewed = await promptForApplication(questions);
   const { name } = reviewed.draft.application;
   checkSiteFlags(questions.flags, reviewed.draft.view.compose);
 
-  const backend = await askBackend(questions, name, state);
-  let token = await askToken(questions);
+  const backend = await promptForBackend(questions, name, state);
+  let token = await promptForToken(questions);
   // A token may lack a scope that only a later step needs.
   const api = async (isRepeated: boolean) => {
-    if (isRepeated) token = (await askToken(questions, true)) || token;
+    if (isRepeated) token = (await promptForToken(questions, true)) || token;
     return apiOf(token);
   };
-  const droplet = await questions.retry(async isRepeated => askDroplet(questions, await api(isRepeated)));
+  const droplet = await questions.retry(async isRepeated => promptForDroplet(questions, await api(isRepeated)));
   const clusterName = await questions.retry(async isRepeated =>
     nameCluster(await api(isRepeated), name, backend.stack),
   );
 
-  const site = await askSite(questions, api, reviewed.draft);
+  const site = await promptForSite(questions, api, reviewed.draft);
   const { draft, open } = await reviewValues(questions, site, reviewed.open);
   const cluster = { clusterName, droplet, site };
   const config = Object.entries(configOf(cluster)).map(
@@ -64,10 +64,10 @@ export async function askAll(questions: Questions): Promise<Answers> {
     requirePassed(await checkAccount(await api(isRepeated), wantedOf(Object.fromEntries(config)))),
   );
 
-  const images = await askImages(questions, draft.view.compose);
-  const backups = await askBackups(questions, backend.url);
-  const isProtected = await askDeletionProtection(questions, draft.view.compose);
-  const alertUrl = await askAlerts(questions);
+  const images = await promptForImages(questions, draft.view.compose);
+  const backups = await promptForBackups(questions, backend.url);
+  const isProtected = await promptForDeletionProtection(questions, draft.view.compose);
+  const alertUrl = await promptForAlerts(questions);
   return { ...cluster, draft, open, backend, token, images, backups, isProtected, alertUrl };
 }
 
@@ -80,7 +80,7 @@ async function reviewValues(questions: Questions, site: Site, earlier: readonly 
   const hasSample = site.draft.original().storedFiles.size > 0;
   const isUnconfigured = site.draft.application.newFile !== undefined;
   const asks = questions.mayChange && (found.length + earlier.length > 0 || hasSample || isUnconfigured);
-  const draft = asks ? await askValues(questions, site.draft) : site.draft;
+  const draft = asks ? await promptForValues(questions, site.draft) : site.draft;
   const later = draft === site.draft ? found : find(draft);
   if (earlier.length === 0) return { draft, open: later };
 

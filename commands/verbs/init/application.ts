@@ -8,22 +8,22 @@ import { isFile } from "../../../components/stack/compose/load/files";
 import { isInside } from "../../../components/stack/compose/translate/folders";
 import { run } from "../../common/process";
 import { requireValid } from "./checks";
-import { askFiles } from "./compose-files";
+import { promptForFiles } from "./compose-files";
 import { type Application, Draft } from "./draft/draft";
 import { envFilesOf } from "./draft/env-files";
 import { namesOf } from "./draft/suggestion";
 import { COMPOSE_FOLDER, LOADED_FILES, PRODUCTION } from "./guesses";
 import { pathsIn, shown, textOf } from "./local-files";
 import { type Questions, refuse, say, warn } from "./questions";
-import { askStages } from "./review/builds";
+import { promptForStages } from "./review/builds";
 import { unkeptData } from "./review/data";
-import { askChanges, printWarnings, type Review } from "./review/review";
-import { askPasswords, emptyPasswords } from "./values/passwords";
-import { askSigningKeys } from "./values/signing-keys";
-import { askVariables } from "./values/variables";
-import { askVolumes } from "./volumes";
+import { promptForChanges, printWarnings, type Review } from "./review/review";
+import { promptForPasswords, emptyPasswords } from "./values/passwords";
+import { promptForSigningKeys } from "./values/signing-keys";
+import { promptForVariables } from "./values/variables";
+import { promptForVolumes } from "./volumes";
 
-export async function askApplication(questions: Questions): Promise<Review> {
+export async function promptForApplication(questions: Questions): Promise<Review> {
   const { flags, isInteractive } = questions;
   if (
     flags.name !== undefined &&
@@ -32,27 +32,27 @@ export async function askApplication(questions: Questions): Promise<Review> {
     refuse(`--name: use at most 40 letters, digits, "-" and "_", and none of ${RESERVED.join(", ")}`);
   for (const file of flags.envFile ?? []) if (!isFile(file)) refuse(`--env-file: ${file} is not a file`);
 
-  const chosen = await askFiles(questions);
+  const chosen = await promptForFiles(questions);
   const name = flags.name ?? nameOf(path.dirname(path.resolve(chosen.files[0] ?? "")));
   const start = firstDraft({ ...chosen, name, flags });
   const hasBuilds = ({ view }: Draft) => view.services.some(({ build }) => build);
   if (hasBuilds(start)) await checkDocker(questions);
 
-  const staged = await askStages(questions, start);
-  const review = await askChanges(questions, staged, draft => requireValid(draft, isInteractive));
+  const staged = await promptForStages(questions, start);
+  const review = await promptForChanges(questions, staged, draft => requireValid(draft, isInteractive));
   // A change of profiles can add the first build.
   if (!hasBuilds(start) && hasBuilds(review.draft)) await checkDocker(questions);
 
-  const withVolumes = await askVolumes(questions, review.draft);
+  const withVolumes = await promptForVolumes(questions, review.draft);
   const complete = await questions.retry(async () => {
-    const answered = await askVariables(questions, withVolumes.with());
+    const answered = await promptForVariables(questions, withVolumes.with());
     requireValid(answered);
     return answered;
   });
   const unkept = [...unkeptData(complete)];
   printWarnings(unkept);
 
-  const draft = await askSigningKeys(questions, await askPasswords(questions, complete));
+  const draft = await promptForSigningKeys(questions, await promptForPasswords(questions, complete));
   describe(draft);
   return { draft, open: [...review.open, ...unkept, ...emptyPasswords(draft)] };
 }

@@ -45,7 +45,7 @@ function savedLogin(): string | undefined {
 }
 
 /** Logs in if necessary, and puts the passphrase into this process's environment. */
-export async function askBackend(questions: Questions, project: string, current?: string): Promise<Backend> {
+export async function promptForBackend(questions: Questions, project: string, current?: string): Promise<Backend> {
   const url = current ?? (await logIn(questions));
   const listed = await questions.retry(() =>
     pulumi({}, ["stack", "ls", "--all", "--json", "--project", project]),
@@ -56,11 +56,11 @@ export async function askBackend(questions: Questions, project: string, current?
     (questions.isInteractive ? say : refuse)(
       `${withoutPassword(url)} already has the Pulumi stack ${project}/${stack}. Use its project folder, or choose another --name or --stack`,
     );
-    stack = await questions.ask({ text: "Name of the new Pulumi stack", parse: stackName });
+    stack = await questions.prompt({ text: "Name of the new Pulumi stack", parse: stackName });
   }
   const hasPassphrase = !url.startsWith("http");
   if (hasPassphrase && !process.env.PULUMI_CONFIG_PASSPHRASE_FILE)
-    process.env.PULUMI_CONFIG_PASSPHRASE ??= await questions.ask({
+    process.env.PULUMI_CONFIG_PASSPHRASE ??= await questions.prompt({
       text: "New passphrase for the secrets in Pulumi's state",
       variable: "PULUMI_CONFIG_PASSPHRASE",
       isSecret: true,
@@ -116,7 +116,7 @@ function logIn(questions: Questions): Promise<string> {
     say(
       "Recommended for Pulumi's state: cloud, or a bucket that the backups' key cannot write to. A local state is lost with this machine, and CI cannot read it.",
     );
-  return questions.ask({
+  return questions.prompt({
     text: "Where to store Pulumi's state: local, cloud, or a bucket's URL",
     flag: "state",
     byDefault: "local",

@@ -14,7 +14,7 @@ import { itemsOf, type Questions, refuse, say, warn } from "./questions";
 /** In the order in which Docker Compose looks for them. */
 const DEFAULT_NAMES = ["compose.yaml", "compose.yml", "docker-compose.yml", "docker-compose.yaml"];
 
-export async function askFiles(questions: Questions): Promise<ComposeFiles> {
+export async function promptForFiles(questions: Questions): Promise<ComposeFiles> {
   const found = findFiles();
   const given = [questions.flags.compose ?? []].flat().map(shown);
   if (given.length > 0) warnOfLoneOverlay(given, found);
@@ -145,7 +145,7 @@ function choose(questions: Questions, found: readonly string[], proposed?: strin
     say(`  ${i + 1}. ${file}${base ? ` (an overlay of ${base}${note})` : ""}`);
   }
 
-  return questions.ask({
+  return questions.prompt({
     text: "Files to deploy, by name or number",
     byDefault: proposed && defaultFiles(proposed, found),
     parse(typed) {

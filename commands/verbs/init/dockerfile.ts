@@ -92,7 +92,7 @@ async function composeText(
 ): Promise<string> {
   const service = serviceOf(build);
   const [exposed, other] = service ? imagePorts(service) : [];
-  const port = await questions.ask({
+  const port = await questions.prompt({
     text: "The port on which the application listens in its container",
     byDefault:
       questions.flags.service?.split(":")[1] ??

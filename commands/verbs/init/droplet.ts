@@ -20,11 +20,11 @@ export interface Droplet {
 
 export const apiOf = (token: string): Api => new Api(token, process.env.DIGITALOCEAN_API_URL);
 
-export function askToken(questions: Questions, isRepeated = false): Promise<string> {
+export function promptForToken(questions: Questions, isRepeated = false): Promise<string> {
   const { DIGITALOCEAN_TOKEN, DIGITALOCEAN_ACCESS_TOKEN } = process.env;
   const variable =
     DIGITALOCEAN_ACCESS_TOKEN && !DIGITALOCEAN_TOKEN ? "DIGITALOCEAN_ACCESS_TOKEN" : "DIGITALOCEAN_TOKEN";
-  return questions.ask({
+  return questions.prompt({
     text: `DigitalOcean API token${isRepeated ? " (Enter for the same)" : ""}`,
     byDefault: isRepeated ? "" : undefined,
     variable: isRepeated ? undefined : variable,
@@ -39,17 +39,17 @@ export function askToken(questions: Questions, isRepeated = false): Promise<stri
   });
 }
 
-export async function askDroplet(questions: Questions, api: Api): Promise<Droplet> {
+export async function promptForDroplet(questions: Questions, api: Api): Promise<Droplet> {
   const sizes = await api.list<Size & Record<"price_monthly" | "memory", number>>("sizes", "sizes");
   const regions = [...new Set(sizes.flatMap(size => size.regions))].sort();
-  const region = await questions.ask({
+  const region = await questions.prompt({
     text: "Region",
     flag: "region",
     byDefault: "fra1",
     parse: typed =>
       regions.find(slug => slug === typed.toLowerCase()) ?? refuse(`the regions are ${regions.join(", ")}`),
   });
-  const size = await questions.ask({
+  const size = await questions.prompt({
     text: "Droplet size",
     flag: "size",
     byDefault: "s-1vcpu-2gb",
@@ -59,16 +59,16 @@ export async function askDroplet(questions: Questions, api: Api): Promise<Drople
     },
   });
   const { price_monthly: monthlyPrice = NaN, memory = NaN } = sizes.find(({ slug }) => slug === size) ?? {};
-  return { region, size, monthlyPrice, memory, sshFrom: `${await askAddress(questions)}/32` };
+  return { region, size, monthlyPrice, memory, sshFrom: `${await promptForAddress(questions)}/32` };
 }
 
-async function askAddress(questions: Questions): Promise<string> {
+async function promptForAddress(questions: Questions): Promise<string> {
   if (questions.flags.address === undefined) {
     say("Asking api.ipify.org for this machine's address, the only one that may use SSH.");
     const found = await fetchPublicAddress();
     if (found && isIPv4(found)) return found;
   }
-  return questions.ask({
+  return questions.prompt({
     text: "This machine's public IPv4 address",
     flag: "address",
     parse(typed) {

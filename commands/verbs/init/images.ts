@@ -16,10 +16,10 @@ export interface Images {
   readonly logins: readonly Login[];
 }
 
-export async function askImages(questions: Questions, compose: Compose): Promise<Images> {
+export async function promptForImages(questions: Questions, compose: Compose): Promise<Images> {
   const { file, builds } = compose;
   const built = Object.keys(builds).map(name => file.services[name]?.image);
-  const repository = built.length > 0 ? await askRepository(questions, compose) : undefined;
+  const repository = built.length > 0 ? await promptForRepository(questions, compose) : undefined;
   const pushed = repository && repository !== CLUSTER_REPOSITORY ? [repository] : [];
   const pulled = Object.values(file.services).flatMap(({ image }) =>
     built.includes(image) ? [] : String(image),
@@ -46,17 +46,17 @@ export async function askImages(questions: Questions, compose: Compose): Promise
       continue;
     }
     say(`The droplet needs a login to pull ${image}. Use a read-only one that does not expire.`);
-    logins.push(...(await askLogin(questions, wanted, logins.length === 0)));
+    logins.push(...(await promptForLogin(questions, wanted, logins.length === 0)));
   }
   return { repository, logins };
 }
 
-async function askRepository(questions: Questions, compose: Compose): Promise<string> {
+async function promptForRepository(questions: Questions, compose: Compose): Promise<string> {
   let name = CLUSTER_REPOSITORY;
   if (questions.flags.repository === undefined && errorsInStore(compose).length === 0) return name;
 
   await questions.check(async isRepeated => {
-    name = await questions.ask({
+    name = await questions.prompt({
       text: "Repository for the built images (the cluster itself, or one such as ghcr.io/team/shop)",
       flag: isRepeated ? undefined : "repository",
       byDefault: name,
@@ -97,13 +97,13 @@ function requireFitForStore(compose: Compose): void {
  * Returns one login, or none if the user skips it.
  * @param isFirst - The flag and the variable are for one registry, so that no other gets its password.
  */
-async function askLogin(questions: Questions, repository: Repository, isFirst: boolean): Promise<Login[]> {
+async function promptForLogin(questions: Questions, repository: Repository, isFirst: boolean): Promise<Login[]> {
   const { server, path } = repository;
   const kind = server === GHCR ? "Classic token with read:packages" : "Password or token";
   const login = { server, username: "", password: "" };
   await questions.check(async isRepeated => {
     const variable = isFirst && !isRepeated ? "REGISTRY_PASSWORD" : undefined;
-    login.username = await questions.ask({
+    login.username = await questions.prompt({
       text: `User at ${server}, or none`,
       flag: variable && "registryUser",
       byDefault: login.username || undefined,
@@ -111,7 +111,7 @@ async function askLogin(questions: Questions, repository: Repository, isFirst: b
     });
     if (login.username === "none") return;
     login.password =
-      (await questions.ask({
+      (await questions.prompt({
         text: isRepeated ? `${kind} (Enter for the same)` : kind,
         variable,
         isSecret: true,

@@ -5,7 +5,7 @@ import * as path from "node:path";
 import type { Source } from "../../pulumi/cli";
 import { leavesOf, storedFilesOf } from "../../values/layout";
 import { checkMachine } from "../doctor/machine";
-import { type Answers, askAll, configOf } from "./answers";
+import { type Answers, promptForAnswers, configOf } from "./answers";
 import { stackName } from "./backend";
 import { excludeFromBuilds } from "./build-contexts";
 import { previewWarnings, requireValid } from "./checks";
@@ -24,7 +24,7 @@ export async function init(flags: Flags): Promise<void> {
   requirePassed(await checkMachine());
 
   const questions = new Questions(flags);
-  const answers = await askAll(questions);
+  const answers = await promptForAnswers(questions);
   const { draft } = answers;
   await questions.retry(() => verify(draft));
   await questions.check(() => requireValid(draft.with()));

@@ -18,7 +18,7 @@ type Key = "bucket" | "endpoint" | "accessKeyId" | "secretAccessKey" | "password
 export type Backups = Readonly<Record<Key, string>> & { readonly region?: string };
 
 /** @param state - The URL of Pulumi's state. */
-export async function askBackups(questions: Questions, state: string): Promise<Backups | undefined> {
+export async function promptForBackups(questions: Questions, state: string): Promise<Backups | undefined> {
   const answers: Record<Key, string> & { region?: string } = {
     bucket: "",
     endpoint: "",
@@ -26,8 +26,8 @@ export async function askBackups(questions: Questions, state: string): Promise<B
     secretAccessKey: "",
     password: "",
   };
-  const ask = (key: keyof Backups, question: Partial<Question<string>> & { text: string }) =>
-    questions.ask({
+  const prompt = (key: keyof Backups, question: Partial<Question<string>> & { text: string }) =>
+    questions.prompt({
       ...question,
       async parse(written) {
         const typed = (await question.parse?.(written)) ?? written;
@@ -39,7 +39,7 @@ export async function askBackups(questions: Questions, state: string): Promise<B
   const { backupEndpoint, backupRegion, backupAccessKey } = questions.flags;
   const isWanted = backupEndpoint ?? backupRegion ?? backupAccessKey;
   let pasted: string | undefined;
-  const bucket = await ask("bucket", {
+  const bucket = await prompt("bucket", {
     text: `S3 bucket for daily backups of your volumes${isWanted ? "" : " (Enter for none)"}`,
     flag: "backupBucket",
     byDefault: isWanted ? undefined : "",
@@ -55,7 +55,7 @@ export async function askBackups(questions: Questions, state: string): Promise<B
     },
   });
   if (!bucket) return undefined;
-  await ask("endpoint", {
+  await prompt("endpoint", {
     text: "Its endpoint, such as https://ams3.digitaloceanspaces.com",
     flag: "backupEndpoint",
     byDefault: pasted,
@@ -68,18 +68,18 @@ export async function askBackups(questions: Questions, state: string): Promise<B
   });
   const derived = readEndpoint(answers, refuse);
   if (backupRegion ?? !derived.region)
-    await ask("region", {
+    await prompt("region", {
       text: "Region of the bucket",
       flag: "backupRegion",
       byDefault: likelyRegion(derived.endpoint),
     });
-  await ask("accessKeyId", { text: "Access key ID", flag: "backupAccessKey" });
-  await ask("secretAccessKey", {
+  await prompt("accessKeyId", { text: "Access key ID", flag: "backupAccessKey" });
+  await prompt("secretAccessKey", {
     text: "Secret access key",
     variable: "BACKUP_SECRET_ACCESS_KEY",
     isSecret: true,
   });
-  await ask("password", {
+  await prompt("password", {
     text: "New password for the backups",
     variable: "BACKUP_PASSWORD",
     isSecret: true,
@@ -109,7 +109,7 @@ function likelyRegion(endpoint: string): string | undefined {
 }
 
 /** Proposes `deletionProtection` for an application with data. Without a terminal, only the flag turns it on. */
-export async function askDeletionProtection(questions: Questions, compose: Compose): Promise<boolean> {
+export async function promptForDeletionProtection(questions: Questions, compose: Compose): Promise<boolean> {
   if (!questions.isInteractive || !hasData(compose)) return questions.flags.deletionProtection ?? false;
   return questions.confirm(
     "Protect the cluster and its data from `pulumi destroy`",
@@ -126,10 +126,10 @@ function hasData({ file }: Compose): boolean {
 }
 
 /** Returns the ping URL, or an empty string. */
-export function askAlerts(questions: Questions): Promise<string> {
+export function promptForAlerts(questions: Questions): Promise<string> {
   if (questions.isInteractive)
     say("For alerts, create a check at https://healthchecks.io: period 1 minute, grace time 3 minutes.");
-  return questions.ask({
+  return questions.prompt({
     text: "Its ping URL (Enter for none)",
     variable: "ALERTS_URL",
     isSecret: true,

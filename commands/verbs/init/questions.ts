@@ -96,10 +96,10 @@ export class Questions {
   }
 
   /** Repeats a question until the typed answer is valid. @throws CommandFailed if another answer is missing or invalid. */
-  public async ask<T>(question: Question<T>): Promise<T> {
+  public async prompt<T>(question: Question<T>): Promise<T> {
     const { text, flag, variable = "", byDefault } = question;
     const given = flag ? this.flags[flag]?.toString() : process.env[variable];
-    if (given === undefined && this.isInteractive) return askUser(question);
+    if (given === undefined && this.isInteractive) return promptUser(question);
     const source = flag ? `--${flag.replaceAll(/[A-Z]/g, "-$&").toLowerCase()}` : variable;
     if (!given && byDefault === undefined)
       refuse(
@@ -109,11 +109,11 @@ export class Questions {
     if (!(answer instanceof CommandFailed)) return answer;
     if (!this.isInteractive) refuse(`${source}: ${answer.message}`);
     say(`${source}: ${answer.message}`);
-    return askUser(question);
+    return promptUser(question);
   }
 
   public confirm(text: string, byDefault: boolean, flag?: keyof Flags): Promise<boolean> {
-    return this.ask({ text, flag, byDefault: byDefault ? "yes" : "no", parse: isYes });
+    return this.prompt({ text, flag, byDefault: byDefault ? "yes" : "no", parse: isYes });
   }
 
   public choose<Choice extends string>(
@@ -121,7 +121,7 @@ export class Questions {
     choices: readonly Choice[],
     byDefault: Choice,
   ): Promise<Choice> {
-    return this.ask({
+    return this.prompt({
       text: `${text}: ${alternatives(choices)}`,
       byDefault,
       parse: typed => oneOf(choices, typed),
@@ -141,7 +141,7 @@ export class Questions {
         if (!this.isInteractive || !(error instanceof CommandFailed) || error instanceof Interrupted)
           throw error;
         say(`  ${error.message}`);
-        const answer = await askUser({
+        const answer = await promptUser({
           text: `Your answers are kept. Type ${skip ? "retry, skip (this check)" : "retry"} or quit`,
           byDefault: "retry",
           parse: typed => oneOf(choices, typed),
@@ -157,7 +157,7 @@ export class Questions {
   }
 }
 
-async function askUser<T>(question: Question<T>): Promise<T> {
+async function promptUser<T>(question: Question<T>): Promise<T> {
   const { text, byDefault, isSecret, isNew } = question;
   for (;;) {
     const typed = await prompt(`${text}${byDefault ? ` [${byDefault}]` : ""}: `, isSecret);

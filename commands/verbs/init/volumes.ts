@@ -27,7 +27,7 @@ import {
 import { pathInImage } from "./review/mounts";
 import { announce } from "./review/review";
 
-export async function askVolumes(questions: Questions, start: Draft): Promise<Draft> {
+export async function promptForVolumes(questions: Questions, start: Draft): Promise<Draft> {
   const isNew = start.application.newFile !== undefined;
   const removed = unmounted(start);
   const lacksVolume = (code: CodeFolder) =>
@@ -45,7 +45,7 @@ export async function askVolumes(questions: Questions, start: Draft): Promise<Dr
     return start;
   }
 
-  const draft = await askRemaining(questions, removed, start);
+  const draft = await promptForRemainingVolumes(questions, removed, start);
   const isShared = new Set(folders.map(({ folder }) => folder)).size === 1;
   const proposed = folders.flatMap(code =>
     dataFoldersIn(code, draft)
@@ -60,7 +60,7 @@ export async function askVolumes(questions: Questions, start: Draft): Promise<Dr
   for (const { service } of questions.isInteractive ? folders : [])
     for (const suggestion of unkeptSqlite(service, draft)) say(`${titleOf(suggestion)}.`);
 
-  const changed = await questions.ask({
+  const changed = await questions.prompt({
     text: `Which folders need a volume, such as ${path.join(first.target, "uploads")}`,
     flag: "volumes",
     byDefault: [...new Set([...proposed, ...databases])].join(", ") || "none",
@@ -89,7 +89,7 @@ function unmounted(draft: Draft): CodeFolder[] {
 }
 
 /** In development, a volume often caches dependencies. Its name cannot tell that from data. */
-async function askRemaining(
+async function promptForRemainingVolumes(
   questions: Questions,
   folders: readonly CodeFolder[],
   start: Draft,

@@ -63,7 +63,7 @@ export async function exportData(
     return stop ? send(origin, [], writers) : send(origin, writers);
   }
   await Manager.with(session, { action: "export", name, source, stop }, async manager => {
-    const plan = await manager.answer<{ from: string; writers: string[]; hold?: VolumeLock }>();
+    const plan = await manager.response<{ from: string; writers: string[]; hold?: VolumeLock }>();
     const origin = new Disk(session, plan.from);
     if (plan.hold) await awaitStop(session, origin, [name], plan.hold);
     await send(origin, plan.writers);
@@ -121,9 +121,9 @@ export async function importData(
     to: to === undefined ? "" : nodeOf(cluster, to).hostname,
   } as const;
   await Manager.with(session, request, async manager => {
-    const plan = await manager.answer<{ to: string }>();
+    const plan = await manager.response<{ to: string }>();
     const target = new Disk(session, plan.to);
-    reportCompleted(session, (await manager.answer<Pick<VolumeLock, "completed">>("go")).completed);
+    reportCompleted(session, (await manager.response<Pick<VolumeLock, "completed">>("go")).completed);
     const stdout = Readable.from(completeTar(input), { objectMode: false });
     const from = { stdout, done: finished(stdout), kill: () => void input.destroy() };
     await transfer(from, target.start("receive", name), bytes =>
@@ -133,7 +133,7 @@ export async function importData(
         `${messageOf(error)}\nNo service will use the partially imported data. Import ${name} again`,
       );
     });
-    await manager.answer("done");
+    await manager.response("done");
     report(`${name} is on ${target.name}`);
   });
 }

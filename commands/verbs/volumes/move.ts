@@ -36,14 +36,14 @@ export async function move(session: Session, name: string, to: string, from?: st
     session,
     { action: "move", name, to: target.hostname, source },
     async manager => {
-      const plan = await manager.answer<Plan>();
+      const plan = await manager.response<Plan>();
       if ("isThere" in plan) {
         report(`${name} is on ${target.name}`);
         return plan.old.map(hostname => ({ name, disk: new Disk(session, hostname) }));
       }
       const origin = new Disk(session, plan.from);
       const { names, uncreated } = plan;
-      const lock = await manager.answer<VolumeLock>("go");
+      const lock = await manager.response<VolumeLock>("go");
       const { stopped } = lock;
       try {
         await awaitStop(session, origin, [...names, ...uncreated], lock);
@@ -64,7 +64,7 @@ export async function move(session: Session, name: string, to: string, from?: st
         );
       }
       if (stopped.length > 0) report(`starting ${stopped.join(", ")}`);
-      const isDone = reportOutcome(session, await manager.answer<Outcome>("done"), name, origin, target);
+      const isDone = reportOutcome(session, await manager.response<Outcome>("done"), name, origin, target);
       return isDone ? names.map(copied => ({ name: copied, disk: origin })) : [];
     },
   );

@@ -29,7 +29,7 @@ export async function removeData(
   if (!yes && !(await confirm())) throw new CommandFailed("nothing was removed");
   // The manager checks again, because a deployment may have begun to use the data during the question.
   await Manager.with(session, { ...request, source: disk.hostname }, async manager => {
-    await manager.answer();
+    await manager.response();
     const users = isPath ? "" : await disk.run("remove", name);
     if (users)
       throw new CommandFailed(

@@ -87,9 +87,9 @@ export function download(
   onStart: () => void,
 ): Promise<string> {
   return Manager.with(session, { action: "import", name, to }, async manager => {
-    const node = nodeOf(session.cluster, (await manager.answer<{ to: string }>()).to);
+    const node = nodeOf(session.cluster, (await manager.response<{ to: string }>()).to);
     onStart();
-    reportCompleted(session, (await manager.answer<Pick<VolumeLock, "completed">>("go")).completed);
+    reportCompleted(session, (await manager.response<Pick<VolumeLock, "completed">>("go")).completed);
     session.report(`restoring ${backup.name} of ${backup.time} (${sizeOf(backup)})`);
     await Manager.request(session, { action: "fetch", backup, name, prefix, without }, node.name).catch(
       (error: unknown) => {
@@ -99,7 +99,7 @@ export function download(
       },
     );
     await saveOrigins(session, [originOf(backup, name)]);
-    await manager.answer("done");
+    await manager.response("done");
     return node.hostname;
   });
 }
@@ -124,7 +124,7 @@ export async function replaceData(
   }
 
   await Manager.with(session, { action: "stop-for-swap", places: placesOf(swaps) }, async manager => {
-    const locks = await manager.answer<Record<string, VolumeLock>>();
+    const locks = await manager.response<Record<string, VolumeLock>>();
     for (const [disk, local] of byDisk(swaps)) {
       const lock = locks[disk.hostname];
       const names = local.flatMap(({ name, outer }) => [name, ...outer]);

@@ -5,7 +5,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 
 import { log } from "../../common/log";
 import { formatMessage } from "../../common/messages";
-import { ANSWER_MINUTES, ANSWER_VARIABLE, asksDuringUpdate } from "../../common/question";
+import { ANSWER_MINUTES, ANSWER_VARIABLE, promptsDuringUpdate } from "../../common/question";
 import { deferred, known, oncePerRun } from "../../common/run";
 import type { StackContext } from "../context";
 import { configuredStacks } from "../setting-names";
@@ -28,19 +28,19 @@ export async function confirmed({ resourceName, connection, history }: StackCont
 
   const [agreed, resolve] = answer();
   described().add(resourceName);
-  if (described().size === configuredStacks().size) resolve(askUser(file));
+  if (described().size === configuredStacks().size) resolve(promptUser(file));
   await agreed;
 }
 
 /** If `deploy` asks during this update, ends the update, and makes `deploy` run a preview. */
 export async function requirePreview(reason: string): Promise<void> {
-  if (!asksDuringUpdate()) return;
+  if (!promptsDuringUpdate()) return;
 
   await log.info(formatMessage({ kind: "needs-preview", text: reason }));
   endUpdate();
 }
 
-async function askUser(file: string): Promise<void> {
+async function promptUser(file: string): Promise<void> {
   await log.info(formatMessage({ kind: "question", text: "waiting for confirmation" }));
 
   // `deploy` gives up earlier, unless it is suspended.

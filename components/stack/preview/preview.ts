@@ -3,7 +3,7 @@ import * as pulumi from "@pulumi/pulumi";
 
 import { printable } from "../../common/advice";
 import { describesChanges, log, logMessage } from "../../common/log";
-import { asksDuringUpdate } from "../../common/question";
+import { promptsDuringUpdate } from "../../common/question";
 import { describeHold, hasHold } from "../../common/rollback";
 import { hasEngine, known } from "../../common/run";
 import type { Snapshot } from "../../last-state/stacks";
@@ -39,7 +39,7 @@ export async function previewRelease(
   }
 }
 
-const isBeforeQuestion = (): boolean => pulumi.runtime.isDryRun() || asksDuringUpdate();
+const isBeforeQuestion = (): boolean => pulumi.runtime.isDryRun() || promptsDuringUpdate();
 
 /**
  * Starts the manager's planner for a changed stack. The planner uses the last deployment's login, so that it runs while

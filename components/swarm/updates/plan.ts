@@ -28,7 +28,7 @@ export function planUpdates(stem: string, args: ResolvedSwarmArgs, parent: pulum
   const last = lastSwarm(stem);
   const software = changeOf(stem, args, last, parent);
   const timers = timersOf(stem, args, parent).map(timer => planSetting(timer, args, last, parent));
-  const asked = `${args.settings.generation} ${args.settings.reconcile}`;
+  const rejoinTrigger = `${args.settings.generation} ${args.settings.reconcile}`;
   // The scripts are stored in the SSH user's home folder, so a different user needs a new copy.
   const home = args.ssh.user === "root" ? [] : [args.ssh.user];
   const { id, isApplied = false } = software ?? {};
@@ -38,14 +38,14 @@ export function planUpdates(stem: string, args: ResolvedSwarmArgs, parent: pulum
     const { join, copiedTo, updatedFor } = (await last).node(node.name);
     if (!join || copiedTo === COPY) return copy();
     const needed = await Promise.all(timers.map(async ({ neededCommands }) => neededCommands.get(node)));
-    const isJoined = join.identity === (await known(node.identity)) && join.asked === asked;
+    const isJoined = join.identity === (await known(node.identity)) && join.rejoinTrigger === rejoinTrigger;
     const isUpdated =
       !id || (await known(isApplied)) === true || updatedFor.includes((await known(id)) ?? "");
     return isJoined && isUpdated && !needed.some(step => step?.runs) ? [] : copy();
   };
   const copyOf: CopyOf = (node, copy) =>
     node.role === "manager"
-      ? pulumi.output([copy([node.identity, asked, PLACE, ...home])])
-      : pulumi.output(ofWorker(node, () => [copy([node.identity, asked, ...change, ...home])]));
+      ? pulumi.output([copy([node.identity, rejoinTrigger, PLACE, ...home])])
+      : pulumi.output(ofWorker(node, () => [copy([node.identity, rejoinTrigger, ...change, ...home])]));
   return { software, timers, copyOf };
 }

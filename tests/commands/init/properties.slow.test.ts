@@ -233,7 +233,7 @@ describe("an unlisted change", () => {
   });
 
   test("that arises during the last question keeps `init` from writing", async () => {
-    jest.spyOn(protection, "askAlerts").mockImplementation(() => {
+    jest.spyOn(protection, "promptForAlerts").mockImplementation(() => {
       programs.write(".env", "A=2\n");
       return Promise.resolve("");
     });

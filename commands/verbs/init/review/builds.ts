@@ -39,7 +39,7 @@ export function* developmentBuilds({ view }: Draft): Generator<Suggestion> {
 }
 
 /** Asks for the stage of each service whose stage for production is not evident. */
-export async function askStages(questions: Questions, start: Draft): Promise<Draft> {
+export async function promptForStages(questions: Questions, start: Draft): Promise<Draft> {
   let draft = start;
   for (const service of questions.mayChange ? start.view.services : []) {
     const { file = "", targets = [], needsChoice } = counterpartOf(service) ?? {};

@@ -63,7 +63,7 @@ export function review(start: Draft, accepts: (suggestion: Suggestion) => boolea
  * Without a terminal and without a flag, only the required changes are applied.
  * @param check - Refuses a draft that the user must fix first.
  */
-export async function askChanges(
+export async function promptForChanges(
   questions: Questions,
   start: Draft,
   check: (draft: Draft) => void,
@@ -94,7 +94,7 @@ async function confirm(
     return result;
   }
 
-  const revised = await questions.ask({
+  const revised = await questions.prompt({
     text: "Apply these changes? Answer yes, no, or the numbers to leave out",
     byDefault: "yes",
     parse(typed) {

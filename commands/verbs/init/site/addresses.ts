@@ -27,7 +27,7 @@ interface Candidate {
 }
 
 /** @param routes - The first is the site's main one. */
-export async function askAddresses(
+export async function promptForAddresses(
   questions: Questions,
   routes: readonly Route[],
   start: Draft,
@@ -61,7 +61,7 @@ export async function askAddresses(
     return apply(draft, suggestionOf({ group, from: group[0].value, to: addressFor(group[0], host) }, draft));
   };
   const proposed = candidates.flatMap(({ isDefault }, i) => (isDefault ? i + 1 : [])).join(", ");
-  const changed = await questions.ask({
+  const changed = await questions.prompt({
     text: "Which variables get the site's address? Answer numbers, names from the application's manual, or none",
     byDefault: proposed || "none",
     parse: typed =>

@@ -39,7 +39,7 @@ export const firewallRule = ({ published, protocol = "tcp" }: Port): string => `
 export const isProxyPort = (port: Port): boolean => isTcp(port) && PROXY_PORTS.includes(port.published ?? 0);
 
 /** Asks for the port of a site without a domain. It may not be published yet. */
-export async function askMainPort(questions: Questions, view: View): Promise<ServicePort | undefined> {
+export async function promptForMainPort(questions: Questions, view: View): Promise<ServicePort | undefined> {
   const { isInteractive, flags } = questions;
   const published = view.services
     .flatMap(service => publishedPortsOf(service, view).map(port => ({ service, port })))
@@ -70,7 +70,7 @@ export async function askMainPort(questions: Questions, view: View): Promise<Ser
   );
   const byDefault = fronts.length > 0 ? proposed?.port.published?.toString() : "none";
 
-  return questions.ask({
+  return questions.prompt({
     text: `Which port should be open to everyone: ${choices}`,
     flag: "port",
     // No port is opened that the user has not seen.
@@ -100,7 +100,7 @@ const rangeText = (ports: readonly Port[]): string =>
     : ports.map(portText).join(", ");
 
 /** Asks whether to route, open or close each port that is still published. Without a terminal, none is opened. */
-export async function askFurtherPorts(
+export async function promptForFurtherPorts(
   questions: Questions,
   start: Entrances,
   ingress?: Ingress,
@@ -115,7 +115,7 @@ export async function askFurtherPorts(
     const isBlocking = ingress?.hasBalancer === false && ports.some(isProxyPort);
     if (questions.mayChange || (questions.isInteractive && isBlocking))
       for (const group of ports.length > MAX_QUESTIONS ? [ports] : ports.map(port => [port]))
-        entrances = await askAbout(questions, { service, ports: group }, entrances, ingress);
+        entrances = await promptForServicePorts(questions, { service, ports: group }, entrances, ingress);
     else if (start.routes.some(route => route.service.name === service.name)) {
       const { draft } = entrances;
       entrances = { ...entrances, draft: announce(draft, apply(draft, closing(service, ports))) };
@@ -135,7 +135,7 @@ function refuseProxyPort({ name }: ServiceView, ports: readonly Port[], { routes
   );
 }
 
-async function askAbout(
+async function promptForServicePorts(
   questions: Questions,
   { service, ports }: { service: ServiceView; ports: readonly Port[] },
   entrances: Entrances,
@@ -161,7 +161,7 @@ async function askAbout(
   if (answer !== "route" || !ingress)
     return { ...entrances, draft: announce(draft, apply(draft, closing(service, ports))) };
 
-  return questions.ask({
+  return questions.prompt({
     text: `Its address: a host name, or a path such as ${ingress.host}/api`,
     byDefault: `${service.name.replaceAll("_", "-")}.${ingress.host}`,
     parse(typed) {

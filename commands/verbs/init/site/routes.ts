@@ -64,7 +64,7 @@ export function routeSuggestion({ url, service, target }: Route, view: View): Su
   };
 }
 
-export function askFront(questions: Questions, view: View, proxy?: ServiceView): Promise<Front> {
+export function promptForFront(questions: Questions, view: View, proxy?: ServiceView): Promise<Front> {
   const fronts = frontsOf(view).map(frontText);
   const published = view.services.flatMap(service =>
     publishedPortsOf(service, view)
@@ -79,7 +79,7 @@ export function askFront(questions: Questions, view: View, proxy?: ServiceView):
   const proposed = defaultFront(proxy ? [proxy] : view.services);
 
   if (fronts.length > 1) say(`These may serve the site: ${fronts.join(", ")}.`);
-  return questions.ask({
+  return questions.prompt({
     text: "The service and container port behind it, as SERVICE:PORT",
     flag: "service",
     byDefault: questions.isInteractive ? proposed && frontText(proposed) : only,

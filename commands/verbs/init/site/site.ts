@@ -8,11 +8,11 @@ import { apply } from "../draft/verify";
 import type { ServiceView, View } from "../draft/view";
 import { type Flags, isNone, type Questions, refuse, say } from "../questions";
 import { announce } from "../review/review";
-import { askAddresses } from "./addresses";
+import { promptForAddresses } from "./addresses";
 import { frontText, publishedPortsOf } from "./fronts";
-import { askFurtherPorts, askMainPort, firewallRule, isProxyPort } from "./ports";
-import { askFront, hostName, hostOf, type Route, routeSuggestion } from "./routes";
-import { askTlsProxy, dropping, tlsProxyOf, warnOfKeptProxy, warnOfPlainHttp } from "./tls-proxy";
+import { promptForFurtherPorts, promptForMainPort, firewallRule, isProxyPort } from "./ports";
+import { promptForFront, hostName, hostOf, type Route, routeSuggestion } from "./routes";
+import { promptForTlsProxy, dropping, tlsProxyOf, warnOfKeptProxy, warnOfPlainHttp } from "./tls-proxy";
 
 /** In US dollars a month. The API has no prices of load balancers. */
 export const BALANCER_PRICE = 12;
@@ -47,20 +47,20 @@ export function checkSiteFlags({ domain, service, port }: Flags, compose: Compos
     refuse("--port is for a site without a domain: leave it out");
 }
 
-export async function askSite(questions: Questions, api: GetApi, start: Draft): Promise<Site> {
+export async function promptForSite(questions: Questions, api: GetApi, start: Draft): Promise<Site> {
   const written = writtenRoutes(start.view);
   if (written.length > 0) return throughIngress(questions, api, start, { written, added: [] });
 
-  const url = await askDomain(questions);
+  const url = await promptForDomain(questions);
   if (!url) return atPort(questions, start);
 
   const proxy = questions.mayChange ? tlsProxyOf(start.view) : undefined;
-  const answer = proxy && (await askTlsProxy(questions, proxy, start.view));
+  const answer = proxy && (await promptForTlsProxy(questions, proxy, start.view));
   if (proxy && answer === "keep") return throughApplicationProxy(questions, proxy, url, start);
   const draft =
     proxy && answer === "drop" ? announce(start, apply(start, dropping(proxy, start.view))) : start;
 
-  const route = { url, ...(await askFront(questions, draft.view, answer === "http" ? proxy : undefined)) };
+  const route = { url, ...(await promptForFront(questions, draft.view, answer === "http" ? proxy : undefined)) };
   const routed = announce(draft, apply(draft, routeSuggestion(route, draft.view)));
   warnOfPlainHttp(route, draft.view);
   return throughIngress(questions, api, routed, { written, added: [route] });
@@ -78,11 +78,11 @@ function writtenRoutes({ services, compose }: View): Route[] {
   );
 }
 
-async function askDomain(questions: Questions): Promise<string | undefined> {
+async function promptForDomain(questions: Questions): Promise<string | undefined> {
   const { domain, port, service, loadBalancer } = questions.flags;
   if (port !== undefined && !domain) return undefined;
 
-  return questions.ask({
+  return questions.prompt({
     text: "Domain for HTTPS, such as shop.example.com (Enter for none)",
     flag: "domain",
     byDefault: questions.isInteractive && (service ?? loadBalancer) ? undefined : "",
@@ -93,7 +93,7 @@ async function askDomain(questions: Questions): Promise<string | undefined> {
 async function atPort(questions: Questions, start: Draft): Promise<Site> {
   if (questions.flags.service ?? questions.flags.loadBalancer)
     refuse("--service and --load-balancer need a domain: add --domain");
-  const main = await askMainPort(questions, start.view);
+  const main = await promptForMainPort(questions, start.view);
   if (!main) return { draft: start, urls: [], hosts: [], open: [], services: [] };
 
   const { service, port } = main;
@@ -107,7 +107,7 @@ async function atPort(questions: Questions, start: Draft): Promise<Site> {
         changes: [{ kind: "add-port", keys: service.keys, port }],
       });
 
-  const { draft, open } = await askFurtherPorts(questions, {
+  const { draft, open } = await promptForFurtherPorts(questions, {
     draft: reachable,
     routes: [],
     open: [firewallRule(port)],
@@ -128,12 +128,12 @@ async function throughApplicationProxy(
   start: Draft,
 ): Promise<Site> {
   const ports = publishedPortsOf(proxy, start.view).filter(isProxyPort);
-  const entrances = await askFurtherPorts(questions, {
+  const entrances = await promptForFurtherPorts(questions, {
     draft: start,
     routes: [],
     open: ports.map(firewallRule),
   });
-  const draft = await askAddresses(questions, [{ url: host, service: proxy, target: 443 }], entrances.draft);
+  const draft = await promptForAddresses(questions, [{ url: host, service: proxy, target: 443 }], entrances.draft);
 
   warnOfKeptProxy(proxy.name, host, draft);
   return { draft, open: entrances.open, urls: [`https://${host}`], hosts: [host], services: [proxy.name] };
@@ -146,8 +146,8 @@ async function throughIngress(
   { written, added }: Record<"written" | "added", readonly Route[]>,
 ): Promise<Site> {
   const host = hostOf([...written, ...added][0]?.url ?? "").replace("*.", "");
-  const hasBalancer = await askBalancer(questions, written);
-  const entrances = await askFurtherPorts(
+  const hasBalancer = await promptForBalancer(questions, written);
+  const entrances = await promptForFurtherPorts(
     questions,
     { draft: start, routes: added, open: [] },
     { host, hasBalancer },
@@ -158,7 +158,7 @@ async function throughIngress(
   const ingress = await questions.retry(async isRepeated =>
     ingressOf(await api(isRepeated), hosts, hasBalancer),
   );
-  const draft = await askAddresses(
+  const draft = await promptForAddresses(
     questions,
     routes.filter(({ url }) => !isWildcard(url)),
     entrances.draft,
@@ -174,7 +174,7 @@ async function throughIngress(
 }
 
 /** One droplet gains little from a load balancer, so only a wildcard leads to the question. */
-async function askBalancer(questions: Questions, written: readonly Route[]): Promise<boolean> {
+async function promptForBalancer(questions: Questions, written: readonly Route[]): Promise<boolean> {
   if (!written.some(({ url }) => isWildcard(url))) return questions.flags.loadBalancer ?? false;
 
   const reason = "a wildcard in `x-ports` needs a load balancer";

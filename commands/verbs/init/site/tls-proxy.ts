@@ -16,7 +16,7 @@ export const tlsProxyOf = (view: View): ServiceView | undefined =>
     service => PROXY.test(`${service.name} ${service.software}`) && httpsPortOf(service, view),
   );
 
-export function askTlsProxy(
+export function promptForTlsProxy(
   questions: Questions,
   proxy: ServiceView,
   view: View,

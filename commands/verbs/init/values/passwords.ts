@@ -21,17 +21,17 @@ export const emptyPasswords = (draft: Draft): Suggestion[] =>
     fix: "Give it and its clients a password",
   }));
 
-export async function askPasswords(questions: Questions, start: Draft): Promise<Draft> {
+export async function promptForPasswords(questions: Questions, start: Draft): Promise<Draft> {
   printWarnings(emptyPasswords(start));
   let draft = start;
   for (const { server } of questions.mayChange ? emptyIn(start) : []) {
     const password = emptyIn(draft).find(other => other.server.name === server.name);
-    if (password) draft = announce(draft, await askClients(questions, password, draft));
+    if (password) draft = announce(draft, await promptForClients(questions, password, draft));
   }
   return draft;
 }
 
-function askClients(questions: Questions, password: Password, draft: Draft): Promise<Draft> {
+function promptForClients(questions: Questions, password: Password, draft: Draft): Promise<Draft> {
   const clientsOf = (typed: string): Setting[] => {
     const named = settingsNamed(typed, draft);
     const clients = named.filter(({ service }) => !isDataStore(service));
@@ -41,7 +41,7 @@ function askClients(questions: Questions, password: Password, draft: Draft): Pro
     return clients.map(client => ({ ...client, value: password.server.value }));
   };
 
-  return questions.ask({
+  return questions.prompt({
     text: `To generate ${password.server.name}, name the variable from which the application reads only this password (Enter leaves it)`,
     byDefault: "",
     parse(typed) {

@@ -12,8 +12,8 @@ import { announce } from "../review/review";
 import { randomFor } from "../review/secrets";
 import { isDataStore } from "../site/fronts";
 
-export async function askValues(questions: Questions, start: Draft): Promise<Draft> {
-  const names = await questions.ask({
+export async function promptForValues(questions: Questions, start: Draft): Promise<Draft> {
+  const names = await questions.prompt({
     text: "Variables to set for production now, as NAME or SERVICE:NAME (Enter for none)",
     byDefault: "",
     parse: typed =>
@@ -25,7 +25,7 @@ export async function askValues(questions: Questions, start: Draft): Promise<Dra
   let draft = start;
   for (const name of names) {
     const before = draft;
-    const changed = await questions.ask({
+    const changed = await questions.prompt({
       text: `Production's value of ${name}`,
       isSecret: !isOptional(name),
       byDefault: "",

@@ -13,7 +13,7 @@ import { type Questions, say, warn } from "../questions";
 import { announce } from "../review/review";
 import { isReplaceableKey, knownSecretTest, NO_SECRET, randomFor } from "../review/secrets";
 
-export async function askSigningKeys(questions: Questions, start: Draft): Promise<Draft> {
+export async function promptForSigningKeys(questions: Questions, start: Draft): Promise<Draft> {
   const keys = settingsOf(start).filter(
     ({ name, value }) => (SIGNING_KEY.test(name) || name === "APP_KEY") && !NO_SECRET.test(value),
   );

@@ -11,7 +11,7 @@ import { type Questions, refuse, say } from "../questions";
 import { randomFor } from "../review/secrets";
 import { isDataStore } from "../site/fronts";
 
-export async function askVariables(questions: Questions, draft: Draft): Promise<Draft> {
+export async function promptForVariables(questions: Questions, draft: Draft): Promise<Draft> {
   const [name] = draft.view.compose.errors.flatMap(({ variable }) => variable ?? []);
   if (!name || !questions.isInteractive) return draft;
 
@@ -33,7 +33,7 @@ export async function askVariables(questions: Questions, draft: Draft): Promise<
 
   const isRandom = SIGNING_KEY.test(name) || (INTERNAL_SECRET.test(name) && isBetween);
   const otherDefault = mayBeEmpty && isOptional(name) ? "empty" : undefined;
-  const value = await questions.ask({
+  const value = await questions.prompt({
     text: `Production's value of ${name} (or the word random${mayBeEmpty ? " or empty" : ""})`,
     isSecret: !isOptional(name),
     byDefault: isRandom ? "random" : otherDefault,
@@ -46,7 +46,7 @@ export async function askVariables(questions: Questions, draft: Draft): Promise<
   });
 
   const isInBuild = uses.some(({ place }) => place === "argument") && mayBePublic(name);
-  return askVariables(
+  return promptForVariables(
     questions,
     withVariable(name, { value, isSecret: !isInBuild && isSecret(name, value, draft.names) }, draft),
   );
