@@ -37,11 +37,11 @@ export interface Pools {
 
 /** Creates the cluster's tag and firewall, and its VPC and reserved IP if the arguments ask for them. */
 export function createNetwork({ name, settings, gates, child }: ClusterContext): Network {
-  const { subject, region, swarm } = settings;
+  const { errorPrefix, region, swarm } = settings;
   const { ports, addressPools } = swarm;
   const network = new Network(
     name,
-    { ...settings.network, subject, region, ports, addressPools, found: gates.found },
+    { ...settings.network, errorPrefix, region, ports, addressPools, found: gates.found },
     child,
   );
   void warnOfFirewall(network.firewall, gates.last);

@@ -96,12 +96,12 @@ function clusterArgs(name: string, { swarm, ...args }: Lenient<SwarmClusterArgs>
 }
 
 function swarmOptions(
-  subject: string,
+  errorPrefix: string,
   path: string,
   { rejoin, encryptedOverlays, ...options }: Lenient<SwarmOptions & FormerSwarmOptions>,
 ): SwarmOptions {
   if (encryptedOverlays)
-    raise(subject, [
+    raise(errorPrefix, [
       {
         path: `${path}.encryptedOverlays`,
         reason:

@@ -64,8 +64,8 @@ export interface ClusterSettings extends Wanted {
  * @throws InvalidArgsError that lists every validation error in the plain values.
  */
 export function resolve(name: string, given: SwarmClusterArgs): ClusterSettings {
-  const subject = `SwarmCluster "${name}"`;
-  const reader = new Reader(subject);
+  const errorPrefix = `SwarmCluster "${name}"`;
+  const reader = new Reader(errorPrefix);
   checkName(name, "start", reader.at("name"));
   const ignored: string[] = [];
   const args = readArguments(reader, given, CLUSTER, path => void ignored.push(path));
@@ -118,7 +118,7 @@ export function resolve(name: string, given: SwarmClusterArgs): ClusterSettings 
   if (!isUnitTest()) reader.errors.push(...machineErrors());
   reader.raise();
   return {
-    subject,
+    errorPrefix,
     args,
     ignored,
     region,

@@ -101,7 +101,7 @@ class Reading {
     if (!isUnresolved(given)) return this.plain(given, argument, path);
     if (argument.acceptsOutput)
       return (pulumi.output(given) as pulumi.Output<unknown>).apply(known => {
-        const reader = new Reader(this.reader.subject);
+        const reader = new Reader(this.reader.errorPrefix);
         if (isMissing(known) && argument.required !== undefined)
           reader.addError(path, `is an Output without a value; ${argument.required}`);
         const read = isMissing(known)

@@ -32,11 +32,11 @@ export class UserError extends pulumi.RunError {
 export class InvalidArgsError extends UserError {
   public constructor(
     /** Names the source of the arguments in the error message: either a component, or the stack's configuration. */
-    subject: string,
+    errorPrefix: string,
     public readonly faults: readonly ValidationError[],
   ) {
     const lines = [
-      `${subject}: ${faults.length === 1 ? "1 error" : `${faults.length} errors`} in the arguments`,
+      `${errorPrefix}: ${faults.length === 1 ? "1 error" : `${faults.length} errors`} in the arguments`,
       ...faults.map(fault => `  - ${fault.path}: ${fault.reason}`),
     ];
     super(lines.join("\n"));
@@ -45,8 +45,8 @@ export class InvalidArgsError extends UserError {
 }
 
 /** Throws an {@link InvalidArgsError} unless the list of validation errors is empty. */
-export function raise(subject: string, faults: readonly ValidationError[]): void {
-  if (faults.length > 0) throw new InvalidArgsError(subject, faults);
+export function raise(errorPrefix: string, faults: readonly ValidationError[]): void {
+  if (faults.length > 0) throw new InvalidArgsError(errorPrefix, faults);
 }
 
 /** Returns an error's message as a single line. The error may come from Pulumi's engine, a provider or a subprocess. */

@@ -2,8 +2,8 @@
  * The format in which scripts and the program report to `deploy`. The CLI loads this file too, so it imports no library.
  * scripts/deploy/messages.py writes the same format.
  *
- * A message begins with the line `SUBJECT: KIND: TEXT`. Progress has no kind. The program leaves out the subject if the
- * message's resource is the subject. Further lines of a message are indented, except those of an error, which ends a script.
+ * A message begins with the line `SOURCE: KIND: TEXT`. Progress has no kind. The program leaves out the source if the
+ * message's resource is the source. Further lines of a message are indented, except those of an error, which ends a script.
  */
 
 /** `deploy` sets this variable, so that the program's messages have a kind. */
@@ -19,7 +19,7 @@ const PROGRAM_KINDS = [
   "activity",
   // A URL that has responded.
   "url",
-  // The names of services in the compose file, separated by spaces. The subject is the stack's name in the swarm.
+  // The names of services in the compose file, separated by spaces. The source is the stack's name in the swarm.
   "services",
   // The update waits for the user's confirmation. See question.ts.
   "question",
@@ -31,7 +31,7 @@ export type Kind = "progress" | (typeof SCRIPT_KINDS)[number] | (typeof PROGRAM_
 
 export interface Message {
   /** For example `stack shop` or `manager-0`. */
-  readonly subject?: string;
+  readonly source?: string;
   readonly kind: Kind;
   text: string;
 }
@@ -42,16 +42,16 @@ const WITH_KIND = new RegExp(
 );
 const PROGRESS = /^(?:([^:\s][^:\n]*): )?(.*)/s;
 
-export function formatMessage({ subject, kind, text }: Message): string {
-  return `${subject ? `${subject}: ` : ""}${kind === "progress" ? "" : `${kind}: `}${text}`;
+export function formatMessage({ source, kind, text }: Message): string {
+  return `${source ? `${source}: ` : ""}${kind === "progress" ? "" : `${kind}: `}${text}`;
 }
 
 export function parseMessage(formatted: string): Message {
-  const [, subject, kind, text = ""] = WITH_KIND.exec(formatted) ?? [];
-  if (kind) return { subject, kind: kind as Kind, text };
+  const [, source, kind, text = ""] = WITH_KIND.exec(formatted) ?? [];
+  if (kind) return { source, kind: kind as Kind, text };
 
-  const [, source, progress = ""] = PROGRESS.exec(formatted) ?? [];
-  return { subject: source, kind: "progress", text: progress };
+  const [, progressSource, progress = ""] = PROGRESS.exec(formatted) ?? [];
+  return { source: progressSource, kind: "progress", text: progress };
 }
 
 /** Adds a line of a script's stderr to that script's messages. Returns the new message, if the line begins one. */
@@ -60,8 +60,8 @@ export function addLine(messages: Message[], line: string): Message | undefined 
   const message = parseMessage(line);
   const isInError =
     last?.kind === "error" &&
-    last.subject !== undefined &&
-    (message.kind === "progress" || message.subject !== last.subject);
+    last.source !== undefined &&
+    (message.kind === "progress" || message.source !== last.source);
 
   if (last && (isInError || /^\s/.test(line))) {
     last.text += `\n${line}`;
@@ -73,9 +73,9 @@ export function addLine(messages: Message[], line: string): Message | undefined 
   return message;
 }
 
-/** Returns the messages in a script's stderr. Lines without a subject come from other programs, and are left out. */
+/** Returns the messages in a script's stderr. Lines without a source come from other programs, and are left out. */
 export function messagesIn(stderr: string): Message[] {
   const messages: Message[] = [];
   for (const line of stderr.trimEnd().split(/\r?\n/)) addLine(messages, line);
-  return messages.filter(({ subject }) => subject !== undefined);
+  return messages.filter(({ source }) => source !== undefined);
 }

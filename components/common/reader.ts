@@ -13,8 +13,8 @@ export type Report = (reason: string, below?: string) => void;
 export class Reader {
   public readonly errors: ValidationError[] = [];
 
-  /** @param subject - Names the component in error messages, such as `SwarmCluster "prod"`. */
-  public constructor(public readonly subject: string) {}
+  /** @param errorPrefix - Names the component in error messages, such as `SwarmCluster "prod"`. */
+  public constructor(public readonly errorPrefix: string) {}
 
   /** Records a validation error in a plain value. */
   public addError(path: string, reason: string): void {
@@ -52,14 +52,14 @@ export class Reader {
     return pulumi.output(value).apply((known): R => {
       const errors: ValidationError[] = [];
       const result = validate(known, errors);
-      raise(this.subject, errors);
+      raise(this.errorPrefix, errors);
       return result;
     });
   }
 
   /** @throws InvalidArgsError if any validation error has been recorded. */
   public raise(): void {
-    raise(this.subject, this.errors);
+    raise(this.errorPrefix, this.errors);
   }
 }
 

@@ -14,12 +14,12 @@ import type { Wanted } from "./wanted";
  * remove-stack.sh refuses to delete protected volumes. But Pulumi removes a stack with the script that is in the state.
  * @throws UserError if that is the script of an earlier version, which would delete them.
  */
-export async function refuseUnguardedRemovals(cluster: string, { subject, args }: Wanted): Promise<void> {
+export async function refuseUnguardedRemovals(cluster: string, { errorPrefix, args }: Wanted): Promise<void> {
   const names = args.deletionProtection ? (await unguardedRemovals(cluster)).join(", ") : "";
   if (!names) return;
   throw new UserError(
     [
-      `${subject} has \`deletionProtection\`, but an earlier version of this package deployed ${names} with \`removeVolumes\`, so a removal would delete the volumes unchecked. Nothing was changed.`,
+      `${errorPrefix} has \`deletionProtection\`, but an earlier version of this package deployed ${names} with \`removeVolumes\`, so a removal would delete the volumes unchecked. Nothing was changed.`,
       `  - If you have removed ${names}, undo that for one \`pulumi up\`, and then remove it again. To keep the volumes, leave out \`removeVolumes\`. To delete them, name them in \`deleteData\`.`,
       `  - If the program still creates ${names}, in another language or after an \`await\`, run one \`pulumi up\` without \`deletionProtection\` first`,
     ].join("\n"),

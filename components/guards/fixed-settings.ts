@@ -51,7 +51,7 @@ export async function refuseFixedSettings(wanted: Wanted, found: ExistingCluster
     const advice = `To change it, give every node the new ${key} by hand, then set \`ssh.${former}\` to ${had[0]}: see "Another SSH port or user" in docs/networking.md`;
     return had.includes(String(declaredFormer)) ? [] : compare(`ssh.${key}`, value, advice);
   };
-  raise(wanted.subject, [
+  raise(wanted.errorPrefix, [
     ...compare("region", await known(wanted.region)),
     ...(await vpcErrors(wanted, found)),
     ...compare("controlEndpoint", network.controlEndpoint),
@@ -113,7 +113,7 @@ async function vpcErrors({ network: { vpc } }: Wanted, found: ExistingCluster): 
  * Refuses an update that would replace or release the control endpoint's reserved IP, unless the IP was already deleted
  * outside of Pulumi.
  */
-async function refuseOtherAddress({ subject, network }: Wanted, { last, account }: ExistingCluster): Promise<void> {
+async function refuseOtherAddress({ errorPrefix, network }: Wanted, { last, account }: ExistingCluster): Promise<void> {
   const { reserved, assigned, named: former } = last.control;
   if (assigned === undefined) return;
   const isLeftOut = former !== undefined && network.reservedIp === undefined;
@@ -124,7 +124,7 @@ async function refuseOtherAddress({ subject, network }: Wanted, { last, account 
     throw new UserError(
       `an earlier \`pulumi up\` has begun to replace the control endpoint, ${assigned}, and this update would delete that address. Nothing was changed. Run ${TAKE_BACK}, then \`pulumi up\` again`,
     );
-  raise(subject, [
+  raise(errorPrefix, [
     {
       path: "reservedIp",
       reason: `is ${named}, but a running cluster cannot change its control endpoint: set it to ${assigned}`,

@@ -43,7 +43,7 @@ export async function checkNewDroplets(wanted: Wanted, found: ExistingCluster): 
   });
   if (lines.length > 0)
     throw new UserError(
-      [`${wanted.subject}: DigitalOcean would refuse a new droplet, so nothing was changed`, ...lines].join(
+      [`${wanted.errorPrefix}: DigitalOcean would refuse a new droplet, so nothing was changed`, ...lines].join(
         "\n",
       ),
     );

@@ -9,7 +9,7 @@ import type { SwarmSettings } from "../swarm/resolve";
 /** The desired settings of a cluster, which the preflight checks compare with the running cluster. */
 export interface Wanted {
   /** Names the component in error messages, such as `SwarmCluster "prod"`. */
-  readonly subject: string;
+  readonly errorPrefix: string;
   readonly args: {
     readonly ssh?: SshOptions;
     readonly deleteData?: readonly string[];

@@ -27,7 +27,7 @@ export interface WantedRecords {
 
 /** The ingress that the records belong to. */
 export interface Owner {
-  readonly subject: string;
+  readonly errorPrefix: string;
   readonly ingress: string;
   readonly parent: pulumi.Resource;
 }
@@ -38,14 +38,14 @@ export interface Owner {
  * only half of the requests would reach the ingress.
  */
 export async function zoneOf(owner: Owner, { domain, path, names }: WantedRecords): Promise<string> {
-  const { subject, ingress, parent } = owner;
+  const { errorPrefix, ingress, parent } = owner;
   const own = await zonesOfRecords();
   const added = names.filter(name => !own?.has(resourceOf(ingress, name)));
   const known = names.map(name => own?.get(resourceOf(ingress, name))).find(Boolean);
   const zone = known ?? (await findZone(domain, parent));
   if (zone === undefined) {
     const reason = `${domain} is not in DigitalOcean's DNS. Run \`doctl compute domain create ${domain}\`, and enter DigitalOcean's name servers at your registrar; or set \`dns: elsewhere\``;
-    raise(subject, [{ path, reason }]);
+    raise(errorPrefix, [{ path, reason }]);
     return domain;
   }
   // If Pulumi's state is unavailable, skip the conflict check: the ingress's own records would look like somebody else's.
@@ -57,7 +57,7 @@ export async function zoneOf(owner: Owner, { domain, path, names }: WantedRecord
   const reason = (name: string) =>
     `${name} already has a DNS record. If a site is live there, first move its data: see docs/migrating.md, or "The state is lost" in docs/recovery.md. Otherwise delete that record, or keep it by listing only the other names in \`ingress.records\``;
   raise(
-    subject,
+    errorPrefix,
     taken.map(name => ({ path: "records", reason: reason(name) })),
   );
   return zone;

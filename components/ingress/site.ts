@@ -24,12 +24,12 @@ const FACTS = [
 export type Site = { readonly [Key in keyof ClusterSite]: pulumi.Output<pulumi.Unwrap<ClusterSite[Key]>> };
 
 /** Returns the cluster's region, tag, VPC and other DigitalOcean properties. Fails if no active node could run the proxy. */
-export function siteOf(access: SwarmIngressArgs["cluster"], isBalanced: boolean, subject: string): Site {
+export function siteOf(access: SwarmIngressArgs["cluster"], isBalanced: boolean, errorPrefix: string): Site {
   // Rejects a `cluster` argument that does not come from this program. The error is thrown inside `apply`, so that it is
   // skipped while `access` is still unknown, as in a preview of a program written in another language.
   const refusal = () =>
     pulumi.output(access).apply((): never => {
-      throw new InvalidArgsError(subject, [
+      throw new InvalidArgsError(errorPrefix, [
         { path: "cluster", reason: "must be the `access` output of a `SwarmCluster` in the same program" },
       ]);
     });
@@ -42,7 +42,7 @@ export function siteOf(access: SwarmIngressArgs["cluster"], isBalanced: boolean,
   const checked = site.availabilities.apply(all => {
     if (isBalanced ? all.includes("active") : all[0] === "active") return;
     const reason = `the proxy runs on ${isBalanced ? "the managers, but none is active" : "the first manager, which is not active"}; set \`managers.availability: active\`. To keep your services off the managers, give them the constraint \`node.role == worker\``;
-    raise(subject, [{ path: "cluster", reason }]);
+    raise(errorPrefix, [{ path: "cluster", reason }]);
   });
   // Make the four Outputs below wait for the check that an active manager can run the proxy. Every resource of the ingress
   // depends on one of them, so no resource is created if the check fails.

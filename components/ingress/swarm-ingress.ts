@@ -49,8 +49,8 @@ export class SwarmIngress extends pulumi.ComponentResource {
     super("digitalocean-swarm:index:SwarmIngress", name, {}, opts);
     warnOfUnknownKeys(ignored, this);
 
-    const owner = { subject: reader.subject, ingress: name, parent: this };
-    const site = siteOf(args.cluster, hasBalancer, reader.subject);
+    const owner = { errorPrefix: reader.errorPrefix, ingress: name, parent: this };
+    const site = siteOf(args.cluster, hasBalancer, reader.errorPrefix);
     const zones = (hasDns ? domains : []).map(wanted => ({
       ...wanted,
       zone: pulumi.output(zoneOf(owner, wanted)),

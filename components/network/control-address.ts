@@ -7,7 +7,7 @@ import { formerly } from "../common/former-urns";
 import { isUnitTest } from "../common/run";
 
 interface ControlArgs {
-  readonly subject: string;
+  readonly errorPrefix: string;
   readonly region: pulumi.Input<string>;
   readonly reservedIp?: pulumi.Input<string>;
   readonly found: Promise<ExistingCluster>;
@@ -16,7 +16,7 @@ interface ControlArgs {
 /** Creates the reserved IP that points to the first manager, or reads the existing IP given in `reservedIp`. */
 export function controlAddress(
   name: string,
-  { subject, region, reservedIp, found }: ControlArgs,
+  { errorPrefix, region, reservedIp, found }: ControlArgs,
   parent: pulumi.Resource,
 ): digitalocean.ReservedIp {
   if (reservedIp === undefined)
@@ -29,7 +29,7 @@ export function controlAddress(
     );
   const checked = pulumi.all([reservedIp, region]).apply(async ([ipAddress, wanted]) => {
     if (!isUnitTest() && (await (await found).account.regionOf(ipAddress)) !== wanted)
-      raise(subject, [
+      raise(errorPrefix, [
         {
           path: "reservedIp",
           reason: `the account has no reserved IP ${ipAddress} in ${wanted}: \`doctl compute reserved-ip list\` lists your reserved IPs`,

@@ -15,7 +15,7 @@ import { type FoundVpc, keepManagedVpc, vpcFor } from "./vpc";
 /** Arguments of {@link Network}. */
 export interface NetworkArgs extends NetworkSettings {
   /** Names the component in error messages, such as `SwarmCluster "prod"`. */
-  readonly subject: string;
+  readonly errorPrefix: string;
   readonly region: pulumi.Input<string>;
   readonly ports: SwarmPorts;
   /** Ranges from which overlay networks get their addresses. */
@@ -67,7 +67,7 @@ export class Network extends pulumi.ComponentResource {
       this.reservedIp = controlAddress(`${name}-control`, args, this);
     const { firewall, ports } = args;
     const control = this.reservedIp && pulumi.interpolate`${this.reservedIp.ipAddress}/32`;
-    requireTags(args.subject, firewall, child);
+    requireTags(args.errorPrefix, firewall, child);
     this.firewall = new digitalocean.Firewall(
       name,
       {
@@ -107,7 +107,7 @@ export class Network extends pulumi.ComponentResource {
  * not checked: they come from tags that the program creates, which exist by the time the Output resolves.
  */
 function requireTags(
-  subject: string,
+  errorPrefix: string,
   { inbound, outbound = [] }: Firewall,
   opts: pulumi.InvokeOptions,
 ): void {
@@ -117,7 +117,7 @@ function requireTags(
       for (const name of tags as readonly string[])
         pulumi.output(digitalocean.getTag({ name }, opts).then(undefined, String)).apply(found => {
           if (typeof found === "string" && /not found|404/i.test(found))
-            raise(subject, [
+            raise(errorPrefix, [
               {
                 path: `firewall.${direction}[${i}].tags`,
                 reason: `there is no tag "${name}": create it, or, if your program creates the tag, pass the output \`name\` of the Tag resource`,

@@ -18,7 +18,7 @@ export interface FoundVpc {
 /** Arguments of {@link vpcFor}. */
 export interface WantedVpc extends VpcOptions {
   /** Names the component in error messages, such as `SwarmCluster "prod"`. */
-  readonly subject: string;
+  readonly errorPrefix: string;
   readonly region: pulumi.Input<string>;
   /** Ranges from which overlay networks get their addresses. They must not overlap the VPC. */
   readonly addressPools: pulumi.Input<readonly string[]>;
@@ -36,7 +36,7 @@ export function vpcFor(wanted: WantedVpc, parent: pulumi.Resource): pulumi.Outpu
     keepOutOfVpc(pools, vpc.range, (reason, below = "") => {
       errors.push({ path: `swarm.addressPools${below}`, reason });
     });
-    raise(wanted.subject, errors);
+    raise(wanted.errorPrefix, errors);
     return vpc;
   });
 }
@@ -65,21 +65,21 @@ export async function keepManagedVpc(found: ExistingCluster, parent: pulumi.Reso
   return [managedVpc(found.cluster, { region, ipRange }, isDefault, parent)];
 }
 
-function existingVpc({ subject, id, region, found }: WantedVpc): pulumi.Output<FoundVpc> {
+function existingVpc({ errorPrefix, id, region, found }: WantedVpc): pulumi.Output<FoundVpc> {
   return pulumi.all([vpcOf(id, found), region]).apply(([vpc, wantedRegion]) => {
     if (!isUnitTest() && vpc.region !== wantedRegion)
-      raise(subject, [{ path: "vpc.id", reason: `is a VPC of ${vpc.region}, not of ${wantedRegion}` }]);
+      raise(errorPrefix, [{ path: "vpc.id", reason: `is a VPC of ${vpc.region}, not of ${wantedRegion}` }]);
     return vpc;
   });
 }
 
 async function makeVpc(
-  { subject, region, range, found }: WantedVpc,
+  { errorPrefix, region, range, found }: WantedVpc,
   parent: pulumi.Resource,
 ): Promise<Record<keyof FoundVpc, pulumi.Output<string>>> {
   const [{ cluster, account, last }, where] = await Promise.all([found, known(region)]);
   const standard = where === undefined ? {} : await account.defaultVpc(where);
-  if (!standard) raise(subject, [{ path: "vpc", reason: wouldBeDefault(String(where)) }]);
+  if (!standard) raise(errorPrefix, [{ path: "vpc", reason: wouldBeDefault(String(where)) }]);
   const isDefault = last.managedVpc !== undefined && last.managedVpc.id === standard?.id;
   const made = managedVpc(
     cluster,

@@ -14,7 +14,7 @@ const SSH_SECONDS = 60;
 /** The values that the resources of a stack share. */
 export interface StackContext {
   /** The label that error messages use for this stack, such as `SwarmStack "shop"` or `stacks.shop`. */
-  readonly subject: string;
+  readonly errorPrefix: string;
   /** What messages put before the name of a setting, such as `stacks.shop.`. */
   readonly settingPrefix: string;
   /** The Pulumi name of the `SwarmStack`. It is the prefix of its child resources' names. */

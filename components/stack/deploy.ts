@@ -58,7 +58,7 @@ export function deploy(context: StackContext, plan: Plan, removal: pulumi.Resour
     .output({ named: args.registries ?? [], config: args.dockerConfig })
     .apply(({ named, config }) => [
       ...named,
-      ...(config === undefined ? [] : loginsIn(config, context.subject)),
+      ...(config === undefined ? [] : loginsIn(config, context.errorPrefix)),
     ]);
   // A further key would deploy the stacks of earlier versions again.
   const settings = {
@@ -177,7 +177,7 @@ function logServices({ name, parent }: StackContext, { file }: Compose): void {
   const text = Object.keys(file.services)
     .filter(service => !(service in file.volumes))
     .join(" ");
-  if (text) logMessage(parent, { subject: name, kind: "services", text });
+  if (text) logMessage(parent, { source: name, kind: "services", text });
 }
 
 /**

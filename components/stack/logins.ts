@@ -7,7 +7,7 @@ import type { RegistryLogin } from "./args";
 type Login = pulumi.Unwrap<RegistryLogin>;
 
 /** Returns the credentials under `auths`. @throws InvalidArgsError if the file contains none. */
-export function loginsIn(config: string, subject: string): Login[] {
+export function loginsIn(config: string, errorPrefix: string): Login[] {
   const logins = Object.entries(authsIn(config)).flatMap(([server, entry]): Login[] => {
     const [first, ...rest] = Buffer.from(entry?.auth ?? "", "base64")
       .toString()
@@ -17,7 +17,7 @@ export function loginsIn(config: string, subject: string): Login[] {
   });
   const reason =
     "contains no registry credentials; pass the contents of a `config.json` that has them under `auths`, not one that stores its passwords in a `credsStore`";
-  raise(subject, logins.length === 0 ? [{ path: "dockerConfig", reason }] : []);
+  raise(errorPrefix, logins.length === 0 ? [{ path: "dockerConfig", reason }] : []);
   return logins;
 }
 

@@ -39,7 +39,7 @@ export interface Plan {
  * error.
  */
 export function planOf(context: StackContext): Plan {
-  const { subject, settingPrefix, name, args, cluster, history, openPorts, parent } = context;
+  const { errorPrefix, settingPrefix, name, args, cluster, history, openPorts, parent } = context;
   const sources = pulumi.output({
     name,
     files: pulumi.all([args.compose, args.overrides ?? []]).apply(all => all.flat()),
@@ -51,7 +51,7 @@ export function planOf(context: StackContext): Plan {
     profiles: args.profiles ?? [],
     variables: pulumi
       .unsecret(pulumi.output(args.variables ?? {}))
-      .apply(all => variablesAsText(subject, all)),
+      .apply(all => variablesAsText(errorPrefix, all)),
     secret: secretNames(args.variables),
     repository: args.build?.repository,
     redeploy: args.build ? (args.redeploy ?? "") : "",
@@ -64,7 +64,7 @@ export function planOf(context: StackContext): Plan {
     const secrets = secret.flatMap(key => requested.variables[key] ?? []);
     const { compose: real, merged } = inspectCompose({ ...requested, secrets });
     const unserved = cluster ? await unservedUrls(cluster.resource, name, real.urls) : [];
-    raise(subject, [...real.errors, ...reservedPorts(real, cluster?.ports ?? {}), ...unserved]);
+    raise(errorPrefix, [...real.errors, ...reservedPorts(real, cluster?.ports ?? {}), ...unserved]);
     if (!last.isKnown && Object.keys(real.file.volumes).length > 0)
       throw withoutState(
         `whether the stack ${name} is an existing stack under a new name, and would start on empty volumes`,
@@ -86,7 +86,7 @@ export function planOf(context: StackContext): Plan {
     const passwords = real.passwords.map(([, value]) => value);
     const origin = originOf(folderOf(given.files));
     const building = {
-      subject,
+      errorPrefix,
       stack: name,
       cluster,
       redeploy,
@@ -132,7 +132,7 @@ export function planOf(context: StackContext): Plan {
   const real = cluster
     ? both.real
     : pulumi.all([both.real, args.cluster]).apply(([compose, { port = 22 }]) => {
-        raise(subject, reservedPorts(compose, { ssh: port }));
+        raise(errorPrefix, reservedPorts(compose, { ssh: port }));
         return compose;
       });
   return { real: pulumi.secret(real), shown: both.shown, sources: pulumi.secret(sources), upload: uploading };

@@ -66,12 +66,12 @@ async function formerAlias({ resourceName, name, history }: StackContext): Promi
  * Fails if this stack is new while another stack is being removed together with its volumes. The user may only have meant to
  * rename the stack.
  */
-function refuseRemovalOfVolumes({ subject, history }: StackContext): pulumi.Output<never[]> {
+function refuseRemovalOfVolumes({ errorPrefix, history }: StackContext): pulumi.Output<never[]> {
   return pulumi.output(history).apply(({ isNew, removed }) => {
     const former = removed.find(({ removesVolumes }) => removesVolumes)?.name;
     if (!isNew || former === undefined) return [];
     throw new UserError(
-      `${subject} is new, while the stack ${former} is being removed and \`removeVolumes\` would delete its data. Nothing was changed. If this is ${former} under a new name, give it \`name: "${former}"\`. Otherwise remove ${former} in a separate \`pulumi up\``,
+      `${errorPrefix} is new, while the stack ${former} is being removed and \`removeVolumes\` would delete its data. Nothing was changed. If this is ${former} under a new name, give it \`name: "${former}"\`. Otherwise remove ${former} in a separate \`pulumi up\``,
     );
   });
 }

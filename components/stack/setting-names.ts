@@ -4,8 +4,8 @@ import { oncePerRun } from "../common/run";
 /** The Pulumi names of the stacks that come from the configuration's key `stacks`. */
 export const configuredStacks = oncePerRun(() => new Set<string>());
 
-export function namesOf(stack: string): { readonly subject: string; readonly settingPrefix: string } {
+export function namesOf(stack: string): { readonly errorPrefix: string; readonly settingPrefix: string } {
   return configuredStacks().has(stack)
-    ? { subject: `stacks.${stack}`, settingPrefix: `stacks.${stack}.` }
-    : { subject: `SwarmStack "${stack}"`, settingPrefix: "" };
+    ? { errorPrefix: `stacks.${stack}`, settingPrefix: `stacks.${stack}.` }
+    : { errorPrefix: `SwarmStack "${stack}"`, settingPrefix: "" };
 }

@@ -50,7 +50,7 @@ export class SwarmStack extends pulumi.ComponentResource {
    */
   public constructor(name: string, args: SwarmStackArgs, opts?: pulumi.ComponentResourceOptions) {
     const names = namesOf(name);
-    const reader = new Reader(names.subject);
+    const reader = new Reader(names.errorPrefix);
     const ignored: string[] = [];
     const read = readArguments(reader, args, STACK, path => ignored.push(path));
     const inSwarm = read.name ?? name;

@@ -49,7 +49,7 @@ export interface Deployed {
  * a warning, because the current `pulumi up` may be the one that fixes the cause.
  */
 export async function checkUrls(context: StackContext, deployed: Deployed): Promise<void> {
-  const { subject, cluster, parent } = context;
+  const { errorPrefix, cluster, parent } = context;
   const recorded = routesOf(deployed);
   if (pulumi.runtime.isDryRun() || !hasEngine()) return;
   const own = cluster && ingressOf(cluster.resource);
@@ -76,7 +76,7 @@ export async function checkUrls(context: StackContext, deployed: Deployed): Prom
   }
   if (errors.length > 0)
     throw new UserError(
-      `${subject} is deployed and healthy, but visitors cannot reach it:${errors.map(error => `\n  - ${error}`).join("")}`,
+      `${errorPrefix} is deployed and healthy, but visitors cannot reach it:${errors.map(error => `\n  - ${error}`).join("")}`,
     );
 }
 

@@ -10,7 +10,7 @@ import { mapValues } from "./compose/tree";
  * Converts the variables to strings. JavaScript and YAML programs may pass numbers and booleans.
  * @throws InvalidArgsError for any other value, which would become `undefined` or `[object Object]`.
  */
-export function variablesAsText(subject: string, given: Readonly<Record<string, unknown>>): Variables {
+export function variablesAsText(errorPrefix: string, given: Readonly<Record<string, unknown>>): Variables {
   const errors = Object.entries(given).flatMap(([name, value]) => {
     const path = `variables.${name}`;
     if (value === undefined || value === null)
@@ -23,7 +23,7 @@ export function variablesAsText(subject: string, given: Readonly<Record<string, 
       ? []
       : { path, reason: "must be a string; pass one field of the object, or convert it to JSON" };
   });
-  raise(subject, errors);
+  raise(errorPrefix, errors);
   return mapValues(given, String);
 }
 

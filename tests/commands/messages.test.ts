@@ -24,8 +24,8 @@ needing("python").each(SCRIPT_KINDS)(
     expect(
       messagesIn(printedByPython("waits: error: no", `${kind}: a warning\nweb: note: b\n\n  | c`)),
     ).toEqual([
-      { subject: "stack shop", kind: "progress", text: "waits: error: no" },
-      { subject: "stack shop", kind, text: "a [secret]\n  web: note: b\n  | c" },
+      { source: "stack shop", kind: "progress", text: "waits: error: no" },
+      { source: "stack shop", kind, text: "a [secret]\n  web: note: b\n  | c" },
     ]);
   },
 );
@@ -43,6 +43,6 @@ test("the stderr that released versions have stored is read", () => {
 test("an error has all further lines", () => {
   const text = "it failed.\n\nweb: error: exit 1\n  | stack shop: warning: a log";
   expect(messagesIn(`stack shop: error: ${text}\n`)).toEqual([
-    { subject: "stack shop", kind: "error", text },
+    { source: "stack shop", kind: "error", text },
   ]);
 });

@@ -154,7 +154,7 @@ test.each([
 ])("a record for %s is refused", async (domain, error) => {
   await startRecording();
   const parent = new pulumi.ComponentResource("test:index:Parent", "parent");
-  const owner = { subject: "", ingress: "ingress", parent };
+  const owner = { errorPrefix: "", ingress: "ingress", parent };
   await expect(zoneOf(owner, { domain, path: "domain", names: [domain] })).rejects.toThrow(error);
 });
 

@@ -24,9 +24,9 @@ export class Ending {
   }
 
   public add(urn: string, message: Message): void {
-    // For `pulumi up`, the program repeats a script's messages without their subject.
+    // For `pulumi up`, the program repeats a script's messages without their source.
     const isRepeated =
-      message.subject === undefined &&
+      message.source === undefined &&
       this.entries.some(
         entry => entry.urn === urn && comparable(entry.message.text) === comparable(message.text),
       );
@@ -42,9 +42,9 @@ export class Ending {
   }
 
   /** Prints a message, unless this run or its preview has already printed that message. */
-  public printMessage(urn: string, { subject, kind, text }: Message): void {
+  public printMessage(urn: string, { source, kind, text }: Message): void {
     const stack = this.stacks.of(urn);
-    const name = stack?.name ?? subject ?? (isProgram(urn) ? "" : nameOf(urn));
+    const name = stack?.name ?? source ?? (isProgram(urn) ? "" : nameOf(urn));
     if (!this.screen.isNew(`${kind}: ${name}: ${comparable(text)}`)) return;
 
     const prefix = stack ? this.stacks.prefixOf(stack) : name && `${name}: `;

@@ -241,24 +241,24 @@ export class Narrator implements Listener {
     // The progress says the same as the plan, when it happens.
     if (!message || message.kind === "plan") return;
 
-    if (message.kind === "error" && message.subject) this.onScriptError(urn, message);
+    if (message.kind === "error" && message.source) this.onScriptError(urn, message);
     else if (message.kind === "note" || message.kind === "warning") this.ending.add(urn, message);
     else if (!stack || !isDeployment(urn)) this.doing(urn, line);
     else if (message.kind === "result") stack.summary = message.text;
     else {
-      const text = message.subject?.startsWith("stack ") ? stack.shorten(message.text) : line;
+      const text = message.source?.startsWith("stack ") ? stack.shorten(message.text) : line;
       this.doing(urn, text);
       this.screen.line(`  ${this.stacks.prefixOf(stack)}${text}`);
     }
   }
 
   private onProgramMessage(urn: string, message: Message, isEphemeral = false): void {
-    const { subject = "", kind, text } = message;
+    const { source = "", kind, text } = message;
     const stack = this.stacks.of(urn);
     const prefix = this.stacks.prefixOf(stack);
 
     if (kind === "services")
-      for (const name of text.split(" ")) stack?.services.set(`${subject}_${name}`, name);
+      for (const name of text.split(" ")) stack?.services.set(`${source}_${name}`, name);
     else if (kind === "url") stack?.urls.add(text);
     else if (kind === "changes") this.screen.once(`${nameOf(urn)}: ${text}`);
     else if (kind === "activity") {

@@ -114,7 +114,7 @@ export class BuildError extends Error {
 
 /** Calls `build` for all images at once. @throws UserError that lists those that have failed. */
 export async function allBuilt(
-  subject: string,
+  errorPrefix: string,
   runs: readonly BuildRun[],
   build: (run: BuildRun) => Promise<unknown>,
 ): Promise<void> {
@@ -128,7 +128,7 @@ export async function allBuilt(
     ),
   );
   if (failures.some(Boolean))
-    throw new UserError(`${subject}: a build has failed, so the stack was not changed${failures.join("")}`);
+    throw new UserError(`${errorPrefix}: a build has failed, so the stack was not changed${failures.join("")}`);
 }
 
 /** Quotes a field of an option such as `--secret`, which buildx reads as CSV. */

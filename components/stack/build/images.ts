@@ -28,7 +28,7 @@ const REPOSITORY = /^[a-z\d][a-z\d.-]*(:\d+)?(\/[a-z\d]([\w.-]*[a-z\d])?)+$/;
 
 /** The context shared by all image builds of a stack. */
 export interface BuildSettings {
-  readonly subject: string;
+  readonly errorPrefix: string;
   /** The stack's name in the swarm. */
   readonly stack: string;
   readonly cluster?: ProgramCluster;
@@ -62,7 +62,7 @@ export async function provideImages(
   shown: Compose,
   building: BuildSettings,
 ): Promise<ProvidedImages> {
-  const { subject, repository, deployed, parent } = building;
+  const { errorPrefix, repository, deployed, parent } = building;
   const { images, hasher } = nameImages(real, building);
   for (const compose of [real, shown]) setImages(compose, images);
   const runs = runsOf(real, images, building);
@@ -79,7 +79,7 @@ export async function provideImages(
     await check;
   }
   const problem = changed.length > 0 && (await whyNoBuildx());
-  raise(subject, problem ? [{ path: "build", reason: problem }] : []);
+  raise(errorPrefix, problem ? [{ path: "build", reason: problem }] : []);
 
   for (const { service, build } of describesChanges() ? changed : [])
     for (const warning of uncommittedFilesIn(service, build, hasher.contextOf(build).entries))
@@ -93,23 +93,23 @@ export async function provideImages(
   }
   // Unlike a registry, the store can lose a deployed image: with its only droplet.
   if (usesStore && runs.length > 0) {
-    const upload = new Upload(runs, subject, parent);
+    const upload = new Upload(runs, errorPrefix, parent);
     if (building.isNew) upload.startBuilds();
     else upload.startEarly(changed);
     return { sources, upload };
   }
 
   if (changed.length > 0) await requirePreview("an image must be pushed to a registry");
-  await allBuilt(subject, changed, run => push(run, parent));
+  await allBuilt(errorPrefix, changed, run => push(run, parent));
   return { sources };
 }
 
 /** Returns the image name, tagged with its content hash, for each service that has a `build`. */
 function nameImages(real: Compose, building: BuildSettings): { images: Map<string, string>; hasher: Hasher } {
-  const { subject, stack, cluster, repository, redeploy, masked, parent } = building;
+  const { errorPrefix, stack, cluster, repository, redeploy, masked, parent } = building;
   const { tags, errors, hasher } = checkBuilds(real, masked, redeploy, text => void log.warn(text, parent));
   const usesStore = repository === CLUSTER_REPOSITORY;
-  raise(subject, [
+  raise(errorPrefix, [
     ...(usesStore ? storeErrors(real.builds, cluster) : repositoryErrors(repository)),
     ...errors,
   ]);
@@ -208,7 +208,7 @@ async function push(run: BuildRun, parent: pulumi.Resource): Promise<void> {
 /** @throws UserError if Docker is stopped, unless a registry has all the images. */
 async function requireDocker(
   runs: readonly BuildRun[],
-  { subject, repository }: BuildSettings,
+  { errorPrefix, repository }: BuildSettings,
 ): Promise<void> {
   if (!isDockerStopped()) return;
   if (
@@ -216,7 +216,7 @@ async function requireDocker(
     (await Promise.all(runs.map(({ image }) => isPushed(image)))).every(Boolean)
   )
     return;
-  raise(subject, [
+  raise(errorPrefix, [
     {
       path: "build",
       reason: "Docker does not respond on this machine. Start it, and check with `docker version`",

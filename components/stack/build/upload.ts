@@ -42,7 +42,7 @@ export class Upload {
 
   public constructor(
     private readonly runs: readonly BuildRun[],
-    private readonly subject: string,
+    private readonly errorPrefix: string,
     private readonly parent: pulumi.Resource,
   ) {
     // Each build listens to the signal, and Node.js warns of more than ten listeners.
@@ -52,7 +52,7 @@ export class Upload {
   /** Starts the builds of a new stack, while its droplets boot. A failure is shown at once, and `send` then fails. */
   public startBuilds(): void {
     for (const run of this.runs)
-      allBuilt(this.subject, [run], () => this.build(run)).catch((error: unknown) => {
+      allBuilt(this.errorPrefix, [run], () => this.build(run)).catch((error: unknown) => {
         if (!this.isSending && !this.stopper.signal.aborted)
           void log.warn(
             `${(error as Error).message}\nThe cluster is still being set up. Fix the build meanwhile`,
@@ -90,7 +90,7 @@ export class Upload {
         if (step) run.onProgress(step);
       }
 
-      await allBuilt(this.subject, runs, run => this.build(run));
+      await allBuilt(this.errorPrefix, runs, run => this.build(run));
       for (const run of runs) await this.sendImage(store, run);
     } catch (error) {
       if (error instanceof UserError) throw error;
@@ -99,7 +99,7 @@ export class Upload {
         ? ". The next `pulumi up` resumes the upload"
         : `. ${ALLOW_ACCESS}. Otherwise check that the manager is on. If its host key is unknown, set \`hostKey\``;
       throw new UserError(
-        `${this.subject}: the images could not be sent to ${login.host}, so the stack was not changed: ${reasonOf(error)}${isCut ? advice : ""}`,
+        `${this.errorPrefix}: the images could not be sent to ${login.host}, so the stack was not changed: ${reasonOf(error)}${isCut ? advice : ""}`,
       );
     } finally {
       store?.close();
@@ -108,7 +108,7 @@ export class Upload {
   }
 
   private build(run: BuildRun): Promise<ExportedImage> {
-    const folder = cacheFolder(process.cwd(), pulumi.getStack(), this.subject, run.service);
+    const folder = cacheFolder(process.cwd(), pulumi.getStack(), this.errorPrefix, run.service);
     const onProgress = (step: string) => {
       if (this.earlySteps.has(run)) this.earlySteps.set(run, step);
       else run.onProgress(step);
