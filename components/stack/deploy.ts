@@ -52,7 +52,7 @@ export interface DeployCommand {
  */
 export function deploy(context: StackContext, plan: Plan, removal: pulumi.Resource): DeployCommand {
   const { resourceName, name, args, parent, connection, seconds } = context;
-  const { real, shown, upload } = plan;
+  const { real, redacted, upload } = plan;
   const { redeploy = "", prune = true, rollback = true } = args;
   const registries = pulumi
     .output({ named: args.registries ?? [], config: args.dockerConfig })
@@ -92,7 +92,7 @@ export function deploy(context: StackContext, plan: Plan, removal: pulumi.Resour
     http_ranges: pulumi.output(context.openPorts).apply(open => httpRanges(open ?? ALL_PORTS)),
     setting_prefix: context.settingPrefix,
     // The record of a release stores only values that these files show. The second is that of the last deployment.
-    shown: shown.apply(async ({ file }) => [
+    shown: redacted.apply(async ({ file }) => [
       file,
       ...((await context.history).deployedFor ?? []).slice(0, 1),
     ]),
@@ -109,12 +109,12 @@ export function deploy(context: StackContext, plan: Plan, removal: pulumi.Resour
   // would redeploy the stack whenever a pool changes.
   const key = context.cluster?.privateKey ?? pulumi.output(args.cluster).privateKey;
   const versions = pulumi.unsecret(
-    pulumi.output({ key, real, shown, asked: pulumi.jsonStringify(asked) }).apply(values => {
+    pulumi.output({ key, real, redacted, asked: pulumi.jsonStringify(asked) }).apply(values => {
       const versionOf: VersionOf = value =>
         createHmac("sha256", values.key).update(JSON.stringify(value)).digest("hex").slice(0, 12);
       return {
         all: versionOf(values.asked + targetOf(context)),
-        parts: hiddenParts(values.real, values.shown, versionOf),
+        parts: hiddenParts(values.real, values.redacted, versionOf),
       };
     }),
   );
@@ -123,7 +123,7 @@ export function deploy(context: StackContext, plan: Plan, removal: pulumi.Resour
   const snapshot = pulumi
     .jsonStringify({ compose: real.file, contents: real.contents, redeploy, prune, origin })
     .apply(json => snapshotOf(JSON.parse(json) as Deployment));
-  shown.apply(compose => logServices(context, compose));
+  redacted.apply(compose => logServices(context, compose));
   const previewed = previewRelease(context, plan, snapshot, planned, request);
   // Each resource of the release has this value as an input, and so waits for the confirmation.
   const attempt = planned.apply(async next => {
@@ -150,7 +150,7 @@ export function deploy(context: StackContext, plan: Plan, removal: pulumi.Resour
       stdin,
       // These triggers make the changes visible in `pulumi preview --diff`. Pulumi masks all of stdin, because it
       // contains secrets.
-      triggers: [shown.file, { versions: versions.parts, ...settings }, attempt],
+      triggers: [redacted.file, { versions: versions.parts, ...settings }, attempt],
       logging: remote.Logging.Stderr,
       addPreviousOutputInEnv: false,
     },
@@ -230,9 +230,9 @@ function targetOf({ resourceName, name, cluster }: StackContext): string {
  * Returns a hash for each config, secret and folder, and for each service that contains a secret value. The hashes let a
  * preview show which of them changed without revealing their contents.
  */
-function hiddenParts(real: Compose, shown: Compose, versionOf: VersionOf): object {
+function hiddenParts(real: Compose, redacted: Compose, versionOf: VersionOf): object {
   const services = Object.entries(real.file.services).filter(
-    ([name, service]) => !isDeepStrictEqual(service, shown.file.services[name]),
+    ([name, service]) => !isDeepStrictEqual(service, redacted.file.services[name]),
   );
   const folders = Object.entries(real.folders).map(([key, { path }]) => [key, path] as const);
   return mapValues<Record<string, unknown>, object>(

@@ -27,7 +27,7 @@ export interface Plan {
     Compose & { readonly imageSources: Record<string, string>; readonly origin: Origin }
   >;
   /** The stack with each secret value replaced by `HIDDEN`, for display in a preview. */
-  readonly shown: pulumi.Output<Compose>;
+  readonly redacted: pulumi.Output<Compose>;
   /** What the stack was read from. Secret. */
   readonly sources: pulumi.Output<Sources>;
   /** What must be sent to the cluster's image store before a deployment. */
@@ -45,7 +45,7 @@ export function planOf(context: StackContext): Plan {
     files: pulumi.all([args.compose, args.overrides ?? []]).apply(all => all.flat()),
     settingPrefix,
     envFiles: args.envFiles,
-    // The copies' values are masked in `shown`, which must stay readable, and `real` is always secret.
+    // The copies' values are masked in `redacted`, which must stay readable, and `real` is always secret.
     storedFiles: pulumi.unsecret(pulumi.output(args.storedFiles ?? {})),
     environment: pulumi.unsecret(pulumi.output(args.environment ?? {})),
     profiles: args.profiles ?? [],
@@ -70,7 +70,7 @@ export function planOf(context: StackContext): Plan {
         `whether the stack ${name} is an existing stack under a new name, and would start on empty volumes`,
       );
     const variables = mapValues(requested.variables, (value, key) => (secret.includes(key) ? HIDDEN : value));
-    const shown = readCompose({ ...requested, variables, secrets, hides: true });
+    const redacted = readCompose({ ...requested, variables, secrets, hides: true });
     const folders = describeFolders(name, real, last.folders);
     // Each preview has the notes. After the first deployment, they stay out of the summary of `pulumi up`.
     const isEphemeral = !last.isNew && !pulumi.runtime.isDryRun();
@@ -80,7 +80,7 @@ export function planOf(context: StackContext): Plan {
         void log.info(note, parent);
     const unused = unusedVariables(requested.variables, merged?.used);
     for (const warning of [...real.warnings, ...folders.warnings, ...unused]) void log.warn(warning, parent);
-    // `real` masks nothing, and `shown` masks both secret variables and values from env files. `masked` is in between: it
+    // `real` masks nothing, and `redacted` masks both secret variables and values from env files. `masked` is in between: it
     // masks only the secret variables.
     const masked = secret.length > 0 ? readCompose({ ...requested, variables, secrets }) : real;
     const passwords = real.passwords.map(([, value]) => value);
@@ -100,7 +100,7 @@ export function planOf(context: StackContext): Plan {
     const { sources: imageSources, upload } =
       repository === undefined
         ? { sources: {} }
-        : await provideImages(real, shown, { ...building, repository });
+        : await provideImages(real, redacted, { ...building, repository });
     // If a preflight check refuses the update, a running build would delay its end.
     if (upload) known(context.connection).catch(() => upload.stopBuilds());
     setUpload(upload);
@@ -110,19 +110,19 @@ export function planOf(context: StackContext): Plan {
       Object.entries(file.services)
         .map(([key, { image }]) => `${name}_${key} ${String(image)}`)
         .join("\n");
-    const [shownNames, publicNames] = [namesIn(shown), namesIn(masked)];
+    const [shownNames, publicNames] = [namesIn(redacted), namesIn(masked)];
     const hidden = [...real.hidden, ...secrets].filter(value => !shownNames.includes(value));
     const inNames = real.hidden.filter(value => publicNames.includes(value) && !passwords.includes(value));
-    const volumeNames = Object.keys(shown.file.volumes).map(key => `${name}_${key}`);
+    const volumeNames = Object.keys(redacted.file.volumes).map(key => `${name}_${key}`);
     const inVolumes = real.hidden.filter(
       value => volumeNames.some(volume => volume.includes(value)) && !passwords.includes(value),
     );
-    // Only `plain` may exempt further values: a change of `hidden` or `shown` would redeploy existing stacks.
+    // Only `plain` may exempt further values: a change of `hidden` or `redacted` would redeploy existing stacks.
     const routed = real.hidden.filter(value => isRoutedUrl(value, masked.urls));
     const plain = [...real.plain, ...inNames, ...inVolumes, ...routed].filter(
       value => !secrets.includes(value),
     );
-    return { real: { ...real, hidden, plain, imageSources, origin }, shown, masked };
+    return { real: { ...real, hidden, plain, imageSources, origin }, redacted, masked };
   });
   pulumi.all([both.masked, openPorts]).apply(([compose, open]) => {
     for (const warning of open ? closedPorts(compose, open) : []) void log.warn(warning, parent);
@@ -135,5 +135,5 @@ export function planOf(context: StackContext): Plan {
         raise(errorPrefix, reservedPorts(compose, { ssh: port }));
         return compose;
       });
-  return { real: pulumi.secret(real), shown: both.shown, sources: pulumi.secret(sources), upload: uploading };
+  return { real: pulumi.secret(real), redacted: both.redacted, sources: pulumi.secret(sources), upload: uploading };
 }

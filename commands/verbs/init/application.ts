@@ -13,7 +13,7 @@ import { type Application, Draft } from "./draft/draft";
 import { envFilesOf } from "./draft/env-files";
 import { namesOf } from "./draft/suggestion";
 import { COMPOSE_FOLDER, LOADED_FILES, PRODUCTION } from "./guesses";
-import { pathsIn, shown, textOf } from "./local-files";
+import { pathsIn, displayPath, textOf } from "./local-files";
 import { type Questions, refuse, say, warn } from "./questions";
 import { promptForStages } from "./review/builds";
 import { unkeptData } from "./review/data";
@@ -101,7 +101,7 @@ function describe(draft: Draft): void {
       !used.includes(file)
     )
       say(
-        `Not used: ${shown(file)}. Name it with --env-file for \`\${NAME}\`, or in a service's \`env_file\`.`,
+        `Not used: ${displayPath(file)}. Name it with --env-file for \`\${NAME}\`, or in a service's \`env_file\`.`,
       );
 }
 

@@ -9,14 +9,14 @@ import type { ComposeError } from "../../../components/stack/compose/errors";
 import { within } from "../../../components/stack/compose/load/disk";
 import { isEnvFile } from "../../../components/stack/compose/load/env-file";
 import { HIDDEN, referencedNames } from "../../../components/stack/compose/load/variables";
-import { isLocal, shownPath } from "../../../components/stack/compose/translate/folder-kinds";
+import { isLocal, displayPathOf } from "../../../components/stack/compose/translate/folder-kinds";
 import { REMOVE_SOURCE } from "../../../components/stack/compose/translate/source-mounts";
 import { listOf, mapValues, treeOf } from "../../../components/stack/compose/tree";
 import { describeFolders } from "../../../components/stack/folders";
 import { closedPorts, reservedPorts } from "../../../components/stack/ports";
 import { mayBePublic } from "../../values/secrecy";
 import type { Draft } from "./draft/draft";
-import { samplesIn, shown } from "./local-files";
+import { samplesIn, displayPath } from "./local-files";
 import { refuse } from "./questions";
 import { copyIntoImage, hasProject, mountsWithoutImage } from "./review/mounts";
 
@@ -57,10 +57,10 @@ function reasonOf({ kind, reason, variable, file = "" }: ComposeError, { view }:
     }
     case "missing-file": {
       const samples = isEnvFile(file)
-        ? [...new Set([path.dirname(file), "."].flatMap(samplesIn).map(shown))]
+        ? [...new Set([path.dirname(file), "."].flatMap(samplesIn).map(displayPath))]
         : [];
       return samples.length > 0
-        ? `${reason}. Copy ${samples.join(" or ")} to ${shown(file)}, and fill it in`
+        ? `${reason}. Copy ${samples.join(" or ")} to ${displayPath(file)}, and fill it in`
         : `${reason}. Create it`;
     }
     default:
@@ -77,7 +77,7 @@ function mountsOfProject(draft: Draft): ComposeError[] {
         const advice = mountsWithoutImage(service, draft).includes(mount) ? copyIntoImage(mount) : removal;
         return {
           path: `${service.keys.join(".")}.volumes`,
-          reason: `${shownPath(mount)} cannot be mounted on a swarm. ${advice}`,
+          reason: `${displayPathOf(mount)} cannot be mounted on a swarm. ${advice}`,
           service: service.name,
           target: mount.target,
         };
@@ -120,7 +120,7 @@ export function previewWarnings(draft: Draft, open: readonly string[]): string[]
   const { compose } = draft.values;
   const { services } = draft.view;
   // The review has named these folders, whose code belongs in an image and not in a volume.
-  const code = services.flatMap(service => mountsWithoutImage(service, draft)).map(shownPath);
+  const code = services.flatMap(service => mountsWithoutImage(service, draft)).map(displayPathOf);
   const folders = Object.fromEntries(
     Object.entries(compose.folders).filter(([, folder]) => !code.includes(folder.path)),
   );

@@ -8,7 +8,7 @@ import { listOf, getOwnProperty, treeOf } from "../../../components/stack/compos
 import { offerComposeFile } from "./dockerfile";
 import type { ComposeFiles } from "./draft/draft";
 import { COMPOSE_FOLDER, DEVELOPMENT, PRODUCTION } from "./guesses";
-import { codeOf, pathsIn, shown } from "./local-files";
+import { codeOf, pathsIn, displayPath } from "./local-files";
 import { itemsOf, type Questions, refuse, say, warn } from "./questions";
 
 /** In the order in which Docker Compose looks for them. */
@@ -16,7 +16,7 @@ const DEFAULT_NAMES = ["compose.yaml", "compose.yml", "docker-compose.yml", "doc
 
 export async function promptForFiles(questions: Questions): Promise<ComposeFiles> {
   const found = findFiles();
-  const given = [questions.flags.compose ?? []].flat().map(shown);
+  const given = [questions.flags.compose ?? []].flat().map(displayPath);
   if (given.length > 0) warnOfLoneOverlay(given, found);
   const chosen = given.length > 0 ? { files: given } : await propose(questions, found);
 
@@ -153,7 +153,7 @@ function choose(questions: Questions, found: readonly string[], proposed?: strin
       const named = names.map(
         name =>
           found[Number(name) - 1] ??
-          (isFile(name) ? shown(name) : refuse(`${name} is not a file, or a number of the list`)),
+          (isFile(name) ? displayPath(name) : refuse(`${name} is not a file, or a number of the list`)),
       );
       const [first = refuse("name at least one file")] = named;
       const chosen = servicesIn(first).isWhole ? named : [...new Set([...withBase(first, found), ...named])];

@@ -15,7 +15,7 @@ const disk = () => new Disk(new ErrorCollector(), false);
 const ignore = () => undefined;
 
 /** Returns a path as the user would type it. */
-export const shown = (file: string): string => path.relative(".", file) || ".";
+export const displayPath = (file: string): string => path.relative(".", file) || ".";
 
 export const textOf = (file: string): string => disk().text(file, ignore);
 

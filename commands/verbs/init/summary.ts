@@ -8,7 +8,7 @@ import type { Draft } from "./draft/draft";
 import { envFilesOf } from "./draft/env-files";
 import { titleOf } from "./draft/suggestion";
 import { OVERRIDE_FILE } from "./draft/override";
-import { shown } from "./local-files";
+import { displayPath } from "./local-files";
 import type { Project } from "./project";
 import { BALANCER_PRICE } from "./site/site";
 
@@ -42,10 +42,10 @@ function valuesOf(draft: Draft): string[] {
   const variables = (isSecret: boolean) => draft.variablesOutsideFiles(isSecret).map(([name]) => name);
   const local = envFilesOf(draft).filter(file => !draft.isStored(file));
   const kinds = {
-    encrypted: [...[...draft.storedFiles.keys()].map(file => `a copy of ${shown(file)}`), ...variables(true)],
+    encrypted: [...[...draft.storedFiles.keys()].map(file => `a copy of ${displayPath(file)}`), ...variables(true)],
     "not encrypted": variables(false),
-    "from the repository": local.filter(isCommitted).map(shown),
-    "from this machine at each release": local.filter(file => !isCommitted(file)).map(shown),
+    "from the repository": local.filter(isCommitted).map(displayPath),
+    "from this machine at each release": local.filter(file => !isCommitted(file)).map(displayPath),
   };
   return Object.entries(kinds).flatMap(([kind, names]) =>
     names.length > 0 ? `${kind}: ${names.join(", ")}` : [],

@@ -10,7 +10,7 @@ import { type Change, type Suggestion, namesOf, titleOf } from "./draft/suggesti
 import { apply } from "./draft/verify";
 import { volumeKeys } from "./draft/volume-keys";
 import { DATA_FOLDER } from "./guesses";
-import { pathsIn, shown } from "./local-files";
+import { pathsIn, displayPath } from "./local-files";
 import { isNone, itemsOf, type Questions, refuse, say, warn } from "./questions";
 import {
   type CodeFolder,
@@ -142,7 +142,7 @@ function volumeAt({ service, folder, target }: CodeFolder, source: string, draft
   if (pathsIn(folder, 5).some(file => isFile(file) && !kept.includes(file))) {
     changes.push({ kind: "exclude", file: folder, kept });
     fix.push(
-      `Add this machine's files in ${shown(folder)} to .dockerignore, so that production does not start with them`,
+      `Add this machine's files in ${displayPath(folder)} to .dockerignore, so that production does not start with them`,
     );
   }
   return { where: service.name, what: `keeps its files in ${target}`, fix: fix.join(". "), changes };

@@ -59,12 +59,12 @@ export interface ProvidedImages {
  */
 export async function provideImages(
   real: Compose,
-  shown: Compose,
+  redacted: Compose,
   building: BuildSettings,
 ): Promise<ProvidedImages> {
   const { errorPrefix, repository, deployed, parent } = building;
   const { images, hasher } = nameImages(real, building);
-  for (const compose of [real, shown]) setImages(compose, images);
+  for (const compose of [real, redacted]) setImages(compose, images);
   const runs = runsOf(real, images, building);
   const sources = Object.fromEntries(
     runs.map(({ image, build }) => [image, hasher.sourceOf(build, building.commit)]),

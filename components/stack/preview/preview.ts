@@ -70,18 +70,18 @@ async function describeRelease(
   const warn = (text: string) => void log.warn(text, parent);
 
   const history = await context.history;
-  const [live, after, sources, shown, isKept, planner] = await Promise.all([
+  const [live, after, sources, redacted, isKept, planner] = await Promise.all([
     liveRelease(name, history.login, known(pulumi.all([attempt, context.connection]))),
     known(snapshot),
     known(plan.sources),
-    known(plan.shown),
+    known(plan.redacted),
     isUnchanged(context, attempt),
     startedPlanner,
   ]);
   const rollback = live && hasHold(live) ? live : undefined;
   const baseline = baselineOf(history);
-  if (shown && baseline && after)
-    unpulledLatest(shown, baseline.before, after, isKept, settingPrefix).forEach(warn);
+  if (redacted && baseline && after)
+    unpulledLatest(redacted, baseline.before, after, isKept, settingPrefix).forEach(warn);
   if (isKept) {
     if (rollback) warn(`${name} stays ${describeHold(name, rollback)}`);
     return;
@@ -96,7 +96,7 @@ async function describeRelease(
     const text = [headingOf(baseline.touched.length > 0, rollback), ...lines].join("\n  ");
     logMessage(parent, { kind: "changes", text }, text);
     changes.warnings(settingPrefix).forEach(warn);
-    if (shown) changedPasswords(shown, baseline.before, after).forEach(warn);
+    if (redacted) changedPasswords(redacted, baseline.before, after).forEach(warn);
   }
 
   // A rollback leaves parts of the last deployed commit live, such as its databases.

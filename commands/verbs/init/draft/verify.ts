@@ -8,7 +8,7 @@ import { isFile } from "../../../../components/stack/compose/load/files";
 import type { Mount } from "../../../../components/stack/compose/translate/folder-kinds";
 import { deployedName } from "../../../../components/stack/compose/translate/service-names";
 import { getOwnProperty } from "../../../../components/stack/compose/tree";
-import { exactTextOf, shown, textOf } from "../local-files";
+import { exactTextOf, displayPath, textOf } from "../local-files";
 import { refuse } from "../questions";
 import type { Draft } from "./draft";
 import { openedFilesOf } from "./env-files";
@@ -108,7 +108,7 @@ function differences(expected?: Effective, actual?: Effective): string[] {
   const files = keysOf(expected.files, actual.files)
     .filter(file => expected.files.get(file) !== actual.files.get(file))
     .filter(file => !expected.isRebuilt || (expected.files.has(file) && actual.files.has(file)));
-  return [...items, ...files.map(file => `the file ${shown(file)}`)];
+  return [...items, ...files.map(file => `the file ${displayPath(file)}`)];
 }
 
 const mountLabel = ({ target }: Mount): string => `the mount at ${target}`;

@@ -18,7 +18,7 @@ import type { Suggestion } from "../draft/suggestion";
 import { settingsOf } from "../draft/settings";
 import type { ServiceView } from "../draft/view";
 import { DATA_FOLDER, DATABASE, DEVELOPMENT, PROXY, SETTINGS_FILE } from "../guesses";
-import { codeOf, codeWith, pathsIn, shown } from "../local-files";
+import { codeOf, codeWith, pathsIn, displayPath } from "../local-files";
 import { isDataStore } from "../site/fronts";
 import { startScriptOf } from "./commands";
 
@@ -183,7 +183,7 @@ function sqliteOf(service: ServiceView, draft: Draft): { source: string; file?: 
   const hasServer = draft.view.services.some(({ software }) => DATABASE.test(software));
   const databases = hasServer ? [] : databasesIn(code.folder);
   const database = databases.find(local => !isKept(inContainer(local, code), service)) ?? databases[0];
-  if (database) return { source: shown(database), file: inContainer(database, code) };
+  if (database) return { source: displayPath(database), file: inContainer(database, code) };
 
   const fixed = pathsIn(code.folder, 3)
     .filter(local => SETTINGS_FILE.test(local))
@@ -191,5 +191,5 @@ function sqliteOf(service: ServiceView, draft: Draft): { source: string; file?: 
   const source =
     fixed.find(local => codeOf(local).includes("sqlite")) ??
     (hasServer ? undefined : codeWith(code.folder, LOADS_SQLITE)[0]);
-  return source ? { source: shown(source) } : undefined;
+  return source ? { source: displayPath(source) } : undefined;
 }

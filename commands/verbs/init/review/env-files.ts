@@ -15,7 +15,7 @@ import { type Change, type Suggestion, namesOf } from "../draft/suggestion";
 import { isUnset, settingsOf } from "../draft/settings";
 import type { ServiceView } from "../draft/view";
 import { DEVELOPMENT, PRODUCTION, PROXY } from "../guesses";
-import { exactTextOf, samplesIn, shown, textOf } from "../local-files";
+import { exactTextOf, samplesIn, displayPath, textOf } from "../local-files";
 import { isDataStore } from "../site/fronts";
 
 /** Pulumi passes the whole configuration in one environment variable, which Linux limits to 128 KiB. */
@@ -29,9 +29,9 @@ export function* missingEnvFiles(draft: Draft): Generator<Suggestion> {
     const sample = sampleFor(file, draft);
     if (sample)
       yield {
-        where: shown(file),
+        where: displayPath(file),
         what: "does not exist",
-        fix: `Take production's values from ${shown(sample)}, and store them encrypted${overriddenDefaults(sample, file, draft)}`,
+        fix: `Take production's values from ${displayPath(sample)}, and store them encrypted${overriddenDefaults(sample, file, draft)}`,
         isInput: true,
         changes: [{ kind: "store-file", file, text: textOf(sample) }],
       };
@@ -106,7 +106,7 @@ export function* uncommittedEnvFiles(draft: Draft): Generator<Suggestion> {
   let bytes = 0;
   for (const file of envFilesOf(draft).filter(used => !isCommitted(used))) {
     const title = {
-      where: shown(file),
+      where: displayPath(file),
       what: "is not committed, so each release would take it from the machine that runs it",
     };
     const mounting = mountsOf(file, draft);
@@ -209,7 +209,7 @@ export function* unreadEnvFiles(draft: Draft): Generator<Suggestion> {
     );
     yield {
       where: service.name,
-      what: `does not get the settings of ${shown(file)}`,
+      what: `does not get the settings of ${displayPath(file)}`,
       fix: `Give it production's values of those that it needs${names.length <= MAX_NAMES ? `: ${names.join(", ")}` : ""}`,
     };
   }

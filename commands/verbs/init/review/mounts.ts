@@ -8,7 +8,7 @@ import {
   isLocal,
   isNamedLikeData,
   type Mount,
-  shownPath,
+  displayPathOf,
 } from "../../../../components/stack/compose/translate/folder-kinds";
 import { hasCode, isFolder, isInside } from "../../../../components/stack/compose/translate/folders";
 import { sourceMountsOf } from "../../../../components/stack/compose/translate/source-mounts";
@@ -17,7 +17,7 @@ import { type OpenedFile, openedFilesOf } from "../draft/env-files";
 import { type Change, type Suggestion, mountText } from "../draft/suggestion";
 import type { ServiceView } from "../draft/view";
 import { ASSET_FOLDER, DEPENDENCY_FOLDER, PROXY } from "../guesses";
-import { pathsIn, shown } from "../local-files";
+import { pathsIn, displayPath } from "../local-files";
 import { isDataStore } from "../site/fronts";
 import { startScriptOf } from "./commands";
 
@@ -68,13 +68,13 @@ function unmount(service: ServiceView, sources: SourceMounts, draft: Draft): Sug
     ...added.map(mountText),
     ...files.map(
       ({ file, target }) =>
-        `${shown(file)} read-only at ${target} (if an installer must write to it, set the application up with its own commands through \`exec\` instead)`,
+        `${displayPath(file)} read-only at ${target} (if an installer must write to it, set the application up with its own commands through \`exec\` instead)`,
     ),
   ];
   const instead = mounted.length > 0 ? `, and mount ${mounted.join(", ")}` : "";
   return {
     where: name,
-    what: `mounts ${[...sources.keys()].map(shownPath).join(", ")} over the code in its image`,
+    what: `mounts ${[...sources.keys()].map(displayPathOf).join(", ")} over the code in its image`,
     fix: `Remove the mount at ${targets}${instead}. Files that it writes among the code, such as SQLite or uploads, then need a volume`,
     isRequired:
       [...sources].some(([mount, folder]) => isLocal(mount) && isRefused(folder)) ||
@@ -182,13 +182,13 @@ export function* missingCode(draft: Draft): Generator<Suggestion> {
       if (hasProject(within(draft.folder, mount.source ?? ""), draft))
         yield {
           where: service.name,
-          what: `has NO PRODUCTION MODE in these files: it gets its code only from the mount of ${shownPath(mount)}`,
+          what: `has NO PRODUCTION MODE in these files: it gets its code only from the mount of ${displayPathOf(mount)}`,
           fix: "It needs an image that contains the code",
         };
       else
         yield {
           where: service.name,
-          what: `mounts ${shownPath(mount)}, whose files cannot be uploaded, so \`pulumi up\` refuses it`,
+          what: `mounts ${displayPathOf(mount)}, whose files cannot be uploaded, so \`pulumi up\` refuses it`,
           fix: `If it only writes to ${mount.target}, mount a named volume there, also in the service that reads or serves those files. If it needs this machine's files: ${copyIntoImage(mount)}`,
         };
 }

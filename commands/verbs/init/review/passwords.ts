@@ -1,5 +1,5 @@
 /** Replaces a data store's sample password, on its side and on that of its clients. */
-import { isLocal, shownPath } from "../../../../components/stack/compose/translate/folder-kinds";
+import { isLocal, displayPathOf } from "../../../../components/stack/compose/translate/folder-kinds";
 import { treeOf } from "../../../../components/stack/compose/tree";
 import {
   assign,
@@ -165,7 +165,7 @@ function obstacleTo(
 ): string | undefined {
   if (uses.some(({ place }) => place === "argument")) return "a build argument";
 
-  const mounted = (server.service.declared.volumes ?? []).filter(isLocal).map(shownPath);
+  const mounted = (server.service.declared.volumes ?? []).filter(isLocal).map(displayPathOf);
   const data = Object.values(view.compose.folders).find(
     ({ path, hasFiles }) => hasFiles && mounted.includes(path),
   );

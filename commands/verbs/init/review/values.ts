@@ -18,7 +18,7 @@ import {
   SERVER_PASSWORD,
   SETTINGS_VARIABLE,
 } from "../guesses";
-import { shown, textOf } from "../local-files";
+import { displayPath, textOf } from "../local-files";
 import { isDataStore } from "../site/fronts";
 import { firewallRule } from "../site/ports";
 import type { Site } from "../site/site";
@@ -179,7 +179,7 @@ function* secretFiles(draft: Draft): Generator<Suggestion> {
     if (looksMadeUp(textOf(file).trim()) || isCommitted(file))
       yield {
         where: `secrets.${name}`,
-        what: `${shown(file)} has a sample or committed secret`,
+        what: `${displayPath(file)} has a sample or committed secret`,
         fix: `Before the first \`pulumi up\`, give production its own with \`pulumi config set --secret --path ${quote(key)}\``,
       };
   }

@@ -8,7 +8,7 @@ import { namesOf } from "../draft/suggestion";
 import { grouped, servicesOf, type Setting, settingsOf } from "../draft/settings";
 import { tryToApply } from "../draft/verify";
 import { PRODUCTION, SIGNING_KEY } from "../guesses";
-import { codeOf, shown } from "../local-files";
+import { codeOf, displayPath } from "../local-files";
 import { type Questions, say, warn } from "../questions";
 import { announce } from "../review/review";
 import { isReplaceableKey, knownSecretTest, NO_SECRET, randomFor } from "../review/secrets";
@@ -18,7 +18,7 @@ export async function promptForSigningKeys(questions: Questions, start: Draft): 
     ({ name, value }) => (SIGNING_KEY.test(name) || name === "APP_KEY") && !NO_SECRET.test(value),
   );
   const files = [path.join(start.folder, ".env"), ...envFilesOf(start), ...start.application.files]
-    .map(shown)
+    .map(displayPath)
     .filter(file => !PRODUCTION.test(file));
 
   let draft = start;

@@ -9,7 +9,7 @@ import { type ComposeFile, type Service, SERVICE_KEYS } from "../table";
 import { type AddError, getOwnProperty, type Tree, treeOf } from "../tree";
 import type { Build } from "./builds";
 import type { TranslationContext } from "./context";
-import { DATABASE_FILE, isLocal, type Mount, shownPath } from "./folder-kinds";
+import { DATABASE_FILE, isLocal, type Mount, displayPathOf } from "./folder-kinds";
 import { isFolder, isInside, statsOf, unlessUnreadable } from "./folders";
 import { LOOPBACK, type Port, portText } from "./ports";
 import { routedPorts } from "./routes";
@@ -75,7 +75,7 @@ export function warnOfDiscarded(
 
   report(
     "volumes",
-    lostMounts(service, file, project).map(mount => `${shownPath(mount)}:${mount.target}`),
+    lostMounts(service, file, project).map(mount => `${displayPathOf(mount)}:${mount.target}`),
     "these mounts are not deployed, and files written there are lost at each release",
   );
   report("ports", lostPorts(service, project).map(portText), "these ports are not published");

@@ -28,7 +28,7 @@ const DATA_FILE =
  */
 export const isLocal = ({ type, source = "" }: Mount): boolean => type === "bind" && /^[.~]/.test(source);
 /** Returns the path of a local mount as the user would write it. */
-export const shownPath = ({ source = "" }: Mount): string => source.replace(/^\.\/(?=\.\.(\/|$))/, "");
+export const displayPathOf = ({ source = "" }: Mount): string => source.replace(/^\.\/(?=\.\.(\/|$))/, "");
 
 /**
  * Returns the key of a folder's volume: `data-db` for `./data/db`. This mapping must never change, or existing data would
@@ -72,7 +72,7 @@ export class FolderKinds {
     // Classify subfolders before their parents. If a subfolder becomes a volume, its files are ignored when the parent
     // is classified.
     for (const [absolutePath, mounts] of [...this.mounts].sort(([a], [b]) => b.length - a.length)) {
-      const key = keyOf(this.shown(absolutePath));
+      const key = keyOf(this.displayPath(absolutePath));
       const wasVolume = former.includes(key);
       if (mounts.some(isWritable)) {
         const isConfiguration = !wasVolume && key !== "" && this.isConfiguration(absolutePath, mounts);
@@ -97,8 +97,8 @@ export class FolderKinds {
   }
 
   /** Returns the path of a mounted folder as the user would write it. */
-  public shown(absolutePath: string): string {
-    return shownPath(this.mounts.get(absolutePath)?.[0] ?? {});
+  public displayPath(absolutePath: string): string {
+    return displayPathOf(this.mounts.get(absolutePath)?.[0] ?? {});
   }
 
   /** Returns the subfolders of the given folder that become volumes. */

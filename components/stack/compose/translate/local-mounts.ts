@@ -16,7 +16,7 @@ import {
   isLocal,
   keyOf,
   type Mount,
-  shownPath,
+  displayPathOf,
 } from "./folder-kinds";
 import {
   filesToUpload,
@@ -154,7 +154,7 @@ export class LocalMounts {
     if (!stats && DATABASE_FILE.test(use.absolutePath) && this.kinds.volumes.has(use.absolutePath))
       this.warnOnce(
         use,
-        `${shownPath(use.mount)} does not exist, so ${use.mount.target} becomes a folder, which cannot be opened as a database file. Keep the database in a folder of its own, and mount that folder. If a folder is intended, create it`,
+        `${displayPathOf(use.mount)} does not exist, so ${use.mount.target} becomes a folder, which cannot be opened as a database file. Keep the database in a folder of its own, and mount that folder. If a folder is intended, create it`,
       );
     if (this.kinds.volumes.has(use.absolutePath)) return this.mountVolume(use);
     if (!stats) return this.refuse(use, "does not exist, and no service writes to it; create it");
@@ -170,7 +170,7 @@ export class LocalMounts {
     const { at, mount, isSource } = use;
     this.translation.addError(
       at,
-      `${shownPath(mount)} ${isSource ? `cannot be mounted on a swarm. ${REMOVE_SOURCE}` : reason}`,
+      `${displayPathOf(mount)} ${isSource ? `cannot be mounted on a swarm. ${REMOVE_SOURCE}` : reason}`,
       detailsOf(use),
     );
     return {};
@@ -185,7 +185,7 @@ export class LocalMounts {
       );
     const upload = this.uploads.add(absolutePath, at);
     if (!upload) return {};
-    const text = `${shownPath(mount)} is uploaded as a ${upload.kind.slice(0, -1)}`;
+    const text = `${displayPathOf(mount)} is uploaded as a ${upload.kind.slice(0, -1)}`;
     if (mount.read_only) this.translation.note(list, text);
     else if (isConfiguration(mount)) this.translation.note(list, `${text}, which is read-only`);
     else this.warnOnce(use, `${text}, ${writesFail(use)}`);
@@ -193,7 +193,7 @@ export class LocalMounts {
   }
 
   private mountVolume(use: Use): Translated {
-    const shown = shownPath(use.mount);
+    const shown = displayPathOf(use.mount);
     const key = keyOf(shown);
     if (key === "")
       return this.refuse(
@@ -216,7 +216,7 @@ export class LocalMounts {
         path: shown,
         absolutePath: use.absolutePath,
         hasFiles: hasFiles(use.absolutePath, volumes),
-        inside: outer.map(absolutePath => keyOf(this.kinds.shown(absolutePath))),
+        inside: outer.map(absolutePath => keyOf(this.kinds.displayPath(absolutePath))),
         ...(use.isSource && { isSource: true }),
       });
     return { mounts: this.volumesFor(use) };
@@ -232,7 +232,7 @@ export class LocalMounts {
       source: keyOf(shown),
       target: at,
     }));
-    const all = [{ source: keyOf(shownPath(use.mount)), target }, ...inner];
+    const all = [{ source: keyOf(displayPathOf(use.mount)), target }, ...inner];
     return all.map(volume => ({ type: "volume", ...volume, read_only }));
   }
 
@@ -243,13 +243,13 @@ export class LocalMounts {
   private innerVolumes({ mount, absolutePath, isHidden }: Use): { path: string; target: string }[] {
     return this.kinds
       .volumesIn(absolutePath)
-      .map(inner => ({ path: this.kinds.shown(inner), target: targetOf(inner, absolutePath, mount) }))
+      .map(inner => ({ path: this.kinds.displayPath(inner), target: targetOf(inner, absolutePath, mount) }))
       .filter(({ target }) => !isHidden(target));
   }
 
   private uploadFolder(use: Use): Translated {
     const { service, mount, absolutePath, at, list } = use;
-    const [shown, target = ""] = [shownPath(mount), mount.target];
+    const [shown, target = ""] = [displayPathOf(mount), mount.target];
     const paths = filesToUpload(absolutePath, this.kinds.volumes);
     if (!paths)
       return this.refuse(
