@@ -25,7 +25,7 @@ export interface LastStack {
   /** The Docker stack's name in the swarm. */
   readonly name: string;
   /** The Pulumi name of the `SwarmStack`. */
-  readonly stem: string;
+  readonly namePrefix: string;
   /** The SSH host key of its cluster's managers. */
   readonly hostKey?: string;
   readonly login?: LastLogin;
@@ -42,7 +42,7 @@ export function stacksIn(state: LastState): LastStack[] {
     if (!name || !urn.includes(":SwarmStack$")) return [];
     return {
       name,
-      stem: command.replace(/-stack-remove.*$/, ""),
+      namePrefix: command.replace(/-stack-remove.*$/, ""),
       hostKey: outputs.connection?.hostKey,
       login: outputs.connection?.host ? { ...outputs.connection, host: outputs.connection.host } : undefined,
       removesVolumes: volumes === "remove",

@@ -17,6 +17,6 @@ export async function unguardedRemovals(cluster: string): Promise<string[]> {
     typeof key !== "string" || typeof ownKey !== "string" || key.trim() === ownKey.trim();
   return undeclaredStacks(state)
     .filter(stack => stack.removesVolumes && !stack.obeysProtection && isOnCluster(stack.hostKey))
-    .filter(({ stem }) => !markers.includes(`${stem}-stack-deletionProtection`))
+    .filter(({ namePrefix }) => !markers.includes(`${namePrefix}-stack-deletionProtection`))
     .map(({ name }) => name);
 }

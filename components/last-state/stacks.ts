@@ -81,27 +81,27 @@ const namesInProgram = oncePerRun(() => new Set<string>());
  * Records that the program declares a Docker stack, and returns the stack's history. Reading the state is asynchronous,
  * so by the time it finishes, every stack that the program creates synchronously has been recorded.
  *
- * @param stem - The Pulumi name of the `SwarmStack`.
+ * @param namePrefix - The Pulumi name of the `SwarmStack`.
  * @param name - The Docker stack's name in the swarm.
  */
-export async function historyOf(stem: string, name: string): Promise<StackHistory> {
+export async function historyOf(namePrefix: string, name: string): Promise<StackHistory> {
   namesInProgram().add(name);
   const state = await lastState();
   const last = stacksIn(state);
   const [copiedFor = "#0"] =
-    state.byName<CommandOutputs>("CopyToRemote").get(`${stem}-stack-scripts`)?.triggers ?? [];
-  const deployedFor = state.byName<CommandOutputs>("Command").get(`${stem}-stack-deploy`)?.triggers;
+    state.byName<CommandOutputs>("CopyToRemote").get(`${namePrefix}-stack-scripts`)?.triggers ?? [];
+  const deployedFor = state.byName<CommandOutputs>("Command").get(`${namePrefix}-stack-deploy`)?.triggers;
   // The deploy Command's second trigger holds the settings of the last deployment: see `triggers` in stack/deploy.ts.
   const settings = deployedFor?.[1] as { readonly versions?: { readonly folders?: object } } | undefined;
   const records = savedMountsOf(state);
   const namesakes = last.filter(stack => stack.name === name);
-  const same = namesakes.find(stack => stack.stem === stem) ?? namesakes.at(0);
-  const stdin = same && state.byName<CommandOutputs>("Command").get(`${same.stem}-stack-deploy`)?.stdin;
+  const same = namesakes.find(stack => stack.namePrefix === namePrefix) ?? namesakes.at(0);
+  const stdin = same && state.byName<CommandOutputs>("Command").get(`${same.namePrefix}-stack-deploy`)?.stdin;
   // A renamed `SwarmStack` has no triggers under its new name.
   const hasSucceeded = deployedFor?.includes(copiedFor) ?? stdin !== undefined;
   return {
     // A renamed `SwarmStack` finds its record by the name in the swarm.
-    savedMounts: records.get(`${stem}-stack-mounts`) ?? [...records.values()].find(({ stack }) => stack === name),
+    savedMounts: records.get(`${namePrefix}-stack-mounts`) ?? [...records.values()].find(({ stack }) => stack === name),
     isKnown: state.readError === undefined,
     isNew: !same,
     removed: undeclaredStacks(state),

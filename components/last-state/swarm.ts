@@ -38,12 +38,12 @@ export class LastSwarm {
 
   public constructor(
     state: LastState,
-    private readonly stem: string,
+    private readonly namePrefix: string,
     pending: readonly LastResource<CommandOutputs>[] = [],
   ) {
     this.withPending = [...state.all<CommandOutputs>("Command"), ...pending]
-      .filter(({ name }) => name.startsWith(`${stem}-`))
-      .map(command => ({ ...command, name: command.name.slice(stem.length + 1) }));
+      .filter(({ name }) => name.startsWith(`${namePrefix}-`))
+      .map(command => ({ ...command, name: command.name.slice(namePrefix.length + 1) }));
     this.commands = state.byName("Command");
     this.copies = state.byName("CopyToRemote");
     this.localCommands = state.byName("local Command");
@@ -59,7 +59,7 @@ export class LastSwarm {
       // Join Commands of release 6a7ebbe have no trigger for `generation` and `reconcile`, so assume the defaults: "0 "
       // means generation 0 and an empty `reconcile`.
       join: joined && { ...ranWith(joined), rejoinTrigger: joined.triggers?.[1] ?? "0 " },
-      copiedTo: this.copies.get(`${this.stem}-${name}-scripts`)?.remotePath,
+      copiedTo: this.copies.get(`${this.namePrefix}-${name}-scripts`)?.remotePath,
       updatedFor: this.triggersOf(`${name}-update`) ?? [],
     };
   }
@@ -71,7 +71,7 @@ export class LastSwarm {
 
   /** Returns the settings that the last update recorded in the triggers of the local Command `<name>-settings`. */
   public savedSettings(name: string): readonly unknown[] | undefined {
-    return this.localCommands.get(`${this.stem}-${name}-settings`)?.triggers;
+    return this.localCommands.get(`${this.namePrefix}-${name}-settings`)?.triggers;
   }
 
   /** Returns the stdin of the last Command that reconciled a pool. */
@@ -141,7 +141,7 @@ export class LastSwarm {
   }
 
   private command(name: string): Partial<CommandOutputs> | undefined {
-    return this.commands.get(`${this.stem}-${name}`);
+    return this.commands.get(`${this.namePrefix}-${name}`);
   }
 }
 

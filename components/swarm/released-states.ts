@@ -73,9 +73,9 @@ export function sentBefore(
  * Commit 6a7ebbe created Commands to rotate the tokens and the root CA. Deleting those Commands would fail, because
  * their delete scripts refuse to undo a rotation. So this function keeps them in the state as Commands that do nothing.
  */
-export function retireRotations({ stem, toControl, last, parent }: SwarmContext): void {
+export function retireRotations({ namePrefix, toControl, last, parent }: SwarmContext): void {
   pulumi.output(last.then(({ formerRotations }) => formerRotations)).apply(names => {
     for (const name of names)
-      new remote.Command(`${stem}-${name}`, { connection: toControl }, { parent, protect: false });
+      new remote.Command(`${namePrefix}-${name}`, { connection: toControl }, { parent, protect: false });
   });
 }

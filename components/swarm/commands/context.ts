@@ -85,14 +85,14 @@ export class SwarmContext {
   private readonly copiesOfManagers: Copies;
 
   public constructor(
-    public readonly stem: string,
+    public readonly namePrefix: string,
     public readonly args: ResolvedSwarmArgs,
     public readonly parent: pulumi.Resource,
     private readonly copyOf: CopyOf,
   ) {
     this.settings = args.settings;
     this.isNew = args.cluster?.isNew ?? pulumi.output(false);
-    this.last = lastSwarm(stem);
+    this.last = lastSwarm(namePrefix);
     this.silence = new SilenceWatch(parent);
     const { port, proxy } = args.ssh;
     this.sshAddress = pulumi.output(
@@ -104,7 +104,7 @@ export class SwarmContext {
     this.firstManager = first;
     this.controlAddress = args.controlAddress;
     this.connections = new Connections(args.ssh, this.settings.timeouts.ssh);
-    this.redial = proxy && redial(stem, this.settings.timeouts.ssh);
+    this.redial = proxy && redial(namePrefix, this.settings.timeouts.ssh);
     this.toControl = this.connections.to(this.controlAddress, first.hostKey);
     const ofManagers = new Map(this.managers.map(node => [node, this.copyTo(node)]));
     this.copiesOfManagers = pulumi.all([...ofManagers.values()]).apply(all => all.flat());
@@ -127,7 +127,7 @@ export class SwarmContext {
     const lineOf = at === "delete" ? commandAtDeletion : command;
     const line = map(this.args.ssh.user, user => lineOf(run.script, run.about, run.seconds, user));
     const made = new remote.Command(
-      `${this.stem}-${run.name}`,
+      `${this.namePrefix}-${run.name}`,
       {
         connection: this.to(on, at),
         [at]: line,
@@ -185,7 +185,7 @@ export class SwarmContext {
     return this.copyOf(node, triggers => {
       const connection = this.to(node, "create");
       const opts = { parent: this.parent, ...this.redial?.options };
-      const made = copyScripts(`${this.stem}-${node.name}-scripts`, { connection, triggers }, opts);
+      const made = copyScripts(`${this.namePrefix}-${node.name}-scripts`, { connection, triggers }, opts);
       this.watch(node, made);
       return made;
     });

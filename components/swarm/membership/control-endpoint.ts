@@ -15,12 +15,12 @@ import type { SwarmContext } from "../commands/context";
  * @returns The control endpoint. Resolves once the swarm is reachable there.
  */
 export function assignToFirstManager(
-  { stem, args, parent, isNew, firstManager }: SwarmContext,
+  { namePrefix, args, parent, isNew, firstManager }: SwarmContext,
   member: pulumi.Output<HostFacts>,
 ): pulumi.Output<string> {
   const { reservedIp } = args;
   if (!reservedIp) return pulumi.output(args.controlAddress);
-  const name = `${stem}-control`;
+  const name = `${namePrefix}-control`;
   const holder = isNew.apply(isUnassigned => (isUnassigned ? firstManager.host : member));
   const assignment = new digitalocean.ReservedIpAssignment(
     name,

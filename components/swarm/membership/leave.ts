@@ -44,7 +44,7 @@ export function leave(
       dependsOn: context.last.then<pulumi.Resource[]>(last =>
         last.isUnguarded(node.name) ? [recorded] : [],
       ),
-      ...(node.formerName ? { aliases: [{ name: `${context.stem}-${node.formerName}-leave` }] } : {}),
+      ...(node.formerName ? { aliases: [{ name: `${context.namePrefix}-${node.formerName}-leave` }] } : {}),
     },
   );
 }

@@ -24,10 +24,10 @@ export interface UpdatePlan {
 }
 
 /** Plans the updates by comparing the swarm's arguments with the state of the last `pulumi up`. */
-export function planUpdates(stem: string, args: ResolvedSwarmArgs, parent: pulumi.Resource): UpdatePlan {
-  const last = lastSwarm(stem);
-  const software = changeOf(stem, args, last, parent);
-  const timers = timersOf(stem, args, parent).map(timer => planSetting(timer, args, last, parent));
+export function planUpdates(namePrefix: string, args: ResolvedSwarmArgs, parent: pulumi.Resource): UpdatePlan {
+  const last = lastSwarm(namePrefix);
+  const software = changeOf(namePrefix, args, last, parent);
+  const timers = timersOf(namePrefix, args, parent).map(timer => planSetting(timer, args, last, parent));
   const rejoinTrigger = `${args.settings.generation} ${args.settings.reconcile}`;
   // The scripts are stored in the SSH user's home folder, so a different user needs a new copy.
   const home = args.ssh.user === "root" ? [] : [args.ssh.user];

@@ -37,7 +37,7 @@ export const NO_SOFTWARE: Software = {
  * requested.
  */
 export function changeOf(
-  stem: string,
+  namePrefix: string,
   { rollout: settings, nodes }: ResolvedSwarmArgs,
   last: Promise<LastSwarm>,
   parent: pulumi.Resource,
@@ -60,7 +60,7 @@ export function changeOf(
   return {
     wanted,
     pools: Object.fromEntries(pools),
-    id: saveSettings(`${stem}-rollout`, [map(wanted, softwareText), ...ofPools], parent),
+    id: saveSettings(`${namePrefix}-rollout`, [map(wanted, softwareText), ...ofPools], parent),
     isApplied: pulumi.unsecret(isApplied),
   };
 }

@@ -111,7 +111,7 @@ export function counterpartOf({ build, stage, declared }: ServiceView): Counterp
   };
 }
 
-const stem = (name: string, pattern: RegExp): string =>
+const baseStageName = (name: string, pattern: RegExp): string =>
   name.replace(pattern, "").replaceAll(/[-_]|stage|envs?/g, "");
 
 /** Returns the stages with a name such as `hosted-production`, which may also belong to another service. */
@@ -122,7 +122,7 @@ function possibleStages(current: string, build: Build): Counterpart {
       name =>
         name !== current &&
         PRODUCTION.test(name) &&
-        stem(name, PRODUCTION).includes(stem(current, DEVELOPMENT)),
+        baseStageName(name, PRODUCTION).includes(baseStageName(current, DEVELOPMENT)),
     );
   return { file: fileOf(build), targets, needsChoice: targets.length > 0 };
 }
@@ -130,9 +130,9 @@ function possibleStages(current: string, build: Build): Counterpart {
 /** `api-dev` only leads to a stage such as `api-prod`, because one Dockerfile may build several services. */
 function productionStage(current: string, build: Build): string | undefined {
   const names = stagesOf(build).map(({ name }) => name);
-  const wanted = stem(current, DEVELOPMENT);
+  const wanted = baseStageName(current, DEVELOPMENT);
   const found = [PRODUCTION, FINAL_STAGE].flatMap(pattern =>
-    names.filter(name => pattern.test(name) && stem(name, pattern) === wanted),
+    names.filter(name => pattern.test(name) && baseStageName(name, pattern) === wanted),
   );
   return found[0] ?? names.find(name => wanted && name === wanted);
 }
