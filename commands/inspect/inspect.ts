@@ -15,7 +15,7 @@ const AT_A_TIME = 24;
  * Once the swarm and one host have responded, any other host gets this long. If the first host was slow too, the cause
  * may be this machine or its network, so the others get `SLOWER` times as long as that host took.
  */
-const PATIENCE_MS = 15_000;
+const SLOW_HOST_TIMEOUT_MS = 15_000;
 const SLOWER = 3;
 
 /** The results of inspecting a cluster's swarm and hosts. */
@@ -54,7 +54,7 @@ export async function inspectCluster(
   const firstHostMs = new Promise<number>(resolve => (onHost = resolve));
   const overdue = async (since: number, error: string) => {
     const [ms] = await Promise.all([firstHostMs, hasSwarm]);
-    const left = since + Math.max(PATIENCE_MS, SLOWER * ms) - Date.now();
+    const left = since + Math.max(SLOW_HOST_TIMEOUT_MS, SLOWER * ms) - Date.now();
     return sleep(Math.max(left, ms), { error }, { ref: false });
   };
   const endpoint = Promise.race([control, overdue(began, "it did not respond in time")]);

@@ -9,7 +9,7 @@ import { log } from "../common/log";
 import { isIn } from "../network/cidr";
 
 /** How long a booting host may be unreachable before the program checks for a firewall problem, in ms. */
-const PATIENCE = 45_000;
+const UNREACHABLE_TIMEOUT_MS = 45_000;
 /**
  * Timeout of one connection attempt, in ms. It leaves time for TCP to resend a lost first packet after 1, 3 and 7
  * seconds.
@@ -37,13 +37,13 @@ export class SilenceWatch {
    */
   public constructor(
     private readonly resource?: pulumi.Resource,
-    private readonly patience = PATIENCE,
+    private readonly timeoutMs = UNREACHABLE_TIMEOUT_MS,
     private readonly isSilent = dropsPackets,
   ) {}
 
   /** Starts watching a host. Call the returned function once the host has responded. */
   public begin(sshAddress: SshAddress): () => void {
-    const timer = setTimeout(() => void this.check(sshAddress), this.patience);
+    const timer = setTimeout(() => void this.check(sshAddress), this.timeoutMs);
     // `unref` keeps the timer from delaying the program's exit.
     timer.unref();
     return () => {
