@@ -11,7 +11,7 @@ import {
 } from "../../../components/common/messages";
 import { briefly } from "../../../components/stack/preview/brief";
 import { announcedStack, announceStack } from "../../common/print";
-import { Ending } from "./ending";
+import { RunSummary } from "./run-summary";
 import type { Listener } from "./engine";
 import type { Screen } from "./screen";
 import { Stacks } from "./stacks";
@@ -87,7 +87,7 @@ export class Narrator implements Listener {
   /** The messages of each script so far, by its URN. */
   private readonly messages = new Map<string, Message[]>();
   private readonly stacks = new Stacks();
-  private readonly ending: Ending;
+  private readonly runSummary: RunSummary;
   private readonly scripts = new Set<string>();
   private readonly replaced = new Set<string>();
   protected hasChanges = false;
@@ -97,7 +97,7 @@ export class Narrator implements Listener {
     public readonly screen: Screen,
     public isPreview: boolean,
   ) {
-    this.ending = new Ending(screen, this.stacks);
+    this.runSummary = new RunSummary(screen, this.stacks);
   }
 
   public onEvent(event: EngineEvent & { readonly progressEvent?: ProgressEvent }): void {
@@ -136,16 +136,16 @@ export class Narrator implements Listener {
   }
 
   public finish(status: number, errors: string): void {
-    if (errors) this.ending.add("", { kind: "error", text: errors.trim().replace(/^error: /, "") });
+    if (errors) this.runSummary.add("", { kind: "error", text: errors.trim().replace(/^error: /, "") });
     if (status === 0) this.summarizeChanges();
 
-    this.ending.printMessages("note");
-    this.ending.printMessages("warning");
-    if (status === 0 || this.isPreview) this.ending.printMessages("error");
+    this.runSummary.printMessages("note");
+    this.runSummary.printMessages("warning");
+    if (status === 0 || this.isPreview) this.runSummary.printMessages("error");
     if (this.isPreview) return;
 
-    if (status === 0) this.ending.printSuccess(Math.round((Date.now() - this.start) / 1000));
-    else this.ending.printFailure();
+    if (status === 0) this.runSummary.printSuccess(Math.round((Date.now() - this.start) / 1000));
+    else this.runSummary.printFailure();
   }
 
   private summarizeChanges(): void {
@@ -208,25 +208,25 @@ export class Narrator implements Listener {
       kind: "warning",
       text: PENDING_OPERATIONS.test(text) ? explainPendingOperations(text) : text,
     };
-    if (this.stacks.of(urn) || isScript(urn)) this.ending.add(urn, message);
+    if (this.stacks.of(urn) || isScript(urn)) this.runSummary.add(urn, message);
     // Such a warning may say why the update hangs, for example because a host does not respond.
-    else this.ending.printMessage(urn, message);
+    else this.runSummary.printMessage(urn, message);
   }
 
   private onError(urn: string, text: string): void {
-    if (this.ending.hasError && /^(update|preview) failed$/.test(text)) return;
+    if (this.runSummary.hasError && /^(update|preview) failed$/.test(text)) return;
 
     // The provider's error has the script's command line and all of its output.
     const errors = isScript(urn)
       ? messagesIn(withStackFlag(text)).filter(({ kind }) => kind === "error")
       : [];
-    if (errors.length === 0) this.ending.add(urn, { kind: "error", text });
-    else this.ending.removeErrorsOf(urn);
+    if (errors.length === 0) this.runSummary.add(urn, { kind: "error", text });
+    else this.runSummary.removeErrorsOf(urn);
     for (const error of errors) this.onScriptError(urn, error);
   }
 
   private onScriptError(urn: string, error: Message): void {
-    this.ending.add(urn, error);
+    this.runSummary.add(urn, error);
     this.stacks.of(urn)?.fail(error.text);
   }
 
@@ -242,7 +242,7 @@ export class Narrator implements Listener {
     if (!message || message.kind === "plan") return;
 
     if (message.kind === "error" && message.source) this.onScriptError(urn, message);
-    else if (message.kind === "note" || message.kind === "warning") this.ending.add(urn, message);
+    else if (message.kind === "note" || message.kind === "warning") this.runSummary.add(urn, message);
     else if (!stack || !isDeployment(urn)) this.doing(urn, line);
     else if (message.kind === "result") stack.summary = message.text;
     else {

@@ -11,7 +11,7 @@ const comparable = (text: string): string =>
     .replaceAll(/\s+/g, " ")
     .trim();
 
-export class Ending {
+export class RunSummary {
   private entries: { readonly urn: string; readonly message: Message }[] = [];
 
   public constructor(
