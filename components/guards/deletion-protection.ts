@@ -42,7 +42,7 @@ export class DeletionProtection {
     // Reading the state is asynchronous, so the program has constructed its stacks by then.
     void protectedMarkers().then(() => {
       this.shared = undefined;
-      return mark(name, cluster, isOn ? known(complete).then(() => shared) : undefined);
+      return setProtectionMarker(name, cluster, isOn ? known(complete).then(() => shared) : undefined);
     });
   }
 
@@ -52,7 +52,7 @@ export class DeletionProtection {
    */
   public include(name: string, component: pulumi.Resource): void {
     this.shared?.push(component);
-    void mark(name, component, this.isOn && !this.shared ? [component] : undefined);
+    void setProtectionMarker(name, component, this.isOn && !this.shared ? [component] : undefined);
   }
 }
 
@@ -62,7 +62,7 @@ type Resources = pulumi.Input<pulumi.Resource[]>;
  * Registers a marker that protects `resources`. Without them, lifts the protection of an existing marker: Pulumi cannot
  * delete it until an update has registered it with `protect: false`.
  */
-async function mark(namePrefix: string, parent: pulumi.Resource, resources?: Resources): Promise<void> {
+async function setProtectionMarker(namePrefix: string, parent: pulumi.Resource, resources?: Resources): Promise<void> {
   const name = `${namePrefix}-deletionProtection`;
   const wasOn = (await protectedMarkers()).includes(name);
   if (resources ?? wasOn) new Marker(name, { parent, protect: Boolean(resources), dependsOn: resources });

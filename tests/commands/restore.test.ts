@@ -82,7 +82,7 @@ const daily = (...changes: Partial<Backup>[]) =>
     })),
   );
 
-test("the list and the restore show a doubt, and the restore names the last backup without one", () => {
+test("the list and the restore say that a backup may be incomplete, and the restore names the last complete backup", () => {
   const list = daily({}, {}, { doubts: ["dump"] }, { doubts: ["dump"] });
   expect(backupsText(list).match(/in doubt: dump had failed/g)).toHaveLength(2);
   expect(warningsOn(list, chooseBackup(list, "rows", {}), {})).toEqual([

@@ -40,7 +40,7 @@ test("a join reports a manager's recorded data, also if its containers are gone"
   );
 });
 
-test("a join reports the marks of abandoned copies, and looks for the marked paths", async () => {
+test("a join reports the IDs of abandoned copies, and looks for the labelled paths", async () => {
   const host = new FakeHost().is({ state: "active", nodeId: "me" }).write("my files/file", "");
   const folder = host.path("my files");
   host.write("abandoned", `${folder}\nshop_rows\n`);

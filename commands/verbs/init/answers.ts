@@ -14,7 +14,7 @@ import { type Questions, requirePassed, say } from "./questions";
 import { unkeptData } from "./review/data";
 import { unreadEnvFiles } from "./review/env-files";
 import { printWarnings, type Review, review } from "./review/review";
-import { doubtfulValues } from "./review/values";
+import { unsuitableValues } from "./review/values";
 import { promptForSite, checkSiteFlags, type Site } from "./site/site";
 import { emptyPasswords } from "./values/passwords";
 import { promptForValues } from "./values/settings";
@@ -73,7 +73,7 @@ export async function promptForAnswers(questions: Questions): Promise<Answers> {
 
 /** Warns of the values that are still doubtful once the domain is known, and offers to set them. */
 async function reviewValues(questions: Questions, site: Site, earlier: readonly Suggestion[]): Promise<Review> {
-  const find = (draft: Draft) => [...doubtfulValues(draft, site), ...unreadEnvFiles(draft)];
+  const find = (draft: Draft) => [...unsuitableValues(draft, site), ...unreadEnvFiles(draft)];
   const found = find(site.draft);
   printWarnings(found);
 

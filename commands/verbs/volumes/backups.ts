@@ -95,13 +95,13 @@ export function listBackups(session: Session, names: readonly string[], prefix =
 export const sizeOf = ({ size }: Backup): string => (size === 0 ? "empty" : bytesText(size));
 
 /** Returns why a backup may have only a part of a job's output, or an empty text. */
-export function doubtOn({ doubts = [] }: Backup): string {
+export function describeIncompleteJobs({ doubts = [] }: Backup): string {
   const jobs = doubts.map(job => (job === "?" ? "a job" : job)).join(" and ");
   return jobs && `${jobs} had failed, or had not finished`;
 }
 
 function noteOn(backup: Backup): string {
-  const doubt = doubtOn(backup);
+  const doubt = describeIncompleteJobs(backup);
   const notes = [
     doubt && `${backup.isIncomplete ? "incomplete" : "in doubt"}: ${doubt}`,
     backup.isBeforeShrinking && "kept: the data shrank afterwards",

@@ -1,7 +1,7 @@
 /** Decides which backup `volumes restore` uses, and what the user should know about that choice. */
 import { quote } from "../../../components/common/quote";
 import { CommandFailed } from "../../common/process";
-import { type Backup, type BackupList, doubtOn, sizeOf } from "./backups";
+import { type Backup, type BackupList, describeIncompleteJobs, sizeOf } from "./backups";
 
 const DAY_MS = 86_400_000;
 const DUMP_RECIPE = 'see "A large database" in docs/backups.md';
@@ -82,7 +82,7 @@ export function warningsOn({ backups, off }: BackupList, chosen: Backup, options
   const { name, time, repository } = chosen;
   const own = backups.filter(backup => backup.repository === repository);
   const command = (backup: Backup) => restoreCommand([name], backup.time, options);
-  const undoubted = own.findLast(backup => backup.time < time && backup.size > 0 && !doubtOn(backup));
+  const undoubted = own.findLast(backup => backup.time < time && backup.size > 0 && !describeIncompleteJobs(backup));
   const alternative = undoubted
     ? `${command(undoubted)} restores the last one without doubt`
     : "No earlier backup is without doubt";
@@ -92,9 +92,9 @@ export function warningsOn({ backups, off }: BackupList, chosen: Backup, options
           `the backups of ${name} were turned off after ${own.at(-1)?.time ?? time}. For newer data, load its dump: ${DUMP_RECIPE}`,
         ]
       : []),
-    ...(doubtOn(chosen)
+    ...(describeIncompleteJobs(chosen)
       ? [
-          `this backup of ${name} ${chosen.isIncomplete ? "is" : "may be"} incomplete: ${doubtOn(chosen)}. ${alternative}`,
+          `this backup of ${name} ${chosen.isIncomplete ? "is" : "may be"} incomplete: ${describeIncompleteJobs(chosen)}. ${alternative}`,
         ]
       : []),
     ...own

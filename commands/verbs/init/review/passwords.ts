@@ -149,7 +149,7 @@ export function replacementOf({ server, uses }: Password, draft: Draft): Suggest
   const places = `${namesOf(uses)}${commands.length > 0 ? `, and in the commands of ${namesOf(commanded)}` : ""}`;
   const suggestion = { ...title, fix: `Generate a random one, and use it in ${places}`, ...edit };
 
-  const obstacle = obstacleTo(server, uses, draft.with(suggestion));
+  const obstacle = replacementBlocker(server, uses, draft.with(suggestion));
   if (!obstacle) return suggestion;
   return {
     ...title,
@@ -158,7 +158,7 @@ export function replacementOf({ server, uses }: Password, draft: Draft): Suggest
 }
 
 /** Names a place that has the password, and in which `init` cannot replace it. */
-function obstacleTo(
+function replacementBlocker(
   server: Setting,
   uses: readonly Setting[],
   { view, storedFiles }: Draft,

@@ -128,7 +128,7 @@ function rulesFor(draft: Draft, site: Site): Rule[] {
   ];
 }
 
-export function* doubtfulValues(draft: Draft, site: Site): Generator<Suggestion> {
+export function* unsuitableValues(draft: Draft, site: Site): Generator<Suggestion> {
   const rules = rulesFor(draft, site);
   const settings = settingsOf(draft).filter((setting, _, all) => !isUnusedAddress(setting, all));
   for (const rule of rules) {
