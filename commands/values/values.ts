@@ -167,7 +167,12 @@ export class Values {
       .filter(data => !copies.includes(data));
 
     const environment = new Map(values.map(({ name, value }) => [name, value]));
-    return [{ ...settings, environment }, mounted, getOwnProperty(builds, service), getOwnProperty(release, service)];
+    return [
+      { ...settings, environment },
+      mounted,
+      getOwnProperty(builds, service),
+      getOwnProperty(release, service),
+    ];
   }
 
   private entriesOf(service: string): Entry[] {

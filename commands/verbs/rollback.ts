@@ -72,7 +72,8 @@ export function stackIn(releases: readonly Release[], named?: string): string {
 
 async function confirmAndRun(manager: Manager, stack: string, { yes }: Options): Promise<number> {
   let plan = await manager.response<Plan | Question>();
-  while ("service" in plan) plan = await manager.response<Plan | Question>(await confirmDatabaseRollback(plan));
+  while ("service" in plan)
+    plan = await manager.response<Plan | Question>(await confirmDatabaseRollback(plan));
   print(textOf(stack, plan));
   if (!yes && !(await confirm())) throw new CommandFailed("nothing was changed");
 
@@ -110,7 +111,9 @@ function reportOutcome(stack: string, { hasPassed, isLive, release }: Outcome): 
     return EXIT_PROBLEM;
   }
 
-  print(hasHold(release) ? `${holdSentence(stack, release)}\n` : `${stack} runs release ${restores} again.\n`);
+  print(
+    hasHold(release) ? `${holdSentence(stack, release)}\n` : `${stack} runs release ${restores} again.\n`,
+  );
   return 0;
 }
 

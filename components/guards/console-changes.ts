@@ -33,7 +33,10 @@ export function warnOfDroplets(found: ExistingCluster): void {
  *
  * @throws UserError if a volume was deleted, and neither `snapshot` nor `deleteData` says how to recreate it.
  */
-export async function missingVolumes({ nodes, args }: Wanted, found: ExistingCluster): Promise<MissingVolume[]> {
+export async function missingVolumes(
+  { nodes, args }: Wanted,
+  found: ExistingCluster,
+): Promise<MissingVolume[]> {
   const keys = nodes.flatMap(node => Object.keys(node.volumes ?? {}).map(key => ({ node, key })));
   const missing = (await Promise.all(keys.map(({ node, key }) => missingVolume(node, key, found)))).flat();
   const unhandled = missing.filter(
@@ -46,7 +49,11 @@ export async function missingVolumes({ nodes, args }: Wanted, found: ExistingClu
   return missing;
 }
 
-async function missingVolume(node: WantedNode, key: string, found: ExistingCluster): Promise<MissingVolume[]> {
+async function missingVolume(
+  node: WantedNode,
+  key: string,
+  found: ExistingCluster,
+): Promise<MissingVolume[]> {
   const { cluster, last, all, account } = found;
   const { dropletId = "", volumes = [] } = ofNode(last.savedNodes, cluster, node) ?? {};
   const resources = volumeNames(cluster, node, key);

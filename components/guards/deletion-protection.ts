@@ -62,7 +62,11 @@ type Resources = pulumi.Input<pulumi.Resource[]>;
  * Registers a marker that protects `resources`. Without them, lifts the protection of an existing marker: Pulumi cannot
  * delete it until an update has registered it with `protect: false`.
  */
-async function setProtectionMarker(namePrefix: string, parent: pulumi.Resource, resources?: Resources): Promise<void> {
+async function setProtectionMarker(
+  namePrefix: string,
+  parent: pulumi.Resource,
+  resources?: Resources,
+): Promise<void> {
   const name = `${namePrefix}-deletionProtection`;
   const wasOn = (await protectedMarkers()).includes(name);
   if (resources ?? wasOn) new Marker(name, { parent, protect: Boolean(resources), dependsOn: resources });

@@ -30,7 +30,11 @@ export async function refuseFixedSettings(wanted: Wanted, found: ExistingCluster
   const { swarm, ssh, network, args } = wanted;
   const { last } = found;
   const running: RunningSettings = { ...last.settings, region: last.region ? [last.region] : [] };
-  const compare = (path: string, value: string | number | undefined, advice = NEW_CLUSTER): ValidationError[] => {
+  const compare = (
+    path: string,
+    value: string | number | undefined,
+    advice = NEW_CLUSTER,
+  ): ValidationError[] => {
     const had = running[path] ?? [];
     return value === undefined || had[0] === undefined || had.includes(String(value))
       ? []
@@ -88,7 +92,8 @@ async function vpcErrors({ network: { vpc } }: Wanted, found: ExistingCluster): 
   ];
   const back = `Set \`vpc\` to \`${isManaged ? `{ range: ${managedVpc.ipRange} }` : `{ id: ${currentVpc} }`}\``;
   if (!vpc) {
-    const isLeft = configuredVpc === currentVpc && (isManaged || !(await found.account.vpc(currentVpc)).default);
+    const isLeft =
+      configuredVpc === currentVpc && (isManaged || !(await found.account.vpc(currentVpc)).default);
     return isLeft ? error("vpc", "is not set", back) : [];
   }
   if (vpc.id !== undefined) {
@@ -113,7 +118,10 @@ async function vpcErrors({ network: { vpc } }: Wanted, found: ExistingCluster): 
  * Refuses an update that would replace or release the control endpoint's reserved IP, unless the IP was already deleted
  * outside of Pulumi.
  */
-async function refuseOtherAddress({ errorPrefix, network }: Wanted, { last, account }: ExistingCluster): Promise<void> {
+async function refuseOtherAddress(
+  { errorPrefix, network }: Wanted,
+  { last, account }: ExistingCluster,
+): Promise<void> {
   const { reserved, assigned, named: former } = last.control;
   if (assigned === undefined) return;
   const isLeftOut = former !== undefined && network.reservedIp === undefined;

@@ -43,9 +43,10 @@ export async function checkNewDroplets(wanted: Wanted, found: ExistingCluster): 
   });
   if (lines.length > 0)
     throw new UserError(
-      [`${wanted.errorPrefix}: DigitalOcean would refuse a new droplet, so nothing was changed`, ...lines].join(
-        "\n",
-      ),
+      [
+        `${wanted.errorPrefix}: DigitalOcean would refuse a new droplet, so nothing was changed`,
+        ...lines,
+      ].join("\n"),
     );
 }
 

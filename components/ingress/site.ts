@@ -36,7 +36,9 @@ export function siteOf(access: SwarmIngressArgs["cluster"], isBalanced: boolean,
   const fact = (key: keyof ClusterSite) =>
     [
       key,
-      withProgramCluster<unknown>(access, cluster => (cluster ? pulumi.output(cluster.site[key]) : refusal())),
+      withProgramCluster<unknown>(access, cluster =>
+        cluster ? pulumi.output(cluster.site[key]) : refusal(),
+      ),
     ] as const;
   const site = Object.fromEntries(FACTS.map(fact)) as Site;
   const checked = site.availabilities.apply(all => {

@@ -101,7 +101,8 @@ export async function historyOf(namePrefix: string, name: string): Promise<Stack
   const hasSucceeded = deployedFor?.includes(copiedFor) ?? stdin !== undefined;
   return {
     // A renamed `SwarmStack` finds its record by the name in the swarm.
-    savedMounts: records.get(`${namePrefix}-stack-mounts`) ?? [...records.values()].find(({ stack }) => stack === name),
+    savedMounts:
+      records.get(`${namePrefix}-stack-mounts`) ?? [...records.values()].find(({ stack }) => stack === name),
     isKnown: state.readError === undefined,
     isNew: !same,
     removed: undeclaredStacks(state),

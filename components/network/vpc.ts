@@ -58,7 +58,10 @@ export function vpcOf(
  *
  * @returns A list with the VPC, or an empty list.
  */
-export async function keepManagedVpc(found: ExistingCluster, parent: pulumi.Resource): Promise<digitalocean.Vpc[]> {
+export async function keepManagedVpc(
+  found: ExistingCluster,
+  parent: pulumi.Resource,
+): Promise<digitalocean.Vpc[]> {
   const id = found.last.managedVpc?.id;
   if (!found.droplets().some(({ vpcId }) => vpcId === id)) return [];
   const { region, ipRange, default: isDefault } = await found.account.vpc(id);

@@ -92,7 +92,11 @@ export const otherClusters = new WeakMap<object, OtherCluster>();
  * Records a cluster so that this program's `SwarmStack`s can find it. A `SwarmStack` that finds its cluster waits for it
  * before deploying, and skips the removal of its services when the whole cluster is being deleted.
  */
-export function registerCluster(access: object, hostKey: pulumi.Output<string>, cluster: ProgramCluster): void {
+export function registerCluster(
+  access: object,
+  hostKey: pulumi.Output<string>,
+  cluster: ProgramCluster,
+): void {
   const all = clusters().set(access, cluster);
   hostKey.apply(key => void all.set(key, cluster));
 }

@@ -85,7 +85,10 @@ export function checkSsh(reader: Reader, ssh: SshOptions = {}): void {
  *
  * @param publicKey - The public key that the account has for `existingKey`, if there is one.
  */
-export function unknownToAccount({ existingKey, privateKey = "" }: KnownKeys, publicKey?: string): ValidationError[] {
+export function unknownToAccount(
+  { existingKey, privateKey = "" }: KnownKeys,
+  publicKey?: string,
+): ValidationError[] {
   const path = "ssh.existingKey";
   if (publicKey === undefined)
     return [{ path, reason: `${String(existingKey)} is not a key of the account: ${LISTED}` }];

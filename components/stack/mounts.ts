@@ -18,7 +18,11 @@ export interface Mounts {
 }
 
 /** Returns the mounts of earlier deployments, and those that a translated compose file adds. */
-export function mountsOf(stack: string, file: unknown, { savedMounts, isNew, deployedFor }: StackHistory): Mounts {
+export function mountsOf(
+  stack: string,
+  file: unknown,
+  { savedMounts, isNew, deployedFor }: StackHistory,
+): Mounts {
   const present = sourcesIn(stack, file);
   // Older states have no record. Unless they show all mounts of the last deployment, every mount counts as an earlier one.
   const deployed = deployedFor && sourcesIn(stack, deployedFor[0]);

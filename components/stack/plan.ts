@@ -135,5 +135,10 @@ export function planOf(context: StackContext): Plan {
         raise(errorPrefix, reservedPorts(compose, { ssh: port }));
         return compose;
       });
-  return { real: pulumi.secret(real), redacted: both.redacted, sources: pulumi.secret(sources), upload: uploading };
+  return {
+    real: pulumi.secret(real),
+    redacted: both.redacted,
+    sources: pulumi.secret(sources),
+    upload: uploading,
+  };
 }

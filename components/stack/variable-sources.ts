@@ -131,7 +131,9 @@ export class VariableSources {
     const files = Object.values(merged.file.services ?? {}).flatMap(({ env_file, volumes, secrets }) => {
       const mounted = [
         ...(volumes ?? []).filter(isLocal).map(({ source = "" }) => within(project, source)),
-        ...(secrets ?? []).flatMap(({ source = "" }) => getOwnProperty(merged.file.secrets, source)?.file ?? []),
+        ...(secrets ?? []).flatMap(
+          ({ source = "" }) => getOwnProperty(merged.file.secrets, source)?.file ?? [],
+        ),
       ];
       return [...(env_file ?? []).flatMap(entry => entry.path ?? []), ...mounted.filter(isEnvFile)];
     });

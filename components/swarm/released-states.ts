@@ -37,9 +37,7 @@ export function joinsAgainFor(
 export function cameWithDaemon(last: LastSwarm, first: string, others: string): boolean {
   const { join, copiedTo } = last.node(first);
   return (
-    join !== undefined &&
-    copiedTo === undefined &&
-    (last.savedSettings("rollout")?.[0] ?? "any ") === others
+    join !== undefined && copiedTo === undefined && (last.savedSettings("rollout")?.[0] ?? "any ") === others
   );
 }
 

@@ -42,7 +42,5 @@ test("the stderr that released versions have stored is read", () => {
 
 test("an error has all further lines", () => {
   const text = "it failed.\n\nweb: error: exit 1\n  | stack shop: warning: a log";
-  expect(messagesIn(`stack shop: error: ${text}\n`)).toEqual([
-    { source: "stack shop", kind: "error", text },
-  ]);
+  expect(messagesIn(`stack shop: error: ${text}\n`)).toEqual([{ source: "stack shop", kind: "error", text }]);
 });

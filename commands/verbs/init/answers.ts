@@ -49,7 +49,9 @@ export async function promptForAnswers(questions: Questions): Promise<Answers> {
     if (isRepeated) token = (await promptForToken(questions, true)) || token;
     return apiOf(token);
   };
-  const droplet = await questions.retry(async isRepeated => promptForDroplet(questions, await api(isRepeated)));
+  const droplet = await questions.retry(async isRepeated =>
+    promptForDroplet(questions, await api(isRepeated)),
+  );
   const clusterName = await questions.retry(async isRepeated =>
     nameCluster(await api(isRepeated), name, backend.stack),
   );
@@ -72,7 +74,11 @@ export async function promptForAnswers(questions: Questions): Promise<Answers> {
 }
 
 /** Warns of the values that are still doubtful once the domain is known, and offers to set them. */
-async function reviewValues(questions: Questions, site: Site, earlier: readonly Suggestion[]): Promise<Review> {
+async function reviewValues(
+  questions: Questions,
+  site: Site,
+  earlier: readonly Suggestion[],
+): Promise<Review> {
   const find = (draft: Draft) => [...unsuitableValues(draft, site), ...unreadEnvFiles(draft)];
   const found = find(site.draft);
   printWarnings(found);

@@ -45,7 +45,11 @@ function savedLogin(): string | undefined {
 }
 
 /** Logs in if necessary, and puts the passphrase into this process's environment. */
-export async function promptForBackend(questions: Questions, project: string, current?: string): Promise<Backend> {
+export async function promptForBackend(
+  questions: Questions,
+  project: string,
+  current?: string,
+): Promise<Backend> {
   const url = current ?? (await logIn(questions));
   const listed = await questions.retry(() =>
     pulumi({}, ["stack", "ls", "--all", "--json", "--project", project]),

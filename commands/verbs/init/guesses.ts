@@ -96,7 +96,8 @@ export const SECRET = /(PASS(WORD|WD)?|PWD|SECRET|TOKEN|KEY|KEY_BASE|SALT)$/i;
 export const SIGNING_KEY =
   /^((DJANGO|FLASK|APP|JWT|JWT_ACCESS|SESSION|COOKIE|AUTH|NEXTAUTH|BETTER|REFRESH|FORGOT|CONFIRM_EMAIL)_)*SECRET(_KEY(_BASE)?)?$/;
 /** Further secrets that a stack usually shares with nobody else. */
-export const INTERNAL_SECRET = /(JWT_SECRET|^(DB|DATABASE|POSTGRES|MYSQL|MARIADB|MONGO|REDIS)\w*_PASS(WORD)?)$/;
+export const INTERNAL_SECRET =
+  /(JWT_SECRET|^(DB|DATABASE|POSTGRES|MYSQL|MARIADB|MONGO|REDIS)\w*_PASS(WORD)?)$/;
 /** The variables with which the official images of data stores create a login. */
 export const SERVER_PASSWORD = /^(POSTGRES|MYSQL|MARIADB|MONGO|REDIS|RABBITMQ)\w*_PASS(WORD)?$/;
 export const PLACEHOLDER = /change|example|sample|replace|your|dummy|xxx|^<.*>$/i;

@@ -97,7 +97,11 @@ function requireFitForStore(compose: Compose): void {
  * Returns one login, or none if the user skips it.
  * @param isFirst - The flag and the variable are for one registry, so that no other gets its password.
  */
-async function promptForLogin(questions: Questions, repository: Repository, isFirst: boolean): Promise<Login[]> {
+async function promptForLogin(
+  questions: Questions,
+  repository: Repository,
+  isFirst: boolean,
+): Promise<Login[]> {
   const { server, path } = repository;
   const kind = server === GHCR ? "Classic token with read:packages" : "Password or token";
   const login = { server, username: "", password: "" };

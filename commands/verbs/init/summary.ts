@@ -42,7 +42,10 @@ function valuesOf(draft: Draft): string[] {
   const variables = (isSecret: boolean) => draft.variablesOutsideFiles(isSecret).map(([name]) => name);
   const local = envFilesOf(draft).filter(file => !draft.isStored(file));
   const kinds = {
-    encrypted: [...[...draft.storedFiles.keys()].map(file => `a copy of ${displayPath(file)}`), ...variables(true)],
+    encrypted: [
+      ...[...draft.storedFiles.keys()].map(file => `a copy of ${displayPath(file)}`),
+      ...variables(true),
+    ],
     "not encrypted": variables(false),
     "from the repository": local.filter(isCommitted).map(displayPath),
     "from this machine at each release": local.filter(file => !isCommitted(file)).map(displayPath),

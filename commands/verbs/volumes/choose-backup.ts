@@ -82,7 +82,9 @@ export function warningsOn({ backups, off }: BackupList, chosen: Backup, options
   const { name, time, repository } = chosen;
   const own = backups.filter(backup => backup.repository === repository);
   const command = (backup: Backup) => restoreCommand([name], backup.time, options);
-  const undoubted = own.findLast(backup => backup.time < time && backup.size > 0 && !describeIncompleteJobs(backup));
+  const undoubted = own.findLast(
+    backup => backup.time < time && backup.size > 0 && !describeIncompleteJobs(backup),
+  );
   const alternative = undoubted
     ? `${command(undoubted)} restores the last one without doubt`
     : "No earlier backup is without doubt";

@@ -128,7 +128,9 @@ export async function allBuilt(
     ),
   );
   if (failures.some(Boolean))
-    throw new UserError(`${errorPrefix}: a build has failed, so the stack was not changed${failures.join("")}`);
+    throw new UserError(
+      `${errorPrefix}: a build has failed, so the stack was not changed${failures.join("")}`,
+    );
 }
 
 /** Quotes a field of an option such as `--secret`, which buildx reads as CSV. */

@@ -28,7 +28,12 @@ const containsSecret = (text: string, secret: string): boolean =>
  * the stack's `secrets`.
  * @param masked - The same build with each secret variable replaced by `HIDDEN`.
  */
-export function secretsIn(name: string, build: Build, masked: Build | undefined, stack: Compose): ValidationError[] {
+export function secretsIn(
+  name: string,
+  build: Build,
+  masked: Build | undefined,
+  stack: Compose,
+): ValidationError[] {
   const secrets = [
     ...Object.values(stack.contents.secrets).map(data => Buffer.from(data, "base64").toString()),
     ...Object.values(build.secrets).flatMap(secret => ("value" in secret ? secret.value : [])),

@@ -161,9 +161,13 @@ function read(sources: Sources, collector: ErrorCollector): Omit<Compose, "error
   reportUnmatched(files.removals, collector, translation);
   const file = withoutDots(checked(emptyOptionalVariables(tree, translation), translation), translation);
   if (Object.keys(file.services ?? {}).length === 0 && collector.all.length === 0)
-    collector.addError("services", "there is no service to deploy; add one, or list its profile in `profiles`", {
-      kind: "no-service",
-    });
+    collector.addError(
+      "services",
+      "there is no service to deploy; add one, or list its profile in `profiles`",
+      {
+        kind: "no-service",
+      },
+    );
   const contents = {
     configs: readContents("configs", file, translation),
     secrets: readContents("secrets", file, translation),

@@ -40,7 +40,11 @@ export function unpulledLatest(
   const names = Object.entries(file.services)
     .filter(([, { image }]) => (isKept ? /(:latest|(^|\/)[\w.-]+)$/ : /:latest$/).test(String(image)))
     .map(([name]) => name)
-    .filter(name => getOwnProperty(before.services, name)?.settings.image === getOwnProperty(after.services, name)?.settings.image)
+    .filter(
+      name =>
+        getOwnProperty(before.services, name)?.settings.image ===
+        getOwnProperty(after.services, name)?.settings.image,
+    )
     .filter(name => !release[name]?.always_pull);
   if (names.length === 0 || (before.redeploy ?? "") !== after.redeploy) return [];
   return [

@@ -27,7 +27,10 @@ export function baselineOf({
   if (isNew) return { before: NOTHING, touched: [] };
   if (!deployment) return savedMounts?.attempts;
   // After a failure, Pulumi may keep the deleted Command in the state until it is replaced.
-  return { before: snapshotOf(deployment), touched: hasSucceeded ? [] : (savedMounts?.attempts?.touched ?? []) };
+  return {
+    before: snapshotOf(deployment),
+    touched: hasSucceeded ? [] : (savedMounts?.attempts?.touched ?? []),
+  };
 }
 
 /** Returns the baseline that the next preview needs if this deployment fails. */

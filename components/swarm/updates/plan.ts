@@ -24,7 +24,11 @@ export interface UpdatePlan {
 }
 
 /** Plans the updates by comparing the swarm's arguments with the state of the last `pulumi up`. */
-export function planUpdates(namePrefix: string, args: ResolvedSwarmArgs, parent: pulumi.Resource): UpdatePlan {
+export function planUpdates(
+  namePrefix: string,
+  args: ResolvedSwarmArgs,
+  parent: pulumi.Resource,
+): UpdatePlan {
   const last = lastSwarm(namePrefix);
   const software = changeOf(namePrefix, args, last, parent);
   const timers = timersOf(namePrefix, args, parent).map(timer => planSetting(timer, args, last, parent));

@@ -13,7 +13,11 @@ import type { NodeSetting } from "./node-settings";
 const OFF = "off";
 
 /** Alerts come last, so that a new cluster reports no success while its bucket refuses it. */
-export function timersOf(namePrefix: string, args: ResolvedSwarmArgs, parent: pulumi.Resource): NodeSetting[] {
+export function timersOf(
+  namePrefix: string,
+  args: ResolvedSwarmArgs,
+  parent: pulumi.Resource,
+): NodeSetting[] {
   const { volumeBackups, settings } = args;
   const backups = volumeBackups
     ? volumeBackupInput(

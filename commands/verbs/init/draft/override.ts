@@ -4,7 +4,15 @@ import * as path from "node:path";
 import { stringify } from "yaml";
 
 import { keyOf, type Mount } from "../../../../components/stack/compose/translate/folder-kinds";
-import { type Change, type Suggestion, type Keys, mountText, type Port, portText, titleOf } from "./suggestion";
+import {
+  type Change,
+  type Suggestion,
+  type Keys,
+  mountText,
+  type Port,
+  portText,
+  titleOf,
+} from "./suggestion";
 
 export const OVERRIDE_FILE = "compose.swarm.yaml";
 

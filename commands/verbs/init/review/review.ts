@@ -79,7 +79,8 @@ export async function promptForChanges(
   return asks ? confirm(questions, start, result, check) : result;
 }
 
-const proposalsOf = ({ draft }: Review, start: Draft): Suggestion[] => draft.applied.slice(start.applied.length);
+const proposalsOf = ({ draft }: Review, start: Draft): Suggestion[] =>
+  draft.applied.slice(start.applied.length);
 
 async function confirm(
   questions: Questions,

@@ -60,7 +60,10 @@ export async function promptForSite(questions: Questions, api: GetApi, start: Dr
   const draft =
     proxy && answer === "drop" ? announce(start, apply(start, dropping(proxy, start.view))) : start;
 
-  const route = { url, ...(await promptForFront(questions, draft.view, answer === "http" ? proxy : undefined)) };
+  const route = {
+    url,
+    ...(await promptForFront(questions, draft.view, answer === "http" ? proxy : undefined)),
+  };
   const routed = announce(draft, apply(draft, routeSuggestion(route, draft.view)));
   warnOfPlainHttp(route, draft.view);
   return throughIngress(questions, api, routed, { written, added: [route] });
@@ -133,7 +136,11 @@ async function throughApplicationProxy(
     routes: [],
     open: ports.map(firewallRule),
   });
-  const draft = await promptForAddresses(questions, [{ url: host, service: proxy, target: 443 }], entrances.draft);
+  const draft = await promptForAddresses(
+    questions,
+    [{ url: host, service: proxy, target: 443 }],
+    entrances.draft,
+  );
 
   warnOfKeptProxy(proxy.name, host, draft);
   return { draft, open: entrances.open, urls: [`https://${host}`], hosts: [host], services: [proxy.name] };

@@ -17,7 +17,9 @@ export function pairs(value: unknown): unknown {
  * Converts a service, network or volume to the long syntax. Values that cannot be parsed are left for validation to report.
  */
 export function inLongForms(service: Tree): Tree {
-  return mapValues(service, (value, key) => (value === null ? value : (getOwnProperty(FORMS, key)?.(value) ?? value)));
+  return mapValues(service, (value, key) =>
+    value === null ? value : (getOwnProperty(FORMS, key)?.(value) ?? value),
+  );
 }
 
 const FORMS: Readonly<Record<string, (value: unknown) => unknown>> = {

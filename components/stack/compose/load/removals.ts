@@ -43,7 +43,12 @@ export class Removals {
 
     for (const section of SECTIONS.filter(key => layer.resets.has(key)))
       for (const [service, definition] of Object.entries(treeOf(reduced[section])))
-        this.collectRemoved(service, treeOf(definition), treeOf(getOwnProperty(treeOf(kept[section]), service)), layer);
+        this.collectRemoved(
+          service,
+          treeOf(definition),
+          treeOf(getOwnProperty(treeOf(kept[section]), service)),
+          layer,
+        );
     return kept;
   }
 

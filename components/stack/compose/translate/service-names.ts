@@ -43,7 +43,11 @@ export function withoutDots(file: ComposeFile, translation: TranslationContext):
  * Swarm adds a task to its DNS only once the task is healthy, so a health check that calls its own service by name
  * would never pass. This function therefore maps the service's name to 127.0.0.1 in `extra_hosts`.
  */
-export function withLoopbackHostEntry(name: string, service: Service, translation: TranslationContext): Service {
+export function withLoopbackHostEntry(
+  name: string,
+  service: Service,
+  translation: TranslationContext,
+): Service {
   const { healthcheck = {}, container_name = [], hostname, networks = {}, extra_hosts = [] } = service;
   const check = healthcheck.disable ? "" : [healthcheck.test ?? []].flat().join(" ");
   const aliases = Object.values(networks).flatMap(attachment => attachment.aliases ?? []);

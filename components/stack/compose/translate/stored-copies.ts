@@ -33,7 +33,9 @@ export function mountedCopies(
   { disk, project }: TranslationContext,
 ): string[] {
   const mounted = [
-    ...(declared.secrets ?? []).flatMap(({ source = "" }) => getOwnProperty(file.secrets, source)?.file ?? []),
+    ...(declared.secrets ?? []).flatMap(
+      ({ source = "" }) => getOwnProperty(file.secrets, source)?.file ?? [],
+    ),
     ...(declared.volumes ?? []).filter(isLocal).map(({ source = "" }) => within(project, source)),
   ];
   return [...disk.stored.used].filter(copy => mounted.some(source => isInside(copy, path.resolve(source))));
