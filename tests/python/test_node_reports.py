@@ -16,7 +16,7 @@ from checks.violation import Rule
 from cli.containers import NodeReport
 from cli.status import check_tasks, other_nodes
 from client.containers import Container
-from files.findings import Finding
+from files.findings import FileFinding
 from files.kinds import Kind
 from files.scan import Scan
 from files.subjects import subjects_of
@@ -70,7 +70,7 @@ def test_status_asks_only_the_nodes_with_containers(swarm):
 
 def test_status_takes_only_the_findings_from_a_worker(swarm, capsys):
     claimed = replace(SUBJECT, container="container", service="other")
-    scans = [Scan(claimed, [Finding(Kind.DATABASE, "/a/\x1b", "/a")]), Scan(SUBJECT, error="other")]
+    scans = [Scan(claimed, [FileFinding(Kind.DATABASE, "/a/\x1b", "/a")]), Scan(SUBJECT, error="other")]
     check_tasks({"n1": encode({"result": NodeReport(SILENT, {}, scans)}), "n2": "[]"})
 
     answer = json.loads(capsys.readouterr().out)

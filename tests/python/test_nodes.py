@@ -21,7 +21,7 @@ from deploy.inspect.volumes import volumes_here
 from deploy.model.facts import ImageConfig
 from files.access import Access, access_of
 from files.archives import scan_and_save
-from files.findings import Finding
+from files.findings import FileFinding
 from files.images import hidden_in
 from files.kinds import Kind
 from files.node_update import save_before_drain
@@ -50,7 +50,7 @@ def received(log, kind):
     ("value", "kind"),
     [
         ({"a": Container(True, sockets=SOCKETS), "b": Container(ending=Ending(seconds=1.5))}, Containers),
-        ([Finding(Kind.UPLOAD, "/größe/a b", "/größe")] * 500, list[Finding]),
+        ([FileFinding(Kind.UPLOAD, "/größe/a b", "/größe")] * 500, list[FileFinding]),
         (Measurement(None, Content("/data", 1)), Measurement),
         (Access("1:1", ["/a"], {"/b": "/c"}), Access),
         (HealthCheck("check", 1, ["refused"]), HealthCheck),

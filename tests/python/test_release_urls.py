@@ -11,7 +11,7 @@ import pytest
 from cluster import Cluster, request, service
 
 from checks.assets import load_assets
-from checks.proxy import Problem
+from checks.proxy import RouteProblem
 from checks.urls import visitor_at
 from cli.assets import Site, problem_of
 from deploy import deployment
@@ -157,10 +157,10 @@ def test_status_reports_failing_assets(scripts, mostly_fail):
 @pytest.mark.parametrize(
     ("with_token", "for_visitors", "is_down"),
     [
-        (Problem.TIMEOUT, Problem.TIMEOUT, True),
-        (Problem.NO_ROUTE, Problem.NO_ROUTE, True),
-        (Problem.NO_ROUTE, None, False),
-        (Problem.OTHER_SERVICE, Problem.OTHER_SERVICE, False),
+        (RouteProblem.TIMEOUT, RouteProblem.TIMEOUT, True),
+        (RouteProblem.NO_ROUTE, RouteProblem.NO_ROUTE, True),
+        (RouteProblem.NO_ROUTE, None, False),
+        (RouteProblem.OTHER_SERVICE, RouteProblem.OTHER_SERVICE, False),
     ],
 )
 def test_downtime_counts_only_what_visitors_see(monkeypatch, with_token, for_visitors, is_down):

@@ -13,7 +13,7 @@ MINUTES = 3
 DRAINED_MINUTES = 15
 
 
-class Problem(TypedDict):
+class TrackedProblem(TypedDict):
     text: str
     # The number of checks that must still see the problem before an alert.
     wait: int
@@ -21,13 +21,13 @@ class Problem(TypedDict):
     absent: int
 
 
-Problems = Mapping[str, Problem]
+Problems = Mapping[str, TrackedProblem]
 
 
-def advance(known: Problems, swarm: Swarm, found: Sequence[Violation]) -> dict[str, Problem]:
+def advance(known: Problems, swarm: Swarm, found: Sequence[Violation]) -> dict[str, TrackedProblem]:
     """Returns the problems after one more check."""
     problems = {
-        key: Problem(text=problem["text"], wait=0, absent=problem["absent"] + 1)
+        key: TrackedProblem(text=problem["text"], wait=0, absent=problem["absent"] + 1)
         for key, problem in known.items()
         if not problem["wait"] and problem["absent"] + 1 < MINUTES
     }
@@ -36,13 +36,14 @@ def advance(known: Problems, swarm: Swarm, found: Sequence[Violation]) -> dict[s
         rule = Rule.RUNNING if violation.rule is Rule.CRASH_LOOP else violation.rule
         key = f"{rule.value} {violation.about}"
         wait = known[key]["wait"] if key in known else patience(swarm, violation)
-        problems[key] = Problem(text=public_text(swarm, violation), wait=max(0, wait - 1), absent=0)
+        problems[key] = TrackedProblem(text=public_text(swarm, violation), wait=max(0, wait - 1), absent=0)
     return problems
 
 
-def at_once(swarm: Swarm, found: Sequence[Violation]) -> dict[str, Problem]:
+def at_once(swarm: Swarm, found: Sequence[Violation]) -> dict[str, TrackedProblem]:
     return {
-        key: Problem(text=own["text"], wait=0, absent=0) for key, own in advance({}, swarm, found).items()
+        key: TrackedProblem(text=own["text"], wait=0, absent=0)
+        for key, own in advance({}, swarm, found).items()
     }
 
 

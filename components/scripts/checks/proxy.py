@@ -20,7 +20,7 @@ AT_A_TIME = 8
 PROXY_ERROR = "The response looks like an error of the proxy itself"
 
 
-class Problem(Enum):
+class RouteProblem(Enum):
     NO_ANSWER = auto()
     NO_ROUTE = auto()
     OTHER_SERVICE = auto()
@@ -64,12 +64,12 @@ class Proxy:
         not been redeployed since an upgrade."""
         return self.spec.label(f"{INGRESS_LABEL}.address")
 
-    def problems(self, routes: Sequence[Route]) -> Mapping[Route, Problem]:
+    def problems(self, routes: Sequence[Route]) -> Mapping[Route, RouteProblem]:
         with ThreadPoolExecutor(AT_A_TIME) as pool:
             found = zip(routes, pool.map(self.problem_of, routes))
             return {route: problem for route, problem in found if problem}
 
-    def problem_of(self, route: Route) -> Optional[Problem]:
+    def problem_of(self, route: Route) -> Optional[RouteProblem]:
         """Sends a test request to a route, and returns the problem if there is one. Any response from the
         service counts as success, because not every application has a page at `/`. A middleware may respond
         instead of the service, so if the route has a secret test token, another request sends that token to
@@ -78,26 +78,26 @@ class Proxy:
             responses = [self.past_middlewares(route).request(route.test_url)] if route.token else []
             responses.append(self.visitor(route).request(route.test_url))
         except socket.timeout:
-            return Problem.TIMEOUT
+            return RouteProblem.TIMEOUT
         except (OSError, http.client.HTTPException):
-            return Problem.NO_ANSWER
+            return RouteProblem.NO_ANSWER
         return self.problem_in(route, responses)
 
     @staticmethod
-    def problem_in(route: Route, responses: Sequence[Response]) -> Optional[Problem]:
+    def problem_in(route: Route, responses: Sequence[Response]) -> Optional[RouteProblem]:
         first, last = responses[0], responses[-1]
         if "traefik" not in last.headers.get("Via", "") or (
             route.token and CHECK_HEADER not in first.headers
         ):
-            return Problem.NO_ROUTE
+            return RouteProblem.NO_ROUTE
         if last.headers.get(ID_HEADER) == UNAVAILABLE_ID:
-            return Problem.NO_ROUTE
+            return RouteProblem.NO_ROUTE
         if last.headers.get(ID_HEADER, "") not in (route.ids or ("",)):
-            return Problem.OTHER_SERVICE
+            return RouteProblem.OTHER_SERVICE
         if any(map(is_from_proxy, responses)):
-            return Problem.NOT_LISTENING
+            return RouteProblem.NOT_LISTENING
         if any(found.status in (502, 504) for found in responses) and not route.allows_5xx:
-            return Problem.BAD_GATEWAY
+            return RouteProblem.BAD_GATEWAY
         return None
 
     def visitor(self, route: Route) -> Visitor:

@@ -7,7 +7,7 @@ from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass, field
 from typing import Optional
 
-from checks.proxy import PROXY_ERROR, Problem, Proxy, addresses_of, is_proxy_error, unverified_tls
+from checks.proxy import PROXY_ERROR, Proxy, RouteProblem, addresses_of, is_proxy_error, unverified_tls
 from checks.violation import Rule, Violation, logs_or_restart
 from checks.visit import MORE_SAMPLES, REQUEST_SECONDS, SAMPLES, SHORT_SECONDS, Visitor, samples
 from client.parse import parse_time
@@ -143,7 +143,7 @@ def route_failure(proxy: Proxy, route: Route, had_page: bool) -> Optional[Violat
     page = proxy.visitor(route).visit(route.test_url)
     problem = proxy.problem_in(route, [page.first]) if page.first.status else None
     what = f"responds with {page.first.status}"
-    if problem is Problem.BAD_GATEWAY:
+    if problem is RouteProblem.BAD_GATEWAY:
         return failure(
             url, f"{what}, which usually means that {service} does not reach its backend", "BACKEND"
         )

@@ -5,7 +5,7 @@ import shlex
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Sequence
 
-from files.findings import Finding
+from files.findings import FileFinding
 from files.kinds import Kind
 from files.scan import Scan
 from files.subjects import Subject
@@ -16,7 +16,7 @@ from shared.words import file_name, on_node, printable, slug, to_file
 
 def warnings_of(scans: Sequence[Scan]) -> Iterator[tuple[Subject, str, str]]:
     """Yields a problem and its fix for each place of a service: for its running and its stopped tasks."""
-    places: dict[tuple[str, bool, Kind, str], list[tuple[Subject, Finding]]] = defaultdict(list)
+    places: dict[tuple[str, bool, Kind, str], list[tuple[Subject, FileFinding]]] = defaultdict(list)
     for scan in scans:
         subject = scan.subject
         for finding in scan.findings:
@@ -32,7 +32,7 @@ def warnings_of(scans: Sequence[Scan]) -> Iterator[tuple[Subject, str, str]]:
         yield subject, printable(what), printable(todo)
 
 
-def describe(finding: Finding) -> str:
+def describe(finding: FileFinding) -> str:
     if not finding.is_merged:
         return f"{finding.kind.value} ({finding.path})"
 
@@ -40,7 +40,7 @@ def describe(finding: Finding) -> str:
     return f"{what} at {finding.count} paths in {finding.folder} (such as {', '.join(finding.examples)})"
 
 
-def at_risk(subject: Subject, finding: Finding) -> tuple[str, str]:
+def at_risk(subject: Subject, finding: FileFinding) -> tuple[str, str]:
     return (
         f"{subject.service} has {describe(finding)} that no named volume protects. Each"
         " release, restart or crash starts without these files",
@@ -48,14 +48,14 @@ def at_risk(subject: Subject, finding: Finding) -> tuple[str, str]:
     )
 
 
-def how_to_ignore(finding: Finding) -> str:
+def how_to_ignore(finding: FileFinding) -> str:
     condition = (
         f"no file that is written in {finding.folder} matters" if finding.is_merged else "they do not matter"
     )
     return f"If {condition}, add `{IGNORE_FILES_LABEL}: {finding.place}` to the service's `deploy.labels`"
 
 
-def how_to_keep(subject: Subject, finding: Finding) -> str:
+def how_to_keep(subject: Subject, finding: FileFinding) -> str:
     copies = "`pulumi up` then copies the files into the volume, or stops and says how to copy them"
     if not finding.must_move:
         frozen = ". Releases then no longer update the image's own files there" * finding.has_image_files
@@ -92,7 +92,7 @@ def add_mount(key: str, folder: str, is_anonymous: bool = False) -> str:
     return f"add `- {volume}:{folder}` to the `volumes` of {key} and `{volume}:` to the top-level `volumes`"
 
 
-def left_behind(subjects: Sequence[Subject], finding: Finding) -> tuple[str, str]:
+def left_behind(subjects: Sequence[Subject], finding: FileFinding) -> tuple[str, str]:
     newest = subjects[0]
     limits = [subject.tasks_left for subject in subjects if subject.tasks_left is not None]
     until = "until Docker restarts, as in a reboot, containers are pruned or the service is removed"
@@ -107,7 +107,7 @@ def left_behind(subjects: Sequence[Subject], finding: Finding) -> tuple[str, str
     )
 
 
-def how_to_put_back(subject: Subject, finding: Finding, has_others: bool) -> str:
+def how_to_put_back(subject: Subject, finding: FileFinding, has_others: bool) -> str:
     folder = finding.folder
     is_mounted = any(covers(path, folder) for path in subject.mounted)
     ignore = how_to_ignore(finding)

@@ -9,7 +9,7 @@ from pathlib import Path
 
 from files import FilesError
 from files.advice import archive_name, describe, download, removal
-from files.findings import Finding
+from files.findings import FileFinding
 from files.layers import ContainerFiles
 from files.scan import Scan, scan_thoroughly
 from files.subjects import Subject
@@ -30,14 +30,14 @@ def scan_and_save(subjects: Sequence[Subject]) -> list[Scan]:
     scans = scan_thoroughly(subjects)
     for found in scans:
         # A folder has one archive. Its first finding names a database, if the folder has any.
-        by_folder: dict[str, Finding] = {}
+        by_folder: dict[str, FileFinding] = {}
         for finding in found.findings:
             by_folder.setdefault(finding.folder, finding)
         found.findings = [saved(found.subject, finding) for finding in by_folder.values()]
     return scans
 
 
-def saved(subject: Subject, finding: Finding) -> Finding:
+def saved(subject: Subject, finding: FileFinding) -> FileFinding:
     archive = ARCHIVES / archive_name(subject, finding.folder)
     try:
         if finding.is_merged:
@@ -81,7 +81,7 @@ def describe_archives(scans: Sequence[Scan]) -> tuple[list[str], list[str]]:
     return warnings, errors
 
 
-def describe_archive(subject: Subject, finding: Finding) -> str:
+def describe_archive(subject: Subject, finding: FileFinding) -> str:
     what = f"a container of {subject.service} may be deleted with {describe(finding)}"
     if finding.save_error:
         return printable(

@@ -18,7 +18,7 @@ GENERAL_FOLDERS = ("/home", "/mnt", "/opt", "/root", "/srv", "/usr", "/var", "/v
 
 
 @dataclass(frozen=True)
-class Finding:
+class FileFinding:
     kind: Kind
     # The database, or one of the files.
     path: str
@@ -75,12 +75,14 @@ class Grouping:
     # The folders in or below which the container has written code.
     code_folders: Collection[str]
 
-    def findings(self, uploads: Iterable[str]) -> list[Finding]:
+    def findings(self, uploads: Iterable[str]) -> list[FileFinding]:
         """Databases come first, and are never merged with uploads."""
         databases = self.findings_of(Kind.DATABASE, sorted(self.databases), [])
         return [*databases, *self.findings_of(Kind.UPLOAD, uploads, databases)]
 
-    def findings_of(self, kind: Kind, paths: Iterable[str], earlier: Sequence[Finding]) -> list[Finding]:
+    def findings_of(
+        self, kind: Kind, paths: Iterable[str], earlier: Sequence[FileFinding]
+    ) -> list[FileFinding]:
         """Leaves out the paths that the volume for another finding would protect."""
         protected = {finding.folder for finding in earlier if not finding.must_move}
         findings = []
@@ -92,7 +94,7 @@ class Grouping:
                     protected.add(finding.folder)
         return self.merge_crowded(kind, findings)
 
-    def finding_for(self, kind: Kind, path: str) -> Finding:
+    def finding_for(self, kind: Kind, path: str) -> FileFinding:
         folder = dirname(path)
         # Redis keeps its log in a subfolder of its data.
         if folder.endswith("/appendonlydir") and not self.has_image_files(dirname(folder)):
@@ -101,18 +103,18 @@ class Grouping:
             has_program = covers(folder, self.files.working_dir) or any(
                 name.endswith(CODE_EXTENSIONS) for name in self.files.image_files(folder)
             )
-            return Finding(kind, path, folder, has_image_files=True, has_program=has_program)
+            return FileFinding(kind, path, folder, has_image_files=True, has_program=has_program)
 
         # Uploads are often sorted into subfolders, such as one for each month.
         for outer in mountable_parents(folder, self.files.working_dir) if kind is Kind.UPLOAD else ():
             if self.has_mount(outer) or outer in self.code_folders or self.has_image_files(outer):
                 break
             folder = outer
-        return Finding(kind, path, folder)
+        return FileFinding(kind, path, folder)
 
-    def merge_crowded(self, kind: Kind, findings: Sequence[Finding]) -> list[Finding]:
+    def merge_crowded(self, kind: Kind, findings: Sequence[FileFinding]) -> list[FileFinding]:
         """Merges from the inside out, so that a finding outside a crowded folder keeps its advice."""
-        by_folder: dict[str, list[Finding]] = defaultdict(list)
+        by_folder: dict[str, list[FileFinding]] = defaultdict(list)
         for finding in findings:
             by_folder[finding.folder].append(finding)
         folders = {*by_folder, *(parent for folder in by_folder for parent in parents_of(folder))}
@@ -125,7 +127,7 @@ class Grouping:
             by_folder[dirname(folder)] += inside
         return by_folder["/"]
 
-    def merge(self, folder: str, findings: Sequence[Finding]) -> Finding:
+    def merge(self, folder: str, findings: Sequence[FileFinding]) -> FileFinding:
         # Any file of the image may be part of the program, unless it looks like the data.
         has_only_data = (
             not is_general(folder, self.files.working_dir)

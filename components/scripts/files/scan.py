@@ -12,7 +12,7 @@ from posixpath import dirname
 
 from client.containers import NOT_FOUND, is_deleted
 from files import FilesError, UnsupportedStorageError
-from files.findings import Finding, Grouping, mountable_parents
+from files.findings import FileFinding, Grouping, mountable_parents
 from files.kinds import HEADER_BYTES, JOURNALS, SYSTEM_FOLDERS, Kind, is_expendable, kind_of
 from files.layers import BATCH, ContainerFiles
 from files.subjects import Subject
@@ -31,7 +31,7 @@ START_SECONDS = 600
 @dataclass
 class Scan:
     subject: Subject
-    findings: list[Finding] = field(default_factory=list)
+    findings: list[FileFinding] = field(default_factory=list)
     # Why some files were not checked.
     error: str = ""
     # False if the node is down, or lacks Python or overlayfs.
@@ -113,7 +113,7 @@ class Scanner:
                 if folder == "/":
                     self.read(path, entry)
                 elif self.files.is_changed(path, entry):
-                    self.result.findings.append(Finding(Kind.ANONYMOUS, path, folder))
+                    self.result.findings.append(FileFinding(Kind.ANONYMOUS, path, folder))
                     return
 
     def is_skipped(self, path: str) -> bool:

@@ -40,7 +40,7 @@ class Reason(Enum):
 
 
 @dataclass(frozen=True)
-class Failure:
+class ServiceFailure:
     service: str
     reason: Reason
 
@@ -76,7 +76,7 @@ class FailureDetector:
 
     def check_and_resume(
         self, say: Callable[[str], None], pending: Sequence[str], early: Collection[str] = ()
-    ) -> list[Failure]:
+    ) -> list[ServiceFailure]:
         """Returns the services that have failed permanently. If there are none, resumes the updates that the
         swarm has paused."""
         failures = self.failures(pending, early)
@@ -86,12 +86,12 @@ class FailureDetector:
                 update_service(self.monitor.who, name, lambda _: self.monitor.watched[name].spec)
         return failures
 
-    def failures(self, pending: Sequence[str], early: Collection[str]) -> list[Failure]:
+    def failures(self, pending: Sequence[str], early: Collection[str]) -> list[ServiceFailure]:
         """Returns the permanent failures. pending: the services that are not healthy yet. early: the pending
         services that may need a service from a later stage of the deployment."""
         removed = [name for name in pending if self.monitor.health(name) is Health.REMOVED]
         if removed:
-            return [Failure(name, Reason.REMOVED) for name in removed]
+            return [ServiceFailure(name, Reason.REMOVED) for name in removed]
         self.assign_blame(pending, early)
         self.track_stuck_tasks(pending, early)
         failures = []
@@ -104,7 +104,7 @@ class FailureDetector:
             is_late = is_late and not self.monitor.outliving_seconds(name)
             reason = self.reason(name) or (self.timeout(name) if is_late else None)
             if reason:
-                failures.append(Failure(name, reason))
+                failures.append(ServiceFailure(name, reason))
         return failures
 
     def timeout(self, name: str) -> Reason:

@@ -10,7 +10,7 @@ from client.containers import Ending
 from client.excerpt import VARIABLE_PART
 from client.logs import task_log
 from deploy.apply.evidence import FEWEST_LOG_ROWS, Finding, TaskLog, masked_lines, quoted
-from deploy.apply.failures import MOST_EXITS, Failure, Reason
+from deploy.apply.failures import MOST_EXITS, Reason, ServiceFailure
 from deploy.apply.monitor import Monitor
 from deploy.apply.ports import describe, how_to_bind
 from deploy.apply.slow_stops import KILLED
@@ -52,11 +52,13 @@ MORE_MEMORY = "Raise its memory limit, or use a larger droplet."
 SERVER_EXITS = "it is a server, and its command exits with status 0"
 
 
-def explain(console: Console, monitor: Monitor, failures: Sequence[Failure], seconds: int) -> list[Finding]:
+def explain(
+    console: Console, monitor: Monitor, failures: Sequence[ServiceFailure], seconds: int
+) -> list[Finding]:
     return [finding_of(console, monitor, failure, seconds) for failure in failures]
 
 
-def finding_of(console: Console, monitor: Monitor, failure: Failure, seconds: int) -> Finding:
+def finding_of(console: Console, monitor: Monitor, failure: ServiceFailure, seconds: int) -> Finding:
     """Describes a failure, with the swarm's reason and the log of the most relevant task."""
     name = failure.service
     limit = console.setting("timeoutSeconds")
@@ -224,7 +226,7 @@ def describe_health_check(console: Console, monitor: Monitor, task: Task, check:
     ]
 
 
-def most_relevant_task(monitor: Monitor, failure: Failure) -> Optional[Task]:
+def most_relevant_task(monitor: Monitor, failure: ServiceFailure) -> Optional[Task]:
     service, lifecycle = monitor.services[failure.service], monitor.watched[failure.service].lifecycle
     unsteady = [task for task in service.replicas if not monitor.is_steady(service, task, lifecycle)]
     if failure.reason is Reason.NO_NODE:

@@ -16,7 +16,7 @@ from typing import Optional
 from client.update import update_service
 from deploy.apply.client import StackClient
 from deploy.apply.evidence import lines_of
-from deploy.apply.failures import Failure, FailureDetector
+from deploy.apply.failures import FailureDetector, ServiceFailure
 from deploy.apply.handover import release_for
 from deploy.apply.monitor import Health, Monitor
 from deploy.apply.report import explain
@@ -256,7 +256,7 @@ class Rollback:
         action = Action.KEEP if is_same else Action.RESTART
         return ServicePlan(spec, action, lifecycle, has_listened=planned.has_listened if planned else None)
 
-    def until_healthy(self, monitor: Monitor, seconds: float) -> list[Failure]:
+    def until_healthy(self, monitor: Monitor, seconds: float) -> list[ServiceFailure]:
         # There is no earlier version to return to, so nothing is gained by giving up on a site early.
         monitor.sites.clear()
         detector = FailureDetector(monitor, seconds)

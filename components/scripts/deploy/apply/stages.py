@@ -5,7 +5,7 @@ from collections.abc import Callable, Sequence
 from client.inspect import poll_stack
 from client.update import update_service
 from deploy.apply.client import StackClient
-from deploy.apply.failures import Failure, FailureDetector, Reason
+from deploy.apply.failures import FailureDetector, Reason, ServiceFailure
 from deploy.apply.handover import release_for
 from deploy.apply.monitor import Health, Monitor
 from deploy.apply.report import remark_if_slow
@@ -37,7 +37,7 @@ class Stages:
         self.running_one_offs = dict(plan.running_one_offs)
         self.announced: Sequence[str] = []
 
-    def run(self) -> list[Failure]:
+    def run(self) -> list[ServiceFailure]:
         while True:
             self.before_poll()
             self.park_one_offs()
@@ -56,7 +56,9 @@ class Stages:
             early = set(pending) - blocking if self.waiting else set()
             failures = self.detector.check_and_resume(self.client.console.say, pending, early)
             if self.detector.is_late:
-                failures += [Failure(name, Reason.STILL_RUNNING) for name in one_offs if name not in pending]
+                failures += [
+                    ServiceFailure(name, Reason.STILL_RUNNING) for name in one_offs if name not in pending
+                ]
             if failures:
                 return failures
             self.announce(sorted({*pending, *one_offs}))

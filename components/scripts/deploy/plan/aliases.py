@@ -9,7 +9,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 
 from deploy.model.request import Request
-from deploy.plan.operations import AliasRemoval, Notice
+from deploy.plan.operations import AliasRemoval, PlanWarning
 from model.exposure import Exposure, aliases_of, exposure_of, is_foreign
 from model.isolation import NameIndex, how_to_close
 from model.spec import ServiceSpec
@@ -22,7 +22,7 @@ from shared.service_labels import EXPLICIT_ALIASES_LABEL, INGRESS_LABEL, VERSION
 class IsolationPlan:
     removals: Sequence[AliasRemoval]
     refusals: Sequence[str]
-    warnings: Sequence[Notice]
+    warnings: Sequence[PlanWarning]
 
 
 def isolate(
@@ -101,7 +101,7 @@ def plan_isolation(
         if leak not in known and after.is_unintended(exposure, leak):
             refusals.append(text)
         else:
-            warnings.append(Notice(text))
+            warnings.append(PlanWarning(text))
     return IsolationPlan(removals, refusals, warnings)
 
 
@@ -112,10 +112,10 @@ def contested_names(index: NameIndex, exposure: Exposure) -> Iterator[tuple[str,
         yield from ((network, name) for name in names if index.must_give_up(exposure, network, name))
 
 
-def kept_names(exposure: Exposure, removed: set[tuple[str, str, str]]) -> Iterator[Notice]:
+def kept_names(exposure: Exposure, removed: set[tuple[str, str, str]]) -> Iterator[PlanWarning]:
     for name in exposure.short_names.get(INGRESS_NETWORK, ()) if exposure.answers else ():
         if (exposure.service, INGRESS_NETWORK, name) not in removed:
-            yield Notice(
+            yield PlanWarning(
                 f"other stacks reach {exposure.service} as `{name}` only until one of them has a service of"
                 f" that name. Make those stacks call it `{exposure.service}`"
             )

@@ -6,7 +6,7 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from deploy.model.request import CONTENT_KINDS, Request
 from deploy.plan.drafts import Draft
 from deploy.plan.health_checks import START_INTERVAL_VERSION
-from deploy.plan.operations import Notice
+from deploy.plan.operations import PlanWarning
 from model.backups import BACKUP_LABEL, MODES, PAUSE
 from model.mounts import DISPOSABLE_LABEL
 from model.service import Lifecycle
@@ -179,8 +179,8 @@ def redeclared_volumes(
         yield name, before[name], wanted[name]
 
 
-def ignored_volume_labels(request: Request, swarm: Swarm, drafts: Sequence[Draft]) -> Iterator[Notice]:
+def ignored_volume_labels(request: Request, swarm: Swarm, drafts: Sequence[Draft]) -> Iterator[PlanWarning]:
     for name, before, wanted in redeclared_volumes(request, swarm, drafts):
         changed = {key for key, _ in before.labels.items() ^ wanted.labels.items()}
         if changed - {STACK_LABEL, DISPOSABLE_LABEL, BACKUP_LABEL}:
-            yield Notice(f"nodes that have the volume {name} keep the labels that it was created with")
+            yield PlanWarning(f"nodes that have the volume {name} keep the labels that it was created with")

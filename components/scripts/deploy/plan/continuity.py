@@ -11,7 +11,7 @@ from typing import Optional
 
 from deploy.model.request import Request
 from deploy.plan.drafts import Draft
-from deploy.plan.operations import Notice
+from deploy.plan.operations import PlanWarning
 from model.mounts import DISPOSABLE_LABEL, covers, is_path
 from model.service import Service
 from model.spec import Mount, ServiceSpec
@@ -140,7 +140,7 @@ def renamed_stack(request: Request, swarm: Swarm, drafts: Sequence[Draft], forme
             yield f"{name} has {', '.join(shared)} until this stack is deployed. {advice}"
 
 
-def continuity_warnings(draft: Draft) -> Iterator[Notice]:
+def continuity_warnings(draft: Draft) -> Iterator[PlanWarning]:
     """Warns about anonymous volumes, which each update empties, and about data that is now mounted at another
     path in the container."""
     spec, at = draft.spec, f"services.{draft.key}"
@@ -151,13 +151,13 @@ def continuity_warnings(draft: Draft) -> Iterator[Notice]:
             mount.name in before.data & spec.mounted
             and (mount.name, mount.target, mount.subpath) not in places
         ):
-            yield Notice(
+            yield PlanWarning(
                 f"{at} no longer finds its files of {mount.name} at {mount.target}, as the mount has changed"
             )
     for mount in spec.template.mounts if spec.may_have_data else []:
         is_ignored = any(covers(path, mount.path) for path in spec.ignored_paths)
         if mount.kind == "volume" and not (mount.source or mount.is_read_only or is_ignored):
-            yield Notice(
+            yield PlanWarning(
                 f"{at} has a volume without a name at {mount.target}, which each update empties. Name the"
                 f" volume. If it is a cache, give the service the label {DISPOSABLE_LABEL}=true"
             )

@@ -17,7 +17,7 @@ from typing import Optional
 from deploy.model.facts import VolumeSearch
 from deploy.model.request import Request
 from deploy.plan.drafts import Draft
-from deploy.plan.operations import Notice
+from deploy.plan.operations import PlanWarning
 from model.abandoned import not_abandoned
 from model.capacity import Capacity
 from model.labels import HERE
@@ -54,7 +54,7 @@ class Requirement:
 
     draft: Draft
     copies: Sequence[Copy]
-    warnings: Sequence[Notice] = ()
+    warnings: Sequence[PlanWarning] = ()
 
 
 def is_per_node(name: str) -> bool:
@@ -163,10 +163,10 @@ class CopyFinder:
     def is_persistent_on_one_node(self, draft: Draft, name: str) -> bool:
         return is_path(name) and sum(node.is_persistent(name) for node in self.fitting(draft)) == 1
 
-    def unpinned_warning(self, draft: Draft, names: Sequence[str], reason: str) -> Notice:
+    def unpinned_warning(self, draft: Draft, names: Sequence[str], reason: str) -> PlanWarning:
         holders = ((name, self.swarm.holders(name)) for name in names)
         copies = "".join(f" {name} is on {titles(nodes)}." for name, nodes in holders if nodes)
-        return Notice(
+        return PlanWarning(
             f"services.{draft.key} is not pinned to {', '.join(names)}, because {reason}. Each node has its"
             f" own copy, which begins empty.{copies} To share the files, use NFS. Or keep the writers on one"
             f" node: deploy them with one replica, and then scale up without spreading them. {IF_A_CACHE}",
@@ -206,7 +206,7 @@ class CopyFinder:
             return found(name, (own or holders)[0])
         return Copy(name, Whereabouts.AMBIGUOUS)
 
-    def without_exempt(self, draft: Draft, copies: Sequence[Copy]) -> tuple[list[Copy], list[Notice]]:
+    def without_exempt(self, draft: Draft, copies: Sequence[Copy]) -> tuple[list[Copy], list[PlanWarning]]:
         """Removes from `copies` each volume or path that is on a node where the service cannot run, if the
         service may do without that node's data: for example, it already uses a volume of that name on another
         node. Returns the remaining entries, and a warning for each removed entry."""
@@ -219,7 +219,9 @@ class CopyFinder:
                 kept.append(copy)
                 continue
             text = f"{draft.name} does not share the {copy.name} on {node.title}, {reason}"
-            warnings.append(Notice(f"{text}. The service sees another copy, which may be empty", draft.name))
+            warnings.append(
+                PlanWarning(f"{text}. The service sees another copy, which may be empty", draft.name)
+            )
             if copy.name in draft.spec.data:
                 kept.append(Copy(copy.name, Whereabouts.NEW))
         return kept, warnings

@@ -11,7 +11,7 @@ from deploy.model.request import Request
 from deploy.plan import lifecycle as lifecycles
 from deploy.plan.compare import same_endpoint, same_tasks
 from deploy.plan.health_checks import with_image_check, with_written_timing
-from deploy.plan.operations import Notice, Role
+from deploy.plan.operations import PlanWarning, Role
 from deploy.plan.outages import with_order
 from deploy.plan.translate import translate
 from deploy.plan.versions import is_redeployed, version_of
@@ -164,12 +164,12 @@ def is_scaled_by_hand(spec: ServiceSpec, running: ServiceSpec) -> bool:
     return is_replicated and not running.label(SCALE_LABEL)
 
 
-def settings_warnings(draft: Draft, role: Role) -> Iterator[Notice]:
+def settings_warnings(draft: Draft, role: Role) -> Iterator[PlanWarning]:
     spec, at = draft.spec, f"services.{draft.key}"
     if spec.replicas == 0 and not spec.label(SCALE_LABEL):
-        yield Notice(f"{spec.name} stays at the 0 replicas that were set by hand")
+        yield PlanWarning(f"{spec.name} stays at the 0 replicas that were set by hand")
     if draft.lifecycle is Lifecycle.SERVER and spec.label(EXPLICIT_RESTART_LABEL):
-        yield Notice(
+        yield PlanWarning(
             f"{at} is a server, and with its `deploy.restart_policy` a drain or a restart of its node can"
             " stop it for good. Remove `condition` and `max_attempts`, so that it is always restarted"
         )
@@ -179,4 +179,4 @@ def settings_warnings(draft: Draft, role: Role) -> Iterator[Notice]:
         spec.data or {mount.source for mount in spec.template.mounts if mount.declaration} & spec.disposable
     )
     if spec.starts_first and shared and role is not Role.APPLICATION:
-        yield Notice(f"{at} has `order: start-first`, so two tasks write to {min(shared)} at once")
+        yield PlanWarning(f"{at} has `order: start-first`, so two tasks write to {min(shared)} at once")

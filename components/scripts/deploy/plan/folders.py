@@ -6,7 +6,7 @@ from dataclasses import replace
 
 from deploy.model import compose
 from deploy.model.request import CONTENT_KINDS, Request, UploadedMount
-from deploy.plan.operations import Notice
+from deploy.plan.operations import PlanWarning
 from model.swarm import Swarm
 
 
@@ -15,7 +15,9 @@ def has_volume(request: Request, swarm: Swarm, key: str) -> bool:
     return bool(swarm.users(name) or swarm.holders(name))
 
 
-def keep_volumes(request: Request, swarm: Swarm, earlier: Collection[str]) -> tuple[Request, list[Notice]]:
+def keep_volumes(
+    request: Request, swarm: Swarm, earlier: Collection[str]
+) -> tuple[Request, list[PlanWarning]]:
     """Returns the request with a volume in place of each uploaded folder that already exists as a volume in
     the swarm, or is among the volumes that the stack had in an `earlier` swarm."""
     kept = [
@@ -36,7 +38,7 @@ def keep_volumes(request: Request, swarm: Swarm, earlier: Collection[str]) -> tu
         contents[kind] = {key: data for key, data in request.contents[kind].items() if key in used}
     usual = "If the service needs them, move them to another folder, and mount that with `:ro`"
     warnings = [
-        Notice(
+        PlanWarning(
             f"services.{mount['service']}.volumes: {mount['path']} stays the volume"
             f" {request.scoped(mount['key'])}, which does not get the local files."
             f" {mount.get('advice', usual)}"

@@ -7,7 +7,7 @@ from dataclasses import replace
 from deploy.model.request import Request
 from deploy.plan.databases import upgraded_databases
 from deploy.plan.describe import as_text, describe_version, step_codes, values_of, with_values
-from deploy.plan.operations import Held, KeptHold, Needs, Notice, ServicePlan
+from deploy.plan.operations import Held, KeptHold, Needs, PlanWarning, ServicePlan
 from model.service import Lifecycle
 from model.spec import ServiceSpec
 from model.swarm import Swarm
@@ -172,7 +172,7 @@ def without_one_offs(services: Mapping[str, ServicePlan], hold: KeptHold) -> Map
     }
 
 
-def hold_warnings(request: Request, live: ReleaseRecord, hold: KeptHold) -> Iterator[Notice]:
+def hold_warnings(request: Request, live: ReleaseRecord, hold: KeptHold) -> Iterator[PlanWarning]:
     if not hold.services:
         return
     parts = "; ".join(as_text(name, held.parts) for name, held in sorted(hold.services.items()))
@@ -183,7 +183,7 @@ def hold_warnings(request: Request, live: ReleaseRecord, hold: KeptHold) -> Iter
         if is_interrupted
         else f"So does `digitalocean-swarm rollback {request.name} --to {live.summary.last_deployed}`"
     )
-    yield Notice(
+    yield PlanWarning(
         f"this deployment keeps the rollback of {request.name} to release {live.summary.original}"
         f" ({parts}){steps}. Its other changes apply. A release that changes what was rolled back"
         f" ends the rollback. {undo}"

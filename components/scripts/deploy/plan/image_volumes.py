@@ -6,7 +6,7 @@ import re
 from collections.abc import Iterable, Iterator, Sequence
 
 from deploy.model.facts import ImageConfig
-from deploy.plan.operations import Action, Notice, Plan
+from deploy.plan.operations import Action, Plan, PlanWarning
 from model.mounts import DISPOSABLE_LABEL, covers, is_disposable, is_inside
 from model.service import Lifecycle
 from model.spec import ServiceSpec
@@ -27,7 +27,7 @@ def specs_to_check(plan: Plan) -> Sequence[ServiceSpec]:
     ]
 
 
-def image_volume_warnings(spec: ServiceSpec, image: ImageConfig, swarm: Swarm) -> Iterator[Notice]:
+def image_volume_warnings(spec: ServiceSpec, image: ImageConfig, swarm: Swarm) -> Iterator[PlanWarning]:
     """Yields a warning for each VOLUME path of the image that may get data, and has no mount."""
     key = spec.name.removeprefix(f"{spec.stack}_")
     mounts = {mount.path: mount for mount in spec.template.mounts}
@@ -44,7 +44,7 @@ def image_volume_warnings(spec: ServiceSpec, image: ImageConfig, swarm: Swarm) -
             if empty
             else ""
         )
-        yield Notice(
+        yield PlanWarning(
             f"services.{key}: its image has a volume at {path} that the service does not mount, so each new"
             f" task starts with an empty one. To keep the data at that path, add `- {volume}:{path}` to its"
             f" `volumes`, and `{volume}:` to the top-level `volumes`. `digitalocean-swarm volumes` lists the"

@@ -159,7 +159,7 @@ class AliasRemoval:
 
 
 @dataclass(frozen=True)
-class Notice:
+class PlanWarning:
     """A warning."""
 
     text: str
@@ -192,7 +192,7 @@ class Plan:
     applied."""
 
     refusals: Sequence[str] = ()
-    warnings: Sequence[Notice] = ()
+    warnings: Sequence[PlanWarning] = ()
     kind: Kind = Kind.UP
     # For a rollback: the record to write once it is live.
     record: Optional[ReleaseRecord] = None

@@ -6,7 +6,7 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import Optional
 
 from deploy.model.request import Request
-from deploy.plan.operations import Condition, Needs, Notice, ServicePlan
+from deploy.plan.operations import Condition, Needs, PlanWarning, ServicePlan
 from model.spec import NANOSECONDS, Mode, ServiceSpec
 from model.swarm import Swarm
 
@@ -18,7 +18,7 @@ MOST_EXTRA_SECONDS = 3600
 SWARM_WAITS_SECONDS = 55
 
 
-def order_of(request: Request) -> tuple[Mapping[str, Needs], Sequence[Notice]]:
+def order_of(request: Request) -> tuple[Mapping[str, Needs], Sequence[PlanWarning]]:
     """Returns the dependencies of each service, by name. Services in a dependency cycle start together, once
     all their dependencies outside the cycle are ready."""
     graph = {key: request.release_of(key).get("depends_on", {}) for key in request.compose["services"]}
@@ -33,7 +33,7 @@ def order_of(request: Request) -> tuple[Mapping[str, Needs], Sequence[Notice]]:
             }
         if len(cycle) > 1 or cycle[0] in graph[cycle[0]]:
             warnings.append(
-                Notice(f"the `depends_on` of {', '.join(cycle)} form a cycle, so they start together")
+                PlanWarning(f"the `depends_on` of {', '.join(cycle)} form a cycle, so they start together")
             )
     return needs, warnings
 

@@ -3,7 +3,7 @@
 from collections.abc import Iterator
 
 from deploy.model.request import Request
-from deploy.plan.operations import Action, Notice, Plan, Role, ServicePlan
+from deploy.plan.operations import Action, Plan, PlanWarning, Role, ServicePlan
 from model.service import Lifecycle
 from model.spec import ServiceSpec
 from model.swarm import Swarm
@@ -70,20 +70,22 @@ def servers_with_clients(plan: Plan) -> Iterator[tuple[ServicePlan, ServiceSpec]
             yield service, sites[0] if sites else service.spec
 
 
-def outage_warnings(request: Request, plan: Plan, swarm: Swarm) -> Iterator[Notice]:
+def outage_warnings(request: Request, plan: Plan, swarm: Swarm) -> Iterator[PlanWarning]:
     for service, front in servers_with_clients(plan):
         if text := outage_of(request, service, front, swarm):
-            yield Notice(text)
+            yield PlanWarning(text)
 
 
-def rollback_outages(plan: Plan, swarm: Swarm, readiness_check: bool) -> Iterator[Notice]:
+def rollback_outages(plan: Plan, swarm: Swarm, readiness_check: bool) -> Iterator[PlanWarning]:
     """The update order was chosen for the newer version, and nobody can edit the old one now."""
     for service, front in servers_with_clients(plan):
         spec = service.spec
         is_checked = spec.waits_until_ready or (readiness_check and may_get_readiness_check(spec))
         is_safe = is_checked and (spec.starts_first or has_rolling_update(spec, swarm))
         if service.action is Action.RESTART and swarm.services[spec.name].is_running and not is_safe:
-            yield Notice(f"this interrupts {site_of(front)} until the old version of {spec.name} has started")
+            yield PlanWarning(
+                f"this interrupts {site_of(front)} until the old version of {spec.name} has started"
+            )
 
 
 def has_rolling_update(spec: ServiceSpec, swarm: Swarm) -> bool:

@@ -5,7 +5,7 @@ from collections.abc import Iterator, Mapping, Sequence
 
 from deploy.model.request import Request
 from deploy.plan.drafts import Draft
-from deploy.plan.operations import Notice
+from deploy.plan.operations import PlanWarning
 from model.mounts import DISPOSABLE_LABEL, is_path
 from model.service import Service
 from model.spec import ServiceSpec
@@ -49,7 +49,7 @@ def added_writers(swarm: Swarm, draft: Draft) -> Iterator[tuple[str, Service]]:
         yield from ((name, other) for other in swarm.writers(name) if not other.spec.is_step)
 
 
-def shared_with_other_stacks(swarm: Swarm, draft: Draft, node: Node) -> tuple[list[str], list[Notice]]:
+def shared_with_other_stacks(swarm: Swarm, draft: Draft, node: Node) -> tuple[list[str], list[PlanWarning]]:
     """Returns refusals and warnings for a service that starts writing to a volume or path that another stack
     writes to on the same node. A shared host path is refused only if both services have the same image and
     mount point, like the databases of staging and production. Other cases get a warning, because a host path
@@ -67,7 +67,7 @@ def shared_with_other_stacks(swarm: Swarm, draft: Draft, node: Node) -> tuple[li
             )
         else:
             warnings.append(
-                Notice(f"services.{draft.key} and {other.name} both write to {name} on {node.title}")
+                PlanWarning(f"services.{draft.key} and {other.name} both write to {name} on {node.title}")
             )
     return refusals, warnings
 

@@ -19,7 +19,7 @@ from deploy.plan.copies import Copy, CopyFinder, Requirement
 from deploy.plan.drafts import Draft
 from deploy.plan.groups import Group, groups_of
 from deploy.plan.obstacles import Obstacles, being_copied
-from deploy.plan.operations import Notice, Record
+from deploy.plan.operations import PlanWarning, Record
 from model.capacity import Capacity
 from model.labels import MEMORY, PINNED_LABEL
 from model.mounts import is_path
@@ -43,7 +43,7 @@ class Placement:
     locations: dict[str, list[Node]] = field(default_factory=lambda: defaultdict(list))
     paths_to_search: set[str] = field(default_factory=set)
     refusals: list[str] = field(default_factory=list)
-    warnings: list[Notice] = field(default_factory=list)
+    warnings: list[PlanWarning] = field(default_factory=list)
 
 
 def place(request: Request, swarm: Swarm, drafts: Sequence[Draft], facts: Facts) -> Placement:
@@ -125,7 +125,9 @@ class Scheduler:
         obstacles = self.obstacles.of(group)
         while given_up := [found.copy for found in obstacles if found.copy and self.may_give_up(found.copy)]:
             for name in sorted({copy.name for copy in given_up} - self.in_memory):
-                self.result.warnings.append(Notice(f"{name} is listed in deleteData, so it starts empty"))
+                self.result.warnings.append(
+                    PlanWarning(f"{name} is listed in deleteData, so it starts empty")
+                )
             group = group.without(given_up)
             obstacles = self.obstacles.of(group)
         if obstacles and any(draft.is_edited for draft in group.drafts):
@@ -141,7 +143,7 @@ class Scheduler:
     def leave_alone(self, group: Group, reasons: Sequence[str]) -> None:
         names = ", ".join(draft.name for draft in group.drafts)
         self.result.warnings += [
-            Notice(f"{reason}. This deployment leaves {names} unchanged") for reason in reasons
+            PlanWarning(f"{reason}. This deployment leaves {names} unchanged") for reason in reasons
         ]
         for draft in group.drafts:
             self.result.specs[draft.key] = as_placed(draft)
@@ -212,7 +214,7 @@ class Scheduler:
             was_told = before is not None and before.replicas > 1 and before.is_pinned
             if draft.spec.replicas > 1 and len(self.swarm.nodes) > 1 and not was_told:
                 self.result.warnings.append(
-                    Notice(
+                    PlanWarning(
                         f"all {draft.spec.replicas} replicas of {draft.name} run on {node.title}, which has"
                         f" {', '.join(names)}. A drain or a failure of that node stops them all"
                     )

@@ -7,7 +7,7 @@ from collections.abc import Collection, Iterator, Mapping, Sequence
 from deploy.model.facts import Facts
 from deploy.plan.drafts import Draft
 from deploy.plan.obstacles import give_up
-from deploy.plan.operations import Notice
+from deploy.plan.operations import PlanWarning
 from deploy.plan.placement import Placement
 from model.backups import DUMP_RECIPE, OFF, mode_of
 from model.labels import HERE, key_of
@@ -124,6 +124,6 @@ def unchecked_data(names: Collection[str], facts: Facts) -> Iterator[str]:
         )
 
 
-def recovery_warnings(swarm: Swarm, lost: dict[str, Draft]) -> Iterator[Notice]:
+def recovery_warnings(swarm: Swarm, lost: dict[str, Draft]) -> Iterator[PlanWarning]:
     for name in sorted(lost.keys() & swarm.may_be_deleted):
-        yield Notice(f"{name} is listed in deleteData, so it starts empty")
+        yield PlanWarning(f"{name} is listed in deleteData, so it starts empty")

@@ -9,7 +9,7 @@ from deploy.model.facts import Facts
 from deploy.plan.databases import databases_sharing_image, may_be_database_in_release
 from deploy.plan.describe import running_version, steps_of
 from deploy.plan.hold import has_other_ports, with_hold
-from deploy.plan.operations import Kind, Notice, Plan
+from deploy.plan.operations import Kind, Plan, PlanWarning
 from deploy.plan.outages import rollback_outages
 from deploy.plan.partial import plan_partial
 from deploy.plan.restore import Restored, may_be_application, restore
@@ -289,7 +289,7 @@ class Return:
         removed = sorted(self.target.services.keys() - self.running.keys())
         refusals = [f"there was {name}, which has been removed or renamed" for name in removed]
         refusals += [refusal for service in self.services.values() for refusal in service.refusals]
-        warnings = [Notice(text) for service in self.services.values() for text in service.warnings]
+        warnings = [PlanWarning(text) for service in self.services.values() for text in service.warnings]
         return RollbackPlan(
             self.number,
             self.target.summary,

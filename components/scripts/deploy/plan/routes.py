@@ -4,7 +4,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from typing import Optional
 
 from deploy.model.request import Request
-from deploy.plan.operations import Notice
+from deploy.plan.operations import PlanWarning
 from deploy.plan.traefik_labels import custom_routers, unmatched_routers
 from model.exposure import Exposure, rule_hash
 from model.spec import ServiceSpec
@@ -89,25 +89,25 @@ def withdrawn_definitions(
             )
 
 
-def label_warnings(swarm: Swarm, specs: Mapping[str, ServiceSpec]) -> Iterator[Notice]:
+def label_warnings(swarm: Swarm, specs: Mapping[str, ServiceSpec]) -> Iterator[PlanWarning]:
     """Finds the Traefik labels that have no effect. specs: the specs as the compose file defines them."""
     has_routes = any(map(urls_of, specs.values()))
     for key, spec in specs.items():
         at, own = f"services.{key}.deploy.labels", ", ".join(router_of(url).name for url in urls_of(spec))
         for name in unmatched_routers(spec):
-            yield Notice(
+            yield PlanWarning(
                 f"{at}: {name} has no effect, because it has no rule and is none of the service's routers"
                 f" ({own}). If the name depends on the stack, put a variable into it"
             )
         if has_routes and objects_of(spec) and not option(spec.labels, "traefik.enable"):
-            yield Notice(
+            yield PlanWarning(
                 f"{at}: Traefik ignores these labels. Move them to the service that has the `x-ports`"
             )
     is_ingress = any(spec.label(INGRESS_LABEL) for spec in specs.values())
     checked = [found.spec for found in swarm.services.values()] if is_ingress else specs.values()
     for spec in checked if swarm.ingress else ():
         if is_enabled(spec) and any(label.lower().endswith(".ipstrategy.depth") for label in spec.labels):
-            yield Notice(
+            yield PlanWarning(
                 f"{spec.name} has a middleware with `ipStrategy.depth`, which finds no address. Remove that"
                 " label: the proxy knows the client's address without it"
             )

@@ -14,7 +14,7 @@ from deploy.model import compose
 from deploy.model.facts import Lookup
 from deploy.model.logins import registry_of
 from deploy.model.request import CONTENT_KINDS, Request
-from deploy.plan.operations import Content, Notice
+from deploy.plan.operations import Content, PlanWarning
 from deploy.plan.templates import escape_service, escape_volume
 from deploy.plan.translate import networks_of
 from images import PREFIX
@@ -42,7 +42,7 @@ class Resolved:
     file: compose.File
     contents: Sequence[Content]
     refusals: Sequence[str]
-    warnings: Sequence[Notice]
+    warnings: Sequence[PlanWarning]
     # The digest of each tag, also of those that the stack keeps.
     lookups: Mapping[str, Lookup]
 
@@ -124,13 +124,13 @@ def kept_digests(request: Request, running: Mapping[str, Service]) -> Mapping[st
     }
 
 
-def mixed_builds(request: Request, file: compose.File) -> Iterator[Notice]:
+def mixed_builds(request: Request, file: compose.File) -> Iterator[PlanWarning]:
     builds: dict[str, dict[str, str]] = {}
     for key, service in request.compose["services"].items():
         builds.setdefault(service["image"], {})[file["services"][key]["image"].partition("@")[2]] = key
     for tag, keys in builds.items():
         if len(keys.keys() - {""}) > 1:
-            yield Notice(
+            yield PlanWarning(
                 f"{' and '.join(keys.values())} run different builds of {tag}. To give all services the"
                 f" newest, change `{request.setting('redeploy')}`"
             )

@@ -9,7 +9,7 @@ from dataclasses import replace
 from functools import partial
 from typing import Optional
 
-from checks.proxy import AT_A_TIME, Problem, Proxy, addresses_of
+from checks.proxy import AT_A_TIME, Proxy, RouteProblem, addresses_of
 from checks.visit import SHORT_SECONDS
 from client.inspect import local_node_id, poll_stack
 from deploy.apply.evidence import Finding, findings_of, with_command
@@ -33,22 +33,24 @@ from shared.service_labels import INGRESS_LABEL
 CERTIFICATE_SECONDS = 90
 # The problems of a site that may still be starting.
 SYMPTOMS = {
-    Problem.NOT_LISTENING: "nothing listens on its port",
-    Problem.BAD_GATEWAY: "the backend does not respond",
-    Problem.TIMEOUT: "its requests hang",
+    RouteProblem.NOT_LISTENING: "nothing listens on its port",
+    RouteProblem.BAD_GATEWAY: "the backend does not respond",
+    RouteProblem.TIMEOUT: "its requests hang",
 }
 
 
-def timed_problems(proxy: Proxy, downtime: Downtime, routes: Sequence[Route]) -> Mapping[Route, Problem]:
+def timed_problems(proxy: Proxy, downtime: Downtime, routes: Sequence[Route]) -> Mapping[Route, RouteProblem]:
     """Returns the problems of the routes, and adds the failures that visitors see to `downtime`."""
 
-    def problem_of(route: Route) -> Optional[Problem]:
+    def problem_of(route: Route) -> Optional[RouteProblem]:
         sent_at = time.monotonic()
         problem = proxy.problem_of(route)
 
         # Until the proxy has read the new labels, the old route or the old service may serve the visitors.
-        for_visitors = proxy.problem_of(replace(route, token="")) if problem is Problem.NO_ROUTE else problem
-        if for_visitors not in (None, Problem.OTHER_SERVICE):
+        for_visitors = (
+            proxy.problem_of(replace(route, token="")) if problem is RouteProblem.NO_ROUTE else problem
+        )
+        if for_visitors not in (None, RouteProblem.OTHER_SERVICE):
             downtime.add_failure(f"https://{route.url}", sent_at)
         return problem
 
@@ -132,68 +134,68 @@ class RouteCheck:
             self.excused += overdue
         return findings_of(self.broken_neighbours(self.proxy, poll))
 
-    def excuse(self, statuses: StatusCheck, route: Route, problem: Problem) -> str:
+    def excuse(self, statuses: StatusCheck, route: Route, problem: RouteProblem) -> str:
         changed = {service.name for service in statuses.changes_behind(route.service)}
-        if problem not in SYMPTOMS or (problem is Problem.NOT_LISTENING and route.service in changed):
+        if problem not in SYMPTOMS or (problem is RouteProblem.NOT_LISTENING and route.service in changed):
             return ""
         return statuses.excuse(f"https://{route.url}", route.service)
 
-    def fail(self, proxy: Proxy, monitor: Monitor, problems: Mapping[Route, Problem]) -> list[Finding]:
+    def fail(self, proxy: Proxy, monitor: Monitor, problems: Mapping[Route, RouteProblem]) -> list[Finding]:
         self.failed = list(problems)
         errors = [self.explain(proxy, monitor, route, problem) for route, problem in problems.items()]
         servers = [server for pair in problems.items() for server in self.suspects(monitor, *pair)]
         return with_logs(errors, logs_of(self.console, monitor, servers, self.began))
 
-    def progress(self, monitor: Monitor, route: Route, problem: Problem, seconds: float) -> str:
+    def progress(self, monitor: Monitor, route: Route, problem: RouteProblem, seconds: float) -> str:
         servers = self.suspects(monitor, route, problem)
         names = ", ".join(server.spec.name for server in servers) or route.service
         symptom = SYMPTOMS.get(problem, "the proxy has no route yet")
         symptom = monitor.ports.other_ports.get(route.service, symptom)
         return f"waits for {names} to serve https://{route.url}, for up to {seconds} s: {symptom}"
 
-    def patience(self, monitor: Monitor, statuses: StatusCheck, route: Route, problem: Problem) -> float:
+    def patience(self, monitor: Monitor, statuses: StatusCheck, route: Route, problem: RouteProblem) -> float:
         """Returns how many seconds to wait for a problem to clear."""
         port = monitor.ports.problem_of(route.service)
-        if problem is Problem.NOT_LISTENING and port and port.is_permanent:
+        if problem is RouteProblem.NOT_LISTENING and port and port.is_permanent:
             return 0
         if self.excuse(statuses, route, problem):
             is_repair = self.suspects(monitor, route, problem) and not statuses.stopped_behind(route.service)
             return min(self.request.seconds, WAIT_SECONDS) if is_repair else 0
         return self.request.seconds if self.may_be_starting(monitor, route, problem) else WAIT_SECONDS
 
-    def may_be_starting(self, monitor: Monitor, route: Route, problem: Problem) -> bool:
+    def may_be_starting(self, monitor: Monitor, route: Route, problem: RouteProblem) -> bool:
         return problem in SYMPTOMS and may_be_starting(self.suspects(monitor, route, problem), self.began)
 
-    def suspects(self, monitor: Monitor, route: Route, problem: Problem) -> list[Watched]:
+    def suspects(self, monitor: Monitor, route: Route, problem: RouteProblem) -> list[Watched]:
         """Returns the servers that this deployment has changed, and that can cause a route's problem."""
-        if problem in (Problem.BAD_GATEWAY, Problem.TIMEOUT):
+        if problem in (RouteProblem.BAD_GATEWAY, RouteProblem.TIMEOUT):
             return changed_servers(monitor, may_be_behind(self.plan, route.service))
         is_involved = problem in SYMPTOMS or monitor.watched[route.service].exits
         return changed_servers(monitor, [self.plan.services[route.service]]) if is_involved else []
 
-    def explain(self, proxy: Proxy, monitor: Monitor, route: Route, problem: Problem) -> Finding:
+    def explain(self, proxy: Proxy, monitor: Monitor, route: Route, problem: RouteProblem) -> Finding:
         at = f"services.{key_of(route.service, self.request.name)}"
         port = monitor.ports.problem_of(route.service)
-        if problem is Problem.NOT_LISTENING and port and port.socket:
+        if problem is RouteProblem.NOT_LISTENING and port and port.socket:
             text = f"https://{route.url} does not reach {at}: {describe(port)}."
             return Finding(text, advice=how_to_bind(port.socket))
 
         read_log = with_command("For the proxy's log, run:", f"digitalocean-swarm logs {proxy.spec.name}")
         reason, advice = {
-            Problem.NO_ANSWER: ("the proxy gives no answer", read_log),
-            Problem.NO_ROUTE: ("the proxy has no route for this URL", read_log),
-            Problem.OTHER_SERVICE: (
+            RouteProblem.NO_ANSWER: ("the proxy gives no answer", read_log),
+            RouteProblem.NO_ROUTE: ("the proxy has no route for this URL", read_log),
+            RouteProblem.OTHER_SERVICE: (
                 f"another service answers in place of {at}",
                 "Narrow the rule of the other service's router.",
             ),
-            Problem.NOT_LISTENING: (
+            RouteProblem.NOT_LISTENING: (
                 f"nothing listens on the port in {at}.x-ports",
                 "Name the container's port in `x-ports`, and let the program listen on 0.0.0.0.",
             ),
-            Problem.BAD_GATEWAY: (f"{at} runs, but responds with 502 or 504", ""),
-            Problem.TIMEOUT: (f"the requests to {at} hang", ""),
+            RouteProblem.BAD_GATEWAY: (f"{at} runs, but responds with 502 or 504", ""),
+            RouteProblem.TIMEOUT: (f"the requests to {at} hang", ""),
         }[problem]
-        if problem is Problem.NOT_LISTENING and (ports := monitor.ports.other_ports.get(route.service)):
+        if problem is RouteProblem.NOT_LISTENING and (ports := monitor.ports.other_ports.get(route.service)):
             reason += f": {ports}"
         if self.may_be_starting(monitor, route, problem):
             limit = self.request.setting("timeoutSeconds")
@@ -201,7 +203,7 @@ class RouteCheck:
         return Finding(f"https://{route.url} does not answer: {reason}", advice=advice.strip())
 
     def broken_neighbours(self, proxy: Proxy, poll: Callable[[], None]) -> list[str]:
-        def problems_of(routes: Sequence[Route]) -> Mapping[Route, Problem]:
+        def problems_of(routes: Sequence[Route]) -> Mapping[Route, RouteProblem]:
             found = proxy.problems(routes).items()
             return {route: problem for route, problem in found if self.is_ours(proxy, route, problem)}
 
@@ -216,14 +218,16 @@ class RouteCheck:
             for route in routes
         ]
 
-    def is_ours(self, proxy: Proxy, route: Route, problem: Problem) -> bool:
+    def is_ours(self, proxy: Proxy, route: Route, problem: RouteProblem) -> bool:
         """Returns whether this deployment has caused the problem with another stack's route. That stack may
         instead be failing on its own, or be in the middle of a deployment."""
-        if problem is Problem.OTHER_SERVICE:
+        if problem is RouteProblem.OTHER_SERVICE:
             own = replace(route, ids=self.own_ids)
-            return bool(self.own_ids) and proxy.problem_of(own) is not Problem.OTHER_SERVICE
-        is_silent = problem in (Problem.NO_ANSWER, Problem.TIMEOUT)
-        if problem in (Problem.NOT_LISTENING, Problem.BAD_GATEWAY) or (is_silent and not self.is_ingress):
+            return bool(self.own_ids) and proxy.problem_of(own) is not RouteProblem.OTHER_SERVICE
+        is_silent = problem in (RouteProblem.NO_ANSWER, RouteProblem.TIMEOUT)
+        if problem in (RouteProblem.NOT_LISTENING, RouteProblem.BAD_GATEWAY) or (
+            is_silent and not self.is_ingress
+        ):
             return False
         before = self.swarm.services[route.service].spec
         now = poll_stack(self.console.who, before.stack)[0].services.get(route.service)
