@@ -5,7 +5,7 @@ from dataclasses import replace
 import pytest
 from cluster import Cluster, request, service
 
-from cli.restart import obstacles
+from cli.restart import reasons_not_to_restart
 from model.swarm import Availability
 
 
@@ -15,14 +15,14 @@ def deployed(entry):
     return cluster
 
 
-def obstacle(cluster, change=lambda spec: spec):
+def first_reason(cluster, change=lambda spec: spec):
     web = cluster.services["shop_web"]
-    return next(obstacles(cluster.swarm, replace(web, spec=change(web.spec))), "")
+    return next(reasons_not_to_restart(cluster.swarm, replace(web, spec=change(web.spec))), "")
 
 
 @pytest.mark.parametrize("entry", [service(), service("rows"), service("rows", deploy={"mode": "global"})])
 def test_a_server_may_restart_also_while_it_is_restarting(entry):
-    assert obstacle(deployed(entry)) == obstacle(deployed(entry), lambda spec: spec.forced()) == ""
+    assert first_reason(deployed(entry)) == first_reason(deployed(entry), lambda spec: spec.forced()) == ""
 
 
 @pytest.mark.parametrize(
@@ -35,10 +35,10 @@ def test_a_server_may_restart_also_while_it_is_restarting(entry):
     ],
 )
 def test_refusals(change, reason):
-    assert reason in obstacle(deployed(service("rows")), change)
+    assert reason in first_reason(deployed(service("rows")), change)
 
 
 def test_a_task_on_a_paused_node_is_not_stopped():
     cluster = deployed(service("rows"))
     cluster.change(cluster.services["shop_web"].node_ids[0], availability=Availability.PAUSE)
-    assert "no node could start" in obstacle(cluster)
+    assert "no node could start" in first_reason(cluster)

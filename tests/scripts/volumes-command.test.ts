@@ -239,9 +239,9 @@ test("a healthy reader does not keep the data on a node where its writer fails",
 const writer = (service: string) => ({ containers: [{ name: "by-hand", service, writes: true }] });
 const reserving = { Resources: { Reservations: { MemoryBytes: 600 } } };
 const onHost = { Ports: [{ PublishedPort: 80, PublishMode: "host" }] };
-type Obstacle = [string, (host: FakeHost) => unknown, RegExp];
+type RefusalCase = [string, (host: FakeHost) => unknown, RegExp];
 
-const AGAINST_BOTH: Obstacle[] = [
+const AGAINST_BOTH: RefusalCase[] = [
   [
     "a plain container that writes",
     host => withDisks(host, { "web-0": writer("") }),
@@ -275,7 +275,7 @@ const AGAINST_BOTH: Obstacle[] = [
   ],
   ["a paused node", host => (host.engine.node("web-0").Spec.Availability = "pause"), /is paused/],
 ];
-const AGAINST_MOVE: Obstacle[] = [
+const AGAINST_MOVE: RefusalCase[] = [
   [
     "an unpinned reader on two nodes",
     host => addUser(host, "web", { mounts: [READS], constraints: [], on: ["web-0", "manager-0"] }),
@@ -319,8 +319,8 @@ const AGAINST_MOVE: Obstacle[] = [
 describe.each([
   ["a move", { ...MOVE, source: "host-web-0" }, [...AGAINST_BOTH, ...AGAINST_MOVE]],
   ["an export with --stop", { ...EXPORT, source: "host-web-0" }, AGAINST_BOTH],
-])("%s stops nothing", (_, request, obstacles) => {
-  test.each(obstacles)("for %s", async (_name, arrange, reason) => {
+])("%s stops nothing", (_, request, cases) => {
+  test.each(cases)("for %s", async (_name, arrange, reason) => {
     const host = withDatabase();
     arrange(host);
     const tasks = host.engine.specs.tasks.map(({ ID }) => ID);

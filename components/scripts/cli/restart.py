@@ -66,8 +66,8 @@ def restartable(swarm: Swarm, name: str) -> Service:
         raise Refusal(
             f"{name} was not restarted: it is a one-off of a release that failed or was rolled back"
         )
-    if obstacle := next(obstacles(swarm, swarm.services[name]), ""):
-        raise Refusal(f"{name} was not restarted: {obstacle}")
+    if reason := next(reasons_not_to_restart(swarm, swarm.services[name]), ""):
+        raise Refusal(f"{name} was not restarted: {reason}")
     return swarm.services[name]
 
 
@@ -88,7 +88,7 @@ def replace_tasks(stack: LiveStack, lock: DeploymentLock, service: Service) -> s
     return f"the restart of {name} has failed. {keep_old_tasks(service)}"
 
 
-def obstacles(swarm: Swarm, service: Service) -> Iterator[str]:
+def reasons_not_to_restart(swarm: Swarm, service: Service) -> Iterator[str]:
     """Yields the reasons why a restart would do nothing, or leave the service worse off."""
     name, spec = service.name, service.spec
     nodes = [node for node in swarm.fitting(spec.template.constraints) if node.takes_tasks]

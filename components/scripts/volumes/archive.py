@@ -14,7 +14,7 @@ from model.swarm import Node, Swarm
 from model.volume_templates import is_template, template_of
 from shared.service_labels import UNMOUNT_LABEL
 from shared.swarm import membership_lock
-from volumes import obstacles
+from volumes import preflight
 from volumes.disks import Content, OnDisk, inspect_disk
 from volumes.group import group_to_export, pinned_group
 from volumes.hold import held, prepare, restart
@@ -35,9 +35,9 @@ def export(name: str, source: str, stop: bool) -> None:
         node, found = locate(swarm, name, source)
         record = name if name in node.records else template_of(swarm, node, name) or name
         group = group_to_export(swarm, node, record)
-        obstacles.refuse(against_stop(node, name, found))
-        obstacles.refuse(
-            obstacles.against_stopping(swarm, group), obstacles.against_a_stopped_copy(group, {name: found})
+        preflight.refuse(against_stop(node, name, found))
+        preflight.refuse(
+            preflight.against_stopping(swarm, group), preflight.against_a_stopped_copy(group, {name: found})
         )
         if group.due:
             with held(inventory, group) as hold:
@@ -57,7 +57,7 @@ def against_stop(node: Node, name: str, found: OnDisk) -> Iterator[str]:
         elif is_path(name) and node.is_persistent(name):
             yield (
                 f"{name} is on a block volume, so --stop cannot stop its services."
-                f" {obstacles.scale_down(service)}, and scale it up again after the export"
+                f" {preflight.scale_down(service)}, and scale it up again after the export"
             )
 
 
@@ -89,7 +89,7 @@ def locate(swarm: Swarm, name: str, source: str) -> tuple[Node, OnDisk]:
             f"{name} on {node.title} has a driver or a device, and cannot be read while no container has it"
             " mounted"
         )
-    obstacles.refuse(obstacles.against_reading(node, {name: found}))
+    preflight.refuse(preflight.against_reading(node, {name: found}))
     return node, found
 
 
@@ -113,9 +113,9 @@ def receive(name: str, to: str, is_upload: bool = False) -> None:
         if found.writers:
             raise Refusal(f"{found.writers[0].title} writes to {name} on {target.title}. Stop it first")
         if not found.is_vacant and not is_leftover:
-            raise Refusal(obstacles.occupied(target, name))
+            raise Refusal(preflight.occupied(target, name))
         groups = [pinned_group(swarm, node, name) for node, value in replaced.items() if value is None]
-        obstacles.refuse(*(obstacles.against_stopping(swarm, group) for group in groups))
+        preflight.refuse(*(preflight.against_stopping(swarm, group) for group in groups))
         reply({"to": target.hostname})
         expect("go")
         marking = take_inventory(COMMAND)

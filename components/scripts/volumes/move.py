@@ -19,7 +19,7 @@ from model.swarm import Node, Swarm, titles
 from model.volume_templates import template_of
 from shared.engine import Json
 from shared.swarm import membership_lock
-from volumes import obstacles
+from volumes import preflight
 from volumes.disks import Content, inspect_disk
 from volumes.group import Group, group_to_move
 from volumes.hold import held, poll, restart
@@ -44,7 +44,7 @@ def move(name: str, to: str, source: str) -> None:
                 inventory.record(node, name)
         swarm = inventory.swarm
         if not swarm.holders(name) and any(template_of(swarm, node, name) for node in swarm.nodes):
-            raise Refusal(obstacles.template_refusal(name))
+            raise Refusal(preflight.template_refusal(name))
         is_lost = any(name in user.spec.pins for user in swarm.users(name))
         if not swarm.holders(name) and not is_path(name) and not is_lost:
             record_if_made_by_hand(inventory, swarm, name, source)
@@ -64,7 +64,7 @@ def move(name: str, to: str, source: str) -> None:
         copied = check(swarm, group, target)
         if origin.is_retiring:
             # The node is about to be drained. If that cannot succeed, its data should not move either.
-            obstacles.refuse(prepare_drain(COMMAND, [origin.id], DRAIN_SECONDS))
+            preflight.refuse(prepare_drain(COMMAND, [origin.id], DRAIN_SECONDS))
         uncreated = [other for other in group.data if other not in copied]
         reply({"from": origin.hostname, "names": copied, "uncreated": uncreated})
         expect("go")
@@ -119,16 +119,16 @@ def adopt(inventory: Inventory, swarm: Swarm, node: Node, name: str) -> None:
 def check(swarm: Swarm, group: Group, target: Node) -> list[str]:
     """Runs the preflight checks of a move, and raises a Refusal if any fails. Returns the volumes and paths
     to copy, without those that are recorded in labels but do not exist on disk yet."""
-    obstacles.refuse(
-        obstacles.against_moving(group),
-        obstacles.against_stopping(swarm, group),
-        obstacles.against_target(swarm, group, target),
+    preflight.refuse(
+        preflight.against_moving(group),
+        preflight.against_stopping(swarm, group),
+        preflight.against_target(swarm, group, target),
     )
     source = inspect_disk(group.node, group.data, measure=True)
-    obstacles.refuse(
-        obstacles.against_reading(group.node, source),
-        obstacles.against_a_stopped_copy(group, source),
-        obstacles.against_overwriting(target, source, inspect_disk(target, group.data, measure=True)),
+    preflight.refuse(
+        preflight.against_reading(group.node, source),
+        preflight.against_a_stopped_copy(group, source),
+        preflight.against_overwriting(target, source, inspect_disk(target, group.data, measure=True)),
     )
     return [name for name in group.data if source[name].content is not Content.MISSING]
 
@@ -137,7 +137,7 @@ def switch(inventory: Inventory, group: Group, target: Node, copied: Collection[
     """Switches the services to the new copy by moving the data labels, and returns the outcome. If a service
     fails and no service that writes the data becomes healthy on the target, the labels are moved back. Once
     such a service is healthy, it may have written to the new copy, so the data stays on the target."""
-    due = [service for service in group.due if obstacles.may_run_on(target, group, service)]
+    due = [service for service in group.due if preflight.may_run_on(target, group, service)]
     earlier = {task.id for service in poll(due) for task in service.tasks if task.node_id}
     give_marks(inventory, group, target, group.node, copied)
     restart(due)

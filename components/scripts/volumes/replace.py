@@ -20,7 +20,7 @@ from release.history import read_releases
 from release.record import pre_start_of
 from shared.service_labels import PRE_START_LABEL
 from shared.swarm import membership_lock
-from volumes import obstacles
+from volumes import preflight
 from volumes.disks import Content, inspect_disk
 from volumes.group import Group, users_of
 from volumes.hold import held, restart
@@ -69,17 +69,17 @@ def users_on(swarm: Swarm, node: Node, names: Sequence[str]) -> Users:
 def against_swapping(swarm: Swarm, users: Users, names: Sequence[str]) -> Iterator[str]:
     group = users.group
     disk = inspect_disk(group.node, names)
-    yield from obstacles.against_stopping(swarm, group)
+    yield from preflight.against_stopping(swarm, group)
     for name, found in disk.items():
         if found.content in (Content.SINGLE_FILE, Content.DEVICE) or found.file_system == name:
             yield f"{name} is a single file or a mount point, which cannot be swapped. Restore it with --as"
             return
-    yield from obstacles.against_a_stopped_copy(replace(group, services=[*group.services, *users.tied]), disk)
+    yield from preflight.against_a_stopped_copy(replace(group, services=[*group.services, *users.tied]), disk)
 
 
 def checked_users(swarm: Swarm, places: Places) -> list[Users]:
     found = [users_on(swarm, find_node(swarm, hostname), names) for hostname, names in places.items()]
-    obstacles.refuse(*(against_swapping(swarm, users, names) for users, names in zip(found, places.values())))
+    preflight.refuse(*(against_swapping(swarm, users, names) for users, names in zip(found, places.values())))
     return found
 
 

@@ -149,11 +149,11 @@ export function replacementOf({ server, uses }: Password, draft: Draft): Suggest
   const places = `${namesOf(uses)}${commands.length > 0 ? `, and in the commands of ${namesOf(commanded)}` : ""}`;
   const suggestion = { ...title, fix: `Generate a random one, and use it in ${places}`, ...edit };
 
-  const obstacle = replacementBlocker(server, uses, draft.with(suggestion));
-  if (!obstacle) return suggestion;
+  const otherUse = replacementBlocker(server, uses, draft.with(suggestion));
+  if (!otherUse) return suggestion;
   return {
     ...title,
-    fix: `It stays, because ${obstacle} has it too. To replace it, change it there and in ${places}`,
+    fix: `It stays, because ${otherUse} has it too. To replace it, change it there and in ${places}`,
   };
 }
 

@@ -5,8 +5,8 @@ from collections.abc import Collection, Iterator, Sequence
 
 from deploy.model.facts import Facts
 from deploy.plan.drafts import Draft
-from deploy.plan.obstacles import MOVE
 from deploy.plan.placement import Placement
+from deploy.plan.placement_checks import MOVE
 from model.mounts import is_path
 from model.swarm import Node, Swarm
 from shared.words import file_name, to_file

@@ -94,8 +94,8 @@ def plan_copies(
         # An expendable copy is made only if all copies fit, so it never takes the room of a needed copy.
         size = sum(content.size for content in contents if not (needed and content.is_expendable))
         problem = next((found.fix for found in chosen if found.fix), "")
-        if not problem and (obstacle := next(obstacles(swarm, chosen, specs, placement), "")):
-            problem = manual_copy(swarm, chosen, obstacle, placement.locations.get(volume, []))
+        if not problem and (reason := next(reasons_not_to_copy(swarm, chosen, specs, placement), "")):
+            problem = manual_copy(swarm, chosen, reason, placement.locations.get(volume, []))
         if not problem and size > chosen[0].room:
             problem = f"The disk has no room for a copy of {size // 2**20 + 1} MiB. Free some space."
 
@@ -106,7 +106,7 @@ def plan_copies(
     return copies, refusals
 
 
-def obstacles(
+def reasons_not_to_copy(
     swarm: Swarm,
     covered: Sequence[Covered],
     specs: Mapping[str, ServiceSpec],
@@ -143,9 +143,9 @@ def refusal(sources: Sequence[Source], problem: str) -> str:
     )
 
 
-def manual_copy(swarm: Swarm, covered: Sequence[Covered], obstacle: str, targets: Sequence[Node]) -> str:
+def manual_copy(swarm: Swarm, covered: Sequence[Covered], reason: str, targets: Sequence[Node]) -> str:
     lines = [
-        f"They cannot be copied automatically, because {obstacle}.",
+        f"They cannot be copied automatically, because {reason}.",
         f"To keep them, run {'one of these commands' if covered[1:] else 'this command'}, and then `pulumi"
         " up`. So that no write is lost, the container stays paused until then, or until `docker unpause`:",
         *(f"  {import_command(swarm, found.source, targets)}" for found in covered),

@@ -3,7 +3,7 @@
 1. copies.py finds the node whose copy of a volume each service must use, and decides which services need no
    pin (a placement constraint that ties a service to that node).
 2. groups.py groups the services that share volumes.
-3. obstacles.py finds out whether a group can run on one node. If not, the deployment is refused, unless it
+3. placement_checks.py finds out whether a group can run on one node. If not, the deployment is refused, unless it
    changes none of the group's services. In that case the services stay as they are, with a warning.
 4. This file chooses a node for a group whose volumes are all new, and pins each group to its node.
 """
@@ -18,8 +18,8 @@ from deploy.model.request import Request
 from deploy.plan.copies import Copy, CopyFinder, Requirement
 from deploy.plan.drafts import Draft
 from deploy.plan.groups import Group, groups_of
-from deploy.plan.obstacles import Obstacles, being_copied
 from deploy.plan.operations import PlanWarning, Record
+from deploy.plan.placement_checks import PlacementChecks, being_copied
 from model.capacity import Capacity
 from model.labels import MEMORY, PINNED_LABEL
 from model.mounts import is_path
@@ -50,17 +50,15 @@ def place(request: Request, swarm: Swarm, drafts: Sequence[Draft], facts: Facts)
     finder = CopyFinder(request, swarm, drafts, facts.searches)
     requirements = [finder.requirement(draft) for draft in drafts]
     specs = {draft.name: draft.spec for draft in drafts}
-    obstacles = Obstacles(request, swarm, facts.searches, specs, staying_services(request, swarm, drafts))
+    checks = PlacementChecks(request, swarm, facts.searches, specs, staying_services(request, swarm, drafts))
     capacity = capacity_for(swarm, requirements)
-    scheduler = Scheduler(request, swarm, drafts, obstacles, capacity, finder.shared_memory, facts)
+    scheduler = Scheduler(request, swarm, drafts, checks, capacity, finder.shared_memory, facts)
     # Groups whose volumes already exist are placed first, so that groups with new volumes go to the nodes
     # that have room left.
     for group in sorted(groups_of(swarm, requirements), key=lambda group: not group.nodes):
         scheduler.place(group)
     for draft in drafts:
-        scheduler.result.refusals += obstacles.cannot_start_first(
-            draft, scheduler.result.nodes.get(draft.key)
-        )
+        scheduler.result.refusals += checks.cannot_start_first(draft, scheduler.result.nodes.get(draft.key))
     scheduler.remove_old_memory_records()
     scheduler.result.warnings += [warning for requirement in requirements for warning in requirement.warnings]
     return scheduler.result
@@ -102,7 +100,7 @@ class Scheduler:
         request: Request,
         swarm: Swarm,
         drafts: Sequence[Draft],
-        obstacles: Obstacles,
+        checks: PlacementChecks,
         capacity: Capacity,
         in_memory: set[str],
         facts: Facts,
@@ -111,7 +109,7 @@ class Scheduler:
         self.paths = facts.paths
         self.sources = [found.source for found in facts.covered]
         self.swarm = swarm
-        self.obstacles = obstacles
+        self.checks = checks
         self.in_memory = in_memory
         self.result = Placement(
             {draft.key: as_placed(draft) if draft.is_settled else draft.spec for draft in drafts}
@@ -122,18 +120,18 @@ class Scheduler:
 
     def place(self, group: Group) -> None:
         self.result.refusals += being_copied(group)
-        obstacles = self.obstacles.of(group)
-        while given_up := [found.copy for found in obstacles if found.copy and self.may_give_up(found.copy)]:
+        problems = self.checks.problems_of(group)
+        while given_up := [found.copy for found in problems if found.copy and self.may_give_up(found.copy)]:
             for name in sorted({copy.name for copy in given_up} - self.in_memory):
                 self.result.warnings.append(
                     PlanWarning(f"{name} is listed in deleteData, so it starts empty")
                 )
             group = group.without(given_up)
-            obstacles = self.obstacles.of(group)
-        if obstacles and any(draft.is_edited for draft in group.drafts):
-            self.result.refusals += [obstacle.text for obstacle in obstacles]
-        elif obstacles:
-            self.leave_alone(group, [obstacle.text for obstacle in obstacles])
+            problems = self.checks.problems_of(group)
+        if problems and any(draft.is_edited for draft in group.drafts):
+            self.result.refusals += [problem.text for problem in problems]
+        elif problems:
+            self.leave_alone(group, [problem.text for problem in problems])
         elif node := next(iter(group.nodes), None) or self.choose(group):
             self.pin(group, node)
 
@@ -158,7 +156,7 @@ class Scheduler:
             return None
         specs = group.concurrent_specs
         names = {copy.name for copy in group.copies}
-        nodes = self.obstacles.with_room(group, self.obstacles.common_nodes(group))
+        nodes = self.checks.with_room(group, self.checks.common_nodes(group))
         # If only nodes with an abandoned copy are available, abandoned.py refuses the deployment.
         others = [node for node in nodes if not any(map(node.has_abandoned, names))]
         nodes = self.with_paths(group, others if any(node.takes_tasks for node in others) else nodes)

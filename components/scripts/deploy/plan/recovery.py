@@ -6,9 +6,9 @@ from collections.abc import Collection, Iterator, Mapping, Sequence
 
 from deploy.model.facts import Facts
 from deploy.plan.drafts import Draft
-from deploy.plan.obstacles import give_up
 from deploy.plan.operations import PlanWarning
 from deploy.plan.placement import Placement
+from deploy.plan.placement_checks import give_up
 from model.backups import DUMP_RECIPE, OFF, mode_of
 from model.labels import HERE, key_of
 from model.mounts import is_path
@@ -40,7 +40,7 @@ def lost_data(swarm: Swarm, drafts: Sequence[Draft], facts: Facts) -> dict[str, 
 
 
 def is_known(swarm: Swarm, name: str) -> bool:
-    # A service that is pinned to lost data already waits for it. obstacles.py reports that.
+    # A service that is pinned to lost data already waits for it. placement_checks.py reports that.
     return bool(swarm.holders(name)) or any(name in user.spec.pins for user in swarm.users(name))
 
 

@@ -64,8 +64,8 @@ def plan_rollback(stack: str, swarm: Swarm, facts: Facts, history: History, choi
         return Return(stack, swarm, facts, history, choices, number)
 
     live = return_to(history[-1].summary.number)
-    if obstacle := next(live.obstacles(), ""):
-        raise NoRollbackError(obstacle)
+    if reason := next(live.reasons_not_to_roll_back(), ""):
+        raise NoRollbackError(reason)
 
     if choices.to is not None:
         rollback = return_to(choices.to).plan()
@@ -131,7 +131,7 @@ class Return:
         self.services = {name: self.decide(self.running[name].spec) for name in names}
         self.partial = partial_services([self.running[name].spec for name in self.left_new], self.live)
 
-    def obstacles(self) -> Iterator[str]:
+    def reasons_not_to_roll_back(self) -> Iterator[str]:
         for name in self.choices.included:
             if name not in self.services:
                 yield f"`--include` takes one of {', '.join(self.services)}, not {name}"

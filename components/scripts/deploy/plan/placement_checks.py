@@ -22,7 +22,7 @@ MOVE = "digitalocean-swarm volumes move"
 
 
 @dataclass(frozen=True)
-class Obstacle:
+class PlacementProblem:
     text: str
     # The volume, on a specific node, that prevents the services from running. Set only if starting with an
     # empty volume instead would solve the problem.
@@ -30,7 +30,7 @@ class Obstacle:
 
 
 @dataclass(frozen=True)
-class Obstacles:
+class PlacementChecks:
     request: Request
     swarm: Swarm
     searches: Mapping[str, VolumeSearch]
@@ -39,8 +39,8 @@ class Obstacles:
     # The services whose tasks keep their reservations and host ports through this deployment.
     staying: Sequence[Service]
 
-    def of(self, group: Group) -> Sequence[Obstacle]:
-        """Returns the obstacles from the first check that finds any. Later checks are skipped, because their
+    def problems_of(self, group: Group) -> Sequence[PlacementProblem]:
+        """Returns the problems from the first check that finds any. Later checks are skipped, because their
         findings may only be side effects of that first problem."""
         checks = (
             self.not_found,
@@ -52,20 +52,20 @@ class Obstacles:
         )
         return next(filter(None, (list(check(group)) for check in checks)), [])
 
-    def not_found(self, group: Group) -> Iterator[Obstacle]:
+    def not_found(self, group: Group) -> Iterator[PlacementProblem]:
         for copy in group.copies:
             name, word, at = copy.name, shlex.quote(copy.name), f"services.{group.user_of(copy).key}"
             if copy.whereabouts is Whereabouts.LOST:
-                yield Obstacle(
+                yield PlacementProblem(
                     f"{at}: the node with its {name} is gone. {how_to_restore(self.swarm, name)}. If"
                     " `digitalocean-swarm volumes` lists a copy, choose it with `volumes move`."
                     f" {give_up(name)}",
                     copy,
                 )
             elif name in self.searches and copy.node is None:
-                yield Obstacle(self.external(name, self.searches[name]))
+                yield PlacementProblem(self.external(name, self.searches[name]))
             elif copy.whereabouts is Whereabouts.AMBIGUOUS:
-                yield Obstacle(
+                yield PlacementProblem(
                     f"{at}: there is a {name} on {titles(self.swarm.holders(name))}. Choose the right one:"
                     f" {MOVE} {word} NODE"
                 )
@@ -89,7 +89,7 @@ class Obstacles:
             + (f". {silent} could not be searched; if the volume is there, {record}" if silent else "")
         )
 
-    def on_several_nodes(self, group: Group) -> Iterator[Obstacle]:
+    def on_several_nodes(self, group: Group) -> Iterator[PlacementProblem]:
         if len(group.nodes) < 2:
             return
         on_disk = [copy.node for copy in group.copies if copy.node and copy.node.mark(copy.name) != MEMORY]
@@ -102,7 +102,7 @@ class Obstacles:
         if not allowed and is_move_needed:
             specs = [*(draft.spec for draft in group.drafts), *outsiders]
             constrained = " and ".join(spec.name for spec in specs if spec.own_constraints)
-            yield Obstacle(
+            yield PlacementProblem(
                 f"{listed(group.drafts)}: their volumes are on different nodes, {titles(group.nodes)}, and no"
                 f" node meets the constraints of {constrained}. Change the constraints, or give each"
                 " service its own volume"
@@ -114,14 +114,14 @@ class Obstacles:
         )
         for copy in group.copies:
             if copy.node and copy.node is not target and copy.node.mark(copy.name) == MEMORY:
-                yield Obstacle(f"the tmpfs volume {copy.name} is on {copy.node.title}", copy)
+                yield PlacementProblem(f"the tmpfs volume {copy.name} is on {copy.node.title}", copy)
         for member in group.members:
             located = [(copy, copy.node) for copy in member.copies if copy.node]
             if len({node for _, node in located}) > 1:
                 places = ", ".join(f"{copy.name} is on {node.title}" for copy, node in located)
                 copy, origin = next((copy, node) for copy, node in located if node is not target)
                 source = f" --from {origin.hostname}" if len(self.swarm.holders(copy.name)) > 1 else ""
-                yield Obstacle(
+                yield PlacementProblem(
                     f"services.{member.draft.key}: its volumes are on different nodes: {places}. Bring them"
                     f" together: {MOVE} {shlex.quote(copy.name)} {target.hostname}{source}"
                 )
@@ -129,7 +129,7 @@ class Obstacles:
         # The remaining case: the services share a new volume, but their existing volumes are on different
         # nodes.
         copy = next(copy for copy in group.copies if copy.node not in (None, target))
-        yield Obstacle(
+        yield PlacementProblem(
             f"{listed(group.drafts)}: they share a volume, and their other volumes are on"
             f" {titles(group.nodes)}. Bring them together: {MOVE} {shlex.quote(copy.name)} {target.hostname}"
         )
@@ -148,13 +148,13 @@ class Obstacles:
         final = (self.specs.get(name, spec) for name, spec in found.items() if name not in members)
         return [spec for spec in final if spec.stack != self.request.name or spec.name in self.specs]
 
-    def excluded(self, group: Group) -> Iterator[Obstacle]:
+    def excluded(self, group: Group) -> Iterator[PlacementProblem]:
         if not group.nodes and not self.common_nodes(group):
             constrained = [draft for draft in group.drafts if draft.spec.own_constraints]
             # Report the conflict only if several services have constraints. For a single service,
             # conflicts.py already reports that no node meets them.
             if len(constrained) > 1:
-                yield Obstacle(
+                yield PlacementProblem(
                     f"{listed(constrained)}: they share {group.copies[0].name}, and no node meets the"
                     " constraints of all. Change the constraints, or give each service its own volume"
                 )
@@ -163,14 +163,14 @@ class Obstacles:
                 owner = (
                     "its" if copy.name in draft.spec.mounted else "it shares a volume with a service whose"
                 )
-                yield Obstacle(
+                yield PlacementProblem(
                     f"services.{draft.key}: {owner} {copy.name} is on {titles(group.nodes)}, which its"
                     f" constraints exclude. Revert the constraints, or move the data: {MOVE}"
                     f" {shlex.quote(copy.name)} NODE. {give_up(copy.name)}",
                     copy,
                 )
 
-    def unavailable(self, group: Group) -> Iterator[Obstacle]:
+    def unavailable(self, group: Group) -> Iterator[PlacementProblem]:
         if not any(draft.spec.replicas for draft in group.drafts):
             return
         changed = [draft for draft in group.drafts if draft.is_edited]
@@ -182,33 +182,33 @@ class Obstacles:
         for copy in group.copies:
             node, at = copy.node, f"services.{group.user_of(copy).key}"
             if node and not node.is_ready:
-                yield Obstacle(
+                yield PlacementProblem(
                     f"{at}: its {copy.name} is on {node.title}, which is down. Bring that node back{wait}."
                     " If the node is gone for good, see docs/data.md",
                     copy,
                 )
             elif node and not node.takes_tasks:
-                yield Obstacle(
+                yield PlacementProblem(
                     f"{at}: its {copy.name} is on {node.title}, whose availability is"
                     f" {node.availability.value}. Make that node active, or move the data: {MOVE}"
                     f" {shlex.quote(copy.name)} NODE{wait}",
                     copy if node.mark(copy.name) == MEMORY else None,
                 )
 
-    def crowded(self, group: Group) -> Iterator[Obstacle]:
+    def crowded(self, group: Group) -> Iterator[PlacementProblem]:
         nodes, specs = group.nodes or self.common_nodes(group), group.concurrent_specs
         replicas = sum(draft.spec.replicas for draft in group.drafts)
         if nodes and replicas > 1 and not Capacity().with_room(specs, nodes):
             # A service that does not fit even without the others is the one to change.
             too_large = [spec for spec in specs if not Capacity().with_room([spec], nodes)]
             drafts = [draft for draft in group.drafts if draft.spec in too_large] or group.drafts
-            yield Obstacle(
+            yield PlacementProblem(
                 f"{listed(drafts)}: the tasks that share {group.copies[0].name} do not fit on one node:"
                 f" {Capacity().shortage(too_large or specs, nodes[0])}. Run fewer replicas, remove the host"
                 " port or lower the reservations, or use an NFS volume"
             )
 
-    def full(self, group: Group) -> Iterator[Obstacle]:
+    def full(self, group: Group) -> Iterator[PlacementProblem]:
         needing = [draft for draft in group.drafts if draft.spec.needs_room]
         nodes = [node for node in group.nodes or self.common_nodes(group) if node.takes_tasks]
         if needing and nodes and not self.with_room(group, nodes):
@@ -218,7 +218,7 @@ class Obstacles:
             )
             where = f"which has {name}" if group.nodes else f"or on another node that could get {name}"
             fix = f"move the data: {MOVE} {shlex.quote(name)} NODE" if group.nodes else "add a node"
-            yield Obstacle(
+            yield PlacementProblem(
                 f"{listed(needing)}: there is no room on {nodes[0].title}, {where}: {reason}. Change the"
                 f" reservations or the host port, or {fix}"
             )
