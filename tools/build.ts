@@ -22,6 +22,6 @@ for (const source of ["components", "commands"])
     if (path.basename(folder) === "scripts")
       cpSync(path.join(ROOT, source, folder), path.join(DIST, source, folder), {
         recursive: true,
-        // Python leaves this folder behind when its files are tested.
-        filter: file => path.basename(file) !== "__pycache__",
+        // Python leaves __pycache__ behind when its files are tested. The README is for contributors.
+        filter: file => !["__pycache__", "README.md"].includes(path.basename(file)),
       });

@@ -25,7 +25,9 @@ const read = (file: string) => readFileSync(path.join(SCRIPTS, file), "utf8");
 
 test("every file of `shared` is a part of a script", () => {
   const all = readdirSync(SCRIPTS, { recursive: true, encoding: "utf8" });
-  const parts = readdirSync(path.join(SCRIPTS, "shared")).filter(file => /\.(sh|py)$/.test(file));
+  const parts = readdirSync(path.join(SCRIPTS, "shared")).filter(file =>
+    /(?<!__init__)\.(sh|py)$/.test(file),
+  );
   const texts = all
     .filter(file => /\.(sh|py)$/.test(file))
     .map(read)

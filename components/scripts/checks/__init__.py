@@ -1,1 +1,4 @@
-"""Finds the problems of a running swarm, on a manager. swarm.py runs all checks. They change nothing."""
+"""Finds the problems of a running swarm, for `status`, alerts and deployments.
+
+A check belongs here if it changes nothing and needs no deployment plan. Start reading at swarm.py.
+"""

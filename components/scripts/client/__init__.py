@@ -1,1 +1,4 @@
-"""Reads the swarm into the values of `model`, and updates services, through a manager's engine."""
+"""Reads Docker's objects into the types of `model`, updates services, and reads this host's timers.
+
+Code that has to run a function on another node belongs in `nodes` or above.
+"""

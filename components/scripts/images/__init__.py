@@ -1,8 +1,8 @@
 """The cluster's image store: a folder on each manager, from which every engine pulls over loopback.
 
 `receive` fills it over SSH, `serve` reads it over HTTP, and `sync` copies images between managers and deletes
-the old ones. shared/image-store.sh installs this package and `shared` outside the SSH user's home folder, so
-it must import no other.
+the old ones. shared/image-store.sh installs this package, `shared` and release/index.py outside the SSH
+user's home folder, so this package must import nothing else.
 """
 
 import re

@@ -1,1 +1,1 @@
-"""Carries out a plan."""
+"""Carries out a plan. Code that changes a stack, monitors its tasks or rolls it back belongs here."""

@@ -3,7 +3,7 @@
 1. copies.py finds the node whose copy of a volume each service must use, and decides which services need no
    pin (a placement constraint that ties a service to that node).
 2. groups.py groups the services that share volumes.
-3. placement_checks.py finds out whether a group can run on one node. If not, the deployment is refused, unless it
+3. placement_checks.py tests whether a group can run on one node. If not, the deployment is refused, unless it
    changes none of the group's services. In that case the services stay as they are, with a warning.
 4. This file chooses a node for a group whose volumes are all new, and pins each group to its node.
 """
