@@ -8,7 +8,7 @@ import time
 from contextlib import suppress
 
 from alerts import URL_FILE
-from data.local_records import save_local_records
+from data.local_records import save_local_lists
 from model.labels import ABANDONED_ON_DISK_LABEL, name_in
 from shared.engine import EngineError, Json, ask
 from shared.progress import fail, say
@@ -40,7 +40,7 @@ def main(node: str) -> None:
     if not here["ControlAvailable"]:
         # A demoted manager cannot keep its list up to date.
         if here["LocalNodeState"] == "active":
-            save_local_records(node, {})
+            save_local_lists(node, {})
         return
     if services_with(ASKED_BY_LABEL):
         from nodes.temporary import remove_leftovers
@@ -50,7 +50,7 @@ def main(node: str) -> None:
     entry = ask("GET", f"/nodes/{here['NodeID']}")
     try:
         mark_copies(node, entry)
-        save_local_records(node, entry["Spec"].get("Labels") or {})
+        save_local_lists(node, entry["Spec"].get("Labels") or {})
     except EngineError as error:
         # Jobs and alerts must go on.
         say(node, f"warning: could not update the lists of data: {error}")
@@ -69,14 +69,14 @@ def main(node: str) -> None:
 
             update_unavailable_routes(node)
         if services_with(OWNER_LABEL):
-            from nodes.listening import record_all
+            from nodes.listening import observe_all_stacks
 
             if URL_FILE.exists():
                 from checks.hosts import host_problems
 
                 # The same reports have the sockets of the other nodes.
                 fetched_problems = host_problems(node)
-            record_all(node)
+            observe_all_stacks(node)
     finally:
         if URL_FILE.exists():
             from alerts.heartbeat import report

@@ -24,7 +24,7 @@ from files.scan import scan
 from files.subjects import Subject, subjects_of
 from model.mounts import has_disposable_label
 from model.swarm import Swarm
-from nodes.listening import read_record
+from nodes.listening import read_listening_services
 from release.attempt import AttemptStore
 from release.history import read_releases
 from shared.service_labels import IMAGE_CHECK_LABEL, NO_SHELL_LABEL
@@ -36,7 +36,7 @@ SCAN_SECONDS = 3
 def planned_warnings(who: str, request: Request) -> Iterator[str]:
     swarm = inspect_for_plan(who, take_inventory(who, request.name).swarm, request)
     live = next(reversed(read_releases(who, request.name)), None)
-    record = read_record()
+    record = read_listening_services()
     listening = {name: True for name, service in swarm.services.items() if service.id in record}
     facts = Facts(**vars(AttemptStore(who, request.name).read()), live=live, listening=listening)
     plan = with_running_checks(request, swarm, plan_deployment(request, swarm, facts))

@@ -29,7 +29,7 @@ from model import labels
 from model.backups import how_to_restore
 from model.labels import key_of, pin_to_node
 from model.mounts import name_in_report
-from model.records import at_stake, missing_data, needs_no_record
+from model.records import at_stake, missing_data, needs_no_data_label
 from model.spec import ServiceSpec
 from model.swarm import Node, titles
 from shared.engine import Json
@@ -71,14 +71,14 @@ def main(
     # That label ends the assumption that everything under /mnt is on a block volume.
     inventory = Inventory(node, inspect_swarm(node))
 
-    pass_on_records(inventory, members)
+    copy_labels_to_rejoined_nodes(inventory, members)
     remove_lost(inventory, [node_id for node_id in gone if node_id not in members])
-    record_findings(inventory, reports, asked)
-    pin_services(inventory.record_services())
+    label_reported_data(inventory, reports, asked)
+    pin_services(inventory.label_service_data())
     # This must follow the records of the hosts that have joined again, which protect their data from now on.
     record_former_members(node, former, members, [swarm_node.id for swarm_node in inventory.swarm.nodes])
     guard_earlier_versions()
-    recorded = {name for swarm_node in inventory.swarm.nodes for name in swarm_node.records} | {
+    recorded = {name for swarm_node in inventory.swarm.nodes for name in swarm_node.data_labels} | {
         name for name, _ in missing_data(inventory.swarm)
     }
     for name in sorted(set(unmatched) - recorded):
@@ -116,7 +116,7 @@ def follow_new_name(inventory: Inventory, former: str, name: str) -> None:
             inventory.update(service, renamed)
 
 
-def pass_on_records(inventory: Inventory, members: list[str]) -> None:
+def copy_labels_to_rejoined_nodes(inventory: Inventory, members: list[str]) -> None:
     """If a host has rejoined the swarm with a new node ID, copies the data labels from its old node entry to
     the new entry, and removes the old entry."""
     present = {
@@ -125,17 +125,17 @@ def pass_on_records(inventory: Inventory, members: list[str]) -> None:
     for old in [
         swarm_node
         for swarm_node in inventory.swarm.nodes
-        if swarm_node.id not in members and swarm_node.records
+        if swarm_node.id not in members and swarm_node.data_labels
     ]:
         new = present.get(old.hostname)
         if new and is_down(inventory, old):
-            inventory.set_records(new, old.records).save()
+            inventory.set_data_labels(new, old.data_labels).save()
             remove(inventory, old, "whose host has joined again")
 
 
 def remove_lost(inventory: Inventory, gone: list[str]) -> None:
     for old in [
-        swarm_node for swarm_node in inventory.swarm.nodes if swarm_node.id in gone and swarm_node.records
+        swarm_node for swarm_node in inventory.swarm.nodes if swarm_node.id in gone and swarm_node.data_labels
     ]:
         if is_down(inventory, old):
             for name in at_stake(inventory.swarm, old):
@@ -157,7 +157,7 @@ def remove(inventory: Inventory, node: Node, why: str) -> None:
     inventory.forget(node)
 
 
-def record_findings(inventory: Inventory, reports: list[tuple[Node, Json]], asked: str) -> None:
+def label_reported_data(inventory: Inventory, reports: list[tuple[Node, Json]], asked: str) -> None:
     """Records the volumes and paths that hosts found on their disks when they joined. Each report is used
     only once, because it is outdated afterwards."""
     finders: dict[str, list[Node]] = defaultdict(list)
@@ -169,7 +169,9 @@ def record_findings(inventory: Inventory, reports: list[tuple[Node, Json]], aske
             found = set(filter(None, map(name_in_report, lines)))
             record_reported_marks(inventory, node, marked, found)
             for name in sorted(found):
-                if name not in inventory.current(node).records and not needs_no_record(inventory.swarm, name):
+                if name not in inventory.current(node).data_labels and not needs_no_data_label(
+                    inventory.swarm, name
+                ):
                     finders[name].append(node)
     for name, nodes in finders.items():
         missed = {mark for other, mark in missing_data(inventory.swarm) if other == name}
@@ -183,7 +185,7 @@ def record_findings(inventory: Inventory, reports: list[tuple[Node, Json]], aske
         if len(others) == len(missed) == 1:
             inventory.label(others[0], key_of(name), missed.pop())
         for node in others:
-            inventory.record(node, name, is_first=len(others) == 1 and not inventory.swarm.writers(name))
+            inventory.label_copy(node, name, is_first=len(others) == 1 and not inventory.swarm.writers(name))
 
 
 def warn_of_missed_data(inventory: Inventory) -> None:

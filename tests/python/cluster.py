@@ -81,8 +81,8 @@ class Cluster:
             self.run(self.services[removal.service].spec.without_aliases(removal.network, [removal.name]))
         if plan.alias_removals:
             plan = self.plan(asked, **facts)
-        for record in plan.records:
-            self.record(record.node.id, record.name, record.mark)
+        for record in plan.data_labels:
+            self.set_data_label(record.node.id, record.name, record.mark)
         self.networks.update({net.name: replace(net, id=net.name) for net in plan.networks_to_create})
         for name in plan.removals:
             del self.services[name]
@@ -129,7 +129,7 @@ class Cluster:
                 other.spec.body for task in other.tasks if task.is_running and task.node_id == node_id
             )
 
-    def record(self, node_id, name, mark):
+    def set_data_label(self, node_id, name, mark):
         labels = {**self.nodes[node_id].labels, key_of(name): mark}
         self.change(node_id, labels={key: value for key, value in labels.items() if value})
 

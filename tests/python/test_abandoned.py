@@ -15,7 +15,7 @@ from deploy.model.facts import VolumeSearch
 from nodes import CannotAnswerError
 from volumes import archive, replace
 from volumes.disks import Content, OnDisk
-from volumes.records import find_origin
+from volumes.find_nodes import find_origin
 
 KINDS = pytest.mark.parametrize(("source", "name"), [("rows", "shop_rows"), ("/srv/föto 1", "/srv/föto 1")])
 
@@ -101,9 +101,9 @@ def test_an_interruption_leaves_no_mark_on_a_current_copy(hosts):
 
 
 def test_a_manual_label_or_a_command_removes_a_mark_before_any_service_runs(hosts):
-    hosts.record("n0", "rows", "abandoned")
+    hosts.set_data_label("n0", "rows", "abandoned")
     assert hosts.marks() == {"n0": "rows"}
-    hosts.record("n0", "rows", "here")
+    hosts.set_data_label("n0", "rows", "here")
     assert hosts.marks() == {}
 
     hosts.start_on("rows", "shop_rows", "n0", "n1")
@@ -149,8 +149,8 @@ def test_each_abandoned_copy_is_saved_to_a_separate_file():
     cluster = Cluster()
     paths = {"web": "/srv/a b", "api": "/srv/a-b", "db": "/srv/a/b"}
     for path in paths.values():
-        cluster.record("n0", path, "abandoned")
-        cluster.record("n1", path, "abandoned")
+        cluster.set_data_label("n0", path, "abandoned")
+        cluster.set_data_label("n1", path, "abandoned")
 
     services = {key: service(path) for key, path in paths.items()}
     text = said(cluster.plan(request(services), before_recovery=frozenset(paths.values())))
@@ -161,7 +161,7 @@ def test_each_abandoned_copy_is_saved_to_a_separate_file():
 def test_volumes_remove_keeps_only_the_mark_of_a_path_whose_files_stay(hosts, source, name):
     hosts.start_on(source, name, "n0", "n1")
     hosts.marks()
-    hosts.record("n0", name, None)
+    hosts.set_data_label("n0", name, None)
     assert hosts.marks() == ({"n0": name} if name == source else {})
 
 
@@ -185,14 +185,14 @@ def test_the_old_pin_of_a_completed_one_off_keeps_no_copy_current(hosts):
 def test_only_the_original_is_marked_while_the_current_copy_is_missing(hosts):
     hosts.start_on("rows", "shop_rows", "n0", "n1")
     del hosts.nodes["n1"]
-    hosts.record("n2", "shop_rows", "n2")
+    hosts.set_data_label("n2", "shop_rows", "n2")
     assert hosts.marks() == {"n0": "shop_rows"}
 
 
 @KINDS
 def test_a_new_swarm_names_and_protects_an_abandoned_copy(source, name):
     cluster = Cluster()
-    cluster.record("n1", name, "abandoned")
+    cluster.set_data_label("n1", name, "abandoned")
     text = said(cluster.plan(request({"db": service(source)}), before_recovery=frozenset({name})))
     assert f"waits for {name}" in text
     assert f"n1 (n1) has an abandoned copy of {name}" in text
@@ -203,8 +203,8 @@ def test_a_new_swarm_names_and_protects_an_abandoned_copy(source, name):
 def test_a_service_that_starts_empty_avoids_abandoned_copies(source, name):
     cluster = Cluster()
     cluster.may_be_deleted = frozenset({name})
-    cluster.record("n0", name, "abandoned")
-    cluster.record("n1", name, "abandoned")
+    cluster.set_data_label("n0", name, "abandoned")
+    cluster.set_data_label("n1", name, "abandoned")
     cluster.change("n2", is_manager=True)
 
     spread = service(source, replicas=2, deploy={"placement": {"max_replicas_per_node": 1}})
@@ -217,7 +217,7 @@ def test_a_service_that_starts_empty_avoids_abandoned_copies(source, name):
 
 def test_the_search_for_an_external_volume_skips_an_abandoned_copy():
     cluster = Cluster()
-    cluster.record("n0", "rows", "abandoned")
+    cluster.set_data_label("n0", "rows", "abandoned")
     asked = request({"db": service("rows")}, volumes={"rows": {"external": True, "name": "rows"}})
     assert cluster.plan(asked, searches={"rows": VolumeSearch(frozenset({"n0"}))}).refusals
     cluster.deploy(asked, searches={"rows": VolumeSearch(frozenset({"n0", "n1"}))})
@@ -227,8 +227,8 @@ def test_the_search_for_an_external_volume_skips_an_abandoned_copy():
 def test_the_volumes_of_an_abandoned_template_are_not_used():
     template = "rows-{{.Task.Slot}}"
     cluster = Cluster()
-    cluster.record("n0", template, "abandoned")
-    cluster.record("n0", "rows-1", "here")
+    cluster.set_data_label("n0", template, "abandoned")
+    cluster.set_data_label("n0", "rows-1", "here")
     inventory = Inventory("n0", cluster.swarm)
     find_templated(inventory, [template])
     assert not inventory.swarm.holders(template)

@@ -240,13 +240,13 @@ def test_a_run_is_in_doubt_until_it_is_seen_to_succeed(site, job):
 
 
 @pytest.mark.usefixtures("site", "configs")
-def test_a_success_from_before_the_records_ends_no_doubt(job):
+def test_a_success_from_before_the_outcome_labels_ends_no_doubt(job):
     assert current_outcomes("", [(job(), History(last_started=1))]) == {}
 
 
 @pytest.mark.usefixtures("site")
 def test_a_copy_that_had_a_writer_is_not_spare_again(monkeypatch):
-    for step in ("claim", "pin_running_services", "record_new_data", "save_records"):
+    for step in ("claim", "pin_running_services", "record_new_data", "save_data_labels"):
         monkeypatch.setattr(f"deploy.main.{step}", Mock())
     record_origins([{"name": name, "spare": "a backup"} for name in (NAME, "rehearsal")])
     cluster, asked = Cluster(1), request({"db": service("dumps", "rows")})

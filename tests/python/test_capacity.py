@@ -61,7 +61,7 @@ def test_lost_volumes_start_together_on_a_node_with_room():
     cluster.change("n1", resources={"MemoryBytes": GIB})
     cluster.may_be_deleted = frozenset({"shop_a", "shop_b", "shop_c"})
     nodes = start_anew(Inventory("test", cluster.swarm)).swarm.nodes
-    assert [set(node.records) for node in nodes] == [set(), cluster.may_be_deleted]
+    assert [set(node.data_labels) for node in nodes] == [set(), cluster.may_be_deleted]
 
 
 FIRST = {"update_config": {"order": "start-first"}}
@@ -112,5 +112,5 @@ def test_a_stopped_service_has_no_copy_of_a_volume_that_it_never_mounted():
     cluster, web = Cluster(2), service("files", on="n0")
     cluster.deploy(request({"web": web, "db": service("rows", on="n1")}))
     assert not cluster.deploy(request({"web": web, "db": service("rows", "files", replicas=0)})).refusals
-    swarm = Inventory("test", cluster.swarm).record_services().swarm
+    swarm = Inventory("test", cluster.swarm).label_service_data().swarm
     assert [node.id for node in swarm.holders("shop_files")] == ["n0"]

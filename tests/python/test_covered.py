@@ -100,7 +100,7 @@ def test_only_the_import_of_a_local_folder_may_change_the_owner_of_files():
         asked = request({"web": service("notes", user=user)}, folders=folders)
         return [owner.is_imported for owner in new_owners(asked, cluster.swarm, cluster.plan(asked), {})]
 
-    cluster.record("n0", "shop_notes", "here")
+    cluster.set_data_label("n0", "shop_notes", "here")
     assert imported() == [False]
     cluster.change("n0", labels={**cluster.nodes["n0"].labels, f"{IMPORTED_LABEL}shop_notes": "true"})
     assert (imported(), imported(folders=()), imported(user="root")) == ([True], [False], [])

@@ -30,7 +30,7 @@ NFS = {"driver_opts": {"type": "nfs", "o": "addr=10.0.0.9", "device": ":/files"}
 )
 def test_a_service_is_not_pinned(web, volume, warning):
     plan = Cluster().plan(request({"web": web}, volumes={"files": volume}))
-    assert (plan.refusals, plan.records, plan.services["shop_web"].spec.pins) == ([], [], {})
+    assert (plan.refusals, plan.data_labels, plan.services["shop_web"].spec.pins) == ([], [], {})
     assert warning in said(plan) if warning else not plan.warnings
 
 
@@ -39,7 +39,7 @@ def test_replicas_with_copies_on_several_nodes_stay_where_they_are():
     cluster.deploy(asked)
     cluster.as_released("shop_web", ["n0", "n1"])
     cluster.as_released("shop_backup", ["n2"])
-    cluster.record("n1", "shop_files", "n1")
+    cluster.set_data_label("n1", "shop_files", "n1")
     plan = cluster.deploy(asked)
     assert set(actions(plan).values()) == {Action.KEEP}
     assert "shop_files is on n0 (n0) and n1 (n1)" in said(plan)
@@ -81,7 +81,7 @@ def test_a_shared_tmpfs_volume_keeps_its_services_together_and_leaves_a_dead_nod
 def test_two_instances_of_a_program_do_not_share_a_host_path(image, is_refused):
     cluster = Cluster()
     cluster.deploy(request({"db": service("/srv/db", on="n0")}, "prod"))
-    cluster.record("n0", "/srv/db", "here")
+    cluster.set_data_label("n0", "/srv/db", "here")
     plan = cluster.plan(request({"db": service("/srv/db", image=image)}))
     assert (bool(plan.refusals), "prod_db" in said(plan)) == (is_refused, True)
 
@@ -93,8 +93,8 @@ def test_a_node_that_cannot_be_asked_can_be_named():
     assert "--label-add digitalocean-swarm.data.volume.rows=here HOSTNAME" in refusal
 
 
-def test_a_service_without_replicas_leaves_no_record():
-    assert Cluster().plan(request({"db": service("rows", replicas=0)})).records == []
+def test_a_service_without_replicas_leaves_no_data_label():
+    assert Cluster().plan(request({"db": service("rows", replicas=0)})).data_labels == []
 
 
 @pytest.mark.parametrize(
@@ -135,7 +135,7 @@ def test_no_move_is_advised_that_would_stop_a_service_that_shared_a_volume_so_fa
     cluster = Cluster()
     cron = service("uploads", on="n1")
     cluster.deploy(request({"db": service("rows", "uploads:ro"), "cron": cron}))
-    cluster.record("n0", "assets", "here")
+    cluster.set_data_label("n0", "assets", "here")
     asked = request({"db": service("assets", "rows"), "cron": cron}, volumes={"assets": {"external": True}})
     assert "volumes move assets n1" in said(cluster.plan(asked))
 

@@ -33,7 +33,7 @@ def swarm(monkeypatch):
     cluster.deploy(request({"web": service(on="n1")}))
     for module in ("checks.tasks", "nodes.observed", "cli.status"):
         monkeypatch.setattr(f"{module}.local_node_id", lambda: "n0")
-    monkeypatch.setattr("checks.tasks.read_record", lambda: {"shop_web": []})
+    monkeypatch.setattr("checks.tasks.read_listening_services", lambda: {"shop_web": []})
     monkeypatch.setattr("nodes.observed.reported", {})
     monkeypatch.setattr("cli.status.inspect_swarm", lambda _: cluster.swarm)
     return cluster.swarm

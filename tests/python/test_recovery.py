@@ -13,7 +13,7 @@ def test_a_service_waits_until_its_data_is_found_or_given_up(facts, source, name
     asked = request({"db": service(source, replicas=replicas)})
     found, permitted = Cluster(), Cluster()
     assert f"waits for {name}" in found.deploy(asked, **facts).refusals[0]
-    found.record("n2", name, "here")
+    found.set_data_label("n2", name, "here")
     found.deploy(asked, **facts)
     assert found.nodes_of("shop_db") == {"n2"}
     permitted.may_be_deleted = frozenset({name})

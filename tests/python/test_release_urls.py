@@ -190,7 +190,7 @@ def test_the_advice_for_a_url_that_an_earlier_release_has_broken(monkeypatch, ki
     monkeypatch.setattr(statuses, "AttemptStore", lambda *_: MagicMock(read=lambda: attempt))
     monkeypatch.setattr(statuses, "changed_servers", lambda *_: [])
     monkeypatch.setattr(waiting, "time", MagicMock(monotonic=count(step=5).__next__))
-    for name in ("Monitor", "Recorder", "WrittenFiles", "Stages", "RouteCheck", "silent_servers"):
+    for name in ("Monitor", "ReleaseRecorder", "WrittenFiles", "Stages", "RouteCheck", "silent_servers"):
         monkeypatch.setattr(deployment, name, MagicMock())
     cluster = Cluster()
     plan = Plan(kind=kind, services={"web": cluster.plan(request({"web": service()})).services["shop_web"]})

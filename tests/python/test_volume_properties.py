@@ -99,7 +99,7 @@ def test_the_same_file_again_changes_nothing(history):
     cluster, last = after(history)
     if last:
         plan = cluster.plan(request(last))
-        assert (plan.refusals, plan.records, plan.removals) == ([], [], [])
+        assert (plan.refusals, plan.data_labels, plan.removals) == ([], [], [])
         assert {planned.action for planned in plan.services.values()} == {Action.KEEP}
 
 
@@ -146,7 +146,9 @@ def test_a_violation_that_exists_never_blocks_a_hotfix(history, data):
         on = [data.draw(st.sampled_from(allowed)) for _ in range(entry["deploy"]["replicas"])]
         cluster.as_released(f"shop_{key}", on)
         for volume, node in ((volume, node) for volume in sources(entry, writable=True) for node in on):
-            cluster.record(node, f"shop_{volume}", cluster.nodes[node].records.get(f"shop_{volume}", node))
+            cluster.set_data_label(
+                node, f"shop_{volume}", cluster.nodes[node].data_labels.get(f"shop_{volume}", node)
+            )
     if last:
         before = {key: cluster.nodes_of(f"shop_{key}") for key in last}
         hotfix = {key: {**entry, "image": "app:2"} for key, entry in last.items()}

@@ -13,9 +13,9 @@ from alerts.problems import Problems, advance, alerted, at_once, failing_urls
 from alerts.stacks import (
     EMPTY_TAKEOVER,
     awaited_stacks,
+    expected_stacks,
     is_empty_takeover,
     missing_stacks,
-    stack_records,
     starting_services,
 )
 from checks.backups import BackupState, volume_backups
@@ -50,7 +50,7 @@ def report(node: str, fetched_problems: Optional[Sequence[Violation]] = None) ->
     if not saved.config and not swarm.services and noted_generation() > 0:
         # This is a new swarm, which `pulumi up` has not told yet what it should run.
         return
-    records, backups = stack_records(node), volume_backups(swarm, may_cache=True)
+    records, backups = expected_stacks(node), volume_backups(swarm, may_cache=True)
     starting, settings = starting_services(swarm, records), saved.value
     urls = UrlCheck(
         settings.get("address", ""),

@@ -9,7 +9,7 @@ from collections.abc import Sequence
 from alerts import URLS_CONFIG
 from alerts.heartbeat import STATE, post, send_problems
 from alerts.problems import alerted, at_once
-from alerts.stacks import EMPTY_TAKEOVER, expect_stack, is_empty_takeover, missing_stacks, stack_records
+from alerts.stacks import EMPTY_TAKEOVER, expect_stack, expected_stacks, is_empty_takeover, missing_stacks
 from checks.swarm import lost_data
 from client.state import State, find_config
 from data.inventory import take_inventory
@@ -31,11 +31,11 @@ def main(
         return {**state.value, **values}
 
     swarm = take_inventory(node).swarm
-    is_takeover = is_empty_takeover(swarm, stack_records(node))
+    is_takeover = is_empty_takeover(swarm, expected_stacks(node))
     for stack in declared if is_takeover else stacks:
         expect_stack(node, swarm, stack)
     # A new swarm must not announce a recovery in the minutes that a problem usually has to last.
-    found = at_once(swarm, [*missing_stacks(swarm, stack_records(node)), *lost_data(swarm)])
+    found = at_once(swarm, [*missing_stacks(swarm, expected_stacks(node)), *lost_data(swarm)])
     problems = alerted(retry(node, lambda: add(STATE, found)))
     retry(node, lambda: add(URLS_CONFIG, {"address": address, "ranges": ranges}))
     if problems:

@@ -19,7 +19,7 @@ from model.swarm import Swarm
 from shared.progress import retry
 
 # Its value is the stack's name.
-RECORD_LABEL = "digitalocean-swarm.expected-stack"
+EXPECTED_STACK_LABEL = "digitalocean-swarm.expected-stack"
 EMPTY_TAKEOVER = (
     "this cluster has taken over another's backups, and runs no application yet.\n  Run `pulumi up`, which"
     " deploys the stacks or names their data. If the cluster is to stay empty, remove"
@@ -28,7 +28,7 @@ EMPTY_TAKEOVER = (
 
 
 @dataclass(frozen=True)
-class StackRecord:
+class ExpectedStack:
     # Whether the stack has been deployed successfully, or has had data before.
     is_expected: bool = False
     # Whether it has been missing since the swarm was formed. Only a successful deployment ends that.
@@ -42,24 +42,24 @@ def name_of(stack: str) -> str:
     return f"expected-{stack}-stack"
 
 
-def stack_records(who: str) -> Mapping[str, StackRecord]:
+def expected_stacks(who: str) -> Mapping[str, ExpectedStack]:
     return {
-        config["Spec"]["Labels"][RECORD_LABEL]: StackRecord(**State("", config).value)
-        for config in list_objects(who, "configs", label=[RECORD_LABEL])
+        config["Spec"]["Labels"][EXPECTED_STACK_LABEL]: ExpectedStack(**State("", config).value)
+        for config in list_objects(who, "configs", label=[EXPECTED_STACK_LABEL])
     }
 
 
-def change_record(who: str, stack: str, change: Callable[[StackRecord], StackRecord]) -> None:
+def change_expected_stack(who: str, stack: str, change: Callable[[ExpectedStack], ExpectedStack]) -> None:
     def attempt() -> None:
-        state = State(name_of(stack), find_config(name_of(stack)), {RECORD_LABEL: stack})
-        state.write(asdict(change(StackRecord(**state.value))))
+        state = State(name_of(stack), find_config(name_of(stack)), {EXPECTED_STACK_LABEL: stack})
+        state.write(asdict(change(ExpectedStack(**state.value))))
 
     retry(who, attempt)
 
 
 def expect_stack(who: str, swarm: Swarm, stack: str) -> None:
     is_missing = not swarm.services_of(stack)
-    change_record(
+    change_expected_stack(
         who, stack, lambda old: replace(old, is_expected=True, is_awaited=old.is_awaited or is_missing)
     )
 
@@ -77,19 +77,19 @@ def deploying(
         yield
         return
     new = sorted(set(services) - swarm.services.keys())
-    change_record(who, stack, lambda old: replace(old, new=new, until=swarm.now + seconds))
+    change_expected_stack(who, stack, lambda old: replace(old, new=new, until=swarm.now + seconds))
     try:
         yield
     finally:
-        change_record(who, stack, lambda old: replace(old, new=[]))
-    change_record(who, stack, lambda _: StackRecord(is_expected=bool(services)))
+        change_expected_stack(who, stack, lambda old: replace(old, new=[]))
+    change_expected_stack(who, stack, lambda _: ExpectedStack(is_expected=bool(services)))
 
 
-def starting_services(swarm: Swarm, records: Mapping[str, StackRecord]) -> set[str]:
+def starting_services(swarm: Swarm, records: Mapping[str, ExpectedStack]) -> set[str]:
     return {name for record in records.values() if swarm.now < record.until for name in record.new}
 
 
-def is_empty_takeover(swarm: Swarm, records: Mapping[str, StackRecord]) -> bool:
+def is_empty_takeover(swarm: Swarm, records: Mapping[str, ExpectedStack]) -> bool:
     """Returns whether the cluster replaces another, and has nothing but an ingress so far. Pulumi's state
     then remembers no stack, and a YAML or Python program declares its stacks only after the set-up."""
     ingress = swarm.services_of(swarm.ingress.spec.stack) if swarm.ingress else {}
@@ -97,11 +97,11 @@ def is_empty_takeover(swarm: Swarm, records: Mapping[str, StackRecord]) -> bool:
     return not deployed and has_volume_backups() and bool(load_settings().take_over)
 
 
-def awaited_stacks(swarm: Swarm, records: Mapping[str, StackRecord]) -> list[Violation]:
+def awaited_stacks(swarm: Swarm, records: Mapping[str, ExpectedStack]) -> list[Violation]:
     return [missing for missing in missing_stacks(swarm, records) if records[missing.about].is_awaited]
 
 
-def missing_stacks(swarm: Swarm, records: Mapping[str, StackRecord]) -> Iterator[Violation]:
+def missing_stacks(swarm: Swarm, records: Mapping[str, ExpectedStack]) -> Iterator[Violation]:
     for stack, record in sorted(records.items()):
         is_empty = all(service.spec.is_run for service in swarm.services_of(stack).values())
         # While a stack that was removed by hand is deployed again, all its services are new.

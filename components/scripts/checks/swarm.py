@@ -93,7 +93,7 @@ def lost_data(swarm: Swarm) -> Iterator[Violation]:
         )
         names = ", ".join(service.name for service in waiting)
         what = f"{names} waits for {name}, whose node is gone"
-        is_incoming = any(node.records.get(name) == INCOMING for node in swarm.nodes)
+        is_incoming = any(node.data_labels.get(name) == INCOMING for node in swarm.nodes)
         if is_incoming and any(service.spec.label(COPYING_LABEL) for service in waiting):
             what = f"{names} waits for the copy of its files into {name}"
             todo = "Run `pulumi up`, unless it still runs. Prune no container before that: one has the files"
@@ -102,7 +102,7 @@ def lost_data(swarm: Swarm) -> Iterator[Violation]:
 
 def data_in_use(swarm: Swarm) -> Iterator[Violation]:
     for node in swarm.nodes:
-        for name in sorted(node.records):
+        for name in sorted(node.data_labels):
             if node.is_copying(name) and node.mark(name) != MEMORY:
                 yield Violation(
                     Rule.DATA,

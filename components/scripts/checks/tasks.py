@@ -11,7 +11,7 @@ from model.service import Service, Task
 from model.sockets import open_ports
 from model.swarm import Swarm
 from model.traefik import Route, port_of, routes_of
-from nodes.listening import may_listen, read_record
+from nodes.listening import may_listen, read_listening_services
 from nodes.observed import container_of
 from shared.service_labels import LISTENS_LABEL
 
@@ -35,7 +35,7 @@ def task_problems(swarm: Swarm, of_others: Optional[Statuses] = None) -> list[Vi
 
 def silent_servers(swarm: Swarm, services: Iterable[Service]) -> Iterator[Violation]:
     """Reports the servers without a health check that have listened on a port, and no longer do."""
-    record = read_record()
+    record = read_listening_services()
     for service in services:
         if service.id not in record or not may_listen(service):
             continue

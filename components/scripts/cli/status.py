@@ -4,7 +4,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import asdict, replace
 
 from alerts import URLS_CONFIG
-from alerts.stacks import has_alerts, missing_stacks, stack_records
+from alerts.stacks import expected_stacks, has_alerts, missing_stacks
 from checks.backups import volume_backups
 from checks.spread import replicas_on_one_node
 from checks.swarm import check_swarm
@@ -47,10 +47,10 @@ def status(checks_assets: bool = False) -> None:
         settings = retry(COMMAND, look_at_swarm)
         nodes, services, tasks = (list_objects(COMMAND, kind) for kind in ("nodes", "services", "tasks"))
     swarm = replace(parse_swarm(settings, nodes, services, tasks), networks=inspect_networks(COMMAND))
-    swarm = Inventory(COMMAND, swarm).record_services().swarm
+    swarm = Inventory(COMMAND, swarm).label_service_data().swarm
     quorum = inspect_quorum(swarm.nodes)
     backups = volume_backups(swarm)
-    stacks = list(missing_stacks(swarm, stack_records(COMMAND))) if has_alerts() else []
+    stacks = list(missing_stacks(swarm, expected_stacks(COMMAND))) if has_alerts() else []
     http_ports = State("", find_config(URLS_CONFIG)).value.get("http_ports", []) if has_alerts() else []
     subjects = subjects_of(swarm, swarm.services.values())
     others = other_nodes(swarm, subjects)

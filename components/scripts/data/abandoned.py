@@ -78,8 +78,8 @@ def record_reported_marks(
 ) -> None:
     """Restores the labels of a host that has joined with marks on its disk. found: the data on that disk."""
     for name in marked:
-        if (name in found or is_template(name)) and name not in inventory.current(node).records:
-            inventory.set_records(node, {name: ABANDONED})
+        if (name in found or is_template(name)) and name not in inventory.current(node).data_labels:
+            inventory.set_data_labels(node, {name: ABANDONED})
 
     if marked:
         copies = {name: inventory.current(node).mark(name) or "" for name in sorted(marked)}

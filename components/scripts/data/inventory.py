@@ -26,7 +26,7 @@ class Inventory:
     def current(self, node: Node) -> Node:
         return self.swarm.node(node.id) or node
 
-    def record_services(self) -> "Inventory":
+    def label_service_data(self) -> "Inventory":
         """Adds a node label for each volume and path of each service. The labels go on the service's current
         node, and on other nodes that have run the service."""
         for service in self.swarm.services.values():
@@ -34,28 +34,30 @@ class Inventory:
             for name in sorted(spec.data - spec.pins.keys()):
                 data_node = self.swarm.data_node(service)
                 if spec.replicas <= 1 and data_node and not service.has_not_opened(name):
-                    self.record(data_node, name)
+                    self.label_copy(data_node, name)
             for task in service.tasks if spec.data and not spec.is_pinned else []:
                 for name in sorted(spec.data & {mount.name or "" for mount in task.template.mounts}):
                     node = self.swarm.node(task.node_id)
-                    if node and task.has_container and name not in node.records:
-                        self.record(node, name, is_first=False)
+                    if node and task.has_container and name not in node.data_labels:
+                        self.label_copy(node, name, is_first=False)
         return self
 
-    def record(self, node: Node, name: str, is_first: bool = True) -> None:
+    def label_copy(self, node: Node, name: str, is_first: bool = True) -> None:
         """Records that a node has a usable copy of a volume or path, unless its label says so already.
         is_first: whether the value may be HERE, which is meant for the first node that has `name`."""
         if not self.current(node).mark(name):
-            self.set_records(node, {name: unused_mark(self.swarm, node, name, () if is_first else (HERE,))})
+            self.set_data_labels(
+                node, {name: unused_mark(self.swarm, node, name, () if is_first else (HERE,))}
+            )
 
-    def record_import(self, node: Node, name: str) -> None:
+    def label_imported_copy(self, node: Node, name: str) -> None:
         """Records a copy that has arrived on a node, with the value that the waiting services require."""
         waiting = [mark for other, mark in missing_data(self.swarm) if other == name]
         if len(waiting) == 1:
             self.label(node, key_of(name), waiting[0])
-        self.record(node, name)
+        self.label_copy(node, name)
 
-    def set_records(self, node: Node, values: Mapping[str, Optional[str]]) -> "Inventory":
+    def set_data_labels(self, node: Node, values: Mapping[str, Optional[str]]) -> "Inventory":
         for name, value in values.items():
             self.label(node, key_of(name), value)
         return self
@@ -88,4 +90,4 @@ class Inventory:
 
 def take_inventory(who: str, stack: str = "") -> Inventory:
     """Inspects the swarm, and adds the records that its services imply. stack: as for `inspect_swarm`."""
-    return Inventory(who, inspect_swarm(who, stack)).record_services()
+    return Inventory(who, inspect_swarm(who, stack)).label_service_data()

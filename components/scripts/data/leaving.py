@@ -40,7 +40,7 @@ def data_in_the_way(swarm: Swarm, node: Node, leaves_first: bool = False) -> str
 
 
 def use_of(swarm: Swarm, node: Node, name: str) -> str:
-    value, users = node.records[name], writers_on(swarm, node, name)
+    value, users = node.data_labels[name], writers_on(swarm, node, name)
     if value == MOVED:
         return (
             "which was moved to a node where its service does not run yet: deploy a constraint that matches"

@@ -10,7 +10,7 @@ from pathlib import Path
 from model.labels import HERE, mark_in, name_in
 from shared.progress import say
 
-RECORDED = Path("/var/lib/digitalocean-swarm/recorded")
+DATA_LIST = Path("/var/lib/digitalocean-swarm/recorded")
 ABANDONED_LIST = Path(os.environ.get("ABANDONED_LIST", "/var/lib/digitalocean-swarm/abandoned"))
 
 
@@ -35,7 +35,7 @@ def save_abandoned(names: Sequence[str]) -> None:
         os.close(folder)
 
 
-def save_local_records(node: str, labels: Mapping[str, str]) -> None:
+def save_local_lists(node: str, labels: Mapping[str, str]) -> None:
     """Lists only a manager's originals, because a new swarm would take any other copy for an original."""
     marks = {name: mark_in(value) for key, value in labels.items() if (name := name_in(key))}
     current = (name for name in sorted(marks) if marks[name] == HERE)
@@ -43,10 +43,10 @@ def save_local_records(node: str, labels: Mapping[str, str]) -> None:
     try:
         # Once the node has its labels again, the list from its former swarm would only become outdated.
         if marks:
-            RECORDED.with_suffix(".old").unlink(missing_ok=True)
+            DATA_LIST.with_suffix(".old").unlink(missing_ok=True)
         # Write in place: after a failure, an empty list is safer than an outdated one.
-        if not RECORDED.exists() or RECORDED.read_bytes() != content:
-            RECORDED.write_bytes(content)
+        if not DATA_LIST.exists() or DATA_LIST.read_bytes() != content:
+            DATA_LIST.write_bytes(content)
     except OSError as error:
         # Jobs and alerts must go on when the disk is full.
-        say(node, f"warning: could not write {RECORDED}: {error.strerror}")
+        say(node, f"warning: could not write {DATA_LIST}: {error.strerror}")

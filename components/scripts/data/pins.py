@@ -108,9 +108,11 @@ def start_anew(inventory: Inventory) -> Inventory:
         swarm = inventory.swarm
         if mark != MEMORY and name not in swarm.may_be_deleted:
             continue
-        node = node_for_missing(swarm, waiting, [node for node in swarm.nodes if name not in node.records])
+        node = node_for_missing(
+            swarm, waiting, [node for node in swarm.nodes if name not in node.data_labels]
+        )
         if node:
-            inventory.set_records(node, {name: mark})
+            inventory.set_data_labels(node, {name: mark})
         if node and mark != MEMORY:
             say(
                 inventory.who,

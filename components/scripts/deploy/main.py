@@ -20,11 +20,11 @@ from data.inventory import Inventory, take_inventory
 from deploy.apply.aliases import remove_aliases
 from deploy.apply.client import StackClient
 from deploy.apply.covered import resume_copies
+from deploy.apply.data_labels import pin_running_services, save_data_labels
 from deploy.apply.extra_replica import remove_extra_replicas
 from deploy.apply.jobs import job_refusals, with_logins
 from deploy.apply.locks import DeploymentLock, SwarmLock, claim, claims_of_others, placement_lock
 from deploy.apply.readiness import add_readiness_checks
-from deploy.apply.records import pin_running_services, save_records
 from deploy.apply.recovery import find_templated, track_mounts
 from deploy.apply.report import output_of, routes_output
 from deploy.console import Console
@@ -52,7 +52,7 @@ from model.labels import MEMORY
 from model.mounts import DISPOSABLE_LABEL
 from model.ports import port_routes
 from model.swarm import Swarm
-from nodes.listening import record_listening
+from nodes.listening import observe_listening
 from nodes.observed import watch_nodes
 from nodes.temporary import remove_leftovers
 from release.history import read_releases
@@ -128,7 +128,7 @@ class Preparation:
 
         running = stack.services
         self.lookups = look_up_tags(tags_to_look_up(request, running), request.registries)
-        self.listening = record_listening(client.who, running.values())
+        self.listening = observe_listening(client.who, running.values())
 
     def run(self) -> tuple[Swarm, Facts, Plan]:
         with placement_lock(self.client.console, self.request.seconds):
@@ -186,18 +186,18 @@ class Preparation:
         # Pin the running services to their nodes before changing them. A rollback then restores specs that
         # include the pins, so the services stay on the nodes that have their data.
         pin_running_services(inventory, self.request.name)
-        new = plan.new_data | {record.name for record in plan.records if record.is_new and record.mark}
+        new = plan.new_data | {record.name for record in plan.data_labels if record.is_new and record.mark}
         record_new_data(self.client.who, self.request.name, new)
         record_use(self.client.who, {name for spec in specs for name in spec.data})
         record_deletions(self.client.who, new & swarm.may_be_deleted)
-        save_records(inventory, plan.records)
+        save_data_labels(inventory, plan.data_labels)
 
 
 def without_backup(plan: Plan) -> list[str]:
     """Returns the new data that neither backups nor snapshots cover."""
     if has_volume_backups():
         return []
-    new = (record for record in plan.records if record.is_new and record.mark not in (None, MEMORY))
+    new = (record for record in plan.data_labels if record.is_new and record.mark not in (None, MEMORY))
     has_snapshots = timer_of("snapshots").exists()
     return sorted(
         {record.name for record in new if not (has_snapshots and record.node.is_persistent(record.name))}

@@ -91,13 +91,13 @@ def finish_runs(who: str) -> None:
             name = run.spec.label(RUN_LABEL)
             record_outcome(who, name, run.spec.data, outcome_of(task)[0] == 0)
             if name in services:
-                record(job_of(services, name), run, task)
+                save_outcome(job_of(services, name), run, task)
             else:
                 save_log(run, log_of(run, task.error))
             remove("services", run.id)
 
 
-def record(job: Job, run: Service, task: Task) -> None:
+def save_outcome(job: Job, run: Service, task: Task) -> None:
     if str(job.history.started) != run.spec.label(STARTED_LABEL):
         return
     log = log_of(run, task.error)

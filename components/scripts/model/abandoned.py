@@ -30,22 +30,26 @@ def abandoned_copies(swarm: Swarm, node: Node, known: Mapping[str, str]) -> dict
     A copy in `known` stays abandoned after its services are removed. The copy counts as current again if a
     service writes to it, or if the copy gets a different copy ID."""
     abandoned = {}
-    for name in sorted({*node.records, *known}):
+    for name in sorted({*node.data_labels, *known}):
         writers = current_writers(swarm, name)
         if any(node in swarm.nodes_used(writer, name) for writer in writers):
             continue
 
         # `volumes remove` removes the label of a host path, but leaves the files.
-        exists = name in node.records or is_path(name)
+        exists = name in node.data_labels or is_path(name)
         stays_abandoned = exists and name in known and node.mark(name) in (None, known[name])
-        if stays_abandoned or node.records.get(name) == ABANDONED or is_replaced(swarm, node, name, writers):
+        if (
+            stays_abandoned
+            or node.data_labels.get(name) == ABANDONED
+            or is_replaced(swarm, node, name, writers)
+        ):
             abandoned[name] = node.mark(name) or ""
     return abandoned
 
 
 def is_replaced(swarm: Swarm, node: Node, name: str, writers: list[Service]) -> bool:
     """Returns whether another copy has taken the place of a copy to which no service writes."""
-    if node.records.get(name) in (None, INCOMING) or node.mark(name) == MEMORY:
+    if node.data_labels.get(name) in (None, INCOMING) or node.mark(name) == MEMORY:
         return False
 
     pinned = [writer for writer in writers if name in writer.spec.pins or writer.spec.pinned_to]

@@ -59,7 +59,7 @@ class Capacity:
                 node.is_retiring,
                 not node.has_persistent_volumes,
                 node.is_manager,
-                len(node.records) + self.new_volumes[node.id],
+                len(node.data_labels) + self.new_volumes[node.id],
                 node.title,
             )
 

@@ -1,10 +1,10 @@
 """Defines the node labels and service constraints that track which node has which data.
 
-A record is a node label. Its key names a volume or host path. Its value is a mark, which distinguishes this
-node's copy from copies on other nodes. A pin is a service constraint that requires a record with a specific
-mark. A pinned service therefore runs only on the node that has its data, and follows the record when the data
+A data label is a node label. Its key names a volume or host path. Its value is a mark, which distinguishes this
+node's copy from copies on other nodes. A pin is a service constraint that requires a label with a specific
+mark. A pinned service therefore runs only on the node that has its data, and follows the label when the data
 is moved. A service with a path on a block volume is pinned by the node's name instead, because a replacement
-droplet starts without records.
+droplet starts without labels.
 """
 
 import re

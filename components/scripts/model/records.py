@@ -17,7 +17,7 @@ def is_disposable(swarm: Swarm, name: str) -> bool:
     return not swarm.writers(name) and any(name in user.spec.marked_disposable for user in swarm.users(name))
 
 
-def needs_no_record(swarm: Swarm, name: str) -> bool:
+def needs_no_data_label(swarm: Swarm, name: str) -> bool:
     """Returns whether a volume or path is written only by global services, or through disposable mounts."""
     return not swarm.writers(name) and any(name in user.spec.disposable for user in swarm.users(name))
 
@@ -26,14 +26,14 @@ def at_stake(swarm: Swarm, node: Node) -> list[str]:
     """Returns the volumes and paths that would be lost if a node's droplet were deleted."""
 
     def counts(name: str) -> bool:
-        if node.records[name] == MOVED:
+        if node.data_labels[name] == MOVED:
             # The old copy is protected until a service is running with the new one.
             running = [service.is_running for service in swarm.writers(name)]
             return not swarm.holders(name) or (bool(running) and not any(running))
         has_files = node.mark(name) not in (None, MEMORY) or node.has_abandoned(name)
         return has_files and not is_disposable(swarm, name)
 
-    return [name for name in sorted(node.records) if counts(name) and not node.is_persistent(name)]
+    return [name for name in sorted(node.data_labels) if counts(name) and not node.is_persistent(name)]
 
 
 def protected_data(swarm: Swarm, node: Node) -> list[str]:

@@ -8,7 +8,7 @@ from enum import Enum
 from functools import cached_property
 from typing import Optional
 
-from model import labels as records
+from model import labels as data_labels
 from model.mounts import (
     data_of,
     disposable_of,
@@ -404,14 +404,14 @@ class ServiceSpec:
         """The label values (marks) that the service's constraints require, keyed by volume name or path."""
         texts = (text.replace(" ", "").removeprefix("node.labels.") for text in self.template.constraints)
         parts = (text.partition("==") for text in texts)
-        return {name: mark for key, equals, mark in parts if equals and (name := records.name_in(key))}
+        return {name: mark for key, equals, mark in parts if equals and (name := data_labels.name_in(key))}
 
     @property
     def pinned_to(self) -> str:
         """The name of the node that the service is pinned to because it mounts a path on that node's block
         volume. Empty if there is no such pin."""
-        name = self.label(records.PINNED_LABEL)
-        return name if records.pin_to_node(name) in self.template.constraints else ""
+        name = self.label(data_labels.PINNED_LABEL)
+        return name if data_labels.pin_to_node(name) in self.template.constraints else ""
 
     @property
     def is_pinned(self) -> bool:
@@ -420,19 +420,19 @@ class ServiceSpec:
     @property
     def unpinned_constraints(self) -> Sequence[str]:
         """The service's constraints, without those that pin it to a node's data label."""
-        return [text for text in self.template.constraints if records.PREFIX not in text]
+        return [text for text in self.template.constraints if data_labels.PREFIX not in text]
 
     @cached_property
     def own_constraints(self) -> Sequence[str]:
         """The service's constraints, without those that a deployment has added to pin or stop the service."""
-        added = [NO_NODE, records.pin_to_node(self.pinned_to)]
+        added = [NO_NODE, data_labels.pin_to_node(self.pinned_to)]
         return [text for text in self.unpinned_constraints if text not in added]
 
     def adds_pins_to(self, other: "ServiceSpec") -> bool:
         """Returns whether this spec is `other` with more pins."""
 
         def unpinned(spec: ServiceSpec) -> ServiceSpec:
-            return spec.with_constraints(spec.own_constraints).with_labels({records.PINNED_LABEL: ""})
+            return spec.with_constraints(spec.own_constraints).with_labels({data_labels.PINNED_LABEL: ""})
 
         has_more = set(self.template.constraints) > set(other.template.constraints)
         return has_more and self.replicas == other.replicas and unpinned(self) == unpinned(other)

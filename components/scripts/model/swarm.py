@@ -46,7 +46,7 @@ class Node:
     created_at: float = 0
 
     @cached_property
-    def records(self) -> Mapping[str, str]:
+    def data_labels(self) -> Mapping[str, str]:
         """The values of the node's data labels, keyed by volume name or path."""
         return {name: value for key, value in self.labels.items() if (name := name_in(key))}
 
@@ -82,13 +82,13 @@ class Node:
         return all(matches(self.attributes, constraint) for constraint in constraints)
 
     def mark(self, name: str) -> Optional[str]:
-        return mark_in(self.records.get(name))
+        return mark_in(self.data_labels.get(name))
 
     def has_abandoned(self, name: str) -> bool:
-        return self.records.get(name) == ABANDONED
+        return self.data_labels.get(name) == ABANDONED
 
     def is_copying(self, name: str) -> bool:
-        return self.records.get(name, "").startswith(HELD)
+        return self.data_labels.get(name, "").startswith(HELD)
 
     @property
     def has_persistent_volumes(self) -> bool:
@@ -253,7 +253,7 @@ class Swarm:
     def _holders(self) -> Mapping[str, Sequence[Node]]:
         holders = defaultdict(list)
         for node in self.nodes:
-            for name in filter(node.mark, node.records):
+            for name in filter(node.mark, node.data_labels):
                 holders[name].append(node)
         return holders
 

@@ -19,10 +19,10 @@ from shared.service_labels import OWNER_LABEL
 CONFIG = "digitalocean-swarm-listening"
 
 # For the ID of each service that has listened: the IDs of its tasks that were seen listening.
-Record = Mapping[str, Sequence[str]]
+ListeningServices = Mapping[str, Sequence[str]]
 
 
-def read_record() -> Record:
+def read_listening_services() -> ListeningServices:
     return State(CONFIG, find_config(CONFIG)).value
 
 
@@ -31,10 +31,10 @@ def may_listen(service: Service) -> bool:
     return bool(spec.label(OWNER_LABEL)) and spec.may_listen and service.lifecycle is not Lifecycle.ONE_OFF
 
 
-def record_all(who: str) -> None:
+def observe_all_stacks(who: str) -> None:
     """Observes all stacks, which catches servers that start listening only after their first deployment."""
     tasks = list_objects(who, "tasks", **{"desired-state": ["running"]})
-    record = read_record()
+    record = read_listening_services()
     # A port that an older task opens for the first time may belong to one of its jobs.
     services = [
         service
@@ -42,19 +42,19 @@ def record_all(who: str) -> None:
         else replace(service, tasks=[task for task in service.tasks if is_young(task)])
         for service in parse_services(list_objects(who, "services"), tasks).values()
     ]
-    record_listening(who, services, is_complete=True)
+    observe_listening(who, services, is_complete=True)
 
 
 def is_young(task: Task) -> bool:
     return time.time() - task.state_since < STARTING_SECONDS
 
 
-def record_listening(who: str, services: Collection[Service], is_complete: bool = False) -> dict[str, bool]:
+def observe_listening(who: str, services: Collection[Service], is_complete: bool = False) -> dict[str, bool]:
     """Observes services, and returns by name whether each listens or has listened. Those of which that is
     unknown are left out. is_complete: whether the swarm has no other services."""
     observed = {service.id: observe(service) for service in services}
 
-    def attempt() -> Record:
+    def attempt() -> ListeningServices:
         state = State(CONFIG, find_config(CONFIG))
         record = {key: tasks for key, tasks in state.value.items() if key in observed or not is_complete}
         for service in services:

@@ -16,9 +16,9 @@ from shared.service_labels import UNMOUNT_LABEL
 from shared.swarm import membership_lock
 from volumes import preflight
 from volumes.disks import Content, OnDisk, inspect_disk
+from volumes.find_nodes import LISTED, find_node, find_origin, refuse_tmpfs
 from volumes.group import group_to_export, pinned_group
 from volumes.hold import held, prepare, restart
-from volumes.records import LISTED, find_node, find_origin, refuse_tmpfs
 
 
 def export(name: str, source: str, stop: bool) -> None:
@@ -33,7 +33,7 @@ def export(name: str, source: str, stop: bool) -> None:
         inventory = take_inventory(COMMAND)
         swarm = inventory.swarm
         node, found = locate(swarm, name, source)
-        record = name if name in node.records else template_of(swarm, node, name) or name
+        record = name if name in node.data_labels else template_of(swarm, node, name) or name
         group = group_to_export(swarm, node, record)
         preflight.refuse(against_stop(node, name, found))
         preflight.refuse(
@@ -82,7 +82,7 @@ def locate(swarm: Swarm, name: str, source: str) -> tuple[Node, OnDisk]:
         places = " and on ".join(node.title for node, _ in copies)
         raise Refusal(f"there is a {name} on {places}; choose a node with --from")
     node, found = copies[0]
-    if node.records.get(name) == INCOMING:
+    if node.data_labels.get(name) == INCOMING:
         raise Refusal(f"the {name} on {node.title} is an incomplete copy; choose another node with --from")
     if found.content is Content.DEVICE and not found.containers:
         raise Refusal(
@@ -101,7 +101,7 @@ def receive(name: str, to: str, is_upload: bool = False) -> None:
         swarm = inventory.swarm
         if any(name in service.spec.in_memory for service in swarm.users(name)):
             refuse_tmpfs(swarm, name)
-        replaced = replaced_records(swarm, name)
+        replaced = replaced_data_labels(swarm, name)
         # Change the node labels of the copies that the import replaces, but only in memory until the import
         # is complete. `missing_data` then includes the services that used those copies, so that they
         # are pinned to the imported data.
@@ -109,7 +109,7 @@ def receive(name: str, to: str, is_upload: bool = False) -> None:
             inventory.label(node, key_of(name), value)
         target = find_node(swarm, to) if to else choose_node(swarm, inventory.swarm, name)
         found = inspect_disk(target, [name])[name]
-        is_leftover = target.records.get(name) in (INCOMING, MOVED) and found.content is Content.FILES
+        is_leftover = target.data_labels.get(name) in (INCOMING, MOVED) and found.content is Content.FILES
         if found.writers:
             raise Refusal(f"{found.writers[0].title} writes to {name} on {target.title}. Stop it first")
         if not found.is_vacant and not is_leftover:
@@ -120,13 +120,13 @@ def receive(name: str, to: str, is_upload: bool = False) -> None:
         expect("go")
         marking = take_inventory(COMMAND)
         completed = [service for group in groups for service in prepare(marking, group)]
-        marking.set_records(target, {name: INCOMING}).save()
+        marking.set_data_labels(target, {name: INCOMING}).save()
         for group in (group for group in groups if group.node is not target):
-            marking.set_records(group.node, {name: None}).save()
+            marking.set_data_labels(group.node, {name: None}).save()
         inventory.label(target, key_of(name), INCOMING)
         reply({"completed": completed})
         expect("done")
-        inventory.record_import(target, name)
+        inventory.label_imported_copy(target, name)
         if not is_path(name):
             inventory.label(
                 target, IMPORTED_LABEL + name, "true" if is_upload and not swarm.users(name) else None
@@ -137,7 +137,7 @@ def receive(name: str, to: str, is_upload: bool = False) -> None:
         reply({})
 
 
-def replaced_records(swarm: Swarm, name: str) -> Mapping[Node, Optional[str]]:
+def replaced_data_labels(swarm: Swarm, name: str) -> Mapping[Node, Optional[str]]:
     """Returns new label values for the existing copies that an import may replace: empty copies, and copies
     on a node that is down and about to be removed. Refuses the import if any other copy exists."""
     values: dict[Node, Optional[str]] = {}

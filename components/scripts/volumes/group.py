@@ -60,7 +60,7 @@ def group_to_move(swarm: Swarm, node: Node, name: str) -> Group:
     and paths on the node, the services that use those, and so on."""
     marks = {
         other: mark
-        for other in node.records
+        for other in node.data_labels
         if (mark := node.mark(other)) and (other == name or not is_disposable(swarm, other))
     }
     names = [name]

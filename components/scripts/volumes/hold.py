@@ -39,13 +39,13 @@ def held(inventory: Inventory, group: Group) -> Iterator[Hold]:
     stopped = [service.name for service in group.due]
     hold = Hold({"stopped": stopped, "seconds": int(grace) + STOP_SECONDS, "completed": completed})
     try:
-        inventory.set_records(
+        inventory.set_data_labels(
             group.node, {name: f"{HELD}{mark}" for name, mark in group.marks.items()}
         ).save()
         yield hold
     finally:
         if hold.stays:
-            inventory.set_records(group.node, group.marks).save()
+            inventory.set_data_labels(group.node, group.marks).save()
             restart(group.due)
 
 

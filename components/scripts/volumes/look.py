@@ -35,7 +35,7 @@ def describe_data(swarm: Swarm, backups: Sequence[BackupState]) -> Json:
         | states.get((node.hostname, name), {})
         | ({"spare": spare[name]} if name in spare else {})
         for node in swarm.nodes
-        for name in node.records
+        for name in node.data_labels
         if node.mark(name) != MEMORY and not records.is_disposable(swarm, name)
     ]
     return {
@@ -62,7 +62,7 @@ def describe_copy(swarm: Swarm, node: Node, name: str) -> Json:
         "hostname": node.hostname,
         "nodeId": node.id,
         "services": users,
-        "state": "held" if node.is_copying(name) else states.get(node.records[name], "current"),
+        "state": "held" if node.is_copying(name) else states.get(node.data_labels[name], "current"),
         "isPinned": all(swarm.services[user].spec.is_pinned for user in users),
         "outlivesNode": node.is_persistent(name),
         "holdsNode": name in records.protected_data(swarm, node),

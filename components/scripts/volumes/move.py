@@ -21,9 +21,9 @@ from shared.engine import Json
 from shared.swarm import membership_lock
 from volumes import preflight
 from volumes.disks import Content, inspect_disk
+from volumes.find_nodes import find_node, find_origin, refuse_tmpfs
 from volumes.group import Group, group_to_move
 from volumes.hold import held, poll, restart
-from volumes.records import find_node, find_origin, refuse_tmpfs
 
 # How long the services have to become healthy on the new node, which may have to pull their images.
 START_SECONDS = 600
@@ -41,20 +41,20 @@ def move(name: str, to: str, source: str) -> None:
         for node in swarm.nodes:
             # If no other copy is left, a move to the node of an abandoned copy chooses that copy.
             if node.hostname == to and node.has_abandoned(name) and not swarm.holders(name):
-                inventory.record(node, name)
+                inventory.label_copy(node, name)
         swarm = inventory.swarm
         if not swarm.holders(name) and any(template_of(swarm, node, name) for node in swarm.nodes):
             raise Refusal(preflight.template_refusal(name))
         is_lost = any(name in user.spec.pins for user in swarm.users(name))
         if not swarm.holders(name) and not is_path(name) and not is_lost:
-            record_if_made_by_hand(inventory, swarm, name, source)
+            label_if_made_by_hand(inventory, swarm, name, source)
             swarm = inventory.swarm
         target = find_node(swarm, to)
         origin = target if not source and is_chosen(swarm, target, name) else find_origin(swarm, name, source)
         adopt(inventory, swarm, origin, name)
         if origin is target:
             unmark_copies(COMMAND, target, [name])
-            stale = [node for node in swarm.nodes if node.records.get(name) in (MOVED, INCOMING)]
+            stale = [node for node in swarm.nodes if node.data_labels.get(name) in (MOVED, INCOMING)]
             old = [node.hostname for node in stale if name not in at_stake(inventory.swarm, node)]
             reply({"isThere": True, "old": old})
             return
@@ -68,7 +68,7 @@ def move(name: str, to: str, source: str) -> None:
         uncreated = [other for other in group.data if other not in copied]
         reply({"from": origin.hostname, "names": copied, "uncreated": uncreated})
         expect("go")
-        inventory.set_records(target, dict.fromkeys(copied, INCOMING)).save()
+        inventory.set_data_labels(target, dict.fromkeys(copied, INCOMING)).save()
         with held(inventory, group) as hold:
             reply(hold.announcement)
             expect("done")
@@ -76,16 +76,16 @@ def move(name: str, to: str, source: str) -> None:
             reply(switch(inventory, group, target, copied))
 
 
-def record_if_made_by_hand(inventory: Inventory, swarm: Swarm, name: str, source: str) -> None:
+def label_if_made_by_hand(inventory: Inventory, swarm: Swarm, name: str, source: str) -> None:
     """Searches the nodes for a volume that was created by hand, and records it in its node's labels. Such a
     volume is not recorded until a service has mounted it."""
     nodes = [node for node in swarm.nodes if node.is_ready and source in ("", node.hostname)]
-    unrecorded = (node for node in nodes if name not in node.records)
+    unrecorded = (node for node in nodes if name not in node.data_labels)
     found = [node for node in unrecorded if inspect_disk(node, [name])[name].content is not Content.MISSING]
     if len(found) > 1:
         raise Refusal(f"there is a {name} on {titles(found)}; choose a node with --from")
     for node in found:
-        inventory.record(node, name)
+        inventory.label_copy(node, name)
 
 
 def is_chosen(swarm: Swarm, node: Node, name: str) -> bool:
@@ -113,7 +113,7 @@ def adopt(inventory: Inventory, swarm: Swarm, node: Node, name: str) -> None:
             marks[name] = missed[0]
         elif not swarm.writers(name) and not swarm.holder(name, HERE):
             marks[name] = HERE
-    inventory.set_records(node, marks).save()
+    inventory.set_data_labels(node, marks).save()
 
 
 def check(swarm: Swarm, group: Group, target: Node) -> list[str]:
@@ -171,9 +171,9 @@ def was_failing(swarm: Swarm, service: Service) -> bool:
 def give_marks(inventory: Inventory, group: Group, to: Node, other: Node, copied: Collection[str]) -> None:
     """Moves the data labels from the node `other` to the node `to`. The order ensures that the two nodes
     never both match a service's constraint, and that one of them always records the data."""
-    inventory.set_records(other, {name: f"{HELD}{mark}" for name, mark in group.marks.items()}).save()
-    inventory.set_records(to, group.marks).save()
-    inventory.set_records(other, {name: MOVED if name in copied else None for name in group.marks}).save()
+    inventory.set_data_labels(other, {name: f"{HELD}{mark}" for name, mark in group.marks.items()}).save()
+    inventory.set_data_labels(to, group.marks).save()
+    inventory.set_data_labels(other, {name: MOVED if name in copied else None for name in group.marks}).save()
 
 
 @dataclass
@@ -228,6 +228,6 @@ def forget(name: str, hostname: str) -> None:
     """Removes the node label of an old or incomplete copy, after the CLI has deleted that copy."""
     inventory = take_inventory(COMMAND)
     node = find_node(inventory.swarm, hostname)
-    if node.records.get(name) in (MOVED, INCOMING):
-        inventory.set_records(node, {name: None}).save()
+    if node.data_labels.get(name) in (MOVED, INCOMING):
+        inventory.set_data_labels(node, {name: None}).save()
     reply({})

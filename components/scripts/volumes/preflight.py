@@ -144,7 +144,7 @@ def against_overwriting(
     for name, found in disk.items():
         # An old or incomplete copy on the target may be overwritten, but only if the data exists on the
         # source node.
-        is_leftover = target.records.get(name) in (INCOMING, MOVED) and found.content is Content.FILES
+        is_leftover = target.data_labels.get(name) in (INCOMING, MOVED) and found.content is Content.FILES
         if found.writers:
             yield f"{found.writers[0].title} writes to another {name} on {target.title}. Stop it first"
         elif not found.is_vacant and not (is_leftover and source[name].content is not Content.MISSING):

@@ -5,7 +5,7 @@ from cli.dialog import COMMAND, Refusal, expect, reply
 from data.inventory import take_inventory
 from model.swarm import titles
 from shared.swarm import membership_lock
-from volumes.records import LISTED, find_node
+from volumes.find_nodes import LISTED, find_node
 
 
 def remove(name: str, source: str) -> None:
@@ -13,7 +13,7 @@ def remove(name: str, source: str) -> None:
     with membership_lock(COMMAND):
         inventory = take_inventory(COMMAND)
         swarm = inventory.swarm
-        nodes = [node for node in swarm.nodes if name in node.records and source in ("", node.hostname)]
+        nodes = [node for node in swarm.nodes if name in node.data_labels and source in ("", node.hostname)]
         if not nodes:
             raise Refusal(f"{name} is not known on {source or 'any node'}; {LISTED}")
         if len(nodes) > 1:
@@ -26,6 +26,6 @@ def remove(name: str, source: str) -> None:
                 )
         reply({"from": node.hostname})
         expect("done")
-        inventory.set_records(node, {name: None}).save()
+        inventory.set_data_labels(node, {name: None}).save()
         if node.mark(name) and not inventory.swarm.holders(name):
             record_deletions(COMMAND, [name])

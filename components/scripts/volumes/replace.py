@@ -22,9 +22,9 @@ from shared.service_labels import PRE_START_LABEL
 from shared.swarm import membership_lock
 from volumes import preflight
 from volumes.disks import Content, inspect_disk
+from volumes.find_nodes import find_node
 from volumes.group import Group, users_of
 from volumes.hold import held, restart
-from volumes.records import find_node
 
 # The names of the volumes and paths to replace, by hostname.
 Places = Mapping[str, Sequence[str]]
@@ -43,12 +43,12 @@ class Users:
 
 
 def users_on(swarm: Swarm, node: Node, names: Sequence[str]) -> Users:
-    records = [name if name in node.records else template_of(swarm, node, name) or name for name in names]
+    records = [name if name in node.data_labels else template_of(swarm, node, name) or name for name in names]
 
     def is_affected(name: str) -> bool:
         return any(overlaps(name, record) for record in records)
 
-    marks = {name: mark for name in node.records if is_affected(name) and (mark := node.mark(name))}
+    marks = {name: mark for name in node.data_labels if is_affected(name) and (mark := node.mark(name))}
     pinned = {
         user.name: user
         for name in marks
@@ -96,7 +96,7 @@ def check(names: Sequence[str], places: Places) -> None:
         other
         for service in writers
         for node in swarm.nodes
-        for other in filter(node.mark, node.records)
+        for other in filter(node.mark, node.data_labels)
         if other in service.spec.data or any(is_inside(other, name) for name in places.get(node.hostname, []))
     }
     reply(
@@ -134,7 +134,7 @@ def stop_for_swap(places: Places) -> None:
                 for service in {own.id: own for users in found for own in users.readers}.values():
                     update_service(COMMAND, service.id, ServiceSpec.forced)
         for users, names in zip(found, places.values()):
-            record_missing(inventory, users.group.node, names)
+            label_missing_paths(inventory, users.group.node, names)
             unmark_copies(COMMAND, users.group.node, names)
 
 
@@ -161,9 +161,9 @@ def kept_off(users: Users) -> Iterator[None]:
         restart(users.tied)
 
 
-def record_missing(inventory: Inventory, node: Node, names: Sequence[str]) -> None:
+def label_missing_paths(inventory: Inventory, node: Node, names: Sequence[str]) -> None:
     """A path that no node had is swapped in too, if it overlaps other data. Its services now start."""
     for name in names:
         if is_path(name) and not node.mark(name):
-            inventory.record_import(node, name)
+            inventory.label_imported_copy(node, name)
     pin_services(inventory)

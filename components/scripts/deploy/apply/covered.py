@@ -102,7 +102,7 @@ def copy_into_volumes(client: StackClient, new: ServiceSpec, sources: Sequence[S
         label = {COPYING_LABEL: json.dumps([asdict(source) for source in sources])}
         return with_volumes(old, new, sources).changed(UpdateConfig=at_once).with_labels(label)
 
-    set_records(client.who, sources[0].node_id, {source.volume: INCOMING for source in sources})
+    set_node_labels(client.who, sources[0].node_id, {source.volume: INCOMING for source in sources})
     try:
         finish(client, update_service(client.who, new.name, stop), sources)
     except EngineError as error:
@@ -115,7 +115,9 @@ def resume_copies(client: StackClient, swarm: Swarm) -> None:
     for service in swarm.services.values():
         listed = [Source(**fields) for fields in json.loads(service.spec.label(COPYING_LABEL) or "[]")]
         node = swarm.node(listed[0].node_id) if listed else None
-        if sources := [source for source in listed if node and node.records.get(source.volume) == INCOMING]:
+        if sources := [
+            source for source in listed if node and node.data_labels.get(source.volume) == INCOMING
+        ]:
             finish(client, service.spec, sources)
 
 
@@ -141,7 +143,7 @@ def finish(client: StackClient, spec: ServiceSpec, sources: Sequence[Source]) ->
                 f" `docker rm {container[:12]}` before that"
             )
 
-        set_records(client.who, node_id, {volume: spec.pins[volume] if is_filled else None})
+        set_node_labels(client.who, node_id, {volume: spec.pins[volume] if is_filled else None})
         if not is_filled:
             client.console.fail(
                 f"the container {container[:12]} was deleted before {paths} was copied into {volume}. Run"
@@ -149,6 +151,6 @@ def finish(client: StackClient, spec: ServiceSpec, sources: Sequence[Source]) ->
             )
 
 
-def set_records(who: str, node_id: str, values: Mapping[str, Optional[str]]) -> None:
+def set_node_labels(who: str, node_id: str, values: Mapping[str, Optional[str]]) -> None:
     labels = {key_of(volume): value for volume, value in values.items()}
     change_node(who, node_id, lambda spec: with_labels(spec, labels))

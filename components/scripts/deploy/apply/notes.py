@@ -19,7 +19,7 @@ AFTER_EXIT = {
 
 def half_initialized(monitor: Monitor, plan: Plan) -> Iterator[str]:
     """Warns of each database that has exited on a new volume. Its next task skips the initialization."""
-    new = {record.name for record in plan.records if record.is_new}
+    new = {record.name for record in plan.data_labels if record.is_new}
     new -= {source.volume for source in plan.copies}
     for name, watched in sorted(monitor.watched.items()):
         task = next((task for task in watched.exits.values() if task.has_container), None)

@@ -24,7 +24,7 @@ from shared.service_labels import INGRESS_LABEL, ROLE_LABEL, STEP_LABEL
 EARLIER_SUBJECT = "(what ran before releases were recorded)"
 
 
-class Recorder:
+class ReleaseRecorder:
     """`swarm` and `facts` are the inputs from which the plan was made."""
 
     def __init__(self, client: StackClient, swarm: Swarm, facts: Facts, plan: Plan) -> None:

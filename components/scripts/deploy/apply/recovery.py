@@ -39,8 +39,9 @@ def find_templated(inventory: Inventory, names: Collection[str]) -> None:
             for node in inventory.swarm.nodes
             if not node.has_abandoned(template)
             if any(
-                re.match(pattern_of(template, node, None), name) for name in filter(node.mark, node.records)
+                re.match(pattern_of(template, node, None), name)
+                for name in filter(node.mark, node.data_labels)
             )
         ]
         for node in nodes:
-            inventory.record(node, template, is_first=len(nodes) == 1)
+            inventory.label_copy(node, template, is_first=len(nodes) == 1)

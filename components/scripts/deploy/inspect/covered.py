@@ -26,7 +26,7 @@ def read_covered(swarm: Swarm, plan: Plan) -> list[Covered]:
 def read(swarm: Swarm, plan: Plan, source: Source) -> Optional[Covered]:
     spec = plan.services[source.service].spec
     is_mounted = source.volume in swarm.services[source.service].spec.mounted
-    found = [record.node for record in plan.records if record.name == source.volume and not record.is_new]
+    found = [record.node for record in plan.data_labels if record.name == source.volume and not record.is_new]
     holders = {node.id for node in (*swarm.holders(source.volume), *found)}
     is_settled = not source.is_moved if is_mounted else bool(holders - {source.node_id})
     if is_settled:

@@ -28,7 +28,7 @@ def with_health_checks(plan: Plan, swarm: Swarm, images: Mapping[str, ImageConfi
     """Changes only the services that get a new version anyway."""
     has_start_interval = has_start_intervals(swarm)
     awaited = {name for service in plan.services.values() for name in service.needs}
-    new_data = {record.name for record in plan.records if record.is_new}
+    new_data = {record.name for record in plan.data_labels if record.is_new}
 
     def changed(service: ServicePlan) -> ServicePlan:
         spec, running = service.spec, swarm.services.get(service.name)

@@ -134,7 +134,7 @@ class Content:
 
 
 @dataclass(frozen=True)
-class Record:
+class DataLabel:
     """A node label to write, which records that the node has a volume or path. If `mark` is None, the label
     is removed."""
 
@@ -208,7 +208,7 @@ class Plan:
     contents: Sequence[Content] = ()
     networks_to_remove: Sequence[Network] = ()
     networks_to_create: Sequence[Network] = ()
-    records: Sequence[Record] = ()
+    data_labels: Sequence[DataLabel] = ()
     # The nodes that have, or will have, each volume and path.
     locations: Mapping[str, Sequence[Node]] = field(default_factory=dict)
     # The host paths whose location is unknown, and must be searched for on the nodes. After the search, the

@@ -18,7 +18,7 @@ from deploy.model.request import Request
 from deploy.plan.copies import Copy, CopyFinder, Requirement
 from deploy.plan.drafts import Draft
 from deploy.plan.groups import Group, groups_of
-from deploy.plan.operations import PlanWarning, Record
+from deploy.plan.operations import DataLabel, PlanWarning
 from deploy.plan.placement_checks import PlacementChecks, being_copied
 from model.capacity import Capacity
 from model.labels import MEMORY, PINNED_LABEL
@@ -39,7 +39,7 @@ class Placement:
     # The compose names of unchanged services that may be unable to run, for example because the node with
     # their data is down.
     blocked: set[str] = field(default_factory=set)
-    records: list[Record] = field(default_factory=list)
+    data_labels: list[DataLabel] = field(default_factory=list)
     locations: dict[str, list[Node]] = field(default_factory=lambda: defaultdict(list))
     paths_to_search: set[str] = field(default_factory=set)
     refusals: list[str] = field(default_factory=list)
@@ -59,7 +59,7 @@ def place(request: Request, swarm: Swarm, drafts: Sequence[Draft], facts: Facts)
         scheduler.place(group)
     for draft in drafts:
         scheduler.result.refusals += checks.cannot_start_first(draft, scheduler.result.nodes.get(draft.key))
-    scheduler.remove_old_memory_records()
+    scheduler.remove_old_tmpfs_labels()
     scheduler.result.warnings += [warning for requirement in requirements for warning in requirement.warnings]
     return scheduler.result
 
@@ -200,7 +200,7 @@ class Scheduler:
 
     def pin(self, group: Group, node: Node) -> None:
         for copy in group.copies:
-            self.record(copy, node)
+            self.label_copy(copy, node)
         self.capacity.add(group.concurrent_specs, node.id)
         for member in group.members:
             draft, names = member.draft, [copy.name for copy in member.copies]
@@ -218,7 +218,7 @@ class Scheduler:
                     )
                 )
 
-    def record(self, copy: Copy, node: Node) -> None:
+    def label_copy(self, copy: Copy, node: Node) -> None:
         name = copy.name
         if node in self.marks[name]:
             return
@@ -230,15 +230,15 @@ class Scheduler:
                 if name in self.in_memory
                 else unused_mark(self.swarm, node, name, self.marks[name].values())
             )
-            self.result.records.append(Record(node, name, mark, is_new=copy.node is None))
+            self.result.data_labels.append(DataLabel(node, name, mark, is_new=copy.node is None))
             self.capacity.new_volumes[node.id] += 1
         self.marks[name][node] = mark
 
-    def remove_old_memory_records(self) -> None:
+    def remove_old_tmpfs_labels(self) -> None:
         """Removes the outdated node labels of tmpfs volumes that are now placed on another node."""
         for name in sorted(self.in_memory & self.marks.keys()):
             stale = (node for node in self.swarm.holders(name) if node not in self.marks[name])
-            self.result.records += [Record(node, name, None) for node in stale]
+            self.result.data_labels += [DataLabel(node, name, None) for node in stale]
 
 
 def as_placed(draft: Draft) -> ServiceSpec:

@@ -132,7 +132,7 @@ def plan_deployment(
         contents=resolved.contents,
         networks_to_remove=networks.to_remove,
         networks_to_create=networks.to_create,
-        records=placement.records,
+        data_labels=placement.data_labels,
         locations=dict(placement.locations),
         paths_to_search=frozenset(placement.paths_to_search),
         sources_to_read=[source for source in sources_to_read(swarm, drafts) if source.service in services],

@@ -142,7 +142,7 @@ class Return:
         for name in self.migrations:
             yield f"{name} is still running. Try again when it has finished"
         for volume in sorted({volume for service in self.running.values() for volume in service.spec.pins}):
-            if {node.records.get(volume) for node in self.swarm.nodes} - {None} == {INCOMING}:
+            if {node.data_labels.get(volume) for node in self.swarm.nodes} - {None} == {INCOMING}:
                 yield f"the copy of files into {volume} is unfinished. `pulumi up` finishes it"
 
     def is_due(self) -> bool:

@@ -29,7 +29,7 @@ def summarize(plan: Plan, swarm: Swarm) -> Iterator[str]:
         yield "no task changes"
     for source in plan.copies:
         yield f"stop {source.service}, and copy its {source.path} into {source.volume}"
-    new = {(record.node, record.name) for record in plan.records if record.is_new}
+    new = {(record.node, record.name) for record in plan.data_labels if record.is_new}
     by_node: dict[str, list[str]] = defaultdict(list)
     for name, nodes in sorted(plan.locations.items()):
         for node in (node for node in nodes if (node, name) in new):

@@ -4,7 +4,7 @@ from collections.abc import Collection, Iterable
 
 from data.inventory import Inventory
 from data.pins import pin_services
-from deploy.plan.operations import Record
+from deploy.plan.operations import DataLabel
 
 
 def pin_running_services(inventory: Inventory, stack: str) -> None:
@@ -13,23 +13,23 @@ def pin_running_services(inventory: Inventory, stack: str) -> None:
     pin_services(inventory, lambda spec: spec.stack == stack and not spec.is_step)
 
 
-def save_records(inventory: Inventory, records: Iterable[Record]) -> None:
+def save_data_labels(inventory: Inventory, records: Iterable[DataLabel]) -> None:
     for record in records:
-        inventory.set_records(record.node, {record.name: record.mark})
+        inventory.set_data_labels(record.node, {record.name: record.mark})
     inventory.save()
 
 
-def forget_unused_records(
-    inventory: Inventory, records: Iterable[Record], mounted: Collection[tuple[str, str]]
+def remove_unused_data_labels(
+    inventory: Inventory, records: Iterable[DataLabel], mounted: Collection[tuple[str, str]]
 ) -> None:
     """After a failed deployment, removes the node labels of volumes that were never created, unless a
     remaining service is pinned to them. mounted: pairs of a node ID and a volume that a container has mounted
     on that node."""
     pins = {pin for service in inventory.swarm.services.values() for pin in service.spec.pins.items()}
     unused = [
-        Record(record.node, record.name, None)
+        DataLabel(record.node, record.name, None)
         for record in records
         if record.mark and record.is_new
         if (record.node.id, record.name) not in mounted and (record.name, record.mark) not in pins
     ]
-    save_records(inventory, unused)
+    save_data_labels(inventory, unused)
