@@ -190,7 +190,7 @@ def label_reported_data(inventory: Inventory, reports: list[tuple[Node, Json]], 
 
 def warn_of_missed_data(inventory: Inventory) -> None:
     for (name, _), services in missing_data(inventory.swarm).items():
-        copies = titles(inventory.swarm.holders(name))
+        copies = titles(inventory.swarm.nodes_with(name))
         fix = (
             f"There are copies on {copies}. Choose one: digitalocean-swarm volumes move {name} NODE"
             if copies

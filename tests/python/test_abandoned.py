@@ -131,7 +131,7 @@ def test_an_import_or_a_restore_removes_a_mark(hosts, monkeypatch, command, sour
     assert hosts.marks() == {"n0": name}
     hosts.services.clear()
 
-    for module in ("data.inventory", "volumes.hold"):
+    for module in ("data.inventory", "volumes.lock"):
         monkeypatch.setattr(f"{module}.inspect_swarm", lambda *_: hosts.swarm)
     monkeypatch.setattr(command, "membership_lock", nullcontext)
     monkeypatch.setattr(command, "expect", lambda _: None)
@@ -169,7 +169,7 @@ def test_a_path_that_two_stacks_use_on_two_nodes_is_not_marked(hosts):
     hosts.deploy(request({"db": service("/srv", on="n0")}))
     hosts.deploy(request({"db": service("/srv", on="n1")}, name="blog"))
     hosts.exit("blog_db")
-    assert (len(hosts.swarm.holders("/srv")), hosts.marks()) == (2, {})
+    assert (len(hosts.swarm.nodes_with("/srv")), hosts.marks()) == (2, {})
 
 
 def test_the_old_pin_of_a_completed_one_off_keeps_no_copy_current(hosts):
@@ -231,4 +231,4 @@ def test_the_volumes_of_an_abandoned_template_are_not_used():
     cluster.set_data_label("n0", "rows-1", "here")
     inventory = Inventory("n0", cluster.swarm)
     find_templated(inventory, [template])
-    assert not inventory.swarm.holders(template)
+    assert not inventory.swarm.nodes_with(template)

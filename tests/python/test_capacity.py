@@ -113,4 +113,4 @@ def test_a_stopped_service_has_no_copy_of_a_volume_that_it_never_mounted():
     cluster.deploy(request({"web": web, "db": service("rows", on="n1")}))
     assert not cluster.deploy(request({"web": web, "db": service("rows", "files", replicas=0)})).refusals
     swarm = Inventory("test", cluster.swarm).label_service_data().swarm
-    assert [node.id for node in swarm.holders("shop_files")] == ["n0"]
+    assert [node.id for node in swarm.nodes_with("shop_files")] == ["n0"]

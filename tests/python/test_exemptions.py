@@ -74,7 +74,7 @@ def test_a_shared_tmpfs_volume_keeps_its_services_together_and_leaves_a_dead_nod
     cluster.change("n0", is_ready=False)
     cluster.deploy(asked)
     assert cluster.nodes_of("shop_a") == cluster.nodes_of("shop_b") == {"n1"}
-    assert [node.id for node in cluster.swarm.holders("shop_run")] == ["n1"]
+    assert [node.id for node in cluster.swarm.nodes_with("shop_run")] == ["n1"]
 
 
 @pytest.mark.parametrize(("image", "is_refused"), [("app:2", True), ("backup:1", False)])

@@ -197,7 +197,7 @@ def sources_of(swarm: Swarm, service: Service, name: str) -> Sequence[Node]:
     """Returns the nodes that have the copy of a volume that the service is supposed to use."""
     if name in service.spec.in_memory:
         users = [user for user in swarm.users(name) if not user.spec.mode.is_global and user.node_ids]
-        return swarm.holders(name) or (swarm.nodes_used(users[0], name)[:1] if len(users) > 1 else [])
+        return swarm.nodes_with(name) or (swarm.nodes_used(users[0], name)[:1] if len(users) > 1 else [])
     return swarm.nodes_written(name)
 
 

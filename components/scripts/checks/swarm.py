@@ -86,9 +86,9 @@ def lost_data(swarm: Swarm) -> Iterator[Violation]:
             continue
         word = shlex.quote(name)
         todo = (
-            f"If a copy on {titles(swarm.holders(name))} is the correct data, select it by its node:"
+            f"If a copy on {titles(swarm.nodes_with(name))} is the correct data, select it by its node:"
             f" `digitalocean-swarm volumes move {word} NODE`"
-            if swarm.holders(name)
+            if swarm.nodes_with(name)
             else f"{how_to_restore(swarm, name)}, or add it to `deleteData` to start with an empty volume"
         )
         names = ", ".join(service.name for service in waiting)

@@ -5,7 +5,7 @@ import re
 import shlex
 from dataclasses import replace
 
-from model.labels import HELD, MOVED
+from model.labels import LOCKED, MOVED
 from model.mounts import DISPOSABLE_LABEL
 from model.records import protected_data, writers_on
 from model.swarm import Node, Swarm
@@ -26,7 +26,7 @@ def data_in_the_way(swarm: Swarm, node: Node, leaves_first: bool = False) -> str
             " run `pulumi up --refresh`."
         )
     first = shlex.quote(names[0])
-    source = f" --from {node.hostname}" if len(swarm.holders(names[0])) > 1 else ""
+    source = f" --from {node.hostname}" if len(swarm.nodes_with(names[0])) > 1 else ""
     target = next((successor.hostname for successor in successors(swarm, node)), "NODE")
     before = " Deploy that label first, without the edit that removes this node." if leaves_first else ""
     lines += [
@@ -48,7 +48,7 @@ def use_of(swarm: Swarm, node: Node, name: str) -> str:
         )
     if node.has_abandoned(name):
         return "which is an abandoned copy"
-    if value.startswith(HELD):
+    if value.startswith(LOCKED):
         return "which is being copied"
     return f"of the service {', '.join(users)}" if users else "which no service mounts there now"
 

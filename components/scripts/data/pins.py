@@ -103,7 +103,7 @@ def start_anew(inventory: Inventory) -> Inventory:
     """Gives services a new, empty volume in place of a volume that was lost with its node, once the inventory
     is saved. Applies only to volumes listed in `deleteData`, and to tmpfs volumes."""
     swarm = inventory.swarm
-    record_deletions(inventory.who, [name for name in swarm.may_be_deleted if not swarm.holders(name)])
+    record_deletions(inventory.who, [name for name in swarm.may_be_deleted if not swarm.nodes_with(name)])
     for (name, mark), waiting in missing_data(inventory.swarm).items():
         swarm = inventory.swarm
         if mark != MEMORY and name not in swarm.may_be_deleted:

@@ -57,7 +57,7 @@ def not_backed_up(swarm: Swarm, spec: ServiceSpec) -> list[str]:
     """Returns what only a global service writes to, unless a label says that it may be lost."""
     if not spec.mode.is_global or has_disposable_label(spec.body):
         return []
-    return sorted(name for name in spec.disposable - spec.marked_disposable if not swarm.holders(name))
+    return sorted(name for name in spec.disposable - spec.marked_disposable if not swarm.nodes_with(name))
 
 
 def mode_of(writers: Sequence[ServiceSpec], name: str) -> str:

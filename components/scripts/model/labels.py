@@ -58,7 +58,7 @@ HERE = "here"
 MEMORY = "in-memory"
 # A prefix that is added to the value of a node's data label while the data is being copied. The value then
 # matches no service's constraint, so the swarm stops the services that use the data.
-HELD = "held:"
+LOCKED = "held:"
 # The values of a node's data label for copies that no service may use. INCOMING: the copy is incomplete.
 # MOVED: a newer copy is on another node.
 INCOMING, MOVED = "incoming", "moved"
@@ -83,7 +83,7 @@ def name_in(key: str) -> Optional[str]:
 
 
 def mark_in(record: Optional[str]) -> Optional[str]:
-    return None if record is None or record in (INCOMING, MOVED, ABANDONED) else record.removeprefix(HELD)
+    return None if record is None or record in (INCOMING, MOVED, ABANDONED) else record.removeprefix(LOCKED)
 
 
 def pin_to_mark(name: str, mark: str) -> str:

@@ -29,7 +29,7 @@ def at_stake(swarm: Swarm, node: Node) -> list[str]:
         if node.data_labels[name] == MOVED:
             # The old copy is protected until a service is running with the new one.
             running = [service.is_running for service in swarm.writers(name)]
-            return not swarm.holders(name) or (bool(running) and not any(running))
+            return not swarm.nodes_with(name) or (bool(running) and not any(running))
         has_files = node.mark(name) not in (None, MEMORY) or node.has_abandoned(name)
         return has_files and not is_disposable(swarm, name)
 
@@ -60,7 +60,7 @@ def missing_data(swarm: Swarm) -> Mapping[tuple[str, str], Sequence[Service]]:
     found = defaultdict(list)
     for service in swarm.services.values():
         for name, mark in service.spec.pins.items():
-            if not swarm.holder(name, mark):
+            if not swarm.node_with_copy(name, mark):
                 found[name, mark].append(service)
     return dict(found)
 
@@ -68,7 +68,7 @@ def missing_data(swarm: Swarm) -> Mapping[tuple[str, str], Sequence[Service]]:
 def unused_mark(swarm: Swarm, node: Node, name: str, avoided: Collection[str] = ()) -> str:
     """Returns a value for the label that records `name` on a node. No other node's label has that value, and
     no service requires it, so a constraint on it matches only this node."""
-    taken = {"", *avoided, *(holder.mark(name) for holder in swarm.holders(name))}
+    taken = {"", *avoided, *(holder.mark(name) for holder in swarm.nodes_with(name))}
     taken |= {service.spec.pins.get(name) for service in swarm.users(name)}
     return next((mark for mark in (HERE, node.name, node.hostname) if mark not in taken), node.id)
 

@@ -9,7 +9,16 @@ from functools import cached_property
 from typing import Literal, Optional
 
 from model.constraints import matches
-from model.labels import ABANDONED, ALL_VOLUMES, HELD, LASTING_LABEL, MEMORY, RETIRING_LABEL, mark_in, name_in
+from model.labels import (
+    ABANDONED,
+    ALL_VOLUMES,
+    LASTING_LABEL,
+    LOCKED,
+    MEMORY,
+    RETIRING_LABEL,
+    mark_in,
+    name_in,
+)
 from model.mounts import is_path
 from model.service import Service, Task
 from shared.service_labels import INGRESS_LABEL
@@ -88,7 +97,7 @@ class Node:
         return self.data_labels.get(name) == ABANDONED
 
     def is_copying(self, name: str) -> bool:
-        return self.data_labels.get(name, "").startswith(HELD)
+        return self.data_labels.get(name, "").startswith(LOCKED)
 
     @property
     def has_persistent_volumes(self) -> bool:
@@ -165,15 +174,15 @@ class Swarm:
             self._fitting[key] = [node for node in self.nodes if node.meets(key)]
         return self._fitting[key]
 
-    def holders(self, name: str) -> Sequence[Node]:
+    def nodes_with(self, name: str) -> Sequence[Node]:
         """Returns the nodes that have a usable copy of a volume or path."""
-        return self._holders.get(name, [])
+        return self._nodes_by_data.get(name, [])
 
-    def holder(self, name: str, mark: str) -> Optional[Node]:
-        return next((node for node in self.holders(name) if node.mark(name) == mark), None)
+    def node_with_copy(self, name: str, mark: str) -> Optional[Node]:
+        return next((node for node in self.nodes_with(name) if node.mark(name) == mark), None)
 
     def has_data(self, name: str) -> bool:
-        return any(node.mark(name) != MEMORY for node in self.holders(name))
+        return any(node.mark(name) != MEMORY for node in self.nodes_with(name))
 
     def users(self, name: str) -> Sequence[Service]:
         """Returns the services that mount a local volume, a path or a named tmpfs volume."""
@@ -186,7 +195,7 @@ class Swarm:
         """Returns the nodes on which `service` uses the volume or path `name`."""
         spec = service.spec
         if name in spec.pins:
-            nodes = [self.holder(name, spec.pins[name])]
+            nodes = [self.node_with_copy(name, spec.pins[name])]
         elif service.has_not_opened(name):
             nodes = []
         elif spec.pinned_to:
@@ -250,7 +259,7 @@ class Swarm:
         return {}
 
     @cached_property
-    def _holders(self) -> Mapping[str, Sequence[Node]]:
+    def _nodes_by_data(self) -> Mapping[str, Sequence[Node]]:
         holders = defaultdict(list)
         for node in self.nodes:
             for name in filter(node.mark, node.data_labels):

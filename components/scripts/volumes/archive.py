@@ -18,7 +18,7 @@ from volumes import preflight
 from volumes.disks import Content, OnDisk, inspect_disk
 from volumes.find_nodes import LISTED, find_node, find_origin, refuse_tmpfs
 from volumes.group import group_to_export, pinned_group
-from volumes.hold import held, prepare, restart
+from volumes.lock import locked, prepare, restart
 
 
 def export(name: str, source: str, stop: bool) -> None:
@@ -40,8 +40,8 @@ def export(name: str, source: str, stop: bool) -> None:
             preflight.against_stopping(swarm, group), preflight.against_a_stopped_copy(group, {name: found})
         )
         if group.due:
-            with held(inventory, group) as hold:
-                reply({"from": node.hostname, "writers": [], "hold": hold.announcement})
+            with locked(inventory, group) as volume_lock:
+                reply({"from": node.hostname, "writers": [], "hold": volume_lock.announcement})
                 expect("done")
             return
     reply({"from": node.hostname, "writers": []})
@@ -71,7 +71,7 @@ def locate(swarm: Swarm, name: str, source: str) -> tuple[Node, OnDisk]:
         nodes = [find_node(swarm, source)]
     else:
         nodes = [node for node in swarm.nodes if node.is_ready and template_of(swarm, node, name)]
-        if swarm.holders(name) or not nodes:
+        if swarm.nodes_with(name) or not nodes:
             nodes = [find_origin(swarm, name, source)]
     inspected = [(node, inspect_disk(node, [name])[name]) for node in nodes]
     copies = [(node, found) for node, found in inspected if found.content is not Content.MISSING]
@@ -141,7 +141,7 @@ def replaced_data_labels(swarm: Swarm, name: str) -> Mapping[Node, Optional[str]
     """Returns new label values for the existing copies that an import may replace: empty copies, and copies
     on a node that is down and about to be removed. Refuses the import if any other copy exists."""
     values: dict[Node, Optional[str]] = {}
-    for node in swarm.holders(name):
+    for node in swarm.nodes_with(name):
         if not node.is_ready and node.is_retiring:
             values[node] = MOVED
         elif node.is_ready and inspect_disk(node, [name])[name].is_vacant:
@@ -162,7 +162,7 @@ def choose_node(swarm: Swarm, after: Swarm, name: str) -> Node:
     waiting = [
         service for (other, _), found in missing_data(after).items() if other == name for service in found
     ]
-    recorded = {node.id for node in swarm.holders(name)}
+    recorded = {node.id for node in swarm.nodes_with(name)}
     best = (
         node_for_missing(after, waiting, [node for node in after.nodes if node.id in recorded])
         or node_for_missing(

@@ -19,7 +19,7 @@ def find_origin(swarm: Swarm, name: str, source: str) -> Node:
     """Returns the node to read `name` from. In order of preference: the node named by `source`, the node
     on which services write to it, the node that had it first (label value `here`), or the only node that has
     it. A copy that is abandoned comes last."""
-    holders = swarm.holders(name)
+    holders = swarm.nodes_with(name)
     if not holders:
         raise Refusal(f"no node is known to have {name}; {LISTED}")
     if source:
@@ -36,7 +36,7 @@ def find_origin(swarm: Swarm, name: str, source: str) -> Node:
 
 
 def refuse_tmpfs(swarm: Swarm, name: str) -> None:
-    is_recorded = any(node.mark(name) == MEMORY for node in swarm.holders(name))
+    is_recorded = any(node.mark(name) == MEMORY for node in swarm.nodes_with(name))
     is_mounted = any(name in service.spec.in_memory for service in swarm.users(name))
     if (is_recorded or is_mounted) and not swarm.has_data(name):
         raise Refusal(f"{name} is a tmpfs volume, which has no files on a disk; {LISTED} of the data")

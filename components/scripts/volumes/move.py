@@ -10,7 +10,7 @@ from data.abandoned import unmark_copies
 from data.inventory import Inventory, take_inventory
 from drain.prepare import prepare_drain
 from model.health import STEADY_SECONDS, follows_failure, most_of_one_replica
-from model.labels import HELD, HERE, INCOMING, MOVED
+from model.labels import HERE, INCOMING, LOCKED, MOVED
 from model.mounts import is_path
 from model.records import at_stake, missing_data
 from model.service import Service, Task
@@ -23,7 +23,7 @@ from volumes import preflight
 from volumes.disks import Content, inspect_disk
 from volumes.find_nodes import find_node, find_origin, refuse_tmpfs
 from volumes.group import Group, group_to_move
-from volumes.hold import held, poll, restart
+from volumes.lock import locked, poll, restart
 
 # How long the services have to become healthy on the new node, which may have to pull their images.
 START_SECONDS = 600
@@ -40,13 +40,13 @@ def move(name: str, to: str, source: str) -> None:
         refuse_tmpfs(swarm, name)
         for node in swarm.nodes:
             # If no other copy is left, a move to the node of an abandoned copy chooses that copy.
-            if node.hostname == to and node.has_abandoned(name) and not swarm.holders(name):
+            if node.hostname == to and node.has_abandoned(name) and not swarm.nodes_with(name):
                 inventory.label_copy(node, name)
         swarm = inventory.swarm
-        if not swarm.holders(name) and any(template_of(swarm, node, name) for node in swarm.nodes):
+        if not swarm.nodes_with(name) and any(template_of(swarm, node, name) for node in swarm.nodes):
             raise Refusal(preflight.template_refusal(name))
         is_lost = any(name in user.spec.pins for user in swarm.users(name))
-        if not swarm.holders(name) and not is_path(name) and not is_lost:
+        if not swarm.nodes_with(name) and not is_path(name) and not is_lost:
             label_if_made_by_hand(inventory, swarm, name, source)
             swarm = inventory.swarm
         target = find_node(swarm, to)
@@ -69,10 +69,10 @@ def move(name: str, to: str, source: str) -> None:
         reply({"from": origin.hostname, "names": copied, "uncreated": uncreated})
         expect("go")
         inventory.set_data_labels(target, dict.fromkeys(copied, INCOMING)).save()
-        with held(inventory, group) as hold:
-            reply(hold.announcement)
+        with locked(inventory, group) as volume_lock:
+            reply(volume_lock.announcement)
             expect("done")
-            hold.stays = False
+            volume_lock.stays = False
             reply(switch(inventory, group, target, copied))
 
 
@@ -91,7 +91,7 @@ def label_if_made_by_hand(inventory: Inventory, swarm: Swarm, name: str, source:
 def is_chosen(swarm: Swarm, node: Node, name: str) -> bool:
     """Returns whether the target node already has a usable copy while no other copy is in use. The move then
     only selects that copy, and transfers no files."""
-    others = [holder for holder in swarm.holders(name) if holder is not node]
+    others = [holder for holder in swarm.nodes_with(name) if holder is not node]
     if not node.mark(name) or any(is_in_use(swarm, other, name) for other in others):
         return False
     return not others or inspect_disk(node, [name])[name].content is not Content.MISSING
@@ -111,7 +111,7 @@ def adopt(inventory: Inventory, swarm: Swarm, node: Node, name: str) -> None:
     if not is_in_use(swarm, node, name):
         if len(missed) == 1:
             marks[name] = missed[0]
-        elif not swarm.writers(name) and not swarm.holder(name, HERE):
+        elif not swarm.writers(name) and not swarm.node_with_copy(name, HERE):
             marks[name] = HERE
     inventory.set_data_labels(node, marks).save()
 
@@ -171,7 +171,7 @@ def was_failing(swarm: Swarm, service: Service) -> bool:
 def give_marks(inventory: Inventory, group: Group, to: Node, other: Node, copied: Collection[str]) -> None:
     """Moves the data labels from the node `other` to the node `to`. The order ensures that the two nodes
     never both match a service's constraint, and that one of them always records the data."""
-    inventory.set_data_labels(other, {name: f"{HELD}{mark}" for name, mark in group.marks.items()}).save()
+    inventory.set_data_labels(other, {name: f"{LOCKED}{mark}" for name, mark in group.marks.items()}).save()
     inventory.set_data_labels(to, group.marks).save()
     inventory.set_data_labels(other, {name: MOVED if name in copied else None for name in group.marks}).save()
 

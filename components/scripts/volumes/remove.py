@@ -27,5 +27,5 @@ def remove(name: str, source: str) -> None:
         reply({"from": node.hostname})
         expect("done")
         inventory.set_data_labels(node, {name: None}).save()
-        if node.mark(name) and not inventory.swarm.holders(name):
+        if node.mark(name) and not inventory.swarm.nodes_with(name):
             record_deletions(COMMAND, [name])

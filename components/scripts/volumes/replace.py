@@ -9,7 +9,7 @@ from client.update import update_service
 from data.abandoned import unmark_copies
 from data.inventory import Inventory, take_inventory
 from data.pins import pin_services
-from model.labels import HELD, key_of
+from model.labels import LOCKED, key_of
 from model.mounts import is_inside, is_path, overlaps
 from model.service import Lifecycle, Service
 from model.spec import ServiceSpec
@@ -24,7 +24,7 @@ from volumes import preflight
 from volumes.disks import Content, inspect_disk
 from volumes.find_nodes import find_node
 from volumes.group import Group, users_of
-from volumes.hold import held, restart
+from volumes.lock import locked, restart
 
 # The names of the volumes and paths to replace, by hostname.
 Places = Mapping[str, Sequence[str]]
@@ -91,7 +91,7 @@ def check(names: Sequence[str], places: Places) -> None:
     stacks = {service.spec.stack for service in writers if not service.spec.defines_job} - {""}
     services = [service for _, service in sorted(swarm.services.items()) if service.spec.stack in stacks]
     live = (record for stack in stacks for record in read_releases(COMMAND, stack)[-1:])
-    held = {step for record in live for step in record.hold.steps}
+    locked = {step for record in live for step in record.hold.steps}
     staying = {
         other
         for service in writers
@@ -110,7 +110,7 @@ def check(names: Sequence[str], places: Places) -> None:
             "withPreStart": [
                 service.name
                 for service in services
-                if service.spec.label(PRE_START_LABEL) and pre_start_of(service.name) not in held
+                if service.spec.label(PRE_START_LABEL) and pre_start_of(service.name) not in locked
             ],
         }
     )
@@ -122,10 +122,10 @@ def stop_for_swap(places: Places) -> None:
         found, holds = checked_users(inventory.swarm, places), {}
         with ExitStack() as stack:
             for users in found:
-                hold = stack.enter_context(held(inventory, users.group)).announcement
+                volume_lock = stack.enter_context(locked(inventory, users.group)).announcement
                 stack.enter_context(kept_off(users))
-                stopped = sorted({*hold["stopped"], *(service.name for service in users.tied)})
-                holds[users.group.node.hostname] = {**hold, "stopped": stopped}
+                stopped = sorted({*volume_lock["stopped"], *(service.name for service in users.tied)})
+                holds[users.group.node.hostname] = {**volume_lock, "stopped": stopped}
             reply(holds)
             try:
                 expect("done")
@@ -141,7 +141,7 @@ def stop_for_swap(places: Places) -> None:
 @contextmanager
 def kept_off(users: Users) -> Iterator[None]:
     """Stops the tied services on the node. Their constraint has no effect once the data is released."""
-    added = [f"node.labels.{key_of(name)}!={HELD}{mark}" for name, mark in users.group.marks.items()]
+    added = [f"node.labels.{key_of(name)}!={LOCKED}{mark}" for name, mark in users.group.marks.items()]
 
     def constrain(more: Sequence[str]) -> None:
         for service in users.tied:

@@ -57,7 +57,7 @@ def release_for(
         return not any(written_by(monitor, name) & names for name, names in passing.items())
 
     def are_ports_released() -> bool:
-        return not any(held_by(monitor, name) & names for name, names in unpublished.items())
+        return not any(allocated_ports(monitor, name) & names for name, names in unpublished.items())
 
     if not wait("old tasks to release their volumes", are_volumes_released):
         raise EngineError(0, f"A task that writes to {', '.join(sorted(data))} has not stopped.")
@@ -72,7 +72,7 @@ def written_by(monitor: Monitor, name: str) -> frozenset[str]:
     return frozenset(written for task in tasks for written in task.template.written)
 
 
-def held_by(monitor: Monitor, name: str) -> frozenset[str]:
+def allocated_ports(monitor: Monitor, name: str) -> frozenset[str]:
     """Returns the ports that the swarm has allocated to a service. The swarm releases a port some time after
     an update has removed it from the spec, and until then refuses any other service that publishes it."""
     service = monitor.services.get(name)

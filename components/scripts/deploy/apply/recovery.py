@@ -33,7 +33,7 @@ def track_mounts(who: str, request: Request) -> frozenset[str]:
 
 def find_templated(inventory: Inventory, names: Collection[str]) -> None:
     """Records a name such as `rows-{{.Task.Slot}}` on the nodes that reported a volume such as `rows-1`."""
-    for template in [name for name in names if is_template(name) and not inventory.swarm.holders(name)]:
+    for template in [name for name in names if is_template(name) and not inventory.swarm.nodes_with(name)]:
         nodes = [
             node
             for node in inventory.swarm.nodes

@@ -88,7 +88,7 @@ class Stages:
             )
 
         def is_due(service: ServicePlan) -> bool:
-            return not self.is_held(service) and all(
+            return not self.is_blocked_by_one_off(service) and all(
                 (name not in self.waiting or is_kept(name)) and self.is_ready(name, service)
                 for name in service.needs
             )
@@ -114,7 +114,7 @@ class Stages:
             service.was_failing and not (is_migration and condition is Condition.HEALTHY)
         )
 
-    def is_held(self, service: ServicePlan) -> bool:
+    def is_blocked_by_one_off(self, service: ServicePlan) -> bool:
         return service.action.changes_tasks and any(
             service.name in kept for kept in self.running_one_offs.values()
         )

@@ -31,7 +31,7 @@ def with_bucket_facts(who: str, request: Request, swarm: Swarm, facts: Facts, pl
         return [name for name in names if re.match(pattern_of(name, swarm.nodes[0], None), stored)]
 
     try:
-        history = read_history(who, lambda stored: bool(matching(stored)) and not swarm.holders(stored))
+        history = read_history(who, lambda stored: bool(matching(stored)) and not swarm.nodes_with(stored))
     except (BackupError, OSError) as error:
         return replace(facts, bucket_error=str(error))
     remembered = frozenset(

@@ -27,7 +27,7 @@ def read(swarm: Swarm, plan: Plan, source: Source) -> Optional[Covered]:
     spec = plan.services[source.service].spec
     is_mounted = source.volume in swarm.services[source.service].spec.mounted
     found = [record.node for record in plan.data_labels if record.name == source.volume and not record.is_new]
-    holders = {node.id for node in (*swarm.holders(source.volume), *found)}
+    holders = {node.id for node in (*swarm.nodes_with(source.volume), *found)}
     is_settled = not source.is_moved if is_mounted else bool(holders - {source.node_id})
     if is_settled:
         return None

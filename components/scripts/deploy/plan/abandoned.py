@@ -46,6 +46,6 @@ def refusal(swarm: Swarm, node: Node, name: str) -> str:
         f" {to_file(archive)}",
         f"To delete that copy, {removal}: digitalocean-swarm volumes remove {word} --from {node.hostname}",
     ]
-    if not swarm.holders(name):
+    if not swarm.nodes_with(name):
         lines.append(f"To use that copy, although its files may be outdated: {MOVE} {word} {node.hostname}")
     return "\n    ".join(lines)

@@ -22,7 +22,7 @@ from shared.words import to_file
 
 def continuity_refusals(request: Request, swarm: Swarm, drafts: Sequence[Draft]) -> Iterator[str]:
     written = {name for draft in drafts for name in draft.spec.data}
-    empty = sorted(name for name in written if not swarm.holders(name) and not swarm.users(name))
+    empty = sorted(name for name in written if not swarm.nodes_with(name) and not swarm.users(name))
     for draft in drafts:
         if draft.running:
             yield from dropped_mounts(request, swarm, draft, draft.running)
@@ -75,7 +75,7 @@ def has_moved(swarm: Swarm, service: Service, path: str, successor: Mount) -> bo
         is_missing = bool(tried) and tried[-1].lacks_a_path and tried[-1].error.endswith(f": {path}")
         return is_missing and is_path(successor.source) and node.is_persistent(successor.source)
 
-    holders = swarm.holders(path)
+    holders = swarm.nodes_with(path)
     return bool(holders) and all(map(has_moved_on, holders))
 
 
@@ -128,7 +128,7 @@ def renamed_stack(request: Request, swarm: Swarm, drafts: Sequence[Draft], forme
     written = {name for draft in drafts for name in draft.spec.data}
     for key in request.compose["volumes"]:
         old, new = f"{former}_{key}", request.scoped(key)
-        if new in written and not swarm.holders(new) and is_protected(swarm, old):
+        if new in written and not swarm.nodes_with(new) and is_protected(swarm, old):
             yield (
                 f"volumes.{key}: would begin empty, while the stack {former} is being removed and {old} has"
                 f" data. {advice}"

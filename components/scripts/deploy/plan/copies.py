@@ -129,7 +129,7 @@ class CopyFinder:
             return is_path(name) and name in self.written and draft.is_edited
         if search:
             return not {node.id for node in self.fitting(draft)} <= search.found_on
-        return name in self.written or len(self.swarm.holders(name)) == 1
+        return name in self.written or len(self.swarm.nodes_with(name)) == 1
 
     def reason_to_spread(self, draft: Draft) -> str:
         """Returns the reason to leave a service unpinned despite its mounts, or an empty string if there is
@@ -141,7 +141,7 @@ class CopyFinder:
         return ""
 
     def is_scattered(self, draft: Draft, name: str) -> bool:
-        if len(self.swarm.holders(name)) < 2 or self.is_pinned_to(draft, name):
+        if len(self.swarm.nodes_with(name)) < 2 or self.is_pinned_to(draft, name):
             return False
         wrote_it = draft.running is not None and name in draft.running.spec.data
         return wrote_it or len(self.swarm.nodes_written(name)) != 1
@@ -164,7 +164,7 @@ class CopyFinder:
         return is_path(name) and sum(node.is_persistent(name) for node in self.fitting(draft)) == 1
 
     def unpinned_warning(self, draft: Draft, names: Sequence[str], reason: str) -> PlanWarning:
-        holders = ((name, self.swarm.holders(name)) for name in names)
+        holders = ((name, self.swarm.nodes_with(name)) for name in names)
         copies = "".join(f" {name} is on {titles(nodes)}." for name, nodes in holders if nodes)
         return PlanWarning(
             f"services.{draft.key} is not pinned to {', '.join(names)}, because {reason}. Each node has its"
@@ -181,7 +181,7 @@ class CopyFinder:
         if draft.running and self.is_pinned_to(draft, name):
             nodes = self.swarm.nodes_used(draft.running, name)
             return found(name, nodes[0]) if nodes else Copy(name, Whereabouts.LOST)
-        holders = self.swarm.holders(name) or self.searched(name)
+        holders = self.swarm.nodes_with(name) or self.searched(name)
         if holders:
             last = self.swarm.nodes_used(draft.running, name) if draft.running else []
             return self.choose(draft, name, holders, last if before and name in before.data else [])

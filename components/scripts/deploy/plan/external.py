@@ -13,7 +13,7 @@ def volumes_to_search(request: Request, swarm: Swarm) -> frozenset[str]:
     external = {
         request.name_of(key, volume) for key, volume in file["volumes"].items() if volume.get("external")
     }
-    unknown = {name for name in external if not swarm.holders(name) and not is_per_node(name)}
+    unknown = {name for name in external if not swarm.nodes_with(name) and not is_per_node(name)}
     names: set[str] = set()
     for key, service in file["services"].items() if unknown else []:
         spec, running = translate(request, file, key, service), swarm.services.get(request.scoped(key))

@@ -12,7 +12,7 @@ from model.swarm import Swarm
 
 def has_volume(request: Request, swarm: Swarm, key: str) -> bool:
     name = request.scoped(key)
-    return bool(swarm.users(name) or swarm.holders(name))
+    return bool(swarm.users(name) or swarm.nodes_with(name))
 
 
 def keep_volumes(

@@ -7,7 +7,7 @@ from dataclasses import replace
 from deploy.model.request import Request
 from deploy.plan.databases import upgraded_databases
 from deploy.plan.describe import as_text, describe_version, step_codes, values_of, with_values
-from deploy.plan.operations import Held, KeptHold, Needs, PlanWarning, ServicePlan
+from deploy.plan.operations import HeldService, KeptHold, Needs, PlanWarning, ServicePlan
 from model.service import Lifecycle
 from model.spec import ServiceSpec
 from model.swarm import Swarm
@@ -102,16 +102,16 @@ def is_retried(request: Request, live: ReleaseRecord, asked: Versions) -> bool:
     return request.redeploy != live.hold.redeploy or has_other_ports(live.hold.interrupted, asked)
 
 
-def held_services(rejected: Versions, live: ReleaseRecord) -> Mapping[str, Held]:
+def held_services(rejected: Versions, live: ReleaseRecord) -> Mapping[str, HeldService]:
     return {
-        name: Held(live.versions[name], version, changed_parts(version, live.versions[name]))
+        name: HeldService(live.versions[name], version, changed_parts(version, live.versions[name]))
         for name, version in differing(rejected, live.versions).items()
     }
 
 
 def still_asked_for(
     request: Request, rejected: Versions, live: ReleaseRecord, asked: Versions
-) -> Mapping[str, Held]:
+) -> Mapping[str, HeldService]:
     """Returns the services to hold, which are none if the request changes a part that was rolled back."""
     earlier = held_services(rejected, live)
     held = {name: service for name, service in earlier.items() if name in asked}
@@ -126,7 +126,7 @@ def still_asked_for(
     return held
 
 
-def is_changed(held: Held, asked: Version, commit: str) -> bool:
+def is_changed(held: HeldService, asked: Version, commit: str) -> bool:
     def has_only_another_commit(part: str) -> bool:
         new = str(asked.public.get(part))
         masked = re.sub(COMMIT, lambda found: "\0" if commit.startswith(found[0]) else found[0], new)

@@ -169,7 +169,7 @@ class PlanWarning:
 
 
 @dataclass(frozen=True)
-class Held:
+class HeldService:
     """Two versions of a service, and the parts that it keeps of the first."""
 
     restored: Version
@@ -181,7 +181,7 @@ class Held:
 class KeptHold:
     """What a deployment keeps of a rollback. It is empty if there is none, or if the deployment ends it."""
 
-    services: Mapping[str, Held] = field(default_factory=dict)
+    services: Mapping[str, HeldService] = field(default_factory=dict)
     # The one-offs and `pre_start` steps that must not run.
     steps: frozenset[str] = frozenset()
 

@@ -44,6 +44,6 @@ def new_owners(request: Request, swarm: Swarm, plan: Plan, images: Mapping[str, 
                 other.spec.replicas or other.spec.defines_job for other in swarm.users(name)
             )
             if is_plain and not (mount.is_read_only or is_used):
-                is_imported = any(IMPORTED_LABEL + name in node.labels for node in swarm.holders(name))
+                is_imported = any(IMPORTED_LABEL + name in node.labels for node in swarm.nodes_with(name))
                 owners.setdefault(name, Owner(spec, mount, user, is_imported and name in folders))
     return list(owners.values())

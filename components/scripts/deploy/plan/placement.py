@@ -237,7 +237,7 @@ class Scheduler:
     def remove_old_tmpfs_labels(self) -> None:
         """Removes the outdated node labels of tmpfs volumes that are now placed on another node."""
         for name in sorted(self.in_memory & self.marks.keys()):
-            stale = (node for node in self.swarm.holders(name) if node not in self.marks[name])
+            stale = (node for node in self.swarm.nodes_with(name) if node not in self.marks[name])
             self.result.data_labels += [DataLabel(node, name, None) for node in stale]
 
 

@@ -66,7 +66,7 @@ class PlacementChecks:
                 yield PlacementProblem(self.external(name, self.searches[name]))
             elif copy.whereabouts is Whereabouts.AMBIGUOUS:
                 yield PlacementProblem(
-                    f"{at}: there is a {name} on {titles(self.swarm.holders(name))}. Choose the right one:"
+                    f"{at}: there is a {name} on {titles(self.swarm.nodes_with(name))}. Choose the right one:"
                     f" {MOVE} {word} NODE"
                 )
 
@@ -120,7 +120,7 @@ class PlacementChecks:
             if len({node for _, node in located}) > 1:
                 places = ", ".join(f"{copy.name} is on {node.title}" for copy, node in located)
                 copy, origin = next((copy, node) for copy, node in located if node is not target)
-                source = f" --from {origin.hostname}" if len(self.swarm.holders(copy.name)) > 1 else ""
+                source = f" --from {origin.hostname}" if len(self.swarm.nodes_with(copy.name)) > 1 else ""
                 yield PlacementProblem(
                     f"services.{member.draft.key}: its volumes are on different nodes: {places}. Bring them"
                     f" together: {MOVE} {shlex.quote(copy.name)} {target.hostname}{source}"

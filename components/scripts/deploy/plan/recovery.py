@@ -41,7 +41,7 @@ def lost_data(swarm: Swarm, drafts: Sequence[Draft], facts: Facts) -> dict[str, 
 
 def is_known(swarm: Swarm, name: str) -> bool:
     # A service that is pinned to lost data already waits for it. placement_checks.py reports that.
-    return bool(swarm.holders(name)) or any(name in user.spec.pins for user in swarm.users(name))
+    return bool(swarm.nodes_with(name)) or any(name in user.spec.pins for user in swarm.users(name))
 
 
 def is_on_block_volume(swarm: Swarm, draft: Draft, name: str) -> bool:

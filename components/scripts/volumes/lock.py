@@ -9,7 +9,7 @@ from client.inspect import inspect_swarm
 from client.update import update_service
 from data.inventory import Inventory
 from data.pins import pinned
-from model.labels import HELD
+from model.labels import LOCKED
 from model.service import Lifecycle, Service
 from model.spec import Mode, Scale, ServiceSpec
 from shared.engine import Json
@@ -21,7 +21,7 @@ STOP_SECONDS = 120
 
 
 @dataclass
-class Hold:
+class VolumeLock:
     # The message for the CLI: the services that are being stopped, how many seconds they may take to stop,
     # and the one-offs that were scaled to 0.
     announcement: Json
@@ -30,21 +30,23 @@ class Hold:
 
 
 @contextmanager
-def held(inventory: Inventory, group: Group) -> Iterator[Hold]:
+def locked(inventory: Inventory, group: Group) -> Iterator[VolumeLock]:
     """Stops a group's services by changing the node's data labels so that they no longer match the services'
     constraints. When the `with` block exits, even with an error, restores the labels and restarts the
     services, unless the data has moved to another node."""
     completed = prepare(inventory, group)
     grace = max((service.spec.template.stop_seconds for service in group.due), default=0)
     stopped = [service.name for service in group.due]
-    hold = Hold({"stopped": stopped, "seconds": int(grace) + STOP_SECONDS, "completed": completed})
+    volume_lock = VolumeLock(
+        {"stopped": stopped, "seconds": int(grace) + STOP_SECONDS, "completed": completed}
+    )
     try:
         inventory.set_data_labels(
-            group.node, {name: f"{HELD}{mark}" for name, mark in group.marks.items()}
+            group.node, {name: f"{LOCKED}{mark}" for name, mark in group.marks.items()}
         ).save()
-        yield hold
+        yield volume_lock
     finally:
-        if hold.stays:
+        if volume_lock.stays:
             inventory.set_data_labels(group.node, group.marks).save()
             restart(group.due)
 
