@@ -10,7 +10,7 @@ from hypothesis import strategies as st
 from checks.services import Rule, violations
 from deploy.plan.operations import Action
 from deploy.plan.order import components
-from deploy.plan.pre_start import postponed_steps, step_record
+from deploy.plan.pre_start import begun_hook_entry, postponed_hooks
 from model.service import Lifecycle, Service, State, Task
 
 policies = st.sampled_from(
@@ -119,7 +119,7 @@ def test_pre_start_runs_again_after_a_failed_deployment_has_run_that_of_another_
 
     cluster = Cluster()
     same, other = (
-        frozenset([step_record(plan.services["shop_app-pre-start-1"].spec)])
+        frozenset([begun_hook_entry(plan.services["shop_app-pre-start-1"].spec)])
         for plan in (cluster.deploy(file("app:1")), cluster.plan(file("app:2")))
     )
     assert actions(cluster.plan(file("app:1"), begun_steps=same)) == {"app": Action.KEEP}
@@ -131,7 +131,7 @@ def test_pre_start_runs_again_after_a_failed_deployment_has_run_that_of_another_
     if mounts:
         cluster.change(*cluster.nodes_of("shop_app"), is_ready=False)
         plan = cluster.plan(file("app:1"), begun_steps=other)
-        assert (actions(plan), postponed_steps(other, plan)) == ({"app": Action.KEEP}, list(other))
+        assert (actions(plan), postponed_hooks(other, plan)) == ({"app": Action.KEEP}, list(other))
 
 
 @given(st.integers(0, 300), st.integers(1, 3), st.booleans())

@@ -173,7 +173,7 @@ def test_a_job_goes_back_without_a_run():
     assert (shop.web.image, shop.services["shop_web"].wanted) == ("app:1", 0)
 
 
-def test_the_order_of_services_is_kept_across_their_steps():
+def test_the_order_of_services_is_kept_across_their_hooks():
     versions = [{**web(n, pre_start=[{"command": "x"}]), "api": service(image=f"api:{n}")} for n in (1, 2)]
     shop = released(*versions, release={"web": {"depends_on": {"api": "service_healthy"}}})
     assert list(shop.roll_back().plan.services["shop_web"].needs) == ["shop_api"]

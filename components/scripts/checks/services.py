@@ -82,7 +82,7 @@ def scaled_to_zero(swarm: Swarm, service: Service) -> Iterator[Violation]:
 
 def missing_tasks(swarm: Swarm, service: Service) -> Iterator[Violation]:
     spec, lifecycle = service.spec, service.lifecycle
-    if spec.mode.is_job or spec.is_step:
+    if spec.mode.is_job or spec.is_hook_or_helper:
         return
     completed = [task for task in service.stopped_replicas if task.state is State.COMPLETE]
     if completed and lifecycle is Lifecycle.UNDECIDED:

@@ -26,7 +26,7 @@ AS_IN_A_REBOOT = re.compile(r"non-zero exit \((137|143|255)\)$|No such container
 def task_counts(swarm: Swarm, service: Service) -> tuple[int, int]:
     """Returns a service's numbers of running and desired tasks. For a one-off, completed tasks are subtracted
     from the desired number."""
-    if service.spec.mode.is_job or service.spec.is_step:
+    if service.spec.mode.is_job or service.spec.is_hook_or_helper:
         active = len(swarm.active_tasks(service))
         return active, active
     running = len({task.replica for task in swarm.active_tasks(service) if task.is_running})

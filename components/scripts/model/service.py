@@ -301,7 +301,7 @@ class Service:
         """Whether the service is a server or a one-off, judged from the swarm's state alone, without the
         compose file."""
         spec, label = self.spec, self.spec.label(LIFECYCLE_LABEL)
-        if spec.mode.is_job or spec.is_step or label == Lifecycle.ONE_OFF.value:
+        if spec.mode.is_job or spec.is_hook_or_helper or label == Lifecycle.ONE_OFF.value:
             return Lifecycle.ONE_OFF
         # Without a lifecycle label, FailureAction "continue" identifies a one-off: a deployment sets that
         # action only on a service whose completion other services wait for.
@@ -315,7 +315,9 @@ class Service:
     def is_one_off_of_a_file(self) -> bool:
         """Whether the service is a one-off such as a migration, and neither a job nor a temporary service."""
         spec = self.spec
-        return self.lifecycle is Lifecycle.ONE_OFF and not (spec.defines_job or spec.is_run or spec.is_step)
+        return self.lifecycle is Lifecycle.ONE_OFF and not (
+            spec.defines_job or spec.is_run or spec.is_hook_or_helper
+        )
 
     @property
     def has_completed_quickly(self) -> bool:

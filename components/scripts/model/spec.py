@@ -20,6 +20,7 @@ from model.mounts import (
 )
 from shared.engine import Json
 from shared.service_labels import (
+    HELPER_OF_LABEL,
     IGNORE_FILES_LABEL,
     IMAGE_CHECK_LABEL,
     JOB_LABEL,
@@ -29,7 +30,6 @@ from shared.service_labels import (
     RUN_LABEL,
     SCALE_LABEL,
     STACK_LABEL,
-    STEP_LABEL,
     is_off,
 )
 
@@ -253,8 +253,8 @@ class ServiceSpec:
         return self.label(STACK_LABEL)
 
     @property
-    def is_step(self) -> bool:
-        return STEP_LABEL in self.labels
+    def is_hook_or_helper(self) -> bool:
+        return HELPER_OF_LABEL in self.labels
 
     @property
     def defines_job(self) -> bool:
@@ -268,7 +268,7 @@ class ServiceSpec:
     @property
     def is_helper(self) -> bool:
         """Whether the service is a temporary one that a deployment needs for itself."""
-        return self.labels.get(STEP_LABEL) == ""
+        return self.labels.get(HELPER_OF_LABEL) == ""
 
     @cached_property
     def template(self) -> TaskTemplate:

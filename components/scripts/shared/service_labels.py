@@ -36,7 +36,7 @@ PRE_START_LABEL = "digitalocean-swarm.pre-start"
 PRE_START_PENDING_LABEL = "digitalocean-swarm.pre-start-pending"
 # On the temporary service that runs a `pre_start` step: the compose name of the service that the step belongs
 # to.
-STEP_LABEL = "digitalocean-swarm.step-of"
+HELPER_OF_LABEL = "digitalocean-swarm.step-of"
 # Set by users: the volumes and paths that the service may stop mounting, separated by commas.
 UNMOUNT_LABEL = "digitalocean-swarm.unmount"
 # Set by users: the paths in the service's containers whose files may be lost, separated by commas.

@@ -10,7 +10,7 @@ from deploy.plan.operations import DataLabel
 def pin_running_services(inventory: Inventory, stack: str) -> None:
     """Saves the nodes' data labels, and pins each single-replica service of the stack to the node that it
     runs on."""
-    pin_services(inventory, lambda spec: spec.stack == stack and not spec.is_step)
+    pin_services(inventory, lambda spec: spec.stack == stack and not spec.is_hook_or_helper)
 
 
 def save_data_labels(inventory: Inventory, records: Iterable[DataLabel]) -> None:

@@ -9,7 +9,7 @@ from model.exposure import key_of
 from model.service import Task
 from model.spec import ServiceSpec
 from model.swarm import Swarm
-from shared.service_labels import STEP_LABEL
+from shared.service_labels import HELPER_OF_LABEL
 
 QUOTE = "  | "
 # With this many rows of logs, a failure's description and its action fit in the last 12 rows of a terminal.
@@ -109,7 +109,7 @@ def how_to_investigate(console: Console, swarm: Swarm, log: TaskLog) -> str:
         return "Fix the error that this log shows, and deploy again."
 
     if not service:
-        key = log.spec.label(STEP_LABEL) or key_of(name, console.stack)
+        key = log.spec.label(HELPER_OF_LABEL) or key_of(name, console.stack)
         return with_command(
             "The container was removed. To look inside a new container on your machine, run:",
             f"docker compose run --rm --no-deps --entrypoint sh {key}",

@@ -9,7 +9,7 @@ from model.service import Task
 from model.spec import ServiceSpec
 from shared.engine import Json
 from shared.progress import wait_until
-from shared.service_labels import OWNER_LABEL, STACK_LABEL, STEP_LABEL
+from shared.service_labels import HELPER_OF_LABEL, OWNER_LABEL, STACK_LABEL
 
 
 def run_helpers(
@@ -29,7 +29,7 @@ def run_helpers(
             "RestartPolicy": {"Condition": "none"},
         }
         login = auth_header(spec.template.image, client.request.registries)
-        labels = {STACK_LABEL: client.request.name, OWNER_LABEL: client.request.owner, STEP_LABEL: ""}
+        labels = {STACK_LABEL: client.request.name, OWNER_LABEL: client.request.owner, HELPER_OF_LABEL: ""}
         body = {"Labels": labels, "Mode": {"Global": {}}, "TaskTemplate": template}
         specs[client.call("POST", "/services/create", body, login)["ID"]] = spec
     exited: dict[str, dict[str, Task]] = {key: {} for key in specs}

@@ -7,10 +7,10 @@ from dataclasses import replace
 from deploy.apply.client import StackClient
 from deploy.apply.logins import store_logins
 from deploy.model.facts import Facts
-from deploy.plan.describe import deployed_version, describe_release, step_codes
+from deploy.plan.describe import deployed_version, describe_release, one_off_hashes
 from deploy.plan.hold import with_hold, with_kept_hold, without_services
 from deploy.plan.operations import Kind, Plan
-from deploy.plan.pre_start import postponed_steps
+from deploy.plan.pre_start import postponed_hooks
 from deploy.plan.shared_images import partial_services
 from model.one_offs import is_one_off
 from model.service import Lifecycle, Service
@@ -19,7 +19,7 @@ from release.history import timestamp, write_release
 from release.parts import differing
 from release.record import ReleaseRecord, Summary, pre_start_of
 from shared.engine import EngineError
-from shared.service_labels import INGRESS_LABEL, ROLE_LABEL, STEP_LABEL
+from shared.service_labels import HELPER_OF_LABEL, INGRESS_LABEL, ROLE_LABEL
 
 EARLIER_SUBJECT = "(what ran before releases were recorded)"
 
@@ -47,7 +47,7 @@ class ReleaseRecorder:
             ]
             self.attempt.add(
                 unfinished=(service.name for service in one_offs if service.live_tasks),
-                failed_one_offs=(service.name for service in one_offs if not service.spec.is_step),
+                failed_one_offs=(service.name for service in one_offs if not service.spec.is_hook_or_helper),
             )
         if self.plan.kind is not Kind.UP:
             return
@@ -61,12 +61,14 @@ class ReleaseRecorder:
                 versions[name] = deployed_version(self.request, self.plan, spec, self.swarm.created_at)
             elif service.action.changes_tasks:
                 steps.append(
-                    pre_start_of(self.request.scoped(spec.label(STEP_LABEL))) if spec.is_step else name
+                    pre_start_of(self.request.scoped(spec.label(HELPER_OF_LABEL)))
+                    if spec.is_hook_or_helper
+                    else name
                 )
         self.attempt.set_attempted(
             differing(versions, self.live.versions if self.live else {}),
             steps,
-            step_codes(self.request).values(),
+            one_off_hashes(self.request).values(),
             self.request.redeploy,
         )
 
@@ -89,7 +91,7 @@ class ReleaseRecorder:
                 unproven=[],
                 unfinished=self.facts.unfinished & self.plan.hold.steps,
                 failed_one_offs=self.facts.failed_one_offs & self.plan.hold.steps,
-                begun_steps=postponed_steps(self.facts.begun_steps, self.plan),
+                begun_steps=postponed_hooks(self.facts.begun_steps, self.plan),
             )
             self.attempt.set_attempted({})
         else:

@@ -16,7 +16,7 @@ from deploy.apply.ports import describe, how_to_bind
 from deploy.apply.slow_stops import KILLED
 from deploy.console import Console
 from deploy.inspect.health import HealthCheck, health_check_of, is_rejected_for_its_image, pull_error
-from deploy.plan.pre_start import has_run_other_steps
+from deploy.plan.pre_start import has_run_other_hooks
 from images import PREFIX
 from model.health import STEADY_SECONDS
 from model.service import Lifecycle, Service, State, Task, UpdateState
@@ -272,9 +272,9 @@ def left_running(name: str) -> str:
     )
 
 
-def repeated_steps(begun: Collection[str], services: Mapping[str, Service]) -> Iterator[str]:
+def repeated_hooks(begun: Collection[str], services: Mapping[str, Service]) -> Iterator[str]:
     for name, service in sorted(services.items()):
-        if service.spec.label(PRE_START_LABEL) and has_run_other_steps(begun, service.spec):
+        if service.spec.label(PRE_START_LABEL) and has_run_other_hooks(begun, service.spec):
             yield f"The next deployment runs the `pre_start` of {name} again, even after a revert."
 
 

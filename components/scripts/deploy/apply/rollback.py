@@ -26,7 +26,7 @@ from model.one_offs import has_acted_as_one_off
 from model.service import Lifecycle, Service, State
 from model.spec import ServiceSpec
 from shared.engine import EngineError
-from shared.service_labels import STEP_LABEL
+from shared.service_labels import HELPER_OF_LABEL
 
 
 @dataclass(frozen=True)
@@ -48,7 +48,7 @@ def one_offs_to_protect(client: StackClient, monitor: Monitor, plan: Plan) -> Ma
         has_failed = watched is not None and bool(monitor.unexpected_exits(name))
         is_one_off = (watched.lifecycle if watched else service.lifecycle) is Lifecycle.ONE_OFF
         if is_one_off and monitor.is_active(name) and not has_failed:
-            parent = plan.services.get(client.request.scoped(service.spec.label(STEP_LABEL)))
+            parent = plan.services.get(client.request.scoped(service.spec.label(HELPER_OF_LABEL)))
             needs = parent.needs if parent and name not in plan.services else {}
             found[name] = with_dependencies([name, *needs], plan.services)
     return found

@@ -10,7 +10,7 @@ from deploy.apply.handover import release_for
 from deploy.apply.monitor import Health, Monitor
 from deploy.apply.report import remark_if_slow
 from deploy.plan.operations import Action, Condition, Plan, Role, ServicePlan
-from deploy.plan.pre_start import step_record
+from deploy.plan.pre_start import begun_hook_entry
 from model.health import NO_NODE_SECONDS
 from model.service import Lifecycle, State
 from model.spec import Scale
@@ -143,7 +143,9 @@ class Stages:
         changing = [service for service in stage if service.action.changes_tasks]
         self.client.attempt.add(
             unproven=(service.name for service in changing),
-            begun_steps=(step_record(service.spec) for service in changing if service.spec.is_step),
+            begun_steps=(
+                begun_hook_entry(service.spec) for service in changing if service.spec.is_hook_or_helper
+            ),
         )
         final = {**self.plan.unpruned, **{name: service.spec for name, service in self.plan.services.items()}}
         release_for(self.client, self.monitor, [service.spec for service in changing], final, self.seconds)
@@ -220,16 +222,16 @@ class Stages:
         stop()
         wait_until(self.client.who, self.seconds, f"the swarm to stop {name}", has_stopped)
 
-    def steps_that_may_have_run(self) -> set[str]:
+    def hooks_that_may_have_run(self) -> set[str]:
         """Returns the entries of `Attempt.begun_steps` for the steps that a node has accepted."""
         records = set()
         for name, watched in self.monitor.watched.items():
             service = self.monitor.services.get(name)
             tasks = [*watched.exits.values(), *(service.tasks if service else [])]
-            if watched.spec.is_step and any(
+            if watched.spec.is_hook_or_helper and any(
                 task.node_id and task.state is not State.REJECTED for task in tasks
             ):
-                records.add(step_record(watched.spec))
+                records.add(begun_hook_entry(watched.spec))
         return records
 
     def label_one_offs(self) -> None:

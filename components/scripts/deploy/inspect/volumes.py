@@ -22,7 +22,7 @@ from nodes import NodeError
 from nodes.ask import ask_nodes
 from shared.engine import EngineError, Json, ask
 from shared.progress import retry, wait_until
-from shared.service_labels import OWNER_LABEL, STACK_LABEL, STEP_LABEL
+from shared.service_labels import HELPER_OF_LABEL, OWNER_LABEL, STACK_LABEL
 
 ANSWER_SECONDS = 60
 
@@ -116,7 +116,7 @@ def probe(request: Request, paths: Sequence[str]) -> Json:
     sources = enumerate(paths)
     mounts = [{"Type": "bind", "Source": path, "Target": f"/{i}", "ReadOnly": True} for i, path in sources]
     return {
-        "Labels": {STACK_LABEL: request.name, OWNER_LABEL: request.owner, STEP_LABEL: ""},
+        "Labels": {STACK_LABEL: request.name, OWNER_LABEL: request.owner, HELPER_OF_LABEL: ""},
         "Mode": {"Global": {}},
         "TaskTemplate": {
             "ContainerSpec": {"Image": NO_IMAGE, "Mounts": mounts},

@@ -117,7 +117,7 @@ class Attachment(TypedDict, total=False):
     driver_opts: Strings
 
 
-class Step(TypedDict, total=False):
+class Hook(TypedDict, total=False):
     """An entry of `pre_start`."""
 
     image: str
@@ -127,7 +127,7 @@ class Step(TypedDict, total=False):
     environment: Strings
 
 
-class Service(Step, total=False):
+class Service(Hook, total=False):
     entrypoint: Command
     hostname: str
     isolation: str
@@ -154,7 +154,7 @@ class Service(Step, total=False):
     ports: list[Port]
     volumes: list[Mount]
     deploy: Deploy
-    pre_start: list[Step]
+    pre_start: list[Hook]
 
 
 class Ipam(TypedDict, total=False):

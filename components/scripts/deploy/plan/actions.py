@@ -155,7 +155,7 @@ def with_changing_dependencies(stack: str, services: Mapping[str, ServicePlan]) 
             if other.name in named
             or other.lifecycle is Lifecycle.ONE_OFF
             or other.spec.data - service.spec.mounted
-            if not other.spec.is_step
+            if not other.spec.is_hook_or_helper
         }
         reachable = {
             other.name for other in others if other.has_listened is not False or other.spec.has_health_check

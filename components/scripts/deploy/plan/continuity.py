@@ -107,7 +107,9 @@ def renamed_with_service(
     kept = {name for draft in drafts for name in draft.spec.data}
     kept |= {name for draft in drafts if draft.running is None for name in draft.spec.mounted}
     permitted = {name for draft in drafts for name in may_unmount(request, draft.spec)}
-    dropped = {name for spec in removed if not spec.is_step for name in spec.data} - kept - permitted
+    dropped = (
+        {name for spec in removed if not spec.is_hook_or_helper for name in spec.data} - kept - permitted
+    )
     for name in sorted(dropped) if empty else []:
         if swarm.has_data(name) and name not in swarm.may_be_deleted:
             yield (

@@ -78,8 +78,8 @@ def describe_release(
         summary,
         settings,
         services,
-        steps_of(swarm.services_of(request.name)),
-        step_codes=sorted(step_codes(request).values()),
+        one_off_versions(swarm.services_of(request.name)),
+        step_codes=sorted(one_off_hashes(request).values()),
     )
 
 
@@ -102,7 +102,7 @@ def as_text(name: str, parts: Collection[str]) -> str:
     return f"{name}: {', '.join(sorted(names, key=lambda part: (part != 'image', part != 'configs', part)))}"
 
 
-def step_codes(request: Request) -> Mapping[str, str]:
+def one_off_hashes(request: Request) -> Mapping[str, str]:
     """Returns a hash of what each service would run as a one-off, and of its `pre_start`. Variables and
     secrets do not count, so that rotating one does not make a rejected migration look fixed."""
 
@@ -128,11 +128,11 @@ def repository_of(spec: ServiceSpec) -> str:
     return spec.template.image.partition("@")[0].rsplit(":", 1)[0]
 
 
-def steps_of(services: Mapping[str, Service]) -> Mapping[str, str]:
+def one_off_versions(services: Mapping[str, Service]) -> Mapping[str, str]:
     steps = {}
     for name, service in services.items():
         spec = service.spec
-        if is_one_off(service) and not spec.is_step and (spec.replicas or spec.is_parked):
+        if is_one_off(service) and not spec.is_hook_or_helper and (spec.replicas or spec.is_parked):
             steps[name] = spec.label(VERSION_LABEL)
         if spec.label(PRE_START_LABEL) and not spec.label(PRE_START_PENDING_LABEL):
             steps[pre_start_of(name)] = spec.label(VERSION_LABEL)

@@ -6,7 +6,7 @@ from dataclasses import replace
 
 from deploy.model.request import Request
 from deploy.plan.databases import upgraded_databases
-from deploy.plan.describe import as_text, describe_version, step_codes, values_of, with_values
+from deploy.plan.describe import as_text, describe_version, one_off_hashes, values_of, with_values
 from deploy.plan.operations import HeldService, KeptHold, Needs, PlanWarning, ServicePlan
 from model.service import Lifecycle
 from model.spec import ServiceSpec
@@ -32,7 +32,7 @@ def keep_hold(request: Request, swarm: Swarm, live: ReleaseRecord, specs: Specs)
         return KeptHold(), specs
 
     images = [service.rejected for service in held.values() if IMAGE in service.parts]
-    codes = step_codes(request)
+    codes = one_off_hashes(request)
     # A step that has been fixed runs.
     steps = {
         step

@@ -33,7 +33,7 @@ def new_owners(request: Request, swarm: Swarm, plan: Plan, images: Mapping[str, 
     folders = {request.scoped(key) for key in request.folders}
     owners: dict[str, Owner] = {}
     for service in sorted(
-        plan.services.values(), key=lambda service: (service.spec.is_step, not service.is_built)
+        plan.services.values(), key=lambda service: (service.spec.is_hook_or_helper, not service.is_built)
     ):
         spec = service.spec
         user = user_of(spec, images)

@@ -46,7 +46,7 @@ def added_writers(swarm: Swarm, draft: Draft) -> Iterator[tuple[str, Service]]:
     to it."""
     before = draft.running.spec.data if draft.running else frozenset()
     for name in sorted(draft.spec.data - before):
-        yield from ((name, other) for other in swarm.writers(name) if not other.spec.is_step)
+        yield from ((name, other) for other in swarm.writers(name) if not other.spec.is_hook_or_helper)
 
 
 def shared_with_other_stacks(swarm: Swarm, draft: Draft, node: Node) -> tuple[list[str], list[PlanWarning]]:

@@ -21,7 +21,7 @@ from deploy.plan.operations import Action, Condition, KeptHold, Needs, Plan, Ser
 from deploy.plan.order import extra_seconds, order_of
 from deploy.plan.ownership import ownership_refusals, shared_with_other_stacks
 from deploy.plan.placement import Placement, place
-from deploy.plan.pre_start import has_pending_steps, has_run_other_steps, plan_steps
+from deploy.plan.pre_start import has_pending_hooks, has_run_other_hooks, plan_hooks
 from deploy.plan.recovery import lost_data, new_data, recovery_refusals, recovery_warnings, unchecked_data
 from deploy.plan.routes import label_warnings, route_refusals, withdrawn_definitions
 from deploy.plan.sites import Sites
@@ -33,7 +33,7 @@ from model.spec import ServiceSpec
 from model.swarm import Swarm
 from model.traefik import routes_of
 from release.record import pre_start_of
-from shared.service_labels import PRE_START_LABEL, PRE_START_PENDING_LABEL, STEP_LABEL
+from shared.service_labels import HELPER_OF_LABEL, PRE_START_LABEL, PRE_START_PENDING_LABEL
 
 
 def plan_deployment(
@@ -77,7 +77,9 @@ def plan_deployment(
     ]
     left = [service.spec for name, service in swarm.services_of(request.name).items() if name not in services]
     removals = sorted(
-        spec.name for spec in left if (request.prune or spec.is_step) and spec.name not in hold.steps
+        spec.name
+        for spec in left
+        if (request.prune or spec.is_hook_or_helper) and spec.name not in hold.steps
     )
     serving = [
         draft for draft in drafts if draft.name in services and services[draft.name].is_expected_to_serve
@@ -168,16 +170,16 @@ def plan_services(
         # Steps that only have to run again wait until the node with the service's data is back.
         begun = frozenset() if draft.key in placement.blocked else facts.begun_steps
         must_wait = service.spec.replicas == 0 or bool({draft.name, pre_start_of(draft.name)} & hold.steps)
-        if has_pending_steps(file, begun, draft) and must_wait:
+        if has_pending_hooks(file, begun, draft) and must_wait:
             # A held service is meant to run without its steps.
             pending = "held" if service.spec.replicas else "true"
             service = replace(service, spec=service.spec.with_labels({PRE_START_PENDING_LABEL: pending}))
-        elif has_pending_steps(file, begun, draft):
-            has_other_files = has_run_other_steps(begun, draft.spec) and service.spec.mounted
+        elif has_pending_hooks(file, begun, draft):
+            has_other_files = has_run_other_hooks(begun, draft.spec) and service.spec.mounted
             if has_other_files and not service.is_new_version:
                 # Its tasks may have loaded the files that the other version's steps wrote.
                 service = replace(service, action=Action.RESTART, is_forced=True, is_skipped=False)
-            steps = plan_steps(request, swarm, file, facts.lookups, draft.key, service)
+            steps = plan_hooks(request, swarm, file, facts.lookups, draft.key, service)
             services.update({step.name: step for step in steps})
             service = replace(service, needs={steps[-1].name: Condition.COMPLETED})
         services[service.name] = service
@@ -193,7 +195,11 @@ def running_one_offs(
     for name, service in swarm.services_of(request.name).items():
         lifecycle = services[name].lifecycle if name in services else service.lifecycle
         if lifecycle is service.lifecycle is Lifecycle.ONE_OFF and swarm.active_tasks(service):
-            parent = [request.scoped(service.spec.label(STEP_LABEL))] if service.spec.is_step else []
+            parent = (
+                [request.scoped(service.spec.label(HELPER_OF_LABEL))]
+                if service.spec.is_hook_or_helper
+                else []
+            )
             found[name] = with_dependencies([name, *parent], services)
     return found
 

@@ -15,10 +15,10 @@ from model.service import Lifecycle
 from model.spec import ServiceSpec
 from model.swarm import Swarm
 from shared.service_labels import (
+    HELPER_OF_LABEL,
     LIFECYCLE_LABEL,
     OWNER_LABEL,
     PRE_START_PENDING_LABEL,
-    STEP_LABEL,
     VERSION_LABEL,
 )
 
@@ -26,12 +26,12 @@ LONGEST_NAME = 63
 NOT_INHERITED = ("command", "entrypoint", "hostname", "labels", "ports", "tty", "stdin_open", "pre_start")
 
 
-def has_pending_steps(file: compose.File, begun: Collection[str], draft: Draft) -> bool:
+def has_pending_hooks(file: compose.File, begun: Collection[str], draft: Draft) -> bool:
     """Returns whether a service has `pre_start` steps that have not yet run for the version being
     deployed."""
     if not file["services"][draft.key].get("pre_start"):
         return False
-    if draft.running is None or has_run_other_steps(begun, draft.spec):
+    if draft.running is None or has_run_other_hooks(begun, draft.spec):
         return True
     before = draft.running.spec
     # A service with 0 replicas skips its steps, and normally gets PRE_START_PENDING_LABEL. If it has no
@@ -41,25 +41,25 @@ def has_pending_steps(file: compose.File, begun: Collection[str], draft: Draft) 
     return is_other or may_have_skipped or bool(before.label(PRE_START_PENDING_LABEL))
 
 
-def step_record(spec: ServiceSpec) -> str:
+def begun_hook_entry(spec: ServiceSpec) -> str:
     """Returns the entry of `Facts.begun_steps` for a service or one of its steps."""
-    parent = f"{spec.stack}_{spec.label(STEP_LABEL)}" if spec.is_step else spec.name
+    parent = f"{spec.stack}_{spec.label(HELPER_OF_LABEL)}" if spec.is_hook_or_helper else spec.name
     return f"{parent}:{spec.label(VERSION_LABEL)}"
 
 
-def has_run_other_steps(begun: Collection[str], spec: ServiceSpec) -> bool:
+def has_run_other_hooks(begun: Collection[str], spec: ServiceSpec) -> bool:
     """Returns whether a failed deployment has run the steps of another version, which no rollback undoes."""
     records = {record for record in begun if record.partition(":")[0] == spec.name}
-    return bool(records - {step_record(spec)})
+    return bool(records - {begun_hook_entry(spec)})
 
 
-def postponed_steps(begun: Collection[str], plan: Plan) -> list[str]:
+def postponed_hooks(begun: Collection[str], plan: Plan) -> list[str]:
     """Returns the entries of `Facts.begun_steps` that still apply after a plan has succeeded."""
     waiting = {name for name, service in plan.services.items() if service.was_failing}
     return [record for record in begun if record.partition(":")[0] in waiting]
 
 
-def plan_steps(
+def plan_hooks(
     request: Request,
     swarm: Swarm,
     file: compose.File,
@@ -71,7 +71,7 @@ def plan_steps(
     as the service."""
     service, version = file["services"][key], parent.spec.label(VERSION_LABEL)
     deploy: compose.Deploy = {
-        "labels": {OWNER_LABEL: request.owner, STEP_LABEL: key, VERSION_LABEL: version},
+        "labels": {OWNER_LABEL: request.owner, HELPER_OF_LABEL: key, VERSION_LABEL: version},
         "endpoint_mode": "dnsrr",
         "placement": {"constraints": list(parent.spec.template.constraints)},
         "resources": {"limits": service.get("deploy", {}).get("resources", {}).get("limits", {})},
@@ -82,9 +82,9 @@ def plan_steps(
     }
     steps, needs = [], parent.needs
     for number, step in enumerate(service["pre_start"], 1):
-        own = step_service(service, step, lookups)
+        own = hook_service(service, step, lookups)
         own["deploy"] = deploy
-        spec = translate(request, file, step_key(request, key, number), own)
+        spec = translate(request, file, hook_key(request, key, number), own)
         earlier = swarm.services.get(spec.name)
         action = Action.RESTART if earlier else Action.CREATE
         if earlier and earlier.spec.label(VERSION_LABEL) == version:
@@ -105,8 +105,8 @@ def plan_steps(
     return steps
 
 
-def step_service(
-    service: compose.Service, step: compose.Step, lookups: Mapping[str, Lookup]
+def hook_service(
+    service: compose.Service, step: compose.Hook, lookups: Mapping[str, Lookup]
 ) -> compose.Service:
     inherited = {key: value for key, value in service.items() if key not in NOT_INHERITED}
     own = cast(compose.Service, {**inherited, **step})
@@ -119,7 +119,7 @@ def step_service(
     return own
 
 
-def step_key(request: Request, key: str, number: int) -> str:
+def hook_key(request: Request, key: str, number: int) -> str:
     readable = f"{key}-pre-start-{number}"
     if len(request.scoped(readable)) <= LONGEST_NAME:
         return readable

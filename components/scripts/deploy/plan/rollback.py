@@ -7,7 +7,7 @@ from typing import Optional
 
 from deploy.model.facts import Facts
 from deploy.plan.databases import databases_sharing_image, may_be_database_in_release
-from deploy.plan.describe import running_version, steps_of
+from deploy.plan.describe import one_off_versions, running_version
 from deploy.plan.hold import has_other_ports, with_hold
 from deploy.plan.operations import Kind, Plan, PlanWarning
 from deploy.plan.outages import rollback_outages
@@ -21,8 +21,8 @@ from deploy.plan.targets import (
     NoRollbackError,
     crosses_move,
     find_release,
+    one_offs_since,
     previous_version,
-    steps_since,
 )
 from model.labels import INCOMING
 from model.one_offs import is_one_off
@@ -308,9 +308,11 @@ class Return:
             undecided=self.undecided,
         )
 
-    def later_steps(self) -> set[str]:
+    def later_one_offs(self) -> set[str]:
         return {
-            step for step, version in steps_of(self.running).items() if self.target.steps.get(step) != version
+            step
+            for step, version in one_off_versions(self.running).items()
+            if self.target.steps.get(step) != version
         }
 
     def stays(self, plan: Plan) -> Iterator[str]:
@@ -322,7 +324,7 @@ class Return:
         for name in self.migrations:
             yield f"{name}, which is running, and is not stopped"
 
-        steps = {*self.later_steps(), *steps_since(self.target, self.history, self.facts)}
+        steps = {*self.later_one_offs(), *one_offs_since(self.target, self.history, self.facts)}
         for step in sorted(steps.difference(self.migrations)):
             yield f"the effects of {step}, which has run since. It is neither undone nor run again"
         for name in sorted(self.facts.failed_one_offs - steps):
@@ -353,7 +355,7 @@ class Return:
         )
         steps = {
             *earlier.steps,
-            *self.later_steps(),
+            *self.later_one_offs(),
             *(
                 step
                 for step, version in live.steps.items()

@@ -97,7 +97,7 @@ def crosses_move(history: History, target: ReleaseRecord, name: str, now: Versio
     return False
 
 
-def steps_since(target: ReleaseRecord, history: History, facts: Facts) -> Iterator[str]:
+def one_offs_since(target: ReleaseRecord, history: History, facts: Facts) -> Iterator[str]:
     for record in history:
         if record.summary.number > target.summary.number and not record.summary.restores:
             yield from (step for step, version in record.steps.items() if target.steps.get(step) != version)

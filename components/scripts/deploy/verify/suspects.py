@@ -19,7 +19,9 @@ def may_be_behind(plan: Plan, front: str) -> list[ServicePlan]:
 
     def shares_files(service: ServicePlan) -> bool:
         others = (other for other in plan.services.values() if other is not service)
-        return any(service.spec.mounted & other.spec.mounted for other in others if not other.spec.is_step)
+        return any(
+            service.spec.mounted & other.spec.mounted for other in others if not other.spec.is_hook_or_helper
+        )
 
     named = {front, *plan.services[front].behind}
     return [
