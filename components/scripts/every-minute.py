@@ -13,7 +13,7 @@ from model.labels import ABANDONED_ON_DISK_LABEL, name_in
 from shared.engine import EngineError, Json, ask
 from shared.progress import fail, say
 from shared.reserve import keep_reserve
-from shared.service_labels import ASKED_BY_LABEL, INGRESS_LABEL, JOB_LABEL, OWNER_LABEL, RUN_LABEL
+from shared.service_labels import CALLER_LABEL, INGRESS_LABEL, JOB_LABEL, OWNER_LABEL, RUN_LABEL
 
 
 def services_with(label: str) -> list[Json]:
@@ -42,7 +42,7 @@ def main(node: str) -> None:
         if here["LocalNodeState"] == "active":
             save_local_lists(node, {})
         return
-    if services_with(ASKED_BY_LABEL):
+    if services_with(CALLER_LABEL):
         from nodes.temporary import remove_leftovers
 
         with suppress(EngineError):

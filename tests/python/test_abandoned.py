@@ -12,7 +12,7 @@ from data.inventory import Inventory
 from data.leaving import data_in_the_way
 from deploy.apply.recovery import find_templated
 from deploy.model.facts import VolumeSearch
-from nodes import CannotAnswerError
+from nodes import NodeUnavailableError
 from volumes import archive, replace
 from volumes.disks import Content, OnDisk
 from volumes.find_nodes import find_origin
@@ -31,17 +31,17 @@ class Hosts(Cluster):
         self.is_interrupted = False
         monkeypatch.setattr("data.abandoned.inspect_swarm", lambda _: self.swarm)
         monkeypatch.setattr("data.inventory.change_node", self.change_node)
-        monkeypatch.setattr("data.abandoned.ask_nodes", self.ask_nodes)
+        monkeypatch.setattr("data.abandoned.call_on_nodes", self.call_on_nodes)
 
     def change_node(self, _who, node_id, changed):
         self.change(node_id, labels=changed({"Labels": self.nodes[node_id].labels})["Labels"])
 
-    def ask_nodes(self, calls, *_):
+    def call_on_nodes(self, calls, *_):
         results = {}
         for node_id, call in calls.items():
             self.calls += 1
             self.monkeypatch.setattr(local_records, "ABANDONED_LIST", self.folder / node_id)
-            results[node_id] = call() if self.nodes[node_id].is_ready else CannotAnswerError("it is down")
+            results[node_id] = call() if self.nodes[node_id].is_ready else NodeUnavailableError("it is down")
         if self.is_interrupted:
             raise InterruptedError
         return results

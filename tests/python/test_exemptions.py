@@ -86,9 +86,9 @@ def test_two_instances_of_a_program_do_not_share_a_host_path(image, is_refused):
     assert (bool(plan.refusals), "prod_db" in said(plan)) == (is_refused, True)
 
 
-def test_a_node_that_cannot_be_asked_can_be_named():
+def test_a_node_that_cannot_be_called_can_be_named():
     cluster, asked = Cluster(), request({"db": service("rows")}, volumes={"rows": {"external": True}})
-    [refusal] = cluster.plan(asked, searches={"rows": VolumeSearch(unanswered=frozenset({"n2"}))}).refusals
+    [refusal] = cluster.plan(asked, searches={"rows": VolumeSearch(unresponsive=frozenset({"n2"}))}).refusals
     assert "n2 (n2) could not be searched" in refusal
     assert "--label-add digitalocean-swarm.data.volume.rows=here HOSTNAME" in refusal
 

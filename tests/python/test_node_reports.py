@@ -64,7 +64,7 @@ def test_only_its_own_node_starts_or_ends_the_alert_for_a_server(swarm, monkeypa
     assert undecided(known, swarm, found) == (known if verdict == "unknown" else {})
 
 
-def test_status_asks_only_the_nodes_with_containers(swarm):
+def test_status_calls_only_the_nodes_with_containers(swarm):
     assert [node["id"] for node in other_nodes(swarm, subjects_of(swarm, swarm.services.values()))] == ["n1"]
 
 

@@ -5,8 +5,8 @@ from functools import partial
 import pytest
 
 from deploy.inspect.images import local_configs
-from nodes import CallFailedError, CannotAnswerError, NodeError
-from nodes.ask import ask_node
+from nodes import CallFailedError, NodeError, NodeUnavailableError
+from nodes.call import call_on_node
 from nodes.task import HOST_IMAGE, NO_PYTHON, PUBLIC_IMAGE
 from shared.task_log import STDOUT
 
@@ -57,7 +57,7 @@ def engine(monkeypatch):
     created = Engine()
     for module in ("task", "temporary"):
         monkeypatch.setattr(f"nodes.{module}.ask", created.ask)
-    for module in ("ask", "temporary"):
+    for module in ("call", "temporary"):
         monkeypatch.setattr(f"nodes.{module}.local_node_id", lambda: "manager")
     monkeypatch.setattr("nodes.temporary.remove_at_exit", lambda: None)
     monkeypatch.setattr("nodes.task.config_for", lambda _: ("id", "name"))
@@ -67,7 +67,7 @@ def engine(monkeypatch):
 
 
 def call_worker(**limits):
-    return ask_node("worker", partial(local_configs, ["app:1"]), **limits)
+    return call_on_node("worker", partial(local_configs, ["app:1"]), **limits)
 
 
 def test_the_service_runs_only_on_that_node_and_is_gone_after_the_result(engine):
@@ -88,7 +88,7 @@ def test_a_node_without_the_host_image_uses_the_public_image(engine):
     [
         (RUNNING, b'={"error": "the disk is full"}\n', CallFailedError, "the disk is full"),
         (failed(1), b"MemoryError\n", NodeError, "MemoryError"),
-        (failed(NO_PYTHON), b"", CannotAnswerError, "lacks Python"),
+        (failed(NO_PYTHON), b"", NodeUnavailableError, "lacks Python"),
     ],
 )
 def test_the_service_is_gone_after_a_failure(engine, status, log, kind, reason):
@@ -109,7 +109,7 @@ def test_a_node_that_starts_no_task_is_waited_for_only_once(engine):
 @pytest.mark.parametrize(
     ("state", "availability", "kind"),
     [
-        ("down", "active", CannotAnswerError),
+        ("down", "active", NodeUnavailableError),
         ("ready", "pause", NodeError),
         ("ready", "drain", NodeError),
     ],

@@ -30,12 +30,12 @@ from files.transfer import fill_volume, measure, run_on_volume
 from model.covered import Content, Measurement, Source
 from model.sockets import Socket
 from nodes import CallFailedError, NodeError, temporary
-from nodes.answer import send
-from nodes.ask import question
+from nodes.call import encode_call
 from nodes.code import zip_of
 from nodes.messages import LONGEST_TEXT, MOST_BYTES, Messages, encode, hints_of, result_in
+from nodes.run_call import send
 from nodes.task import PROGRAM
-from shared.service_labels import ASKED_BY_LABEL
+from shared.service_labels import CALLER_LABEL
 
 SOURCE = Source("shop_data", "shop_web", "n1", "c0ffee", "/data", "/data")
 SOCKETS = [Socket(ip_address("0.0.0.0"), 80), Socket(ip_address("::1"), 81)]
@@ -79,7 +79,7 @@ def test_a_result_passes_through_a_log_unchanged(value, kind, capsys):
         pytest.param("[" * 100_000, list[str], id="deep"),
     ],
 )
-def test_a_result_of_another_type_is_no_answer(result, kind):
+def test_a_result_of_another_type_is_rejected(result, kind):
     with pytest.raises(NodeError, match="malformed"):
         result_in(f'{{"result": {result}}}', kind)
 
@@ -91,7 +91,7 @@ def test_text_is_printable_and_limited():
         result_in(encode({"error": "a\rb"}), str)
 
 
-def test_a_long_answer_is_refused(capsys):
+def test_a_long_response_is_refused(capsys):
     send({"result": "x" * MOST_BYTES})
     with pytest.raises(NodeError, match="too long"):
         received(capsys.readouterr().out, str)
@@ -118,8 +118,8 @@ def test_a_long_answer_is_refused(capsys):
     ids=lambda call: call.func.__name__,
 )
 def test_a_call_needs_only_its_archive_to_get_as_far_as_the_engine(call, tmp_path):
-    (tmp_path / "code").write_bytes(zip_of("nodes.answer", call.func.__module__))
-    command = [sys.executable, "-ISB", "-c", PROGRAM, question(call)]
+    (tmp_path / "code").write_bytes(zip_of("nodes.run_call", call.func.__module__))
+    command = [sys.executable, "-ISB", "-c", PROGRAM, encode_call(call)]
     with (tmp_path / "code").open() as code:
         log = subprocess.check_output(command, stdin=code, env={"DOCKER_SOCKET": f"{tmp_path}/no"}, text=True)
 
@@ -144,7 +144,7 @@ def test_only_the_leftovers_of_ended_processes_are_removed(monkeypatch, is_exiti
         {
             "ID": name,
             "CreatedAt": iso_time(1e9 if name == "old" else time.time()),
-            "Spec": {"Labels": {ASKED_BY_LABEL: owner}},
+            "Spec": {"Labels": {CALLER_LABEL: owner}},
         }
         for name, owner in owners.items()
     ]

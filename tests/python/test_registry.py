@@ -63,6 +63,6 @@ def test_the_config_is_read_and_the_storage_gets_no_login(host):
 
 
 @pytest.mark.parametrize(("digest", "login", "status"), [("index", {}, "401"), ("other", LOGIN, "404")])
-def test_a_refusal_has_the_registrys_answer(host, digest, login, status):
+def test_a_refusal_has_the_registrys_response(host, digest, login, status):
     with pytest.raises(registry.RegistryError, match=status):
         registry.read_image_config(f"{host}/team/db@sha256:{digest}", login)

@@ -263,7 +263,7 @@ def test_the_command_deploys_the_old_version_only_after_a_yes(monkeypatch, answe
     monkeypatch.setattr(command, "check_images", lambda *_: ({}, []))
     monkeypatch.setattr(command, "read_line", lambda: answer)
 
-    command.ask_and_run("shop", "me", Choices(), asks=False)
+    command.confirm_and_run("shop", "me", Choices(), asks=False)
     plans = [call.args[1] for call in stack.run.call_args_list]
     assert [plan.services["shop_web"].spec.template.image for plan in plans] == images
 

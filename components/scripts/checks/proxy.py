@@ -21,7 +21,7 @@ PROXY_ERROR = "The response looks like an error of the proxy itself"
 
 
 class RouteProblem(Enum):
-    NO_ANSWER = auto()
+    NO_RESPONSE = auto()
     NO_ROUTE = auto()
     OTHER_SERVICE = auto()
     NOT_LISTENING = auto()
@@ -80,7 +80,7 @@ class Proxy:
         except socket.timeout:
             return RouteProblem.TIMEOUT
         except (OSError, http.client.HTTPException):
-            return RouteProblem.NO_ANSWER
+            return RouteProblem.NO_RESPONSE
         return self.problem_in(route, responses)
 
     @staticmethod

@@ -10,7 +10,7 @@ from contextlib import contextmanager
 from cli.dialog import COMMAND, Refusal, reply
 from shared.engine import EngineError, Json, ask, look_at_engine
 from shared.progress import retry
-from shared.service_labels import ASKED_BY_LABEL, RUN_LABEL, UNAVAILABLE_LABEL
+from shared.service_labels import CALLER_LABEL, RUN_LABEL, UNAVAILABLE_LABEL
 
 
 def services() -> None:
@@ -25,7 +25,7 @@ def listing() -> Json:
     def listed(kind: str, filters: Json) -> list[Json]:
         return retry(COMMAND, lambda: ask("GET", f"/{kind}", filters=json.dumps(filters))) or []
 
-    hidden = {ASKED_BY_LABEL, RUN_LABEL, UNAVAILABLE_LABEL}
+    hidden = {CALLER_LABEL, RUN_LABEL, UNAVAILABLE_LABEL}
     shown = [own for own in listed("services", {}) if hidden.isdisjoint(own["Spec"].get("Labels") or {})]
     tasks = listed("tasks", {"desired-state": ["running"]})
     return {"nodes": listed("nodes", {}), "services": shown, "tasks": tasks}

@@ -12,7 +12,7 @@ from model.spec import ServiceSpec
 from model.swarm import Network, Node, Swarm
 from shared.engine import EngineError, Json, ask
 from shared.progress import retry
-from shared.service_labels import ASKED_BY_LABEL, RUN_LABEL, STACK_LABEL, UNAVAILABLE_LABEL
+from shared.service_labels import CALLER_LABEL, RUN_LABEL, STACK_LABEL, UNAVAILABLE_LABEL
 from shared.swarm import labels_of, look_at_swarm
 
 NOT_FOUND = 404
@@ -29,7 +29,7 @@ def list_objects(who: str, kind: str, **filters: Sequence[str]) -> list[Json]:
 
 
 def is_internal(spec: Json) -> bool:
-    return bool({UNAVAILABLE_LABEL, ASKED_BY_LABEL} & labels_of(spec.get("ContainerSpec") or spec).keys())
+    return bool({UNAVAILABLE_LABEL, CALLER_LABEL} & labels_of(spec.get("ContainerSpec") or spec).keys())
 
 
 def list_of_stack(who: str, kind: str, stack: str) -> list[Json]:

@@ -16,8 +16,8 @@ from model.abandoned import abandoned_copies, known_abandoned
 from model.labels import ABANDONED, ABANDONED_LABEL, ABANDONED_ON_DISK_LABEL
 from model.swarm import Node
 from model.volume_templates import is_template
-from nodes import CannotAnswerError, NodeError
-from nodes.ask import ask_nodes
+from nodes import NodeError, NodeUnavailableError
+from nodes.call import call_on_nodes
 from shared.progress import say
 
 # These time limits are short, because jobs and alerts run afterwards in the same minute.
@@ -48,13 +48,13 @@ def mark_abandoned_copies(who: str, node_id: Optional[str] = None, chosen: Colle
 
 def write_lists(inventory: Inventory, lists: Mapping[Node, list[str]]) -> list[str]:
     calls = {node.id: partial(save_abandoned, names) for node, names in lists.items()}
-    results = ask_nodes(calls, WRITE_SECONDS, START_SECONDS)
+    results = call_on_nodes(calls, WRITE_SECONDS, START_SECONDS)
 
     warnings = []
     for node, names in lists.items():
         result = results[node.id]
         # A node may be unavailable for a long time, so that causes a warning only while data is given up.
-        is_unavailable = isinstance(result, CannotAnswerError) or not node.takes_tasks
+        is_unavailable = isinstance(result, NodeUnavailableError) or not node.takes_tasks
         if not isinstance(result, NodeError):
             inventory.label(node, ABANDONED_ON_DISK_LABEL, label_value(names))
         elif not is_unavailable or inventory.swarm.may_be_deleted.intersection(names):

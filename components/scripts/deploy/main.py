@@ -80,7 +80,7 @@ def main() -> None:
         images = with_images_of_nodes(images, swarm, specs)
         plan = with_health_checks(plan, swarm, images)
         fallback = lock.inherited or specs_of(swarm.services_of(request.name))
-        plan = add_readiness_checks(client, swarm, plan, lambda: lock.hand_over_if_asked(fallback))
+        plan = add_readiness_checks(client, swarm, plan, lambda: lock.hand_over_if_requested(fallback))
         show(client, swarm, facts, plan, images)
         plan = with_logins(client, plan, swarm.created_at)
         # The services may take that long, and then their URLs.

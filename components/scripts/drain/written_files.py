@@ -9,7 +9,7 @@ from files.node_update import refusals, save_before_drain
 from files.scan import scans_of
 from files.subjects import subjects_of
 from nodes import NodeError
-from nodes.ask import ask_node
+from nodes.call import call_on_node
 from shared.progress import say
 from shared.service_labels import IGNORE_FILES_LABEL
 
@@ -24,7 +24,7 @@ def save_files_on(who: str, node_id: str) -> list[str]:
         return []
 
     try:
-        answer = ask_node(node_id, partial(save_before_drain, subjects), ARCHIVE_SECONDS)
+        answer = call_on_node(node_id, partial(save_before_drain, subjects), ARCHIVE_SECONDS)
     except NodeError as error:
         # save-files.py comes over SSH, so it also reaches a node that starts no task.
         say(who, f"note: its files outside volumes cannot be checked before the drain: {error}")

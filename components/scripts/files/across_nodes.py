@@ -5,8 +5,8 @@ from functools import partial
 
 from files.scan import Scan, scans_of
 from files.subjects import Subject
-from nodes import CannotAnswerError, NodeError
-from nodes.ask import SECONDS, ask_nodes
+from nodes import NodeError, NodeUnavailableError
+from nodes.call import SECONDS, call_on_nodes
 from nodes.task import START_SECONDS
 
 Search = Callable[[Sequence[Subject]], list[Scan]]
@@ -26,7 +26,7 @@ def scan_nodes(
     calls = {node_id: partial(search, asked) for node_id, asked in by_node.items()}
 
     scans: list[Scan] = []
-    for node_id, answer in ask_nodes(calls, seconds, start_seconds).items():
+    for node_id, answer in call_on_nodes(calls, seconds, start_seconds).items():
         asked = by_node[node_id]
         answered = [] if isinstance(answer, NodeError) else scans_of(asked, answer)
         if len(answered) == len(asked):
@@ -34,7 +34,7 @@ def scan_nodes(
             continue
 
         reason = answer if isinstance(answer, NodeError) else "its answer is malformed"
-        is_checkable = not isinstance(answer, CannotAnswerError)
+        is_checkable = not isinstance(answer, NodeUnavailableError)
         scans += [
             Scan(subject, [], f"{subject.node} is unchecked: {reason}", is_checkable) for subject in asked
         ]

@@ -48,10 +48,12 @@ class Exposure:
 
 
 def running_exposures(swarm: Swarm) -> list[Exposure]:
-    return [exposure_of(swarm, service.spec, answers(service)) for service in swarm.services.values()]
+    return [
+        exposure_of(swarm, service.spec, accepts_requests(service)) for service in swarm.services.values()
+    ]
 
 
-def answers(service: Service) -> bool:
+def accepts_requests(service: Service) -> bool:
     return service.lifecycle is not Lifecycle.ONE_OFF and not service.has_completed
 
 

@@ -358,7 +358,7 @@ class ServiceSpec:
         return float(self.update_config.get("Monitor") or 0) / NANOSECONDS
 
     @property
-    def asks_to_be_spread(self) -> bool:
+    def should_be_spread(self) -> bool:
         placement = self.template.placement
         is_limited = 0 < self.max_per_node < self.replicas
         return is_limited or (self.replicas > 1 and bool(placement.get("Preferences")))

@@ -15,7 +15,7 @@ class NodeError(Exception):
     """A node gave no usable answer. That never means that there is nothing to find."""
 
 
-class CannotAnswerError(NodeError):
+class NodeUnavailableError(NodeError):
     """The node is down, or has no Python, so asking again would not help."""
 
 

@@ -23,7 +23,7 @@ from model.service import State, Task
 from model.sockets import open_ports
 from model.swarm import Swarm
 from nodes import NodeError
-from nodes.ask import follow_node
+from nodes.call import follow_node
 from nodes.task import START_SECONDS
 
 WATCH_SECONDS = 3600

@@ -15,7 +15,7 @@ from typing import Optional
 from client.parse import parse_node, parse_task
 from model.service import State, Task
 from model.swarm import Availability, Node
-from nodes import CannotAnswerError, NodeError
+from nodes import NodeError, NodeUnavailableError
 from nodes.messages import Messages
 from nodes.temporary import WHO, create, own_label, remove
 from shared.engine import EngineError, Json, ask
@@ -35,7 +35,7 @@ if sys.version_info < (3, 9): sys.exit({NO_PYTHON})
 try: import dataclasses, json
 except ImportError: sys.exit({NO_PYTHON})
 sys.path.insert(0, "/proc/self/fd/0")
-from nodes.answer import main
+from nodes.run_call import main
 main()"""
 # The task waits for its removal, because following the log of one that exits can lose the last lines.
 ON_HOST = f"""[ "$0" = {HOST_IMAGE} ] || docker tag "$0" {HOST_IMAGE}
@@ -52,15 +52,15 @@ class RejectedError(NodeError):
 
 
 def messages_from(
-    node_id: str, module: str, question: str, seconds: float, start_seconds: float = START_SECONDS
+    node_id: str, module: str, encode_call: str, seconds: float, start_seconds: float = START_SECONDS
 ) -> Generator[str, None, None]:
     """Yields messages until it is closed, or raises NodeError. seconds: the time limit of the function."""
     task = NodeTask(node_id, seconds, start_seconds)
     try:
         try:
-            yield from task.run(HOST_IMAGE, module, question)
+            yield from task.run(HOST_IMAGE, module, encode_call)
         except RejectedError:
-            yield from task.run(PUBLIC_IMAGE, module, question)
+            yield from task.run(PUBLIC_IMAGE, module, encode_call)
     except (EngineError, OSError) as error:
         raise NodeError(str(error)) from error
 
@@ -73,7 +73,7 @@ class NodeTask:
         self.began = time.monotonic()
         self.service_id = ""
 
-    def run(self, image: str, module: str, question: str) -> Iterator[str]:
+    def run(self, image: str, module: str, encode_call: str) -> Iterator[str]:
         node = self.node()
         if node.availability is not Availability.ACTIVE:
             raise NodeError(f"its availability is `{node.availability.value}`, so it starts no task")
@@ -82,7 +82,7 @@ class NodeTask:
 
         with packing:
             config = config_for(module)
-        self.service_id, _ = create("services", self.spec(image, config, question))
+        self.service_id, _ = create("services", self.spec(image, config, encode_call))
         try:
             task = self.await_start()
             # A new leader ends the stream, which then starts from the first line again.
@@ -95,7 +95,7 @@ class NodeTask:
         found = retry(WHO, lambda: ask("GET", f"/nodes/{self.node_id}"))
         # After an election, all nodes are "unknown" for a moment.
         if found["Status"]["State"] in ("down", "disconnected"):
-            raise CannotAnswerError("it is down")
+            raise NodeUnavailableError("it is down")
         return parse_node(found)
 
     def poll(self) -> Optional[Task]:
@@ -103,7 +103,7 @@ class NodeTask:
         listed = retry(WHO, lambda: ask("GET", "/tasks", filters=json.dumps({"service": [self.service_id]})))
         task = min(map(parse_task, listed), key=lambda task: task.created_at, default=None)
         if task and task.exit_code == NO_PYTHON:
-            raise CannotAnswerError("it lacks Python 3.9 or newer")
+            raise NodeUnavailableError("it lacks Python 3.9 or newer")
         if task and task.state is State.REJECTED:
             raise RejectedError(f"it cannot run {task.template.image}: {printable(task.error[:200])}")
         return task
@@ -146,13 +146,13 @@ class NodeTask:
         if time.monotonic() - self.began > self.start_seconds + self.seconds:
             raise NodeError(f"it gave no answer within {self.start_seconds + self.seconds:g} s")
 
-    def spec(self, image: str, config: tuple[str, str], question: str) -> Json:
+    def spec(self, image: str, config: tuple[str, str], encode_call: str) -> Json:
         file = {"Name": "/code", "UID": "0", "GID": "0", "Mode": 0o400}
         container = {
             "Image": image,
             "Labels": own_label(),
             "Command": ["/bin/sh", "-c", 'exec chroot /host /bin/sh -c "$0" "$@" </code', ON_HOST],
-            "Args": [image, str(self.seconds), PROGRAM, question],
+            "Args": [image, str(self.seconds), PROGRAM, encode_call],
             "Env": ["PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"],
             "Init": False,
             "StopSignal": "SIGKILL",
@@ -176,4 +176,4 @@ def config_for(module: str) -> tuple[str, str]:
     # A single droplet never needs these imports.
     from nodes.code import zip_of
 
-    return create("configs", {"Data": base64.b64encode(zip_of("nodes.answer", module)).decode()})
+    return create("configs", {"Data": base64.b64encode(zip_of("nodes.run_call", module)).decode()})

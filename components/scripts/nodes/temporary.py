@@ -12,7 +12,7 @@ from client.inspect import local_node_id
 from client.parse import parse_time
 from shared.engine import EngineError, Json, ask
 from shared.progress import retry, say
-from shared.service_labels import ASKED_BY_LABEL
+from shared.service_labels import CALLER_LABEL
 
 WHO = "swarm"
 IN_USE, NOT_FOUND = 400, 404
@@ -23,7 +23,7 @@ creating = threading.Lock()
 
 
 def own_label() -> dict[str, str]:
-    return {ASKED_BY_LABEL: f"{local_node_id()} {os.getpid()}"}
+    return {CALLER_LABEL: f"{local_node_id()} {os.getpid()}"}
 
 
 def create(kind: str, spec: Json) -> tuple[str, str]:
@@ -45,9 +45,9 @@ def remove(kind: str, object_id: str) -> None:
 
 def remove_leftovers(is_exiting: bool = False) -> None:
     for kind in ("services", "configs"):
-        listed = retry(WHO, lambda: ask("GET", f"/{kind}", filters=json.dumps({"label": [ASKED_BY_LABEL]})))
+        listed = retry(WHO, lambda: ask("GET", f"/{kind}", filters=json.dumps({"label": [CALLER_LABEL]})))
         for found in listed or []:
-            node_id, _, pid = found["Spec"]["Labels"][ASKED_BY_LABEL].partition(" ")
+            node_id, _, pid = found["Spec"]["Labels"][CALLER_LABEL].partition(" ")
             is_own = is_exiting and int(pid) == os.getpid()
             has_ended = node_id == local_node_id() and (is_own or not is_running(int(pid)))
             if has_ended or time.time() - parse_time(found["CreatedAt"]) > ABANDONED_SECONDS:

@@ -80,7 +80,7 @@ LOGIN_LABEL = "digitalocean-swarm.job-login"
 # On the service of a job's run, and on its container: the job's name.
 RUN_LABEL = "digitalocean-swarm.run-of"
 # On the temporary objects of nodes/: the ID of the manager that asks, and that of its process.
-ASKED_BY_LABEL = "digitalocean-swarm.asked-by"
+CALLER_LABEL = "digitalocean-swarm.asked-by"
 
 
 def is_off(value: str) -> bool:

@@ -58,7 +58,7 @@ def against_pinning(swarm: Swarm, group: Group, service: Service) -> Iterator[st
     node_ids = {task.node_id for task in service.live_tasks}
     others = [node for node in swarm.nodes if node.id in node_ids and node is not group.node]
     has_template = spec.replicas > 1 and any(map(is_template, spec.mounted))
-    if others or spec.asks_to_be_spread or has_template:
+    if others or spec.should_be_spread or has_template:
         name = min(spec.mounted & group.marks.keys())
         why = f"it also runs on {titles(others)}" if others else "its replicas may run on several nodes"
         yield f"{spec.name} mounts {name}, and is not pinned to it: {why}. {scale_down(spec.name)}"

@@ -21,7 +21,7 @@ from model.service import Service
 from model.spec import NO_NODE, ServiceSpec, parse_mount
 from model.swarm import Swarm
 from nodes import NodeError
-from nodes.ask import ask_node
+from nodes.call import call_on_node
 from shared.engine import EngineError, Json
 from shared.service_labels import COPYING_LABEL
 from shared.swarm import change_node, with_labels
@@ -133,7 +133,7 @@ def finish(client: StackClient, spec: ServiceSpec, sources: Sequence[Source]) ->
         client.console.say(f"copies {paths} of {spec.name} into {volume}")
         try:
             call = partial(fill_volume, volume, labels, of_volume, stop_seconds, COPY_SECONDS)
-            is_filled = ask_node(node_id, call, stop_seconds + COPY_SECONDS)
+            is_filled = call_on_node(node_id, call, stop_seconds + COPY_SECONDS)
         except NodeError as error:
             client.console.fail(
                 f"{paths} could not be copied into {volume} on its node: {printable(str(error))}.\n"

@@ -86,7 +86,7 @@ class DeploymentLock:
                 name: ServiceSpec(found["Spec"]) for name, found in json.loads(received).items()
             }
 
-    def hand_over_if_asked(self, fallback: Specs) -> None:
+    def hand_over_if_requested(self, fallback: Specs) -> None:
         """If a later deployment is waiting to take over, sends it the specs to restore in a rollback, and
         exits."""
         try:

@@ -15,7 +15,7 @@ from model.labels import IMPORTED_LABEL
 from model.service import State, Task
 from model.swarm import Swarm
 from nodes import NodeError
-from nodes.ask import ask_node
+from nodes.call import call_on_node
 from shared.engine import Json
 from shared.swarm import change_node, with_labels
 
@@ -66,7 +66,7 @@ def retry_on_host(client: StackClient, owner: Owner, task: Task) -> str:
     seconds = client.request.seconds
     try:
         call = partial(run_on_volume, owner.mount.source, read_script(), arguments_of(owner, ""), seconds)
-        ask_node(task.node_id, call, seconds)
+        call_on_node(task.node_id, call, seconds)
     except NodeError as error:
         return str(error)
     return ""

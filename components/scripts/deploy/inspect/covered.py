@@ -10,7 +10,7 @@ from files.transfer import MEASURE_SECONDS, measure
 from model.covered import Covered, Source
 from model.swarm import Swarm
 from nodes import CallFailedError, NodeError
-from nodes.ask import ask_node
+from nodes.call import call_on_node
 from shared.service_labels import MOVE_FILES_LABEL
 
 NOTHING_TO_MOVE = f"The container has written nothing there outside volumes. Correct `{MOVE_FILES_LABEL}`."
@@ -33,7 +33,7 @@ def read(swarm: Swarm, plan: Plan, source: Source) -> Optional[Covered]:
         return None
 
     try:
-        answer = ask_node(
+        answer = call_on_node(
             source.node_id, partial(measure, source, spec.ignored_paths, is_mounted), 2 * MEASURE_SECONDS
         )
     except NodeError as error:

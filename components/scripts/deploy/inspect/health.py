@@ -11,7 +11,7 @@ from typing import Optional
 
 from model.service import State, Task
 from nodes import NodeError
-from nodes.ask import ask_node
+from nodes.call import call_on_node
 from shared.engine import Json, ask
 
 OUTPUT_LINES = 20
@@ -31,7 +31,7 @@ class HealthCheck:
 def health_check_of(task: Task) -> HealthCheck:
     command = command_of(task.template.container)
     try:
-        found = ask_node(task.node_id, partial(read_health_check, task.container_id, not command))
+        found = call_on_node(task.node_id, partial(read_health_check, task.container_id, not command))
     except NodeError:
         # The report then says where to look.
         return HealthCheck(command)
@@ -67,7 +67,7 @@ def is_rejected_for_its_image(task: Task) -> bool:
 def pull_error(task: Task) -> str:
     """Returns why a task's image was not pulled, if its node tells."""
     try:
-        return ask_node(task.node_id, partial(read_pull_error, task.id, int(task.created_at)))
+        return call_on_node(task.node_id, partial(read_pull_error, task.id, int(task.created_at)))
     except NodeError:
         return ""
 

@@ -15,7 +15,7 @@ from deploy.model.request import Login
 from model.spec import ServiceSpec
 from model.swarm import Swarm
 from nodes import NodeError
-from nodes.ask import ask_nodes
+from nodes.call import call_on_nodes
 from shared.engine import EngineError, Json, ask
 
 AT_A_TIME = 8
@@ -68,7 +68,7 @@ def with_images_of_nodes(
 
     found = dict(images)
     calls = {node_id: partial(local_configs, sorted(names)) for node_id, names in unread.items()}
-    for node_id, answer in ask_nodes(calls).items():
+    for node_id, answer in call_on_nodes(calls).items():
         if not isinstance(answer, NodeError):
             found.update({image: answer[image] for image in unread[node_id] & answer.keys()})
     return found

@@ -19,7 +19,7 @@ from deploy.model.logins import DOCKER_HUB, registry_of, server_key
 from shared.engine import Json, ask
 
 REQUEST_SECONDS = 10
-LARGEST_ANSWER = 4 * 2**20
+MAX_RESPONSE_BYTES = 4 * 2**20
 CERTIFICATES = Path("/etc/docker/certs.d")
 MANIFEST_TYPES = (
     "application/vnd.oci.image.index.v1+json",
@@ -102,10 +102,10 @@ class Repository:
         except HTTPError as error:
             if error.code != 401 or self.authorization:
                 raise
-            self.authorization = self.answer(error.headers.get("WWW-Authenticate", ""))
+            self.authorization = self.authorization_for(error.headers.get("WWW-Authenticate", ""))
         return self.fetch(f"{self.url}/{path}", self.authorization)
 
-    def answer(self, challenge: str) -> str:
+    def authorization_for(self, challenge: str) -> str:
         """Returns the Authorization header for a registry's authentication challenge:
         https://distribution.github.io/distribution/spec/auth/token/"""
         if not challenge.lower().startswith("bearer"):
@@ -127,7 +127,7 @@ class Repository:
             # storage service, which must not receive the credentials.
             request.add_unredirected_header("Authorization", authorization)
         with urlopen(request, timeout=REQUEST_SECONDS, context=self.context) as response:
-            body = json.loads(response.read(LARGEST_ANSWER))
+            body = json.loads(response.read(MAX_RESPONSE_BYTES))
         if not isinstance(body, dict):
             raise ValueError("the registry's response is not a JSON object")
         return body

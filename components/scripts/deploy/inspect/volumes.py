@@ -19,12 +19,12 @@ from model.service import Task
 from model.spec import NO_IMAGE
 from model.swarm import Swarm
 from nodes import NodeError
-from nodes.ask import ask_nodes
+from nodes.call import call_on_nodes
 from shared.engine import EngineError, Json, ask
 from shared.progress import retry, wait_until
 from shared.service_labels import HELPER_OF_LABEL, OWNER_LABEL, STACK_LABEL
 
-ANSWER_SECONDS = 60
+SEARCH_TIMEOUT_SECONDS = 60
 
 
 def search_volumes(
@@ -34,7 +34,7 @@ def search_volumes(
     remote = {name for name, is_remote in volumes_here(wanted).items() if is_remote}
     others = [name for name in wanted if name not in remote]
     active = [node.id for node in swarm.nodes if node.takes_tasks and others]
-    answers = ask_nodes({node_id: partial(volumes_here, others) for node_id in active})
+    answers = call_on_nodes({node_id: partial(volumes_here, others) for node_id in active})
     known = {node_id: answer for node_id, answer in answers.items() if not isinstance(answer, NodeError)}
 
     def result_for(name: str) -> VolumeSearch:
@@ -83,7 +83,9 @@ def probe_nodes(
         return active <= answers.keys()
 
     try:
-        wait_until(who, ANSWER_SECONDS, f"the nodes to report whether they have {name}", have_all_answered)
+        wait_until(
+            who, SEARCH_TIMEOUT_SECONDS, f"the nodes to report whether they have {name}", have_all_answered
+        )
     finally:
         retry(who, lambda: ask("DELETE", f"/services/{service}"))
     return answers

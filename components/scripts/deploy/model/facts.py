@@ -38,7 +38,7 @@ class VolumeSearch:
     sets contain node IDs."""
 
     found_on: frozenset[str] = frozenset()
-    unanswered: frozenset[str] = frozenset()
+    unresponsive: frozenset[str] = frozenset()
     # Whether the manager has the volume with a network driver, so that its files are the same on every node.
     is_remote: bool = False
 

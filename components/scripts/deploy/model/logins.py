@@ -50,14 +50,14 @@ def stored_login(server: str) -> Mapping[str, str]:
     config = json.loads(file.read_text() or "{}") if file.exists() else {}
     helper = config.get("credHelpers", {}).get(server) or config.get("credsStore")
     if helper:
-        return ask_helper(helper, server)
+        return run_credential_helper(helper, server)
     entry = {server_key(name): entry for name, entry in config.get("auths", {}).items()}.get(server, {})
     username, _, password = base64.b64decode(entry.get("auth", "")).decode().partition(":")
     login = {"username": username, "password": password, "identitytoken": entry.get("identitytoken", "")}
     return {key: value for key, value in login.items() if value}
 
 
-def ask_helper(helper: str, server: str) -> Mapping[str, str]:
+def run_credential_helper(helper: str, server: str) -> Mapping[str, str]:
     command = ["timeout", str(HELPER_SECONDS), f"docker-credential-{helper}", "get"]
     result = subprocess.run(command, input=server, capture_output=True, text=True, check=False)
     # A credential helper exits with an error if it has no login for the server.

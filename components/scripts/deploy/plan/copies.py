@@ -134,7 +134,7 @@ class CopyFinder:
     def reason_to_spread(self, draft: Draft) -> str:
         """Returns the reason to leave a service unpinned despite its mounts, or an empty string if there is
         none."""
-        if draft.spec.asks_to_be_spread:
+        if draft.spec.should_be_spread:
             return "it asks to be spread over the nodes"
         if draft.spec.replicas > 1 and any(self.is_scattered(draft, name) for name in draft.spec.data):
             return "it has several replicas, and there are copies on several nodes"

@@ -50,7 +50,7 @@ class Draft:
         return self.spec.name
 
     @property
-    def answers(self) -> bool:
+    def accepts_requests(self) -> bool:
         """Whether the service accepts requests from other services."""
         return self.lifecycle is not Lifecycle.ONE_OFF and not self.is_settled
 

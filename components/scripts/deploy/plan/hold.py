@@ -22,12 +22,12 @@ COMMIT = r"\b[0-9a-f]{7,64}\b"
 
 def keep_hold(request: Request, swarm: Swarm, live: ReleaseRecord, specs: Specs) -> tuple[KeptHold, Specs]:
     """Returns what the deployment keeps of a rollback, and the specs with those parts restored."""
-    asked = {spec.name: asked_version(request, spec, swarm.created_at) for spec in specs.values()}
+    asked = {spec.name: desired_version(request, spec, swarm.created_at) for spec in specs.values()}
     asked = {name: as_before_redeploy(version, live) for name, version in asked.items()}
     live = replace(live, hold=without_services(live.hold, upgraded_databases(swarm, live)))
-    held = still_asked_for(request, live.hold.rejected, live, asked)
+    held = services_to_hold(request, live.hold.rejected, live, asked)
     if not is_retried(request, live, asked):
-        held = {**held, **still_asked_for(request, live.hold.interrupted, live, asked)}
+        held = {**held, **services_to_hold(request, live.hold.interrupted, live, asked)}
     if not held:
         return KeptHold(), specs
 
@@ -59,7 +59,7 @@ def keep_hold(request: Request, swarm: Swarm, live: ReleaseRecord, specs: Specs)
     }
 
 
-def asked_version(request: Request, spec: ServiceSpec, salt: str) -> Version:
+def desired_version(request: Request, spec: ServiceSpec, salt: str) -> Version:
     """The result shows secrets, and must not be stored."""
     version = describe_version(spec, [values_of(spec.template)], salt)
     return replace(version, source=request.sources.get(spec.label(IMAGE_LABEL), ""))
@@ -109,7 +109,7 @@ def held_services(rejected: Versions, live: ReleaseRecord) -> Mapping[str, HeldS
     }
 
 
-def still_asked_for(
+def services_to_hold(
     request: Request, rejected: Versions, live: ReleaseRecord, asked: Versions
 ) -> Mapping[str, HeldService]:
     """Returns the services to hold, which are none if the request changes a part that was rolled back."""

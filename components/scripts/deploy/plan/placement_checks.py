@@ -82,7 +82,7 @@ class PlacementChecks:
                 f"{at}: is external, and there is a {name} on {nodes}. To name the right node, {record}. If"
                 f" it is a network file system, give its services the label {DISPOSABLE_LABEL}=true"
             )
-        silent = titles(node for node in self.swarm.nodes if node.id in search.unanswered)
+        silent = titles(node for node in self.swarm.nodes if node.id in search.unresponsive)
         return (
             f"{at}: is external, but no node has {name}. Remove `external` to begin with an empty volume, or"
             f" bring the files: digitalocean-swarm volumes import {name} <data.tar"

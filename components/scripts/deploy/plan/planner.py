@@ -60,7 +60,7 @@ def plan_deployment(
     if facts.live and facts.live.hold.versions:
         hold, published = keep_hold(request, swarm, facts.live, published)
     drafts = draft_services(request, swarm, published, facts)
-    exposures = [exposure_of(swarm, draft.spec, draft.answers) for draft in drafts]
+    exposures = [exposure_of(swarm, draft.spec, draft.accepts_requests) for draft in drafts]
     running = [found for found in existing if found.stack == request.name]
     isolation = plan_isolation(request, swarm, exposures, running, others)
     placement = place(request, swarm, drafts, facts)

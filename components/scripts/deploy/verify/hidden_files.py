@@ -16,7 +16,7 @@ from model.exposure import key_of
 from model.mounts import covers
 from model.spec import Mount, ServiceSpec
 from nodes import NodeError
-from nodes.ask import ask_node
+from nodes.call import call_on_node
 from release.attempt import AttemptStore
 from shared.service_labels import PRE_START_LABEL
 
@@ -99,7 +99,7 @@ class HiddenFiles:
         images = self.before[plan.name].template.image, plan.spec.template.image
         folders = [mount.target for mount in mounts]
         covered = {path: digest for path, digest in earlier.items() if volume_at(mounts, path)}
-        hidden = ask_node(
+        hidden = call_on_node(
             task.node_id, partial(hidden_in, task.container_id, *images, folders, covered), SECONDS
         )
         # These are stored in the swarm.

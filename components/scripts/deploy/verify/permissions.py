@@ -17,7 +17,7 @@ from files.access import Access, access_of
 from model.service import Service, Task
 from model.spec import ServiceSpec
 from nodes import NodeError
-from nodes.ask import ask_node
+from nodes.call import call_on_node
 from shared.words import on_node
 
 
@@ -63,7 +63,7 @@ def observe(console: Console, service: Service, task: Task, private: list[str]) 
     volumes = [mount.path for mount in writable_volumes(service.spec) if not mount.subpath]
     try:
         call = partial(access_of, task.container_id, private, volumes)
-        return ask_node(task.node_id, call) if private or volumes else None
+        return call_on_node(task.node_id, call) if private or volumes else None
     except NodeError as error:
         console.say(f"note: could not check whether {service.name} can use its mounts: {error}")
         return None

@@ -182,7 +182,7 @@ class RouteCheck:
 
         read_log = with_command("For the proxy's log, run:", f"digitalocean-swarm logs {proxy.spec.name}")
         reason, advice = {
-            RouteProblem.NO_ANSWER: ("the proxy gives no answer", read_log),
+            RouteProblem.NO_RESPONSE: ("the proxy gives no answer", read_log),
             RouteProblem.NO_ROUTE: ("the proxy has no route for this URL", read_log),
             RouteProblem.OTHER_SERVICE: (
                 f"another service answers in place of {at}",
@@ -224,7 +224,7 @@ class RouteCheck:
         if problem is RouteProblem.OTHER_SERVICE:
             own = replace(route, ids=self.own_ids)
             return bool(self.own_ids) and proxy.problem_of(own) is not RouteProblem.OTHER_SERVICE
-        is_silent = problem in (RouteProblem.NO_ANSWER, RouteProblem.TIMEOUT)
+        is_silent = problem in (RouteProblem.NO_RESPONSE, RouteProblem.TIMEOUT)
         if problem in (RouteProblem.NOT_LISTENING, RouteProblem.BAD_GATEWAY) or (
             is_silent and not self.is_ingress
         ):

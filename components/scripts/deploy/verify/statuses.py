@@ -26,7 +26,7 @@ from deploy.verify.suspects import (
 from deploy.verify.waiting import overdue_problems
 from model.traefik import objects_of
 from nodes import NodeError
-from nodes.ask import ask_node
+from nodes.call import call_on_node
 from nodes.observed import ports_of
 from release.attempt import AttemptStore
 from shared.progress import WAIT_SECONDS
@@ -268,7 +268,7 @@ class StatusCheck:
             for url, status in errors.items()
         }
         try:
-            found = ask_node(task.node_id, partial(statuses_of, list(expected)))
+            found = call_on_node(task.node_id, partial(statuses_of, list(expected)))
         except NodeError as error:
             self.console.say(f"note: could not check whether {name} causes that error: {error}")
             return False

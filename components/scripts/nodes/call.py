@@ -14,9 +14,9 @@ from pathlib import Path
 from typing import Any, TypeVar, Union, cast, get_args
 
 from client.inspect import local_node_id
-from nodes import CallFailedError, CannotAnswerError, NodeError
-from nodes.answer import FAILURES
+from nodes import CallFailedError, NodeError, NodeUnavailableError
 from nodes.messages import Messages, encode, hints_of, result_in
+from nodes.run_call import FAILURES
 from nodes.task import START_SECONDS, messages_from
 
 Result = TypeVar("Result")
@@ -24,17 +24,17 @@ Result = TypeVar("Result")
 SECONDS = 45
 
 
-def ask_node(
+def call_on_node(
     node_id: str, call: "partial[Result]", seconds: float = SECONDS, start_seconds: float = START_SECONDS
 ) -> Result:
     """Raises NodeError unless the node returns a result. The time limits apply to other nodes only."""
     if node_id != local_node_id():
         with closing(
-            messages_from(node_id, call.func.__module__, question(call), seconds, start_seconds)
+            messages_from(node_id, call.func.__module__, encode_call(call), seconds, start_seconds)
         ) as messages:
             message = next(messages)
     elif os.geteuid() != 0:
-        message = with_sudo(question(call))
+        message = with_sudo(encode_call(call))
     else:
         try:
             return call()
@@ -43,45 +43,45 @@ def ask_node(
     return cast(Result, result_in(message, hints_of(call.func)["return"]))
 
 
-def ask_nodes(
+def call_on_nodes(
     calls: Mapping[str, "partial[Result]"], seconds: float = SECONDS, start_seconds: float = START_SECONDS
 ) -> dict[str, Union[Result, NodeError]]:
     """Asks all nodes at once. Both mappings are by node ID."""
 
-    def answer_of(node_id: str) -> Union[Result, NodeError]:
+    def result_of(node_id: str) -> Union[Result, NodeError]:
         try:
-            return ask_node(node_id, calls[node_id], seconds, start_seconds)
+            return call_on_node(node_id, calls[node_id], seconds, start_seconds)
         except NodeError as error:
             return error
 
     with ThreadPoolExecutor(len(calls) or 1) as pool:
-        return dict(zip(calls, pool.map(answer_of, calls)))
+        return dict(zip(calls, pool.map(result_of, calls)))
 
 
 def follow_node(node_id: str, call: "partial[Iterator[Result]]", seconds: float) -> Iterator[Result]:
     """Yields what a generator yields on another node, and ends with a NodeError."""
     (kind,) = get_args(hints_of(call.func)["return"])
-    with closing(messages_from(node_id, call.func.__module__, question(call), seconds)) as messages:
+    with closing(messages_from(node_id, call.func.__module__, encode_call(call), seconds)) as messages:
         for message in messages:
             yield result_in(message, kind)
 
 
-def question(call: "partial[Any]") -> str:
+def encode_call(call: "partial[Any]") -> str:
     return encode([call.func.__module__, call.func.__name__, call.args])
 
 
 def with_sudo(text: str) -> str:
     """A deployment runs as the SSH user, who cannot read Docker's folders."""
-    command = ["sudo", "-n", sys.executable, "-BES", "-m", "nodes.answer", text]
+    command = ["sudo", "-n", sys.executable, "-BES", "-m", "nodes.run_call", text]
     try:
         process = subprocess.run(
             command, input="", capture_output=True, text=True, cwd=Path(__file__).parents[1]
         )
     except OSError as error:
-        raise CannotAnswerError(str(error)) from error
+        raise NodeUnavailableError(str(error)) from error
 
     for message in filter(None, map(Messages().add, process.stdout.splitlines())):
         return message
     # A user of somebody's own swarm need not have `sudo`.
-    kind = NodeError if "Traceback" in process.stderr else CannotAnswerError
+    kind = NodeError if "Traceback" in process.stderr else NodeUnavailableError
     raise kind(process.stderr.strip().rpartition("\n")[2])
