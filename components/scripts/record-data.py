@@ -18,7 +18,7 @@ start_seconds: how long to wait for services whose data is available again.
 from collections import defaultdict
 
 from client.inspect import inspect_swarm
-from data.abandoned import record_reported_marks
+from data.abandoned import label_reported_abandoned_copies
 from data.former import guard_earlier_versions, record_former_members, refuse_unchecked
 from data.inventory import Inventory
 from data.leaving import data_in_the_way
@@ -39,7 +39,7 @@ from shared.settings import label_swarm
 from shared.swarm import require_manager_of
 
 # Precedes the name of an abandoned copy in a host's report. See shared/disk.sh.
-MARKED = "abandoned:"
+ABANDONED_PREFIX = "abandoned:"
 
 
 def main(
@@ -164,10 +164,14 @@ def label_reported_data(inventory: Inventory, reports: list[tuple[Node, Json]], 
     for node, disk in reports:
         if disk["found"] and node.labels.get(labels.REPORTED_LABEL) != asked:
             inventory.label(node, labels.REPORTED_LABEL, asked)
-            marked = {line.removeprefix(MARKED) for line in disk["found"] if line.startswith(MARKED)}
-            lines = (line for line in disk["found"] if not line.startswith(MARKED))
+            marked = {
+                line.removeprefix(ABANDONED_PREFIX)
+                for line in disk["found"]
+                if line.startswith(ABANDONED_PREFIX)
+            }
+            lines = (line for line in disk["found"] if not line.startswith(ABANDONED_PREFIX))
             found = set(filter(None, map(name_in_report, lines)))
-            record_reported_marks(inventory, node, marked, found)
+            label_reported_abandoned_copies(inventory, node, marked, found)
             for name in sorted(found):
                 if name not in inventory.current(node).data_labels and not needs_no_data_label(
                     inventory.swarm, name
@@ -179,7 +183,7 @@ def label_reported_data(inventory: Inventory, reports: list[tuple[Node, Json]], 
             for mark in missed & {node.name, node.hostname}:
                 inventory.label(node, key_of(name), mark)
                 missed.remove(mark)
-        others = [node for node in nodes if not inventory.current(node).mark(name)]
+        others = [node for node in nodes if not inventory.current(node).copy_id(name)]
         # Let the services that are missing this volume use the copy that a node found on its disk, but only
         # if just one node found a copy. With several copies, there is no way to know which is the newest.
         if len(others) == len(missed) == 1:

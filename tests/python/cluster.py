@@ -82,7 +82,7 @@ class Cluster:
         if plan.alias_removals:
             plan = self.plan(asked, **facts)
         for record in plan.data_labels:
-            self.set_data_label(record.node.id, record.name, record.mark)
+            self.set_data_label(record.node.id, record.name, record.copy_id)
         self.networks.update({net.name: replace(net, id=net.name) for net in plan.networks_to_create})
         for name in plan.removals:
             del self.services[name]

@@ -103,7 +103,7 @@ def lost_data(swarm: Swarm) -> Iterator[Violation]:
 def data_in_use(swarm: Swarm) -> Iterator[Violation]:
     for node in swarm.nodes:
         for name in sorted(node.data_labels):
-            if node.is_copying(name) and node.mark(name) != MEMORY:
+            if node.is_copying(name) and node.copy_id(name) != MEMORY:
                 yield Violation(
                     Rule.DATA,
                     name,

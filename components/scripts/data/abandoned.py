@@ -73,7 +73,7 @@ def unmark_copies(who: str, node: Node, names: Collection[str]) -> None:
         say(who, f"warning: {warning}")
 
 
-def record_reported_marks(
+def label_reported_abandoned_copies(
     inventory: Inventory, node: Node, marked: Collection[str], found: Collection[str]
 ) -> None:
     """Restores the labels of a host that has joined with marks on its disk. found: the data on that disk."""
@@ -82,7 +82,7 @@ def record_reported_marks(
             inventory.set_data_labels(node, {name: ABANDONED})
 
     if marked:
-        copies = {name: inventory.current(node).mark(name) or "" for name in sorted(marked)}
+        copies = {name: inventory.current(node).copy_id(name) or "" for name in sorted(marked)}
         inventory.label(node, ABANDONED_LABEL, label_value(copies))
         inventory.label(node, ABANDONED_ON_DISK_LABEL, label_value(sorted(marked)))
 

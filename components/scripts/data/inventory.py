@@ -8,7 +8,7 @@ from typing import Optional
 from client.inspect import inspect_swarm
 from client.update import Change, update_service
 from model.labels import HERE, key_of
-from model.records import missing_data, unused_mark
+from model.records import missing_data, unused_copy_id
 from model.service import Service
 from model.swarm import Node, Swarm
 from shared.swarm import change_node, with_labels
@@ -45,9 +45,9 @@ class Inventory:
     def label_copy(self, node: Node, name: str, is_first: bool = True) -> None:
         """Records that a node has a usable copy of a volume or path, unless its label says so already.
         is_first: whether the value may be HERE, which is meant for the first node that has `name`."""
-        if not self.current(node).mark(name):
+        if not self.current(node).copy_id(name):
             self.set_data_labels(
-                node, {name: unused_mark(self.swarm, node, name, () if is_first else (HERE,))}
+                node, {name: unused_copy_id(self.swarm, node, name, () if is_first else (HERE,))}
             )
 
     def label_imported_copy(self, node: Node, name: str) -> None:

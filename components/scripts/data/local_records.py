@@ -7,7 +7,7 @@ import os
 from collections.abc import Mapping, Sequence
 from pathlib import Path
 
-from model.labels import HERE, mark_in, name_in
+from model.labels import HERE, copy_id_in, name_in
 from shared.progress import say
 
 DATA_LIST = Path("/var/lib/digitalocean-swarm/recorded")
@@ -37,7 +37,7 @@ def save_abandoned(names: Sequence[str]) -> None:
 
 def save_local_lists(node: str, labels: Mapping[str, str]) -> None:
     """Lists only a manager's originals, because a new swarm would take any other copy for an original."""
-    marks = {name: mark_in(value) for key, value in labels.items() if (name := name_in(key))}
+    marks = {name: copy_id_in(value) for key, value in labels.items() if (name := name_in(key))}
     current = (name for name in sorted(marks) if marks[name] == HERE)
     content = "".join(f"{name}\n" for name in current).encode()
     try:

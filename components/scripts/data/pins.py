@@ -37,7 +37,7 @@ def pin_services(inventory: Inventory, chosen: Callable[[ServiceSpec], bool] = i
 def pinned(swarm: Swarm, spec: ServiceSpec, node: Node) -> ServiceSpec:
     """Returns a spec that is pinned to each volume or path that it mounts and that is recorded on `node`."""
     names = (name for name in sorted(spec.mounted) if not is_disposable(swarm, name))
-    return with_pins(spec, node, {name: mark for name in names if (mark := node.mark(name))})
+    return with_pins(spec, node, {name: mark for name in names if (mark := node.copy_id(name))})
 
 
 def require_pins(who: str, node_ids: Optional[set[str]] = None) -> Swarm:

@@ -186,7 +186,7 @@ class Preparation:
         # Pin the running services to their nodes before changing them. A rollback then restores specs that
         # include the pins, so the services stay on the nodes that have their data.
         pin_running_services(inventory, self.request.name)
-        new = plan.new_data | {record.name for record in plan.data_labels if record.is_new and record.mark}
+        new = plan.new_data | {record.name for record in plan.data_labels if record.is_new and record.copy_id}
         record_new_data(self.client.who, self.request.name, new)
         record_use(self.client.who, {name for spec in specs for name in spec.data})
         record_deletions(self.client.who, new & swarm.may_be_deleted)
@@ -197,7 +197,7 @@ def without_backup(plan: Plan) -> list[str]:
     """Returns the new data that neither backups nor snapshots cover."""
     if has_volume_backups():
         return []
-    new = (record for record in plan.data_labels if record.is_new and record.mark not in (None, MEMORY))
+    new = (record for record in plan.data_labels if record.is_new and record.copy_id not in (None, MEMORY))
     has_snapshots = timer_of("snapshots").exists()
     return sorted(
         {record.name for record in new if not (has_snapshots and record.node.is_persistent(record.name))}

@@ -21,7 +21,7 @@ def known_abandoned(node: Node) -> dict[str, str]:
 
 def not_abandoned(nodes: Sequence[Node], name: str) -> list[Node]:
     """Of the nodes that have a volume or path, returns the nodes whose copy is not known to be abandoned."""
-    return [node for node in nodes if known_abandoned(node).get(name, "") != node.mark(name)]
+    return [node for node in nodes if known_abandoned(node).get(name, "") != node.copy_id(name)]
 
 
 def abandoned_copies(swarm: Swarm, node: Node, known: Mapping[str, str]) -> dict[str, str]:
@@ -37,26 +37,26 @@ def abandoned_copies(swarm: Swarm, node: Node, known: Mapping[str, str]) -> dict
 
         # `volumes remove` removes the label of a host path, but leaves the files.
         exists = name in node.data_labels or is_path(name)
-        stays_abandoned = exists and name in known and node.mark(name) in (None, known[name])
+        stays_abandoned = exists and name in known and node.copy_id(name) in (None, known[name])
         if (
             stays_abandoned
             or node.data_labels.get(name) == ABANDONED
             or is_replaced(swarm, node, name, writers)
         ):
-            abandoned[name] = node.mark(name) or ""
+            abandoned[name] = node.copy_id(name) or ""
     return abandoned
 
 
 def is_replaced(swarm: Swarm, node: Node, name: str, writers: list[Service]) -> bool:
     """Returns whether another copy has taken the place of a copy to which no service writes."""
-    if node.data_labels.get(name) in (None, INCOMING) or node.mark(name) == MEMORY:
+    if node.data_labels.get(name) in (None, INCOMING) or node.copy_id(name) == MEMORY:
         return False
 
     pinned = [writer for writer in writers if name in writer.spec.pins or writer.spec.pinned_to]
     if any(swarm.nodes_used(writer, name) for writer in pinned):
         return True
     # The services wait for a missing copy. Any copy except the original may be that copy under a new ID.
-    return node.mark(name) == HERE and any(name in writer.spec.pins for writer in pinned)
+    return node.copy_id(name) == HERE and any(name in writer.spec.pins for writer in pinned)
 
 
 def current_writers(swarm: Swarm, name: str) -> list[Service]:

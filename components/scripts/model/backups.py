@@ -47,7 +47,7 @@ def name_in_key(key: str) -> str:
 def backup_targets(swarm: Swarm) -> Iterator[Target]:
     for node in swarm.nodes:
         for name in sorted(node.data_labels):
-            if (mark := node.mark(name)) and mark != MEMORY and not is_disposable(swarm, name):
+            if (mark := node.copy_id(name)) and mark != MEMORY and not is_disposable(swarm, name):
                 patterns = list(patterns_of(swarm, node, name).values()) if is_template(name) else []
                 specs = [service.spec for service in swarm.writers(name)]
                 yield Target(name, mark, node.hostname, mode_of(specs, name), patterns, bool(specs))

@@ -1,8 +1,10 @@
 """Defines the node labels and service constraints that track which node has which data.
 
-A data label is a node label. Its key names a volume or host path. Its value is a mark, which distinguishes this
-node's copy from copies on other nodes. A pin is a service constraint that requires a label with a specific
-mark. A pinned service therefore runs only on the node that has its data, and follows the label when the data
+A data label is a node label. Its key names a volume or host path. Its value is a copy ID, which
+distinguishes this node's copy from copies on other nodes. A pin is a service constraint that requires a data
+label with a specific copy ID.
+
+A pinned service therefore runs only on the node that has its data, and follows the label when the data
 is moved. A service with a path on a block volume is pinned by the node's name instead, because a replacement
 droplet starts without labels.
 """
@@ -82,11 +84,11 @@ def name_in(key: str) -> Optional[str]:
     return found[1] or bytes.fromhex(found[2]).decode(errors="replace")
 
 
-def mark_in(record: Optional[str]) -> Optional[str]:
+def copy_id_in(record: Optional[str]) -> Optional[str]:
     return None if record is None or record in (INCOMING, MOVED, ABANDONED) else record.removeprefix(LOCKED)
 
 
-def pin_to_mark(name: str, mark: str) -> str:
+def pin_to_copy(name: str, mark: str) -> str:
     return f"node.labels.{key_of(name)}=={mark}"
 
 

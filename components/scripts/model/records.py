@@ -5,7 +5,7 @@ from collections.abc import Collection, Mapping, Sequence
 from typing import Optional
 
 from model.capacity import Capacity
-from model.labels import HERE, MEMORY, MOVED, PINNED_LABEL, pin_to_mark, pin_to_node
+from model.labels import HERE, MEMORY, MOVED, PINNED_LABEL, pin_to_copy, pin_to_node
 from model.mounts import is_path
 from model.service import Lifecycle, Service
 from model.spec import ServiceSpec
@@ -30,7 +30,7 @@ def at_stake(swarm: Swarm, node: Node) -> list[str]:
             # The old copy is protected until a service is running with the new one.
             running = [service.is_running for service in swarm.writers(name)]
             return not swarm.nodes_with(name) or (bool(running) and not any(running))
-        has_files = node.mark(name) not in (None, MEMORY) or node.has_abandoned(name)
+        has_files = node.copy_id(name) not in (None, MEMORY) or node.has_abandoned(name)
         return has_files and not is_disposable(swarm, name)
 
     return [name for name in sorted(node.data_labels) if counts(name) and not node.is_persistent(name)]
@@ -65,10 +65,10 @@ def missing_data(swarm: Swarm) -> Mapping[tuple[str, str], Sequence[Service]]:
     return dict(found)
 
 
-def unused_mark(swarm: Swarm, node: Node, name: str, avoided: Collection[str] = ()) -> str:
+def unused_copy_id(swarm: Swarm, node: Node, name: str, avoided: Collection[str] = ()) -> str:
     """Returns a value for the label that records `name` on a node. No other node's label has that value, and
     no service requires it, so a constraint on it matches only this node."""
-    taken = {"", *avoided, *(holder.mark(name) for holder in swarm.nodes_with(name))}
+    taken = {"", *avoided, *(holder.copy_id(name) for holder in swarm.nodes_with(name))}
     taken |= {service.spec.pins.get(name) for service in swarm.users(name)}
     return next((mark for mark in (HERE, node.name, node.hostname) if mark not in taken), node.id)
 
@@ -82,7 +82,7 @@ def with_pins(spec: ServiceSpec, node: Node, marks: Mapping[str, str]) -> Servic
             pins.append(pin_to_node(node.name))
             spec = spec.with_labels({PINNED_LABEL: node.name})
         else:
-            pins.append(pin_to_mark(name, mark))
+            pins.append(pin_to_copy(name, mark))
     return spec.with_constraints(list(dict.fromkeys([*spec.template.constraints, *pins]))) if pins else spec
 
 
@@ -94,7 +94,7 @@ def node_for_missing(swarm: Swarm, waiting: Sequence[Service], nodes: Sequence[N
         for pin in service.spec.pins.items():
             group += [other for other in missing.get(pin, []) if other not in group]
     constraints = {text for service in group for text in service.spec.template.constraints}
-    constraints -= {pin_to_mark(*pin) for pin in missing}
+    constraints -= {pin_to_copy(*pin) for pin in missing}
     specs = [service.spec for service in group if service.lifecycle is not Lifecycle.ONE_OFF]
     capacity = expected_capacity(swarm, {service.name for service in group})
     return capacity.node_for_data(

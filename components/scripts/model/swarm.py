@@ -16,7 +16,7 @@ from model.labels import (
     LOCKED,
     MEMORY,
     RETIRING_LABEL,
-    mark_in,
+    copy_id_in,
     name_in,
 )
 from model.mounts import is_path
@@ -90,8 +90,8 @@ class Node:
     def meets(self, constraints: Iterable[str]) -> bool:
         return all(matches(self.attributes, constraint) for constraint in constraints)
 
-    def mark(self, name: str) -> Optional[str]:
-        return mark_in(self.data_labels.get(name))
+    def copy_id(self, name: str) -> Optional[str]:
+        return copy_id_in(self.data_labels.get(name))
 
     def has_abandoned(self, name: str) -> bool:
         return self.data_labels.get(name) == ABANDONED
@@ -179,10 +179,10 @@ class Swarm:
         return self._nodes_by_data.get(name, [])
 
     def node_with_copy(self, name: str, mark: str) -> Optional[Node]:
-        return next((node for node in self.nodes_with(name) if node.mark(name) == mark), None)
+        return next((node for node in self.nodes_with(name) if node.copy_id(name) == mark), None)
 
     def has_data(self, name: str) -> bool:
-        return any(node.mark(name) != MEMORY for node in self.nodes_with(name))
+        return any(node.copy_id(name) != MEMORY for node in self.nodes_with(name))
 
     def users(self, name: str) -> Sequence[Service]:
         """Returns the services that mount a local volume, a path or a named tmpfs volume."""
@@ -262,7 +262,7 @@ class Swarm:
     def _nodes_by_data(self) -> Mapping[str, Sequence[Node]]:
         holders = defaultdict(list)
         for node in self.nodes:
-            for name in filter(node.mark, node.data_labels):
+            for name in filter(node.copy_id, node.data_labels):
                 holders[name].append(node)
         return holders
 

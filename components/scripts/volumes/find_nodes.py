@@ -28,7 +28,7 @@ def find_origin(swarm: Swarm, name: str, source: str) -> Node:
             raise Refusal(f"{source} has no {name}; `digitalocean-swarm volumes` shows which node has it")
     in_use = [node for node in holders if node in swarm.nodes_written(name)]
     current = not_abandoned(holders, name)
-    meant = in_use or [node for node in current if node.mark(name) == HERE] or current or holders
+    meant = in_use or [node for node in current if node.copy_id(name) == HERE] or current or holders
     if len(meant) > 1:
         places = " and on ".join(node.title for node in meant)
         raise Refusal(f"there is a {name} on {places}; choose a node with --from")
@@ -36,7 +36,7 @@ def find_origin(swarm: Swarm, name: str, source: str) -> Node:
 
 
 def refuse_tmpfs(swarm: Swarm, name: str) -> None:
-    is_recorded = any(node.mark(name) == MEMORY for node in swarm.nodes_with(name))
+    is_recorded = any(node.copy_id(name) == MEMORY for node in swarm.nodes_with(name))
     is_mounted = any(name in service.spec.in_memory for service in swarm.users(name))
     if (is_recorded or is_mounted) and not swarm.has_data(name):
         raise Refusal(f"{name} is a tmpfs volume, which has no files on a disk; {LISTED} of the data")

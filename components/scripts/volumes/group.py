@@ -14,13 +14,13 @@ class Group:
     node: Node
     # The values of the node's data labels (marks), keyed by volume name or path. Includes shared tmpfs
     # volumes.
-    marks: Mapping[str, str]
+    copy_ids: Mapping[str, str]
     services: Sequence[Service]
 
     @property
     def data(self) -> list[str]:
         """The group's volumes and paths, without its tmpfs volumes."""
-        return [name for name, mark in self.marks.items() if mark != MEMORY]
+        return [name for name, mark in self.copy_ids.items() if mark != MEMORY]
 
     @property
     def due(self) -> list[Service]:
@@ -32,13 +32,13 @@ class Group:
         ]
 
     def lacks_pin(self, service: Service) -> bool:
-        return any(name in service.spec.mounted and name not in service.spec.pins for name in self.marks)
+        return any(name in service.spec.mounted and name not in service.spec.pins for name in self.copy_ids)
 
 
 def group_to_export(swarm: Swarm, node: Node, name: str) -> Group:
     """Returns the services to stop for an export: those that write to the data, and those that are pinned to
     it. Other services that only read the data keep running."""
-    mark = node.mark(name)
+    mark = node.copy_id(name)
     if mark is None or is_disposable(swarm, name):
         return Group(node, {}, [])
     users = users_of(swarm, node, name)
@@ -52,7 +52,7 @@ def pinned_group(swarm: Swarm, node: Node, name: str) -> Group:
     """Returns the services that are pinned to a node's copy of `name`. The swarm stops them when that node's
     data label changes."""
     pinned = [service for service in users_of(swarm, node, name) if name in service.spec.pins]
-    return Group(node, {name: node.mark(name) or ""}, pinned)
+    return Group(node, {name: node.copy_id(name) or ""}, pinned)
 
 
 def group_to_move(swarm: Swarm, node: Node, name: str) -> Group:
@@ -61,7 +61,7 @@ def group_to_move(swarm: Swarm, node: Node, name: str) -> Group:
     marks = {
         other: mark
         for other in node.data_labels
-        if (mark := node.mark(other)) and (other == name or not is_disposable(swarm, other))
+        if (mark := node.copy_id(other)) and (other == name or not is_disposable(swarm, other))
     }
     names = [name]
     services: dict[str, Service] = {}
@@ -83,7 +83,7 @@ def users_of(swarm: Swarm, node: Node, name: str) -> list[Service]:
     def uses(service: Service) -> bool:
         spec = service.spec
         if name in spec.pins:
-            return spec.pins[name] == node.mark(name)
+            return spec.pins[name] == node.copy_id(name)
         if name not in spec.mounted or not spec.may_have_data:
             return False
         is_assigned = any(task.node_id == node.id for task in service.live_tasks)

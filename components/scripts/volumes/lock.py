@@ -42,12 +42,12 @@ def locked(inventory: Inventory, group: Group) -> Iterator[VolumeLock]:
     )
     try:
         inventory.set_data_labels(
-            group.node, {name: f"{LOCKED}{mark}" for name, mark in group.marks.items()}
+            group.node, {name: f"{LOCKED}{mark}" for name, mark in group.copy_ids.items()}
         ).save()
         yield volume_lock
     finally:
         if volume_lock.stays:
-            inventory.set_data_labels(group.node, group.marks).save()
+            inventory.set_data_labels(group.node, group.copy_ids).save()
             restart(group.due)
 
 

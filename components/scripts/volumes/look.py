@@ -36,7 +36,7 @@ def describe_data(swarm: Swarm, backups: Sequence[BackupState]) -> Json:
         | ({"spare": spare[name]} if name in spare else {})
         for node in swarm.nodes
         for name in node.data_labels
-        if node.mark(name) != MEMORY and not records.is_disposable(swarm, name)
+        if node.copy_id(name) != MEMORY and not records.is_disposable(swarm, name)
     ]
     return {
         "copies": sorted(copies, key=lambda copy: (copy["name"], copy["hostname"])),

@@ -92,21 +92,21 @@ def is_chosen(swarm: Swarm, node: Node, name: str) -> bool:
     """Returns whether the target node already has a usable copy while no other copy is in use. The move then
     only selects that copy, and transfers no files."""
     others = [holder for holder in swarm.nodes_with(name) if holder is not node]
-    if not node.mark(name) or any(is_in_use(swarm, other, name) for other in others):
+    if not node.copy_id(name) or any(is_in_use(swarm, other, name) for other in others):
         return False
     return not others or inspect_disk(node, [name])[name].content is not Content.MISSING
 
 
 def is_in_use(swarm: Swarm, node: Node, name: str) -> bool:
     pins = (user.spec.pins.get(name) for user in swarm.users(name))
-    return node in swarm.nodes_written(name) or node.mark(name) in pins
+    return node in swarm.nodes_written(name) or node.copy_id(name) in pins
 
 
 def adopt(inventory: Inventory, swarm: Swarm, node: Node, name: str) -> None:
     """Makes new services, and services that are waiting for the volume or path `name`, use the copy on this
     node. Also removes the prefix `held:` from the node's label values. A move adds that prefix to stop the
     services, and leaves it behind if the manager fails during the move."""
-    marks = dict(group_to_move(swarm, node, name).marks)
+    marks = dict(group_to_move(swarm, node, name).copy_ids)
     missed = [mark for other, mark in missing_data(inventory.swarm) if other == name]
     if not is_in_use(swarm, node, name):
         if len(missed) == 1:
@@ -139,19 +139,19 @@ def switch(inventory: Inventory, group: Group, target: Node, copied: Collection[
     such a service is healthy, it may have written to the new copy, so the data stays on the target."""
     due = [service for service in group.due if preflight.may_run_on(target, group, service)]
     earlier = {task.id for service in poll(due) for task in service.tasks if task.node_id}
-    give_marks(inventory, group, target, group.node, copied)
+    move_data_labels(inventory, group, target, group.node, copied)
     restart(due)
-    unmark_copies(COMMAND, target, group.marks)
+    unmark_copies(COMMAND, target, group.copy_ids)
     awaited = [service for service in due if not was_failing(inventory.swarm, service)]
     start = await_start(target, awaited, earlier)
-    writers = [service for service in awaited if service.spec.data & group.marks.keys()]
+    writers = [service for service in awaited if service.spec.data & group.copy_ids.keys()]
     rolls_back = bool(start.failures) and not any(
         service.name in start.healthy for service in writers or awaited
     )
     if rolls_back:
-        give_marks(inventory, group, group.node, target, copied)
+        move_data_labels(inventory, group, group.node, target, copied)
         restart(group.due)
-        unmark_copies(COMMAND, group.node, group.marks)
+        unmark_copies(COMMAND, group.node, group.copy_ids)
     return {
         "excluded": [service.name for service in group.due if service not in due],
         "failures": start.failures,
@@ -168,12 +168,18 @@ def was_failing(swarm: Swarm, service: Service) -> bool:
     )
 
 
-def give_marks(inventory: Inventory, group: Group, to: Node, other: Node, copied: Collection[str]) -> None:
+def move_data_labels(
+    inventory: Inventory, group: Group, to: Node, other: Node, copied: Collection[str]
+) -> None:
     """Moves the data labels from the node `other` to the node `to`. The order ensures that the two nodes
     never both match a service's constraint, and that one of them always records the data."""
-    inventory.set_data_labels(other, {name: f"{LOCKED}{mark}" for name, mark in group.marks.items()}).save()
-    inventory.set_data_labels(to, group.marks).save()
-    inventory.set_data_labels(other, {name: MOVED if name in copied else None for name in group.marks}).save()
+    inventory.set_data_labels(
+        other, {name: f"{LOCKED}{mark}" for name, mark in group.copy_ids.items()}
+    ).save()
+    inventory.set_data_labels(to, group.copy_ids).save()
+    inventory.set_data_labels(
+        other, {name: MOVED if name in copied else None for name in group.copy_ids}
+    ).save()
 
 
 @dataclass

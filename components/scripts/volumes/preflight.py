@@ -59,7 +59,7 @@ def against_pinning(swarm: Swarm, group: Group, service: Service) -> Iterator[st
     others = [node for node in swarm.nodes if node.id in node_ids and node is not group.node]
     has_template = spec.replicas > 1 and any(map(is_template, spec.mounted))
     if others or spec.should_be_spread or has_template:
-        name = min(spec.mounted & group.marks.keys())
+        name = min(spec.mounted & group.copy_ids.keys())
         why = f"it also runs on {titles(others)}" if others else "its replicas may run on several nodes"
         yield f"{spec.name} mounts {name}, and is not pinned to it: {why}. {scale_down(spec.name)}"
 
@@ -91,7 +91,7 @@ def against_a_stopped_copy(group: Group, disk: Mapping[str, OnDisk]) -> Iterator
 
 
 def against_moving(group: Group) -> Iterator[str]:
-    first = next(iter(group.marks))
+    first = next(iter(group.copy_ids))
     for name in group.data:
         subject = name if name == first else f"{first} is used with {name}, which"
         if is_template(name):
@@ -116,8 +116,8 @@ def against_target(swarm: Swarm, group: Group, target: Node) -> Iterator[str]:
             f"{target.title} accepts no tasks, as its availability is {target.availability.value}. Make it"
             " active, or choose another node"
         )
-    for name in group.marks:
-        mark = target.mark(name)
+    for name in group.copy_ids:
+        mark = target.copy_id(name)
         users = [user.name for user in swarm.users(name) if mark and user.spec.pins.get(name) == mark]
         if users:
             yield f"{target.title} has a {name} of its own, which {users[0]} uses. Choose another node"
@@ -130,7 +130,7 @@ def against_target(swarm: Swarm, group: Group, target: Node) -> Iterator[str]:
 def may_run_on(node: Node, group: Group, service: Service) -> bool:
     """Returns whether a node would meet a service's constraints after receiving the group's data labels."""
     has_the_rest = all(
-        name in group.marks or node.mark(name) == mark for name, mark in service.spec.pins.items()
+        name in group.copy_ids or node.copy_id(name) == mark for name, mark in service.spec.pins.items()
     )
     return has_the_rest and node.meets(service.spec.unpinned_constraints)
 

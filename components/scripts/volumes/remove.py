@@ -19,13 +19,13 @@ def remove(name: str, source: str) -> None:
         if len(nodes) > 1:
             raise Refusal(f"there is a {name} on {titles(nodes)}; choose a node with --from")
         node = find_node(swarm, nodes[0].hostname)
-        for user in swarm.users(name) if node.mark(name) else []:
-            if user.spec.pins.get(name) in (None, node.mark(name)):
+        for user in swarm.users(name) if node.copy_id(name) else []:
+            if user.spec.pins.get(name) in (None, node.copy_id(name)):
                 raise Refusal(
                     f"{user.name} uses {name}: remove it from the compose file, and run `pulumi up`"
                 )
         reply({"from": node.hostname})
         expect("done")
         inventory.set_data_labels(node, {name: None}).save()
-        if node.mark(name) and not inventory.swarm.nodes_with(name):
+        if node.copy_id(name) and not inventory.swarm.nodes_with(name):
             record_deletions(COMMAND, [name])

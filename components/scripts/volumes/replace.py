@@ -48,7 +48,7 @@ def users_on(swarm: Swarm, node: Node, names: Sequence[str]) -> Users:
     def is_affected(name: str) -> bool:
         return any(overlaps(name, record) for record in records)
 
-    marks = {name: mark for name in node.data_labels if is_affected(name) and (mark := node.mark(name))}
+    marks = {name: mark for name in node.data_labels if is_affected(name) and (mark := node.copy_id(name))}
     pinned = {
         user.name: user
         for name in marks
@@ -96,7 +96,7 @@ def check(names: Sequence[str], places: Places) -> None:
         other
         for service in writers
         for node in swarm.nodes
-        for other in filter(node.mark, node.data_labels)
+        for other in filter(node.copy_id, node.data_labels)
         if other in service.spec.data or any(is_inside(other, name) for name in places.get(node.hostname, []))
     }
     reply(
@@ -141,7 +141,7 @@ def stop_for_swap(places: Places) -> None:
 @contextmanager
 def kept_off(users: Users) -> Iterator[None]:
     """Stops the tied services on the node. Their constraint has no effect once the data is released."""
-    added = [f"node.labels.{key_of(name)}!={LOCKED}{mark}" for name, mark in users.group.marks.items()]
+    added = [f"node.labels.{key_of(name)}!={LOCKED}{mark}" for name, mark in users.group.copy_ids.items()]
 
     def constrain(more: Sequence[str]) -> None:
         for service in users.tied:
@@ -164,6 +164,6 @@ def kept_off(users: Users) -> Iterator[None]:
 def label_missing_paths(inventory: Inventory, node: Node, names: Sequence[str]) -> None:
     """A path that no node had is swapped in too, if it overlaps other data. Its services now start."""
     for name in names:
-        if is_path(name) and not node.mark(name):
+        if is_path(name) and not node.copy_id(name):
             inventory.label_imported_copy(node, name)
     pin_services(inventory)

@@ -16,7 +16,7 @@ from deploy.apply.client import StackClient
 from deploy.plan.operations import Plan
 from files.transfer import fill_volume
 from model.covered import Source
-from model.labels import IMPORTED_LABEL, INCOMING, key_of, pin_to_mark
+from model.labels import IMPORTED_LABEL, INCOMING, key_of, pin_to_copy
 from model.service import Service
 from model.spec import NO_NODE, ServiceSpec, parse_mount
 from model.swarm import Swarm
@@ -43,7 +43,7 @@ def with_volumes(old: ServiceSpec, new: ServiceSpec, sources: Sequence[Source]) 
     ]
     constraints = [
         *old.template.constraints,
-        *(pin_to_mark(source.volume, new.pins[source.volume]) for source in sources),
+        *(pin_to_copy(source.volume, new.pins[source.volume]) for source in sources),
         *(NO_NODE for source in sources if source.is_moved),
     ]
     spec = old.with_template(old.template.with_container(Mounts=mounts))

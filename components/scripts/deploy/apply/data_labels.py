@@ -15,7 +15,7 @@ def pin_running_services(inventory: Inventory, stack: str) -> None:
 
 def save_data_labels(inventory: Inventory, records: Iterable[DataLabel]) -> None:
     for record in records:
-        inventory.set_data_labels(record.node, {record.name: record.mark})
+        inventory.set_data_labels(record.node, {record.name: record.copy_id})
     inventory.save()
 
 
@@ -29,7 +29,7 @@ def remove_unused_data_labels(
     unused = [
         DataLabel(record.node, record.name, None)
         for record in records
-        if record.mark and record.is_new
-        if (record.node.id, record.name) not in mounted and (record.name, record.mark) not in pins
+        if record.copy_id and record.is_new
+        if (record.node.id, record.name) not in mounted and (record.name, record.copy_id) not in pins
     ]
     save_data_labels(inventory, unused)

@@ -40,7 +40,7 @@ def find_templated(inventory: Inventory, names: Collection[str]) -> None:
             if not node.has_abandoned(template)
             if any(
                 re.match(pattern_of(template, node, None), name)
-                for name in filter(node.mark, node.data_labels)
+                for name in filter(node.copy_id, node.data_labels)
             )
         ]
         for node in nodes:

@@ -194,7 +194,7 @@ class CopyFinder:
         `name`. last: the nodes on which the service has written to `name`."""
         fitting = [node for node in holders if node in self.fitting(draft)]
         current = not_abandoned(fitting, name)
-        first = [node for node in current if node.mark(name) == HERE]
+        first = [node for node in current if node.copy_id(name) == HERE]
         in_use = [node for node in fitting if node in self.swarm.nodes_written(name)]
         own = [node for node in last if node in holders]
         if name not in draft.spec.data and len(in_use) > 1:

@@ -135,12 +135,12 @@ class Content:
 
 @dataclass(frozen=True)
 class DataLabel:
-    """A node label to write, which records that the node has a volume or path. If `mark` is None, the label
+    """A node label to write, which says that the node has a volume or path. If `copy_id` is None, the label
     is removed."""
 
     node: Node
     name: str
-    mark: Optional[str]
+    copy_id: Optional[str]
     # Whether the volume does not exist yet. It is created when a task first mounts it.
     is_new: bool = True
 

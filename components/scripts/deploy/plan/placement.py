@@ -23,7 +23,7 @@ from deploy.plan.placement_checks import PlacementChecks, being_copied
 from model.capacity import Capacity
 from model.labels import MEMORY, PINNED_LABEL
 from model.mounts import is_path
-from model.records import expected_capacity, unused_mark, with_pins
+from model.records import expected_capacity, unused_copy_id, with_pins
 from model.service import Lifecycle, Service
 from model.spec import ServiceSpec
 from model.swarm import Node, Swarm
@@ -116,7 +116,7 @@ class Scheduler:
         )
         self.capacity = capacity
         # The label values (marks) that this plan has assigned, keyed by volume name and then by node.
-        self.marks: dict[str, dict[Node, str]] = defaultdict(dict)
+        self.copy_ids: dict[str, dict[Node, str]] = defaultdict(dict)
 
     def place(self, group: Group) -> None:
         self.result.refusals += being_copied(group)
@@ -205,7 +205,7 @@ class Scheduler:
         for member in group.members:
             draft, names = member.draft, [copy.name for copy in member.copies]
             self.result.specs[draft.key] = with_pins(
-                draft.spec, node, {name: self.marks[name][node] for name in names}
+                draft.spec, node, {name: self.copy_ids[name][node] for name in names}
             )
             self.result.nodes[draft.key] = node
             before = draft.running.spec if draft.running else None
@@ -220,24 +220,24 @@ class Scheduler:
 
     def label_copy(self, copy: Copy, node: Node) -> None:
         name = copy.name
-        if node in self.marks[name]:
+        if node in self.copy_ids[name]:
             return
         self.result.locations[name].append(node)
-        mark = node.mark(name)
+        mark = node.copy_id(name)
         if mark is None:
             mark = (
                 MEMORY
                 if name in self.in_memory
-                else unused_mark(self.swarm, node, name, self.marks[name].values())
+                else unused_copy_id(self.swarm, node, name, self.copy_ids[name].values())
             )
             self.result.data_labels.append(DataLabel(node, name, mark, is_new=copy.node is None))
             self.capacity.new_volumes[node.id] += 1
-        self.marks[name][node] = mark
+        self.copy_ids[name][node] = mark
 
     def remove_old_tmpfs_labels(self) -> None:
         """Removes the outdated node labels of tmpfs volumes that are now placed on another node."""
-        for name in sorted(self.in_memory & self.marks.keys()):
-            stale = (node for node in self.swarm.nodes_with(name) if node not in self.marks[name])
+        for name in sorted(self.in_memory & self.copy_ids.keys()):
+            stale = (node for node in self.swarm.nodes_with(name) if node not in self.copy_ids[name])
             self.result.data_labels += [DataLabel(node, name, None) for node in stale]
 
 

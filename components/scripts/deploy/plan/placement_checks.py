@@ -92,7 +92,7 @@ class PlacementChecks:
     def on_several_nodes(self, group: Group) -> Iterator[PlacementProblem]:
         if len(group.nodes) < 2:
             return
-        on_disk = [copy.node for copy in group.copies if copy.node and copy.node.mark(copy.name) != MEMORY]
+        on_disk = [copy.node for copy in group.copies if copy.node and copy.node.copy_id(copy.name) != MEMORY]
         outsiders, is_move_needed = self.moved_along(group), len(set(on_disk)) > 1
         allowed = [
             node
@@ -113,7 +113,7 @@ class PlacementChecks:
             key=lambda node: (not node.takes_tasks, not self.with_room(group, [node])),
         )
         for copy in group.copies:
-            if copy.node and copy.node is not target and copy.node.mark(copy.name) == MEMORY:
+            if copy.node and copy.node is not target and copy.node.copy_id(copy.name) == MEMORY:
                 yield PlacementProblem(f"the tmpfs volume {copy.name} is on {copy.node.title}", copy)
         for member in group.members:
             located = [(copy, copy.node) for copy in member.copies if copy.node]
@@ -192,7 +192,7 @@ class PlacementChecks:
                     f"{at}: its {copy.name} is on {node.title}, whose availability is"
                     f" {node.availability.value}. Make that node active, or move the data: {MOVE}"
                     f" {shlex.quote(copy.name)} NODE{wait}",
-                    copy if node.mark(copy.name) == MEMORY else None,
+                    copy if node.copy_id(copy.name) == MEMORY else None,
                 )
 
     def crowded(self, group: Group) -> Iterator[PlacementProblem]:
