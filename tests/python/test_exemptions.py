@@ -100,7 +100,7 @@ def test_a_service_without_replicas_leaves_no_data_label():
 @pytest.mark.parametrize(
     ("path", "is_covered"), [("/mnt/rows/", True), ("/mnt", False), ("/mnt/rows/db", False)]
 )
-def test_only_a_mount_at_the_same_path_covers_an_images_volume(path, is_covered):
+def test_only_a_mount_at_the_same_path_shadows_an_images_volume(path, is_covered):
     [spec] = specs_to_check(Cluster().plan(request({"db": service("rows")})))
     assert (list(image_volume_warnings(spec, ImageConfig([path]), Cluster().swarm)) == []) == is_covered
 

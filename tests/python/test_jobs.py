@@ -106,7 +106,7 @@ def file_with_job(**triggers):
 
 
 @pytest.mark.usefixtures("configs")
-def test_a_dismissal_covers_one_run_and_keeps_its_result(monkeypatch):
+def test_a_dismissal_applies_to_one_run_and_keeps_its_result(monkeypatch):
     cluster = Cluster()
     cluster.deploy(file_with_job())
     monkeypatch.setattr("cli.jobs.inspect_swarm", lambda _: cluster.swarm)

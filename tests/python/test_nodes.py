@@ -27,7 +27,7 @@ from files.kinds import Kind
 from files.node_update import save_before_drain
 from files.scan import Scan, scan
 from files.transfer import fill_volume, measure, run_on_volume
-from model.covered import Content, Measurement, Source
+from model.shadowed import Content, Measurement, Source
 from model.sockets import Socket
 from nodes import CallFailedError, NodeError, temporary
 from nodes.call import encode_call

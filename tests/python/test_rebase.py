@@ -7,7 +7,7 @@ import pytest
 
 from files import FilesError, transfer
 from files.rebase import rebase
-from model.covered import Source
+from model.shadowed import Source
 
 
 def create(folder, entries):

@@ -16,7 +16,7 @@ from files import UnsupportedStorageError, archives, layers, node_update, transf
 from files.advice import archive_name, download, unchecked, warnings_of
 from files.scan import scan, scans_of
 from files.subjects import Subject
-from model.covered import Source
+from model.shadowed import Source
 
 PNG = b"\x89PNG\r\n\x1a\n"
 SQLITE = None
@@ -74,7 +74,7 @@ def found(tmp_path, monkeypatch):
         ({"app/s/css/a.css": b"", "app/s/img/a.png": PNG, "app/m/a.png": PNG}, "`- web-app-m:/app/m`"),
     ],
 )
-def test_each_place_gets_one_warning_with_a_mount_that_covers_no_code(found, written, advice):
+def test_each_place_gets_one_warning_with_a_mount_that_shadows_no_code(found, written, advice):
     [warning] = found(written)
     assert advice in warning
 

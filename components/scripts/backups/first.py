@@ -23,7 +23,7 @@ from shared.engine import ask
 # On a manager: a hash of the last plan that it has handled.
 HANDLED = RUNTIME / "handled"
 # On a worker: its data that a plan has covered, and the time of the last plan that it has handled.
-COVERED = FOLDER / "first-backups.json"
+FIRST_BACKUPS = FOLDER / "first-backups.json"
 
 
 @contextmanager
@@ -45,7 +45,7 @@ def changed_plan(who: str, settings: Settings, swarm: Swarm) -> Iterator[Optiona
 @contextmanager
 def awaited_plan(bucket: Bucket) -> Iterator[Optional[BackupPlan]]:
     """On a worker with data that no plan has covered yet, yields the plan if there is a new one."""
-    covered, handled = json.loads(COVERED.read_text()) if COVERED.exists() else ([], 0)
+    covered, handled = json.loads(FIRST_BACKUPS.read_text()) if FIRST_BACKUPS.exists() else ([], 0)
     new = {identity: since for identity, since in local_data() if identity not in covered}
     if not new:
         yield None
@@ -54,7 +54,7 @@ def awaited_plan(bucket: Bucket) -> Iterator[Optional[BackupPlan]]:
     yield plan if plan.time != handled else None
     if not any(target.name in plan.unready and sources_of(target) for target in plan.own_targets()):
         covered += [identity for identity, since in new.items() if since < plan.time]
-    save_json(COVERED, [covered, plan.time])
+    save_json(FIRST_BACKUPS, [covered, plan.time])
 
 
 def local_data() -> Iterator[tuple[str, float]]:

@@ -6,7 +6,7 @@ from contextlib import contextmanager
 
 from backups import BackupError
 from backups.bucket import Bucket
-from backups.first import COVERED, HANDLED, awaited_plan, changed_plan, without_backup
+from backups.first import FIRST_BACKUPS, HANDLED, awaited_plan, changed_plan, without_backup
 from backups.freeze import release
 from backups.journal import STARTED, Journal, lock
 from backups.ownership import keep_ownership, owner_to_set_up
@@ -63,7 +63,7 @@ def set_up(node: str, settings: Settings) -> None:
     if bucket.read("owner") != owner:
         bucket.write("owner", owner)
     # These files describe the bucket and the prefix that were set before.
-    for file in (CACHE, COVERED, HANDLED):
+    for file in (CACHE, FIRST_BACKUPS, HANDLED):
         file.unlink(missing_ok=True)
 
 

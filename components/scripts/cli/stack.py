@@ -13,11 +13,11 @@ from typing import Optional
 from cli.dialog import COMMAND, Refusal, keep_waiting, reply
 from client.inspect import inspect_networks, inspect_swarm, list_objects, poll_stack
 from deploy.apply.client import StackClient
-from deploy.apply.covered import COPY_SECONDS
 from deploy.apply.extra_replica import remove_extra_replicas
 from deploy.apply.locks import DeploymentLock, SwarmLock, return_to_user
 from deploy.apply.logins import read_logins
 from deploy.apply.readiness import add_readiness_checks
+from deploy.apply.shadowed import COPY_SECONDS
 from deploy.console import Console
 from deploy.deployment import Deployment, Outcome
 from deploy.model.compose import File

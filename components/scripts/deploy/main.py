@@ -19,7 +19,6 @@ from data.history import record_deployment, record_new_data
 from data.inventory import Inventory, take_inventory
 from deploy.apply.aliases import remove_aliases
 from deploy.apply.client import StackClient
-from deploy.apply.covered import resume_copies
 from deploy.apply.data_labels import pin_running_services, save_data_labels
 from deploy.apply.extra_replica import remove_extra_replicas
 from deploy.apply.jobs import job_refusals, with_logins
@@ -27,11 +26,12 @@ from deploy.apply.locks import DeploymentLock, SwarmLock, claim, claims_of_other
 from deploy.apply.readiness import add_readiness_checks
 from deploy.apply.recovery import find_templated, track_mounts
 from deploy.apply.report import output_of, routes_output
+from deploy.apply.shadowed import resume_copies
 from deploy.console import Console
 from deploy.deployment import Deployment, specs_of
 from deploy.inspect.backups import with_bucket_facts
-from deploy.inspect.covered import read_covered
 from deploy.inspect.images import look_up_tags, read_images, with_images_of_nodes
+from deploy.inspect.shadowed import read_shadowed_files
 from deploy.inspect.swarm import inspect_for_plan
 from deploy.inspect.volumes import search_paths, search_volumes
 from deploy.model.facts import Facts, ImageConfig
@@ -169,8 +169,8 @@ class Preparation:
         if plan.paths_to_search and not plan.refusals:
             facts = replace(facts, paths=search_paths(who, request, swarm, plan.paths_to_search))
             plan = plan_deployment(request, swarm, facts, fallback)
-        if not plan.refusals and (covered := read_covered(swarm, plan)):
-            facts = replace(facts, covered=covered)
+        if not plan.refusals and (shadowed := read_shadowed_files(swarm, plan)):
+            facts = replace(facts, shadowed=shadowed)
             plan = plan_deployment(request, swarm, facts, fallback)
         if plan.waits_for_data and has_alerts():
             expect_stack(who, swarm, request.name)

@@ -9,7 +9,7 @@ from files.findings import FileFinding
 from files.kinds import Kind
 from files.scan import Scan
 from files.subjects import Subject
-from model.mounts import covers
+from model.mounts import contains_path
 from shared.service_labels import IGNORE_FILES_LABEL, MOVE_FILES_LABEL
 from shared.words import file_name, on_node, printable, slug, to_file
 
@@ -109,7 +109,7 @@ def left_behind(subjects: Sequence[Subject], finding: FileFinding) -> tuple[str,
 
 def how_to_put_back(subject: Subject, finding: FileFinding, has_others: bool) -> str:
     folder = finding.folder
-    is_mounted = any(covers(path, folder) for path in subject.mounted)
+    is_mounted = any(contains_path(path, folder) for path in subject.mounted)
     ignore = how_to_ignore(finding)
     if finding.must_move:
         return f"{how_to_keep(subject, finding)}. docs/files.md shows how to put saved files back. {ignore}"

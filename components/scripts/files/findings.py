@@ -7,7 +7,7 @@ from posixpath import dirname
 
 from files.kinds import CODE_EXTENSIONS, UPLOAD_EXTENSIONS, Kind
 from files.layers import ContainerFiles
-from model.mounts import covers
+from model.mounts import contains_path
 
 # If a folder contains more findings of one kind, they are merged into one finding.
 MOST_FINDINGS = 10
@@ -57,7 +57,7 @@ def parents_of(path: str) -> Iterator[str]:
 
 
 def is_general(folder: str, working_dir: str) -> bool:
-    return folder in GENERAL_FOLDERS or covers(folder, working_dir)
+    return folder in GENERAL_FOLDERS or contains_path(folder, working_dir)
 
 
 def mountable_parents(path: str, working_dir: str) -> Iterator[str]:
@@ -100,7 +100,7 @@ class Grouping:
         if folder.endswith("/appendonlydir") and not self.has_image_files(dirname(folder)):
             folder = dirname(folder)
         if folder == "/" or self.has_image_files(folder):
-            has_program = covers(folder, self.files.working_dir) or any(
+            has_program = contains_path(folder, self.files.working_dir) or any(
                 name.endswith(CODE_EXTENSIONS) for name in self.files.image_files(folder)
             )
             return FileFinding(kind, path, folder, has_image_files=True, has_program=has_program)
@@ -150,7 +150,7 @@ class Grouping:
         )
 
     def has_mount(self, folder: str) -> bool:
-        return any(covers(folder, mount) for mount in self.files.mounts)
+        return any(contains_path(folder, mount) for mount in self.files.mounts)
 
     def has_image_files(self, folder: str) -> bool:
         return any(path not in self.databases for path in self.files.image_files(folder))

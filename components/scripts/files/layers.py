@@ -18,7 +18,7 @@ from pathlib import Path
 
 from client.parse import parse_time
 from files import FilesError, UnsupportedStorageError
-from model.mounts import ANONYMOUS, covers
+from model.mounts import ANONYMOUS, contains_path
 from shared.engine import ask
 
 # Lists a container's paths that were copied into volumes. commands/remote/scripts/inventory.sh reads it too.
@@ -126,7 +126,7 @@ class ContainerFiles:
 
     def written(self, folder: str, skip: Callable[[str], bool]) -> Iterator[Entry]:
         """Yields the entries below a folder that are in the writable layer or in an anonymous volume."""
-        mount = max((path for path in self.mounts if covers(path, folder)), key=len, default="")
+        mount = max((path for path in self.mounts if contains_path(path, folder)), key=len, default="")
         base = self.anonymous_volumes.get(mount) if mount else self.layers[0]
         if base:
             on_node = base + folder.removeprefix(mount)

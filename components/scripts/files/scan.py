@@ -16,7 +16,7 @@ from files.findings import FileFinding, Grouping, mountable_parents
 from files.kinds import HEADER_BYTES, JOURNALS, SYSTEM_FOLDERS, Kind, is_expendable, kind_of
 from files.layers import BATCH, ContainerFiles
 from files.subjects import Subject
-from model.mounts import covers
+from model.mounts import contains_path
 from shared.engine import EngineError
 
 # The time limit for all containers of a node.
@@ -94,7 +94,7 @@ class Scanner:
             self.skipped = {*SYSTEM_FOLDERS, *self.result.subject.skipped, *self.files.copied()}
             self.skipped |= {path + suffix for path in self.skipped for suffix in JOURNALS}
             for folder in [*(self.files.anonymous_volumes if self.is_thorough else ()), "/"]:
-                if not any(covers(path, folder) for path in self.skipped):
+                if not any(contains_path(path, folder) for path in self.skipped):
                     yield from self.search_folder(folder)
         except EngineError as error:
             # The swarm still lists a task whose container was pruned.
@@ -119,7 +119,7 @@ class Scanner:
     def is_skipped(self, path: str) -> bool:
         if path in self.skipped:
             return True
-        return is_expendable(path.rpartition("/")[2]) and not covers(path, self.files.working_dir)
+        return is_expendable(path.rpartition("/")[2]) and not contains_path(path, self.files.working_dir)
 
     def read(self, path: str, entry: "os.DirEntry[str]") -> None:
         file = os.open(entry.path, os.O_RDONLY | os.O_NOFOLLOW | os.O_NONBLOCK)

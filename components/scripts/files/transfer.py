@@ -17,8 +17,8 @@ from files.images import lacks_path, opened_image
 from files.kinds import JOURNALS, is_expendable
 from files.layers import COPIED, ContainerFiles, walk
 from files.rebase import rebase
-from model.covered import Content, Measurement, Source
-from model.mounts import covers, is_inside
+from model.mounts import contains_path, is_inside
+from model.shadowed import Content, Measurement, Source
 from shared.engine import EngineError, ask
 from shared.locks import try_lock
 from shared.progress import wait_until
@@ -51,7 +51,9 @@ def content_at(container: str, path: str, ignored: Sequence[str]) -> Optional[Co
             with suppress(FileNotFoundError):
                 status = entry.stat(follow_symlinks=False)
                 size += max(status.st_size, status.st_blocks * 512)
-                counts = stat.S_ISREG(status.st_mode) and not any(covers(other, inner) for other in ignored)
+                counts = stat.S_ISREG(status.st_mode) and not any(
+                    contains_path(other, inner) for other in ignored
+                )
                 if counts and not is_needed and files.is_changed(inner, entry):
                     is_written = True
                     is_needed = not any(map(is_expendable, inner.removeprefix(path).split("/")))
@@ -92,7 +94,7 @@ def measure(source: Source, ignored: Sequence[str], is_mounted: bool) -> Measure
 
 
 def size_in_image(files: ContainerFiles, folder: str) -> int:
-    layers = [] if any(covers(mount, folder) for mount in files.mounts) else reversed(files.layers[1:])
+    layers = [] if any(contains_path(mount, folder) for mount in files.mounts) else reversed(files.layers[1:])
     entries = dict(entry for layer in layers for entry in walk(layer + folder, folder, lambda _: False))
     return sum(entry.stat(follow_symlinks=False).st_size for entry in entries.values())
 
@@ -151,16 +153,20 @@ def scratch(folder: Path) -> Iterator[Path]:
 def copy_folder(files: ContainerFiles, source: Source, target: Path, seconds: float) -> None:
     folder = source.path
     inner = [
-        f"--exclude=.{path.removeprefix(folder)}" for path in lasting_mounts(files) if covers(folder, path)
+        f"--exclude=.{path.removeprefix(folder)}"
+        for path in lasting_mounts(files)
+        if contains_path(folder, path)
     ]
     extract(f"{files.id}:{folder}/.", target, seconds, "--anchored", "--no-wildcards", *inner)
 
-    is_in_volume = any(covers(mount, folder) for mount in files.mounts)
+    is_in_volume = any(contains_path(mount, folder) for mount in files.mounts)
     is_still_unwritten = source.is_unwritten and not has_written_files(files, folder)
     if not source.image or (is_in_volume and not is_still_unwritten):
         return
 
-    mounts = [target / os.path.relpath(mount, folder) for mount in files.mounts if covers(folder, mount)]
+    mounts = [
+        target / os.path.relpath(mount, folder) for mount in files.mounts if contains_path(folder, mount)
+    ]
     with scratch(target.with_name("_old")) as old, scratch(target.with_name("_new")) as new:
         try:
             extract_from_image(files.details["Image"], folder, old, seconds)

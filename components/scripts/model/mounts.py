@@ -75,7 +75,7 @@ def is_inside(name: str, folder: str) -> bool:
     return name.startswith(f"{folder}/")
 
 
-def covers(folder: str, path: str) -> bool:
+def contains_path(folder: str, path: str) -> bool:
     """Returns whether a path is the folder, or is inside it."""
     return folder in ("/", path) or is_inside(path, folder)
 

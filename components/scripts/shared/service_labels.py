@@ -43,7 +43,7 @@ UNMOUNT_LABEL = "digitalocean-swarm.unmount"
 IGNORE_FILES_LABEL = "digitalocean-swarm.ignore-files"
 # Set by users: `PATH:TARGET`, separated by commas. The new volume at TARGET gets the container's PATH.
 MOVE_FILES_LABEL = "digitalocean-swarm.move-files"
-# While the service waits for copies of its files: their sources as JSON. See deploy/apply/covered.py.
+# While the service waits for copies of its files: their sources as JSON. See deploy/apply/shadowed.py.
 COPYING_LABEL = "digitalocean-swarm.copying"
 # Set by users to `application` or `database`: whether a rollback gives the service its old image.
 ROLE_LABEL = "digitalocean-swarm.role"

@@ -46,17 +46,17 @@ def read_script() -> str:
 def container_for(owner: Owner) -> Json:
     mounts = owner.spec.template.container["Mounts"]
     mount = next(mount for mount in mounts if mount["Target"] == owner.mount.target)
-    covered = "" if mount["VolumeOptions"].get("NoCopy") else owner.mount.path
+    shadowed = "" if mount["VolumeOptions"].get("NoCopy") else owner.mount.path
     return {
-        "Command": ["sh", "-c", read_script(), "sh", TARGET, *arguments_of(owner, covered)],
+        "Command": ["sh", "-c", read_script(), "sh", TARGET, *arguments_of(owner, shadowed)],
         "User": "0:0",
         "Healthcheck": {"Test": ["NONE"]},
         "Mounts": [{**mount, "Target": TARGET}],
     }
 
 
-def arguments_of(owner: Owner, covered: str) -> list[str]:
-    return [owner.user, covered, "imported" if owner.is_imported else "new"]
+def arguments_of(owner: Owner, shadowed: str) -> list[str]:
+    return [owner.user, shadowed, "imported" if owner.is_imported else "new"]
 
 
 def retry_on_host(client: StackClient, owner: Owner, task: Task) -> str:

@@ -4,8 +4,8 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Optional
 
-from model.covered import Covered
 from model.exposure import Exposure
+from model.shadowed import ShadowedFiles
 from release.record import Attempt, ReleaseRecord
 
 
@@ -64,4 +64,4 @@ class Facts(Attempt):
     # By name: whether a service listens on a port or has done so. Absent if that is unknown.
     listening: Mapping[str, bool] = field(default_factory=dict)
     # The files that new volumes would cover. Like `paths`, they are read after the first plan.
-    covered: Sequence[Covered] = ()
+    shadowed: Sequence[ShadowedFiles] = ()

@@ -12,7 +12,7 @@ from typing import Optional
 from deploy.model.request import Request
 from deploy.plan.drafts import Draft
 from deploy.plan.operations import PlanWarning
-from model.mounts import DISPOSABLE_LABEL, covers, is_path
+from model.mounts import DISPOSABLE_LABEL, contains_path, is_path
 from model.service import Service
 from model.spec import Mount, ServiceSpec
 from model.swarm import Node, Swarm
@@ -157,7 +157,7 @@ def continuity_warnings(draft: Draft) -> Iterator[PlanWarning]:
                 f"{at} no longer finds its files of {mount.name} at {mount.target}, as the mount has changed"
             )
     for mount in spec.template.mounts if spec.may_have_data else []:
-        is_ignored = any(covers(path, mount.path) for path in spec.ignored_paths)
+        is_ignored = any(contains_path(path, mount.path) for path in spec.ignored_paths)
         if mount.kind == "volume" and not (mount.source or mount.is_read_only or is_ignored):
             yield PlanWarning(
                 f"{at} has a volume without a name at {mount.target}, which each update empties. Name the"

@@ -10,8 +10,8 @@ from typing import cast
 
 from deploy.model.request import Request
 from deploy.plan.compare import normal
-from deploy.plan.covered import moves_of
 from deploy.plan.operations import Action, Plan, Role, ServicePlan, with_dependencies
+from deploy.plan.shadowed import moves_of
 from deploy.plan.templates import escape_values
 from deploy.plan.translate import health_check, words
 from model.exposure import key_of

@@ -7,7 +7,7 @@ from collections.abc import Iterable, Iterator, Sequence
 
 from deploy.model.facts import ImageConfig
 from deploy.plan.operations import Action, Plan, PlanWarning
-from model.mounts import DISPOSABLE_LABEL, covers, is_disposable, is_inside
+from model.mounts import DISPOSABLE_LABEL, contains_path, is_disposable, is_inside
 from model.service import Lifecycle
 from model.spec import ServiceSpec
 from model.swarm import Swarm
@@ -33,7 +33,9 @@ def image_volume_warnings(spec: ServiceSpec, image: ImageConfig, swarm: Swarm) -
     mounts = {mount.path: mount for mount in spec.template.mounts}
     for path in sorted({posixpath.normpath(path) for path in image.paths} - mounts.keys()):
         below = {target: mount for target, mount in sorted(mounts.items()) if is_inside(target, path)}
-        if stays_empty(path, below, spec, image) or any(covers(other, path) for other in spec.ignored_paths):
+        if stays_empty(path, below, spec, image) or any(
+            contains_path(other, path) for other in spec.ignored_paths
+        ):
             continue
 
         volume = re.sub(r"[^\w.-]", "-", f"{key}-{posixpath.basename(path)}")
@@ -62,4 +64,4 @@ def stays_empty(path: str, mounts_below: Iterable[str], spec: ServiceSpec, image
     # https://github.com/docker-library/docs/blob/master/postgres/README.md#pgdata
     variables = dict(entry.partition("=")[::2] for entry in (*image.environment, *spec.template.environment))
     data = posixpath.normpath(variables.get("PGDATA", ""))
-    return any(covers(target, data) for target in mounts_below)
+    return any(contains_path(target, data) for target in mounts_below)

@@ -5,9 +5,9 @@ from dataclasses import dataclass, field
 from enum import Enum, auto
 from typing import Optional
 
-from model.covered import Source
 from model.exposure import Exposure
 from model.service import Lifecycle, Task
+from model.shadowed import Source
 from model.spec import ServiceSpec
 from model.swarm import ContentKind, Network, Node
 from model.traefik import Route

@@ -107,7 +107,7 @@ class Scheduler:
     ) -> None:
         self.services = request.compose["services"]
         self.paths = facts.paths
-        self.sources = [found.source for found in facts.covered]
+        self.sources = [found.source for found in facts.shadowed]
         self.swarm = swarm
         self.checks = checks
         self.in_memory = in_memory

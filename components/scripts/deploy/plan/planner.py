@@ -12,7 +12,6 @@ from deploy.plan.actions import plan_service, with_changing_dependencies
 from deploy.plan.aliases import isolate, plan_isolation
 from deploy.plan.conflicts import conflicts, foreign_services, ignored_volume_labels
 from deploy.plan.continuity import continuity_refusals, continuity_warnings
-from deploy.plan.covered import label_refusals, plan_copies, sources_to_read
 from deploy.plan.drafts import Draft, draft_services, settings_warnings, written_specs
 from deploy.plan.folders import folder_refusals, keep_volumes
 from deploy.plan.hold import hold_warnings, keep_hold, without_one_offs
@@ -24,6 +23,7 @@ from deploy.plan.placement import Placement, place
 from deploy.plan.pre_start import has_pending_hooks, has_run_other_hooks, plan_hooks
 from deploy.plan.recovery import lost_data, new_data, recovery_refusals, recovery_warnings, unchecked_data
 from deploy.plan.routes import label_warnings, route_refusals, withdrawn_definitions
+from deploy.plan.shadowed import label_refusals, plan_copies, sources_to_read
 from deploy.plan.sites import Sites
 from deploy.plan.traefik_labels import publish, token_of
 from deploy.plan.versions import resolve
@@ -85,7 +85,7 @@ def plan_deployment(
         draft for draft in drafts if draft.name in services and services[draft.name].is_expected_to_serve
     ]
     lost, new = lost_data(swarm, drafts, facts), new_data(swarm, drafts, facts)
-    copies, uncopied = plan_copies(swarm, facts.covered, placement)
+    copies, uncopied = plan_copies(swarm, facts.shadowed, placement)
     refusals = [
         *recovery_refusals(swarm, drafts, facts, lost, placement),
         *abandoned_refusals(swarm, drafts, facts, placement, lost.keys() - swarm.may_be_deleted),

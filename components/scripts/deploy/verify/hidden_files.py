@@ -13,7 +13,7 @@ from deploy.model.facts import ImageConfig
 from deploy.plan.operations import Role, ServicePlan
 from files.images import MOST_FILES, Files, hidden_in
 from model.exposure import key_of
-from model.mounts import covers
+from model.mounts import contains_path
 from model.spec import Mount, ServiceSpec
 from nodes import NodeError
 from nodes.call import call_on_node
@@ -98,9 +98,9 @@ class HiddenFiles:
 
         images = self.before[plan.name].template.image, plan.spec.template.image
         folders = [mount.target for mount in mounts]
-        covered = {path: digest for path, digest in earlier.items() if volume_at(mounts, path)}
+        shadowed = {path: digest for path, digest in earlier.items() if volume_at(mounts, path)}
         hidden = call_on_node(
-            task.node_id, partial(hidden_in, task.container_id, *images, folders, covered), SECONDS
+            task.node_id, partial(hidden_in, task.container_id, *images, folders, shadowed), SECONDS
         )
         # These are stored in the swarm.
         return {path: digest for path, digest in islice(hidden.items(), MOST_FILES) if digest.isalnum()}
@@ -120,5 +120,5 @@ class HiddenFiles:
 
 
 def volume_at(mounts: Sequence[Mount], path: str) -> Optional[str]:
-    covering = [mount for mount in mounts if covers(mount.path, path)]
+    covering = [mount for mount in mounts if contains_path(mount.path, path)]
     return max(covering, key=lambda mount: len(mount.target)).name if covering else None

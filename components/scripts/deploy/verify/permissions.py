@@ -11,8 +11,8 @@ from typing import Optional
 from deploy.apply.monitor import Monitor
 from deploy.console import Console
 from deploy.model.facts import ImageConfig
-from deploy.plan.covered import writable_volumes
 from deploy.plan.owners import user_of
+from deploy.plan.shadowed import writable_volumes
 from files.access import Access, access_of
 from model.service import Service, Task
 from model.spec import ServiceSpec

@@ -46,7 +46,7 @@ class Measurement:
 
 
 @dataclass(frozen=True)
-class Covered:
+class ShadowedFiles:
     source: Source
     # None if it could not be read, and `error` then says why.
     content: Optional[Content] = None

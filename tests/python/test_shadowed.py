@@ -7,10 +7,10 @@ import pytest
 from cluster import Cluster, request, said, service
 
 from deploy import deployment
-from deploy.apply.covered import current_copies
+from deploy.apply.shadowed import current_copies
 from deploy.plan.owners import new_owners
-from model.covered import Content, Covered
 from model.labels import IMPORTED_LABEL
+from model.shadowed import Content, ShadowedFiles
 from shared.engine import EngineError
 
 
@@ -18,15 +18,15 @@ def plan_with_files(after, room=100, is_expendable=False):
     """Plans an edit of services that run on n2, and that have files wherever they get a volume."""
     cluster = Cluster()
     cluster.deploy(request({key: service(on="n2") for key in after}))
-    covered = [
-        Covered(
+    shadowed = [
+        ShadowedFiles(
             replace(source, container=source.service),
             Content(source.path, 10, False, is_expendable),
             room=room,
         )
         for source in cluster.plan(request(after)).sources_to_read
     ]
-    return cluster.plan(request(after), covered=covered)
+    return cluster.plan(request(after), shadowed=shadowed)
 
 
 def test_the_volume_is_created_beside_the_container():
@@ -65,11 +65,11 @@ def test_an_expendable_copy_leaves_its_room_to_a_needed_copy():
     cluster = Cluster(1)
     cluster.deploy(request({"web": service()}))
     after = request({"web": service("notes", "queue")})
-    covered = [
-        Covered(source, Content(source.path, 10, is_expendable=source.volume == "shop_queue"), room=15)
+    shadowed = [
+        ShadowedFiles(source, Content(source.path, 10, is_expendable=source.volume == "shop_queue"), room=15)
         for source in cluster.plan(after).sources_to_read
     ]
-    plan = cluster.plan(after, covered=covered)
+    plan = cluster.plan(after, shadowed=shadowed)
     assert (plan.refusals, [copy.volume for copy in plan.copies]) == ([], ["shop_notes"])
 
 

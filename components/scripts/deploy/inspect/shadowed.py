@@ -7,7 +7,7 @@ from typing import Optional
 
 from deploy.plan.operations import Plan
 from files.transfer import MEASURE_SECONDS, measure
-from model.covered import Covered, Source
+from model.shadowed import ShadowedFiles, Source
 from model.swarm import Swarm
 from nodes import CallFailedError, NodeError
 from nodes.call import call_on_node
@@ -17,13 +17,13 @@ NOTHING_TO_MOVE = f"The container has written nothing there outside volumes. Cor
 ALREADY_MOUNTED = f"`{MOVE_FILES_LABEL}` only fills a new volume. Add one at another path."
 
 
-def read_covered(swarm: Swarm, plan: Plan) -> list[Covered]:
+def read_shadowed_files(swarm: Swarm, plan: Plan) -> list[ShadowedFiles]:
     """Leaves out the paths with nothing to copy, and the volumes that have files of their own."""
     with ThreadPoolExecutor(len(plan.sources_to_read) or 1) as pool:
         return list(filter(None, pool.map(partial(read, swarm, plan), plan.sources_to_read)))
 
 
-def read(swarm: Swarm, plan: Plan, source: Source) -> Optional[Covered]:
+def read(swarm: Swarm, plan: Plan, source: Source) -> Optional[ShadowedFiles]:
     spec = plan.services[source.service].spec
     is_mounted = source.volume in swarm.services[source.service].spec.mounted
     found = [record.node for record in plan.data_labels if record.name == source.volume and not record.is_new]
@@ -42,22 +42,22 @@ def read(swarm: Swarm, plan: Plan, source: Source) -> Optional[Covered]:
             return None
         node = next(node.name or node.hostname for node in swarm.nodes if node.id == source.node_id)
         if not swarm.is_up(source.node_id):
-            return Covered(
+            return ShadowedFiles(
                 source, fix=f"{node} is down, so its container is unchecked. Start or remove that node."
             )
         if source.is_moved:
-            return Covered(source, fix=f"{node} is unchecked: {error}. Fix that.")
-        return Covered(source, error=f"{node} is unchecked: {error}")
+            return ShadowedFiles(source, fix=f"{node} is unchecked: {error}. Fix that.")
+        return ShadowedFiles(source, error=f"{node} is unchecked: {error}")
 
     content = answer.content
     if is_mounted:
         # The label may stay after its move, and then finds nothing.
-        return Covered(source, fix=ALREADY_MOUNTED) if content else None
+        return ShadowedFiles(source, fix=ALREADY_MOUNTED) if content else None
     if answer.room is None:
         return None
     if content:
         source = replace(
             source, path=content.path, is_file=content.is_file, is_unwritten=content.is_unwritten
         )
-        return Covered(source, content, room=answer.room)
-    return Covered(source, fix=NOTHING_TO_MOVE) if source.is_moved else None
+        return ShadowedFiles(source, content, room=answer.room)
+    return ShadowedFiles(source, fix=NOTHING_TO_MOVE) if source.is_moved else None

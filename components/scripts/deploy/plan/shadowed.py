@@ -11,9 +11,9 @@ from collections.abc import Iterator, Mapping, Sequence
 
 from deploy.plan.drafts import Draft
 from deploy.plan.placement import Placement
-from model.covered import Covered, Source
-from model.mounts import covers, has_disposable_label, is_path
+from model.mounts import contains_path, has_disposable_label, is_path
 from model.service import Lifecycle
+from model.shadowed import ShadowedFiles, Source
 from model.spec import Mount, ServiceSpec, TaskTemplate
 from model.swarm import Node, Swarm
 from shared.service_labels import IGNORE_FILES_LABEL, MOVE_FILES_LABEL
@@ -34,7 +34,7 @@ def sources_to_read(swarm: Swarm, drafts: Sequence[Draft]) -> Iterator[Source]:
         tasks = [*swarm.latest_containers(running), *swarm.stranded_tasks(running)]
         for task in () if has_disposable_label(spec.body) else tasks:
             for mount, path in paths_to_keep(task.template, spec):
-                if not any(covers(ignored, path) for ignored in spec.ignored_paths):
+                if not any(contains_path(ignored, path) for ignored in spec.ignored_paths):
                     place = (task.node_id, task.container_id, path, mount.path)
                     is_moved = path != mount.path
                     image = "" if is_moved else spec.template.image
@@ -77,17 +77,17 @@ def label_refusals(drafts: Sequence[Draft]) -> Iterator[str]:
 
 
 def plan_copies(
-    swarm: Swarm, covered: Sequence[Covered], placement: Placement
+    swarm: Swarm, shadowed: Sequence[ShadowedFiles], placement: Placement
 ) -> tuple[list[Source], list[str]]:
     """Returns the copies to make, and a refusal for each volume that cannot get its files."""
     specs = {spec.name: spec for spec in placement.specs.values()}
-    by_volume: dict[str, list[Covered]] = defaultdict(list)
-    for found in covered:
+    by_volume: dict[str, list[ShadowedFiles]] = defaultdict(list)
+    for found in shadowed:
         by_volume[found.source.volume].append(found)
 
     copies: list[Source] = []
     refusals = []
-    contents = [found.content for found in covered if found.content]
+    contents = [found.content for found in shadowed if found.content]
     for volume, everything in by_volume.items():
         needed = [found for found in everything if not (found.content and found.content.is_expendable)]
         chosen = needed or everything
@@ -108,16 +108,16 @@ def plan_copies(
 
 def reasons_not_to_copy(
     swarm: Swarm,
-    covered: Sequence[Covered],
+    shadowed: Sequence[ShadowedFiles],
     specs: Mapping[str, ServiceSpec],
     placement: Placement,
 ) -> Iterator[str]:
-    sources = [found.source for found in covered]
+    sources = [found.source for found in shadowed]
     first = sources[0]
     spec = specs[first.service]
     mount = next(mount for mount in spec.template.mounts if mount.path == first.target)
 
-    yield from (found.error for found in covered if not found.content)
+    yield from (found.error for found in shadowed if not found.content)
     if len({source.container for source in sources}) > 1:
         yield "several containers have files of their own"
     names = {posixpath.basename(source.path) for source in sources if source.is_file}
@@ -143,13 +143,13 @@ def refusal(sources: Sequence[Source], problem: str) -> str:
     )
 
 
-def manual_copy(swarm: Swarm, covered: Sequence[Covered], reason: str, targets: Sequence[Node]) -> str:
+def manual_copy(swarm: Swarm, shadowed: Sequence[ShadowedFiles], reason: str, targets: Sequence[Node]) -> str:
     lines = [
         f"They cannot be copied automatically, because {reason}.",
-        f"To keep them, run {'one of these commands' if covered[1:] else 'this command'}, and then `pulumi"
+        f"To keep them, run {'one of these commands' if shadowed[1:] else 'this command'}, and then `pulumi"
         " up`. So that no write is lost, the container stays paused until then, or until `docker unpause`:",
-        *(f"  {import_command(swarm, found.source, targets)}" for found in covered),
-        *([WITHOUT_PAUSE] if covered[1:] else []),
+        *(f"  {import_command(swarm, found.source, targets)}" for found in shadowed),
+        *([WITHOUT_PAUSE] if shadowed[1:] else []),
     ]
     return "\n    ".join(lines)
 

@@ -15,9 +15,9 @@ from client.update import update_service
 from deploy.apply.client import StackClient
 from deploy.plan.operations import Plan
 from files.transfer import fill_volume
-from model.covered import Source
 from model.labels import IMPORTED_LABEL, INCOMING, key_of, pin_to_copy
 from model.service import Service
+from model.shadowed import Source
 from model.spec import NO_NODE, ServiceSpec, parse_mount
 from model.swarm import Swarm
 from nodes import NodeError
