@@ -114,13 +114,13 @@ def end_run(job, has_succeeded):
 @pytest.mark.parametrize(
     ("fields", "is_good"), [({}, False), ({"served": [NAME]}, True), ({"spare": [NAME]}, True)]
 )
-def test_a_doubt_outlasts_its_job_and_the_last_backup_without_it_is_kept(site, fields, is_good):
+def test_an_incomplete_tag_outlasts_its_job_and_the_last_backup_without_it_is_kept(site, fields, is_good):
     site.back_up(**fields)
     complete = site.back_up(**fields)
     later = [site.back_up(jobs=[WritingJob("dump", [NAME], True, False, True)], **fields)]
     later += [site.back_up(**fields) for _ in range(5)]
 
-    states = {(found.doubts, found.is_good, found.is_incomplete, found.is_spare) for found in later}
+    states = {(found.incomplete_jobs, found.is_good, found.is_incomplete, found.is_spare) for found in later}
     assert states == {(("dump",), is_good, not is_good, "spare" in fields)}
     assert complete in site.snapshots()
     assert later[0] not in site.snapshots()
@@ -140,14 +140,14 @@ def test_a_doubt_outlasts_its_job_and_the_last_backup_without_it_is_kept(site, f
         (lambda _: record_origins([{"name": "rehearsal", "spare": "a backup"}]), ("dump",)),
     ],
 )
-def test_only_a_success_of_its_job_or_other_files_end_a_doubt(site, event, doubts):
+def test_only_a_success_of_its_job_or_other_files_end_an_incomplete_tag(site, event, doubts):
     end_run("dump", False)
     assert site.back_up().is_incomplete
     event(site)
-    assert site.back_up().doubts == doubts
+    assert site.back_up().incomplete_jobs == doubts
 
 
-def test_any_success_ends_the_doubt_of_a_release_that_named_no_job(site):
+def test_any_success_ends_the_incomplete_tag_of_a_release_that_named_no_job(site):
     site.back_up()
     site.repositories[FOLDER]["1"]["tags"] = ["owner=ours", "size=1", "incomplete"]
     assert site.back_up().is_incomplete
@@ -155,7 +155,7 @@ def test_any_success_ends_the_doubt_of_a_release_that_named_no_job(site):
     assert site.back_up().is_good
 
 
-def test_former_files_take_their_doubt_with_them(site):
+def test_former_files_take_their_incomplete_tag_with_them(site):
     end_run("dump", False)
     record_origins([{"name": "kept", "spare": "former files", "doubts": ["dump"]}, {"name": NAME}])
     assert contents.read_outcomes("") == {"kept": {"?": False}}
@@ -229,18 +229,18 @@ def job(monkeypatch):
 
 
 @pytest.mark.usefixtures("configs")
-def test_a_run_is_in_doubt_until_it_is_seen_to_succeed(site, job):
+def test_a_run_is_incomplete_until_it_is_seen_to_succeed(site, job):
     end_run("shop_dump", True)
     runs.start("", job(), History(started=1))
-    assert site.back_up().doubts == ("shop_dump",)
+    assert site.back_up().incomplete_jobs == ("shop_dump",)
 
     awaited = WritingJob("shop_dump", [NAME], False, True, True)
-    assert not site.back_up([job_runs.Event(2, "shop_dump", "die", "0")], jobs=[awaited]).doubts
+    assert not site.back_up([job_runs.Event(2, "shop_dump", "die", "0")], jobs=[awaited]).incomplete_jobs
     assert current_outcomes("", [(job(), job().history.ended(0, ""))]) == {NAME: {"shop_dump": True}}
 
 
 @pytest.mark.usefixtures("site", "configs")
-def test_a_success_from_before_the_outcome_labels_ends_no_doubt(job):
+def test_a_success_from_before_the_outcome_labels_ends_no_incomplete_tag(job):
     assert current_outcomes("", [(job(), History(last_started=1))]) == {}
 
 
@@ -255,12 +255,12 @@ def test_a_copy_that_had_a_writer_is_not_spare_again(monkeypatch):
 
 
 @pytest.mark.parametrize("doubts", [[], ["?"], ["older"]])
-def test_an_unconfirmed_swap_leaves_the_doubts_of_both_sides(site, capsys, doubts):
+def test_an_unconfirmed_swap_leaves_the_incomplete_tags_of_both_sides(site, capsys, doubts):
     end_run("dump", False)
     end_run("tidy", True)
     record_origins([{"name": NAME, "doubts": doubts, "isPending": True}])
     assert json.loads(capsys.readouterr().out) == {"formerDoubts": {NAME: ["dump"]}}
-    assert set(site.back_up().doubts) == {"dump", *doubts}
+    assert set(site.back_up().incomplete_jobs) == {"dump", *doubts}
 
 
 def test_another_password_is_refused_without_the_probe(site, monkeypatch):
@@ -284,7 +284,7 @@ def test_a_node_from_before_a_recovery_is_shut_out_again_after_a_loss(site):
 
 
 @pytest.mark.parametrize("events", [[], [job_runs.Event(1, "dump", "die", "1")]])
-def test_a_restore_ends_the_doubt_of_a_failed_job_that_stays_deployed(site, events):
+def test_a_restore_ends_the_incomplete_tag_of_a_failed_job_that_stays_deployed(site, events):
     plan = {"time": 2, "jobs": [WritingJob("dump", [NAME], True, False, True)]}
     assert site.back_up(events, **plan).is_incomplete
     record_origins([{"name": NAME}])
@@ -293,7 +293,7 @@ def test_a_restore_ends_the_doubt_of_a_failed_job_that_stays_deployed(site, even
 
 
 @pytest.mark.parametrize("complete", [0, 2])
-def test_the_advised_restore_selects_the_last_backup_without_doubt(site, complete):
+def test_the_advised_restore_selects_the_last_backup_without_incomplete_tag(site, complete):
     times = [iso_time(site.back_up().time) for _ in range(complete)]
     end_run("dump", False)
     site.back_up(served=[NAME])

@@ -14,7 +14,7 @@ from threading import Thread
 from backups import BackupError
 from backups.plan import SKEW_SECONDS, BackupPlan, WritingJob
 from backups.sources import Source, writers_of
-from model.doubts import outcomes_for
+from model.incomplete_jobs import outcomes_for
 from model.mounts import overlaps
 from shared.engine import EngineError
 from shared.service_labels import RUN_LABEL

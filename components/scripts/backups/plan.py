@@ -13,7 +13,7 @@ from data.history import deletions, undeployed_data
 from data.inventory import take_inventory
 from jobs.runs import Job, jobs_with_histories
 from model.backups import OFF, Target, backup_targets
-from model.doubts import Outcomes, affected_data
+from model.incomplete_jobs import Outcomes, affected_data
 from model.jobs import History
 from model.service import Lifecycle
 from model.swarm import Swarm

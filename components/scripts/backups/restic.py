@@ -14,7 +14,7 @@ from backups import BackupError
 from backups.bucket import Bucket
 from backups.settings import Settings
 from client.parse import parse_time
-from model.doubts import UNKNOWN_JOB
+from model.incomplete_jobs import UNKNOWN_JOB
 from model.snapshots import Snapshot
 from shared.engine import Json
 
@@ -24,8 +24,8 @@ BASE_SECONDS = int(os.environ.get("RESTIC_SECONDS", "900"))
 POLL_SECONDS = 0.1
 # The tag of a snapshot that has passed all checks, and of one that may have only a part of a job's output.
 GOOD, INCOMPLETE = "good", "incomplete"
-# The tags for `Snapshot.doubts`, each followed by the name of a job, and for `Snapshot.is_spare`.
-DOUBT, SPARE = "doubt=", "spare"
+# The tags for `Snapshot.incomplete_jobs`, each followed by the name of a job, and for `Snapshot.is_spare`.
+INCOMPLETE_JOB, SPARE = "doubt=", "spare"
 # restic's exit status for a snapshot that lacks some files.
 FILES_SKIPPED = 3
 WRONG_PASSWORD = (
@@ -113,10 +113,12 @@ class Repository:
 def parse_snapshot(entry: Json) -> Snapshot:
     tags = entry.get("tags") or []
     values = dict(tag.partition("=")[::2] for tag in tags)
-    doubts = tuple(tag.removeprefix(DOUBT) for tag in tags if tag.startswith(DOUBT))
-    if INCOMPLETE in tags and not doubts:
+    incomplete_jobs = tuple(
+        tag.removeprefix(INCOMPLETE_JOB) for tag in tags if tag.startswith(INCOMPLETE_JOB)
+    )
+    if INCOMPLETE in tags and not incomplete_jobs:
         # Version 0.7.0 did not name the job.
-        doubts = (UNKNOWN_JOB,)
+        incomplete_jobs = (UNKNOWN_JOB,)
     return Snapshot(
         entry["id"],
         parse_time(entry["time"][:19]),
@@ -125,7 +127,7 @@ def parse_snapshot(entry: Json) -> Snapshot:
         int(values.get("size", 0)),
         is_good=GOOD in tags,
         is_incomplete=INCOMPLETE in tags,
-        doubts=doubts,
+        incomplete_jobs=incomplete_jobs,
         is_spare=SPARE in tags,
     )
 

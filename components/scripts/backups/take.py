@@ -18,13 +18,13 @@ from backups.job_runs import JobRuns, JobStarted, between_runs, following_runs
 from backups.journal import Journal
 from backups.ownership import record_loss, require_ownership
 from backups.plan import BackupPlan
-from backups.restic import DOUBT, GOOD, INCOMPLETE, SPARE, Repository
+from backups.restic import GOOD, INCOMPLETE, INCOMPLETE_JOB, SPARE, Repository
 from backups.settings import Settings
 from backups.sources import Source, containers, disk_usage, groups_of, has_files, sources_of, writers_of
 from client.parse import iso_time
 from client.timers import next_runs
 from model.backups import PAUSE, Target
-from model.doubts import UNKNOWN_JOB, doubted_jobs, outcomes_for
+from model.incomplete_jobs import UNKNOWN_JOB, find_incomplete_jobs, outcomes_for
 from model.mounts import is_path
 from model.snapshots import expired, shrinkages
 from shared.engine import EngineError
@@ -143,18 +143,18 @@ class Run:
             self.check(source, repository)
         require_ownership(self.settings)
         for source, (repository, snapshot) in zip(group, uploads):
-            doubts = self.doubts(source, repository, runs.plan, failures[source])
-            doubt = ", and ".join(doubts.values())
+            incomplete_jobs = self.incomplete_jobs(source, repository, runs.plan, failures[source])
+            doubt = ", and ".join(incomplete_jobs.values())
             is_spare = source.name in runs.plan.spare
-            is_incomplete = bool(doubts) and not runs.has_server(source) and not is_spare
-            tags = [INCOMPLETE if is_incomplete else GOOD, *(DOUBT + job for job in doubts)]
+            is_incomplete = bool(incomplete_jobs) and not runs.has_server(source) and not is_spare
+            tags = [INCOMPLETE if is_incomplete else GOOD, *(INCOMPLETE_JOB + job for job in incomplete_jobs)]
             repository.run("tag", "--add", ",".join([*tags, SPARE] if is_spare else tags), snapshot)
 
             if is_incomplete:
                 self.add_error(
                     source.target,
                     f"{doubt}, so its copy of {iso_time(taken)} is marked as incomplete."
-                    f" {how_to_complete(source, repository, runs, doubts)}",
+                    f" {how_to_complete(source, repository, runs, incomplete_jobs)}",
                 )
                 continue
             self.taken[source.target.key] = taken
@@ -175,7 +175,7 @@ class Run:
             record_loss(self.bucket, source.name)
         repository.open()
 
-    def doubts(
+    def incomplete_jobs(
         self, source: Source, repository: Repository, plan: BackupPlan, failures: Mapping[str, str]
     ) -> dict[str, str]:
         """Returns the jobs whose output may be incomplete in a new copy, each with the reason."""
@@ -186,14 +186,14 @@ class Run:
             earlier = [
                 found for found in repository.snapshots() if found.is_listed and found.time > deleted_at
             ]
-            inherited = earlier[-1].doubts if earlier else ()
+            inherited = earlier[-1].incomplete_jobs if earlier else ()
 
         outcomes = outcomes_for(plan.outcomes, source.target.name)
         outcomes |= {job: not failure for job, failure in failures.items()}
         return {
             job: failures.get(job)
             or f"the last run of {'a job' if job == UNKNOWN_JOB else job} on these files did not succeed"
-            for job in doubted_jobs(outcomes, inherited)
+            for job in find_incomplete_jobs(outcomes, inherited)
         }
 
     def upload(self, source: Source, path: Path, taken: int) -> tuple[Repository, str]:
@@ -272,7 +272,7 @@ def how_to_complete(source: Source, repository: Repository, runs: JobRuns, doubt
             " later time"
         )
     name = shlex.quote(source.name)
-    complete = [found for found in repository.snapshots() if found.is_good and not found.doubts]
+    complete = [found for found in repository.snapshots() if found.is_good and not found.incomplete_jobs]
     restore = ""
     if times := [iso_time(found.time) for found in complete if found.size]:
         command = f"digitalocean-swarm volumes restore {name} --at {times[-1]}"

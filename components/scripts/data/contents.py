@@ -5,7 +5,7 @@ from typing import Optional
 
 from client.timers import has_volume_backups
 from data.history import labels_below
-from model.doubts import affected_data
+from model.incomplete_jobs import affected_data
 from model.labels import ORIGIN_LABEL, OUTCOME_LABEL
 from model.swarm import Swarm
 from shared.settings import label_swarm
@@ -44,10 +44,10 @@ def record_outcome(who: str, job: str, data: Collection[str], has_succeeded: boo
     label_swarm(who, {outcome_key(job, name): SUCCEEDED if has_succeeded else FAILED for name in names})
 
 
-def record_origin(who: str, name: str, origin: Optional[str], doubts: Collection[str] = ()) -> None:
+def record_origin(who: str, name: str, origin: Optional[str], incomplete_jobs: Collection[str] = ()) -> None:
     """Replaces all records of data whose files were replaced. origin: None if they were deleted."""
     former = {outcome_key(job, name): None for job in read_outcomes(who).get(name, {})}
-    failed = {outcome_key(job, name): FAILED for job in doubts}
+    failed = {outcome_key(job, name): FAILED for job in incomplete_jobs}
     label_swarm(who, {**former, **failed, ORIGIN_LABEL + name: origin})
 
 
@@ -57,9 +57,9 @@ def record_use(who: str, written: Collection[str]) -> None:
         label_swarm(who, {ORIGIN_LABEL + name: RESTORED for name in read_origins(who) if name in written})
 
 
-def add_doubts(who: str, name: str, doubts: Collection[str]) -> None:
+def add_incomplete_jobs(who: str, name: str, incomplete_jobs: Collection[str]) -> None:
     """For data whose files may get replaced. Its own doubts stay, and its successes must end no new one."""
-    if doubts:
+    if incomplete_jobs:
         jobs = read_outcomes(who).get(name, {})
         successes = {outcome_key(job, name): None for job, has_succeeded in jobs.items() if has_succeeded}
-        label_swarm(who, {**successes, **{outcome_key(job, name): FAILED for job in doubts}})
+        label_swarm(who, {**successes, **{outcome_key(job, name): FAILED for job in incomplete_jobs}})

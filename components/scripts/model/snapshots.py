@@ -21,7 +21,7 @@ class Snapshot:
     # Whether it has passed the checks, but may have only a part of a job's output.
     is_incomplete: bool = False
     # The jobs whose output may be partial. Such a snapshot is good if it has a server's files too.
-    doubts: tuple[str, ...] = ()
+    incomplete_jobs: tuple[str, ...] = ()
     # Whether the data was a copy that a restore had left, and that no service used.
     is_spare: bool = False
 
@@ -49,5 +49,7 @@ def expired(snapshots: Sequence[Snapshot], keep_days: int, deleted_at: float = 0
         kept.update(snapshot for snapshot in some if some[-1].time - snapshot.time <= keep_days * DAY_SECONDS)
     for owner in {snapshot.owner for snapshot in good}:
         filled = [snapshot for snapshot in good if snapshot.owner == owner and snapshot.size]
-        kept.update(filled[-KEEP_LAST:], [snapshot for snapshot in filled if not snapshot.doubts][-1:])
+        kept.update(
+            filled[-KEEP_LAST:], [snapshot for snapshot in filled if not snapshot.incomplete_jobs][-1:]
+        )
     return [snapshot for snapshot in snapshots if listed and snapshot.owner and snapshot not in kept]

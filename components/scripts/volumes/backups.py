@@ -15,10 +15,10 @@ from backups.restore import Swap, restore, swap_all
 from backups.settings import load_settings
 from cli.dialog import COMMAND, reply
 from client.parse import iso_time
-from data.contents import RESTORED, add_doubts, read_outcomes, record_origin
+from data.contents import RESTORED, add_incomplete_jobs, read_outcomes, record_origin
 from data.inventory import take_inventory
 from model.backups import name_in_key
-from model.doubts import UNKNOWN_JOB, doubted_jobs, outcomes_for
+from model.incomplete_jobs import UNKNOWN_JOB, find_incomplete_jobs, outcomes_for
 from model.mounts import overlaps
 from model.snapshots import shrinkages
 from shared.engine import Json
@@ -83,7 +83,7 @@ def list_backups(names: Sequence[str], prefix: str) -> None:
                 "id": snapshot.id[:8],
                 "repository": f"data/{key}",
                 "isIncomplete": snapshot.is_incomplete,
-                "doubts": snapshot.doubts,
+                "doubts": snapshot.incomplete_jobs,
                 "isSpare": snapshot.is_spare,
                 "isBeforeShrinking": snapshot in larger,
             }
@@ -119,14 +119,14 @@ def swap(swaps: Sequence[Json]) -> None:
 def record_origins(origins: Sequence[Json]) -> None:
     """Records what a restore has put where. `Origin` in commands/remote/requests.ts describes an entry."""
     outcomes = read_outcomes(COMMAND)
-    former = {entry["name"]: doubted_jobs(outcomes_for(outcomes, entry["name"])) for entry in origins}
+    former = {entry["name"]: find_incomplete_jobs(outcomes_for(outcomes, entry["name"])) for entry in origins}
     for entry in origins:
         doubts = entry.get("doubts", [])
         if doubts and "spare" in entry:
             # Under another name, other jobs will write to the data.
             doubts = [UNKNOWN_JOB]
         if entry.get("isPending"):
-            add_doubts(COMMAND, entry["name"], doubts)
+            add_incomplete_jobs(COMMAND, entry["name"], doubts)
         else:
             record_origin(COMMAND, entry["name"], entry.get("spare", RESTORED), doubts)
     reply({"formerDoubts": former})

@@ -54,7 +54,7 @@ class Blame(Enum):
     OWN = auto()
     # The task exited while another service was restarting. The exit does not fail an update, but counts
     # towards a crash loop.
-    DOUBTFUL = auto()
+    UNCERTAIN = auto()
     # The task exited while another service was still starting, or had not been deployed yet. The exit is
     # ignored.
     EXCUSED = auto()
@@ -118,7 +118,7 @@ class FailureDetector:
             for task in self.monitor.unexpected_exits(name):
                 if self.monitor.is_clean_exit_of_worker(name, task):
                     # Its next task may find more to do.
-                    self.blame.setdefault(task.id, Blame.DOUBTFUL)
+                    self.blame.setdefault(task.id, Blame.UNCERTAIN)
                 elif task.id not in self.blame and self.is_certain(name, task, pending, early):
                     self.blame[task.id] = Blame.CERTAIN
             if Blame.CERTAIN in map(self.blame.get, watched[name].exits):
@@ -128,7 +128,7 @@ class FailureDetector:
                 self.blame.update(dict.fromkeys(watched[name].exits.keys() - self.blame.keys(), Blame.OWN))
             elif name in early or starting:
                 self.blame.update(dict.fromkeys(watched[name].exits, Blame.EXCUSED))
-            blame = Blame.DOUBTFUL if self.restarting_beside(name, pending) else Blame.OWN
+            blame = Blame.UNCERTAIN if self.restarting_beside(name, pending) else Blame.OWN
             for task_id in watched[name].exits:
                 self.blame.setdefault(task_id, blame)
 

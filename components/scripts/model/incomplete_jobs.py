@@ -26,7 +26,7 @@ def affected_data(outcomes: Outcomes, job: str, data: Collection[str]) -> set[st
     return {*data, *(name for name in recorded if any(overlaps(name, written) for written in data))}
 
 
-def doubted_jobs(outcomes: Mapping[str, bool], inherited: Collection[str] = ()) -> list[str]:
+def find_incomplete_jobs(outcomes: Mapping[str, bool], inherited: Collection[str] = ()) -> list[str]:
     """inherited: the doubted jobs of the previous backup. They stay so until they are known to succeed."""
     known = {**dict.fromkeys(inherited, False), **outcomes}
     if any(known.values()):
