@@ -21,7 +21,7 @@ from files.across_nodes import scan_nodes
 from files.advice import warnings_of
 from files.archives import ARCHIVES
 from files.scan import scan
-from files.subjects import Subject, subjects_of
+from files.scan_targets import ScanTarget, scan_targets_of
 from model.mounts import has_disposable_label
 from model.swarm import Swarm
 from nodes.listening import read_listening_services
@@ -56,14 +56,16 @@ def dropped_files(swarm: Swarm, plan: Plan) -> Iterator[str]:
     replaced = {name: own.spec for name, own in plan.services.items() if own.action.changes_tasks}
     services = [swarm.services[name] for name in (*replaced, *plan.removals) if name in swarm.services]
 
-    def without_handled_paths(subject: Subject) -> Subject:
+    def without_handled_paths(subject: ScanTarget) -> ScanTarget:
         name = subject.service
         handled = [source.path for source in plan.sources_to_read if source.service == name]
         if name in replaced:
             handled += ["/"] if has_disposable_label(replaced[name].body) else replaced[name].ignored_paths
         return replace(subject, ignored=[*subject.ignored, *handled])
 
-    subjects = [without_handled_paths(subject) for subject in subjects_of(swarm, services) if subject.is_live]
+    subjects = [
+        without_handled_paths(subject) for subject in scan_targets_of(swarm, services) if subject.is_live
+    ]
     scans = scan_nodes(subjects, scan, SCAN_SECONDS, start_seconds=SCAN_SECONDS)
     for subject, what, todo in warnings_of(scans):
         if subject.service in replaced:

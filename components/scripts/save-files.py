@@ -11,7 +11,7 @@ from client.containers import list_containers
 from files.advice import unchecked
 from files.archives import describe_archives, scan_and_save
 from files.node_update import ignored_before_drain, refusals
-from files.subjects import Subject
+from files.scan_targets import ScanTarget
 from shared.engine import EngineError
 from shared.progress import fail, say
 from shared.service_labels import RUN_LABEL, STACK_LABEL
@@ -20,7 +20,7 @@ SERVICE_LABEL = "com.docker.swarm.service.name"
 WITHOUT_FILES = ("created", "removing", "dead")
 
 
-def local_subjects(node: str, is_drained: bool) -> list[Subject]:
+def local_scan_targets(node: str, is_drained: bool) -> list[ScanTarget]:
     listed = list_containers(SERVICE_LABEL, with_stopped=True)
     services = {
         entry["Id"]: entry["Labels"][SERVICE_LABEL]
@@ -32,13 +32,13 @@ def local_subjects(node: str, is_drained: bool) -> list[Subject]:
 
     ignored = {container: ignored_before_drain(container) if is_drained else [] for container in services}
     return [
-        Subject(container, "", node, service, "", ignored[container], is_live=False, tasks_left=None)
+        ScanTarget(container, "", node, service, "", ignored[container], is_live=False, tasks_left=None)
         for container, service in services.items()
     ]
 
 
 def main(node: str, is_drained: bool) -> None:
-    scans = scan_and_save(local_subjects(node, is_drained))
+    scans = scan_and_save(local_scan_targets(node, is_drained))
     warnings, _ = describe_archives(scans)
     warnings += unchecked(found for found in scans if not found.is_incomplete)
     for warning in warnings:

@@ -19,7 +19,7 @@ from client.containers import Container
 from files.findings import FileFinding
 from files.kinds import Kind
 from files.scan import Scan
-from files.subjects import subjects_of
+from files.scan_targets import scan_targets_of
 from nodes.messages import encode
 
 SILENT = {"container": Container(True, sockets=[])}
@@ -65,7 +65,9 @@ def test_only_its_own_node_starts_or_ends_the_alert_for_a_server(swarm, monkeypa
 
 
 def test_status_calls_only_the_nodes_with_containers(swarm):
-    assert [node["id"] for node in other_nodes(swarm, subjects_of(swarm, swarm.services.values()))] == ["n1"]
+    assert [node["id"] for node in other_nodes(swarm, scan_targets_of(swarm, swarm.services.values()))] == [
+        "n1"
+    ]
 
 
 def test_status_takes_only_the_findings_from_a_worker(swarm, capsys):

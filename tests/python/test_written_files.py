@@ -15,12 +15,12 @@ from client.parse import iso_time
 from files import UnsupportedStorageError, archives, layers, node_update, transfer
 from files.advice import archive_name, download, unchecked, warnings_of
 from files.scan import scan, scans_of
-from files.subjects import Subject
+from files.scan_targets import ScanTarget
 from model.shadowed import Source
 
 PNG = b"\x89PNG\r\n\x1a\n"
 SQLITE = None
-SUBJECT = Subject("c0ffee", "n0", "manager-0", "shop_web", "web", [], True, 5)
+SUBJECT = ScanTarget("c0ffee", "n0", "manager-0", "shop_web", "web", [], True, 5)
 
 
 def save(folder, files):

@@ -7,7 +7,7 @@ from checks.replicas import Probe, statuses_of
 from cli.dialog import reply
 from client.containers import Containers, running_containers
 from files.scan import Scan, scan
-from files.subjects import Subject
+from files.scan_targets import ScanTarget
 from nodes.messages import encode
 from shared.engine import Json
 
@@ -21,5 +21,5 @@ class NodeReport:
 
 def containers(subjects: Sequence[Json], probes: Sequence[Json]) -> None:
     statuses = statuses_of([Probe(**fields) for fields in probes])
-    scans = scan([Subject(**fields) for fields in subjects])
+    scans = scan([ScanTarget(**fields) for fields in subjects])
     reply({"report": encode({"result": NodeReport(running_containers(), statuses, scans)})})

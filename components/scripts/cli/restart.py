@@ -15,7 +15,7 @@ from deploy.plan.partial import plan_restart
 from files.across_nodes import scan_nodes
 from files.advice import unchecked, warnings_of
 from files.scan import scan_thoroughly
-from files.subjects import subjects_of
+from files.scan_targets import scan_targets_of
 from model.one_offs import is_one_off
 from model.service import Service
 from model.swarm import Swarm
@@ -47,7 +47,7 @@ def restart(name: str, address: str, http_ranges: Sequence[Sequence[int]], force
 
 def refuse_to_drop_files(swarm: Swarm, service: Service) -> None:
     """Unlike `docker compose restart`, a swarm replaces the containers and their anonymous volumes."""
-    subjects = [subject for subject in subjects_of(swarm, [service]) if subject.is_live]
+    subjects = [subject for subject in scan_targets_of(swarm, [service]) if subject.is_live]
     scans = scan_nodes(subjects, scan_thoroughly)
     incomplete = [found for found in scans if found.is_incomplete]
     lines = [f"  {what}.\n    {todo}." for _, what, todo in warnings_of(scans)]

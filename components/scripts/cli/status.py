@@ -30,7 +30,7 @@ from client.timers import has_volume_backups, timer_of
 from data.inventory import Inventory
 from files.advice import unchecked, warnings_of
 from files.scan import Scan, scan, scans_of
-from files.subjects import Subject, subjects_of
+from files.scan_targets import ScanTarget, scan_targets_of
 from model.swarm import Swarm
 from nodes import NodeError
 from nodes.messages import result_in
@@ -52,7 +52,7 @@ def status(checks_assets: bool = False) -> None:
     backups = volume_backups(swarm)
     stacks = list(missing_stacks(swarm, expected_stacks(COMMAND))) if has_alerts() else []
     http_ports = State("", find_config(URLS_CONFIG)).value.get("http_ports", []) if has_alerts() else []
-    subjects = subjects_of(swarm, swarm.services.values())
+    subjects = scan_targets_of(swarm, swarm.services.values())
     others = other_nodes(swarm, subjects)
     problems = [*check_swarm(swarm, quorum, backups), *([] if others else task_problems(swarm)), *stacks]
     releases = [release for release in list_releases(COMMAND) if release["live"]]
@@ -69,7 +69,7 @@ def status(checks_assets: bool = False) -> None:
             "ports": [{**route.as_json, "isHttp": route.key in http_ports} for route in served_ports(swarm)],
             "tasks": [task for task in tasks if task["DesiredState"] == "running"],
             "data": describe_data(swarm, backups),
-            "files": describe_files([] if others else scan(subjects_on(local_node_id(), subjects))),
+            "files": describe_files([] if others else scan(scan_targets_on(local_node_id(), subjects))),
             "otherNodes": others,
             "routes": [route.as_json for route in served_routes(swarm)],
             "raft": {"voters": quorum.voters, "reachable": quorum.reachable, "mayFail": quorum.may_fail},
@@ -82,13 +82,13 @@ def status(checks_assets: bool = False) -> None:
     )
 
 
-def other_nodes(swarm: Swarm, subjects: Sequence[Subject]) -> list[Json]:
+def other_nodes(swarm: Swarm, subjects: Sequence[ScanTarget]) -> list[Json]:
     """Returns what the CLI asks each other node that runs a stack. It then calls `check_tasks`."""
     used = {subject.node_id for subject in subjects}
     return [
         {
             "id": node.id,
-            "subjects": [asdict(subject) for subject in subjects_on(node.id, subjects)],
+            "subjects": [asdict(subject) for subject in scan_targets_on(node.id, subjects)],
             "probes": [asdict(probe) for probe in probes_on(swarm, node.id)],
         }
         for node in swarm.nodes
@@ -99,8 +99,8 @@ def other_nodes(swarm: Swarm, subjects: Sequence[Subject]) -> list[Json]:
 def check_tasks(reports: Mapping[str, str]) -> None:
     """reports: by node ID."""
     swarm = inspect_swarm(COMMAND)
-    subjects = subjects_of(swarm, swarm.services.values())
-    scans = scan(subjects_on(local_node_id(), subjects))
+    subjects = scan_targets_of(swarm, swarm.services.values())
+    scans = scan(scan_targets_on(local_node_id(), subjects))
     statuses = {}
     errors = []
     for node in (node for node in swarm.nodes if node.id in reports):
@@ -108,7 +108,7 @@ def check_tasks(reports: Mapping[str, str]) -> None:
             report: NodeReport = result_in(reports[node.id], NodeReport)
             use_report(node.id, report.containers)
             statuses[node.id] = report.statuses
-            scans += scans_of(subjects_on(node.id, subjects), report.scans)
+            scans += scans_of(scan_targets_on(node.id, subjects), report.scans)
         except NodeError as error:
             name = node.name or node.hostname
             errors.append(f"ports and files outside volumes were not checked on {name}: {error}")
@@ -118,7 +118,7 @@ def check_tasks(reports: Mapping[str, str]) -> None:
     reply({"violations": violations, "files": describe_files(scans, errors)})
 
 
-def subjects_on(node_id: str, subjects: Sequence[Subject]) -> list[Subject]:
+def scan_targets_on(node_id: str, subjects: Sequence[ScanTarget]) -> list[ScanTarget]:
     return [subject for subject in subjects if subject.node_id == node_id]
 
 

@@ -7,7 +7,7 @@ from client.inspect import inspect_swarm
 from files.archives import ARCHIVE_SECONDS, ARCHIVES
 from files.node_update import refusals, save_before_drain
 from files.scan import scans_of
-from files.subjects import subjects_of
+from files.scan_targets import scan_targets_of
 from nodes import NodeError
 from nodes.call import call_on_node
 from shared.progress import say
@@ -18,7 +18,7 @@ def save_files_on(who: str, node_id: str) -> list[str]:
     """Returns the lines of an error if the node must not be drained."""
     swarm = inspect_swarm(who)
     subjects = [
-        subject for subject in subjects_of(swarm, swarm.services.values()) if subject.node_id == node_id
+        subject for subject in scan_targets_of(swarm, swarm.services.values()) if subject.node_id == node_id
     ]
     if not subjects:
         return []

@@ -4,22 +4,22 @@ from collections.abc import Callable, Sequence
 from functools import partial
 
 from files.scan import Scan, scans_of
-from files.subjects import Subject
+from files.scan_targets import ScanTarget
 from nodes import NodeError, NodeUnavailableError
 from nodes.call import SECONDS, call_on_nodes
 from nodes.task import START_SECONDS
 
-Search = Callable[[Sequence[Subject]], list[Scan]]
+Search = Callable[[Sequence[ScanTarget]], list[Scan]]
 
 
 def scan_nodes(
-    subjects: Sequence[Subject],
+    subjects: Sequence[ScanTarget],
     search: Search,
     seconds: float = SECONDS,
     start_seconds: float = START_SECONDS,
 ) -> list[Scan]:
     """Returns a scan for each subject, also if its node has not answered."""
-    by_node: dict[str, list[Subject]] = {}
+    by_node: dict[str, list[ScanTarget]] = {}
     for subject in subjects:
         if "/" not in subject.skipped:
             by_node.setdefault(subject.node_id, []).append(subject)

@@ -8,15 +8,15 @@ from collections.abc import Iterable, Iterator, Sequence
 from files.findings import FileFinding
 from files.kinds import Kind
 from files.scan import Scan
-from files.subjects import Subject
+from files.scan_targets import ScanTarget
 from model.mounts import contains_path
 from shared.service_labels import IGNORE_FILES_LABEL, MOVE_FILES_LABEL
 from shared.words import file_name, on_node, printable, slug, to_file
 
 
-def warnings_of(scans: Sequence[Scan]) -> Iterator[tuple[Subject, str, str]]:
+def warnings_of(scans: Sequence[Scan]) -> Iterator[tuple[ScanTarget, str, str]]:
     """Yields a problem and its fix for each place of a service: for its running and its stopped tasks."""
-    places: dict[tuple[str, bool, Kind, str], list[tuple[Subject, FileFinding]]] = defaultdict(list)
+    places: dict[tuple[str, bool, Kind, str], list[tuple[ScanTarget, FileFinding]]] = defaultdict(list)
     for scan in scans:
         subject = scan.subject
         for finding in scan.findings:
@@ -40,7 +40,7 @@ def describe(finding: FileFinding) -> str:
     return f"{what} at {finding.count} paths in {finding.folder} (such as {', '.join(finding.examples)})"
 
 
-def at_risk(subject: Subject, finding: FileFinding) -> tuple[str, str]:
+def at_risk(subject: ScanTarget, finding: FileFinding) -> tuple[str, str]:
     return (
         f"{subject.service} has {describe(finding)} that no named volume protects. Each"
         " release, restart or crash starts without these files",
@@ -55,7 +55,7 @@ def how_to_ignore(finding: FileFinding) -> str:
     return f"If {condition}, add `{IGNORE_FILES_LABEL}: {finding.place}` to the service's `deploy.labels`"
 
 
-def how_to_keep(subject: Subject, finding: FileFinding) -> str:
+def how_to_keep(subject: ScanTarget, finding: FileFinding) -> str:
     copies = "`pulumi up` then copies the files into the volume, or stops and says how to copy them"
     if not finding.must_move:
         frozen = ". Releases then no longer update the image's own files there" * finding.has_image_files
@@ -92,7 +92,7 @@ def add_mount(key: str, folder: str, is_anonymous: bool = False) -> str:
     return f"add `- {volume}:{folder}` to the `volumes` of {key} and `{volume}:` to the top-level `volumes`"
 
 
-def left_behind(subjects: Sequence[Subject], finding: FileFinding) -> tuple[str, str]:
+def left_behind(subjects: Sequence[ScanTarget], finding: FileFinding) -> tuple[str, str]:
     newest = subjects[0]
     limits = [subject.tasks_left for subject in subjects if subject.tasks_left is not None]
     until = "until Docker restarts, as in a reboot, containers are pruned or the service is removed"
@@ -107,7 +107,7 @@ def left_behind(subjects: Sequence[Subject], finding: FileFinding) -> tuple[str,
     )
 
 
-def how_to_put_back(subject: Subject, finding: FileFinding, has_others: bool) -> str:
+def how_to_put_back(subject: ScanTarget, finding: FileFinding, has_others: bool) -> str:
     folder = finding.folder
     is_mounted = any(contains_path(path, folder) for path in subject.mounted)
     ignore = how_to_ignore(finding)
@@ -136,16 +136,16 @@ def how_to_put_back(subject: Subject, finding: FileFinding, has_others: bool) ->
     )
 
 
-def download(subject: Subject, folder: str) -> str:
+def download(subject: ScanTarget, folder: str) -> str:
     command = shlex.join(["docker", "cp", f"{subject.container[:12]}:{folder}", "-"])
     return f"`{on_node(subject.node, command)} {to_file(archive_name(subject, folder))}`"
 
 
-def removal(subject: Subject) -> str:
+def removal(subject: ScanTarget) -> str:
     return f"`{on_node(subject.node, f'docker rm --force {subject.container[:12]}')}`"
 
 
-def archive_name(subject: Subject, folder: str) -> str:
+def archive_name(subject: ScanTarget, folder: str) -> str:
     return f"{file_name(subject.service + folder)}-{subject.container[:12]}.tar"
 
 

@@ -12,7 +12,7 @@ from files.advice import archive_name, describe, download, removal
 from files.findings import FileFinding
 from files.layers import ContainerFiles
 from files.scan import Scan, scan_thoroughly
-from files.subjects import Subject
+from files.scan_targets import ScanTarget
 from files.transfer import run_script
 from shared.engine import EngineError
 from shared.words import on_node, printable, to_file
@@ -26,7 +26,7 @@ PACK_WRITTEN_FILES = """cd "$2" && find "./$3" -ignore_readdir_race ! -type c ! 
   { tar -cf "$1" --numeric-owner --ignore-failed-read --no-recursion --null -T - || [ $? = 1 ]; }"""
 
 
-def scan_and_save(subjects: Sequence[Subject]) -> list[Scan]:
+def scan_and_save(subjects: Sequence[ScanTarget]) -> list[Scan]:
     scans = scan_thoroughly(subjects)
     for found in scans:
         # A folder has one archive. Its first finding names a database, if the folder has any.
@@ -37,7 +37,7 @@ def scan_and_save(subjects: Sequence[Subject]) -> list[Scan]:
     return scans
 
 
-def saved(subject: Subject, finding: FileFinding) -> FileFinding:
+def saved(subject: ScanTarget, finding: FileFinding) -> FileFinding:
     archive = ARCHIVES / archive_name(subject, finding.folder)
     try:
         if finding.is_merged:
@@ -81,7 +81,7 @@ def describe_archives(scans: Sequence[Scan]) -> tuple[list[str], list[str]]:
     return warnings, errors
 
 
-def describe_archive(subject: Subject, finding: FileFinding) -> str:
+def describe_archive(subject: ScanTarget, finding: FileFinding) -> str:
     what = f"a container of {subject.service} may be deleted with {describe(finding)}"
     if finding.save_error:
         return printable(

@@ -8,7 +8,7 @@ from files.advice import download, removal
 from files.archives import describe_archives, scan_and_save
 from files.layers import ContainerFiles
 from files.scan import Scan
-from files.subjects import Subject
+from files.scan_targets import ScanTarget
 from shared.engine import EngineError
 from shared.words import printable
 
@@ -18,7 +18,7 @@ IGNORED = "digitalocean-swarm-ignored-in-update"
 IGNORED_SECONDS = 3600
 
 
-def save_before_drain(subjects: Sequence[Subject]) -> list[Scan]:
+def save_before_drain(subjects: Sequence[ScanTarget]) -> list[Scan]:
     for subject in subjects:
         # The container may be gone, or the disk full. Without a list, the second check ignores nothing.
         with suppress(OSError, EngineError):

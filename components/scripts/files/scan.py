@@ -15,7 +15,7 @@ from files import FilesError, UnsupportedStorageError
 from files.findings import FileFinding, Grouping, mountable_parents
 from files.kinds import HEADER_BYTES, JOURNALS, SYSTEM_FOLDERS, Kind, is_expendable, kind_of
 from files.layers import BATCH, ContainerFiles
-from files.subjects import Subject
+from files.scan_targets import ScanTarget
 from model.mounts import contains_path
 from shared.engine import EngineError
 
@@ -30,7 +30,7 @@ START_SECONDS = 600
 
 @dataclass
 class Scan:
-    subject: Subject
+    subject: ScanTarget
     findings: list[FileFinding] = field(default_factory=list)
     # Why some files were not checked.
     error: str = ""
@@ -43,7 +43,7 @@ class Scan:
         return bool(self.error) and self.is_checkable
 
 
-def scan(subjects: Sequence[Subject], is_thorough: bool = False) -> list[Scan]:
+def scan(subjects: Sequence[ScanTarget], is_thorough: bool = False) -> list[Scan]:
     """The containers take turns, so that one with many files does not use up the time of the others.
     is_thorough: whether the containers are about to be dropped. Anonymous volumes then count too."""
     seconds = THOROUGH_SECONDS if is_thorough else SECONDS
@@ -61,7 +61,7 @@ def scan(subjects: Sequence[Subject], is_thorough: bool = False) -> list[Scan]:
     return [scanner.result for scanner in scanners]
 
 
-def scans_of(subjects: Sequence[Subject], answer: Sequence[Scan]) -> list[Scan]:
+def scans_of(subjects: Sequence[ScanTarget], answer: Sequence[Scan]) -> list[Scan]:
     """Takes only the findings from a node's answer, because it must not speak for another container."""
     by_container = {found.subject.container: found for found in answer}
     return [
@@ -71,14 +71,14 @@ def scans_of(subjects: Sequence[Subject], answer: Sequence[Scan]) -> list[Scan]:
     ]
 
 
-def scan_thoroughly(subjects: Sequence[Subject]) -> list[Scan]:
+def scan_thoroughly(subjects: Sequence[ScanTarget]) -> list[Scan]:
     return scan(subjects, is_thorough=True)
 
 
 class Scanner:
     """Searches one container, one file for each item of `steps`."""
 
-    def __init__(self, subject: Subject, is_thorough: bool) -> None:
+    def __init__(self, subject: ScanTarget, is_thorough: bool) -> None:
         self.result = Scan(subject)
         self.is_thorough = is_thorough
         self.databases: set[str] = set()

@@ -6,7 +6,7 @@ from checks.backups import BackupState, volume_backups
 from cli.dialog import COMMAND, reply
 from data.contents import read_origins, spare_copies
 from data.inventory import take_inventory
-from files.subjects import keeps_files
+from files.scan_targets import keeps_files
 from model import records
 from model.backups import not_backed_up
 from model.health import task_counts

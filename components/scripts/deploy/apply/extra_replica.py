@@ -13,7 +13,7 @@ from deploy.console import Console
 from files.across_nodes import scan_nodes
 from files.advice import unchecked
 from files.archives import ARCHIVE_SECONDS, describe_archives, scan_and_save
-from files.subjects import subjects_of
+from files.scan_targets import scan_targets_of
 from model.health import STEADY_SECONDS
 from model.service import Service
 from model.spec import ServiceSpec
@@ -142,7 +142,7 @@ def remove_extra_replicas(console: Console, swarm: Swarm) -> None:
 
 def save_files(console: Console, swarm: Swarm, service: Service) -> None:
     """Archives what the containers have written since the interruption, as scaling down deletes some."""
-    scans = scan_nodes(subjects_of(swarm, [service]), scan_and_save, ARCHIVE_SECONDS)
+    scans = scan_nodes(scan_targets_of(swarm, [service]), scan_and_save, ARCHIVE_SECONDS)
     warnings, errors = describe_archives(scans)
     for warning in warnings:
         console.warn(warning)

@@ -14,7 +14,7 @@ from deploy.plan.operations import Action, Plan
 from files.across_nodes import scan_nodes
 from files.advice import unchecked
 from files.scan import scan_thoroughly
-from files.subjects import subjects_of
+from files.scan_targets import scan_targets_of
 from model.service import Service
 from model.spread import occupied_node_ids, spare_nodes
 from model.swarm import Swarm
@@ -85,7 +85,7 @@ def spread_service(console: Console, name: str, seconds: float, before_poll: Cal
 
 def require_no_written_files(swarm: Swarm, service: Service) -> None:
     """Scaling down also deletes a replica's stopped containers, from which users can still recover files."""
-    scans = scan_nodes(subjects_of(swarm, [service]), scan_thoroughly)
+    scans = scan_nodes(scan_targets_of(swarm, [service]), scan_thoroughly)
     if finding := next((finding for scan in scans for finding in scan.findings), None):
         raise SpreadError(
             printable(

@@ -11,7 +11,7 @@ from files.across_nodes import scan_nodes
 from files.advice import download, unchecked, warnings_of
 from files.archives import describe_archives, scan_and_save
 from files.scan import Scan, scan
-from files.subjects import Subject, subjects_of
+from files.scan_targets import ScanTarget, scan_targets_of
 from model.service import Service
 from model.swarm import Swarm
 from shared.service_labels import IGNORE_FILES_LABEL
@@ -34,12 +34,12 @@ class WrittenFiles:
             for service in services
             for task in (*swarm.latest_containers(service), *swarm.stranded_tasks(service))
         }
-        self.at_start = [subject for subject in self.subjects() if subject.container in latest]
+        self.at_start = [subject for subject in self.scan_targets() if subject.container in latest]
         # The containers that were replaced before this deployment. `status` reports those.
-        self.earlier = {subject.container for subject in self.subjects()} - latest
+        self.earlier = {subject.container for subject in self.scan_targets()} - latest
 
-    def subjects(self) -> list[Subject]:
-        return subjects_of(self.swarm, self.monitor.services.values())
+    def scan_targets(self) -> list[ScanTarget]:
+        return scan_targets_of(self.swarm, self.monitor.services.values())
 
     def save_from_deleted(self) -> list[str]:
         """Archives the files of the containers that the swarm will delete instead of keeping them stopped.
@@ -91,7 +91,7 @@ class WrittenFiles:
         )
 
     def report(self) -> None:
-        subjects = [subject for subject in self.subjects() if subject.container not in self.earlier]
+        subjects = [subject for subject in self.scan_targets() if subject.container not in self.earlier]
         scans = scan_nodes(subjects, scan)
         unchanged = {name for name, service in self.plan.services.items() if not service.has_changed}
         for line in unchecked(found for found in scans if found.subject.service not in unchanged):

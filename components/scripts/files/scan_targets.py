@@ -11,7 +11,7 @@ from model.swarm import Swarm
 
 
 @dataclass(frozen=True)
-class Subject:
+class ScanTarget:
     """A container, and what the swarm knows of it."""
 
     container: str
@@ -38,10 +38,10 @@ def keeps_files(service: Service) -> bool:
     return service.lifecycle is not Lifecycle.ONE_OFF and not has_disposable_label(service.spec.body)
 
 
-def subjects_of(swarm: Swarm, services: Iterable[Service]) -> list[Subject]:
+def scan_targets_of(swarm: Swarm, services: Iterable[Service]) -> list[ScanTarget]:
     """Returns the running and the stopped containers of the stacks, each service's newest first."""
     return [
-        Subject(
+        ScanTarget(
             task.container_id,
             node.id,
             node.name or node.hostname,
