@@ -67,9 +67,9 @@ def dropped_files(swarm: Swarm, plan: Plan) -> Iterator[str]:
         without_handled_paths(subject) for subject in scan_targets_of(swarm, services) if subject.is_live
     ]
     scans = scan_nodes(subjects, scan, SCAN_SECONDS, start_seconds=SCAN_SECONDS)
-    for subject, what, todo in warnings_of(scans):
+    for subject, what, fix in warnings_of(scans):
         if subject.service in replaced:
-            yield f"this release drops files: {what}. {todo}"
+            yield f"this release drops files: {what}. {fix}"
         else:
             yield f"this release removes {subject.service}, and saves its files outside volumes in {ARCHIVES}"
 

@@ -114,7 +114,7 @@ def test_a_dismissal_applies_to_one_run_and_keeps_its_result(monkeypatch):
     for started in (100, 200):
         job_of(cluster.services, "shop_load").state.write(asdict(History(started=started).ended(1, "exit 1")))
         [problem] = failed_jobs(cluster.swarm)
-        assert "run --dismiss shop_load" in problem.todo
+        assert "run --dismiss shop_load" in problem.fix
         dismiss("shop_load")
         assert not list(failed_jobs(cluster.swarm))
         assert job_of(cluster.services, "shop_load").history.error == "exit 1"

@@ -41,7 +41,7 @@ def test_the_advice_depends_on_whether_a_restart_spreads_the_service(keys, is_mo
     [warning] = warnings(cluster)
 
     assert "all 2 replicas of shop_web run on n0 (n0), although n1 (n1) has room" in warning.what
-    assert ("stop-first" in warning.todo) == needs_stop_first
+    assert ("stop-first" in warning.fix) == needs_stop_first
     assert allows_extra_replica(cluster.services["shop_web"].spec) == is_moved
 
 

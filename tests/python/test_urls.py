@@ -46,7 +46,7 @@ def test_the_shared_cases(monkeypatch, case):
             if case.get("isPort")
             else check.of_route(proxy, Route("shop.example.org", "web", ("own",), "", allows), 0)
         )
-        text = " ".join(f"{violation.what}. {violation.todo}" for violation in found)
+        text = " ".join(f"{violation.what}. {violation.fix}" for violation in found)
         server.shutdown()
     assert not text if case["result"] in ("ok", "warning") else case["result"] in text
 

@@ -50,7 +50,7 @@ def found(tmp_path, monkeypatch):
         save(tmp_path / "upper", written)
         monkeypatch.setattr("files.scan.SECONDS", seconds)
         scans = scan([replace(SUBJECT, **fields)])
-        return [*(f"{what}. {todo}" for _, what, todo in warnings_of(scans)), *unchecked(scans)]
+        return [*(f"{what}. {fix}" for _, what, fix in warnings_of(scans)), *unchecked(scans)]
 
     return run
 

@@ -72,4 +72,4 @@ def public_text(swarm: Swarm, violation: Violation) -> str:
     for task in (task for service in swarm.services.values() for task in service.tasks if task.error):
         if what.endswith(task.error):
             what = what.removesuffix(task.error) + task.public_error
-    return f"{what}.\n  {violation.todo}."
+    return f"{what}.\n  {violation.fix}."

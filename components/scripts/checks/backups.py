@@ -30,8 +30,8 @@ def overdue_backups(swarm: Swarm) -> Iterator[Violation]:
         last = max((text for text in times if re.fullmatch(r"[-\d]{10}T[:.\d]{8,}Z", text)), default="")
         if is_overdue(kind, parse_time(last) if last else 0, swarm.now):
             state = f"the last success was at {last}" if last else "no success is recorded"
-            todo = f"`journalctl -u digitalocean-swarm-{kind}` on the managers shows the reason"
-            yield Violation(Rule.BACKUP, "swarm", f"{missed}: {state}", todo)
+            fix = f"`journalctl -u digitalocean-swarm-{kind}` on the managers shows the reason"
+            yield Violation(Rule.BACKUP, "swarm", f"{missed}: {state}", fix)
 
 
 @dataclass(frozen=True)
@@ -100,9 +100,9 @@ def without_repository(bucket: Bucket, targets: Sequence[Target], results: Seque
 
 
 def failed_volume_backups(states: Sequence[BackupState]) -> Iterator[Violation]:
-    todo = "`digitalocean-swarm volumes backup` takes a backup now, and shows any error"
+    fix = "`digitalocean-swarm volumes backup` takes a backup now, and shows any error"
     for error in {found.error for found in states if found.state == "unknown"}:
-        yield Violation(Rule.BACKUP, "bucket", f"the backups of volumes cannot be checked: {error}", todo)
+        yield Violation(Rule.BACKUP, "bucket", f"the backups of volumes cannot be checked: {error}", fix)
     for loss in {found.loss for found in states if found.loss}:
         yield Violation(Rule.BACKUP, "bucket", loss, AFTER_A_LOSS)
     for found in states:
@@ -112,4 +112,4 @@ def failed_volume_backups(states: Sequence[BackupState]) -> Iterator[Violation]:
                 f"failed: {found.error}" if found.error else "is overdue: two scheduled runs were missed"
             )
             last = f"Its last good backup is from {found.last}" if found.last else "It has no good backup"
-            yield Violation(Rule.BACKUP, found.target.name, f"{what} {problem}", f"{last}. {todo}")
+            yield Violation(Rule.BACKUP, found.target.name, f"{what} {problem}", f"{last}. {fix}")

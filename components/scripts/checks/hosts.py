@@ -34,9 +34,9 @@ def problems_of(node: Node) -> list[Violation]:
         if "end" not in lines:
             raise ConnectionError("its report is incomplete")
     except OSError as error:
-        todo = f"Run `pulumi up`, and check that no firewall on that node closes {REPORT_PORT}/tcp"
+        fix = f"Run `pulumi up`, and check that no firewall on that node closes {REPORT_PORT}/tcp"
         what = f"{node.name} does not report on its disks ({error})"
-        return [Violation(Rule.NODE, node.name, what, todo, node_id=node.id)]
+        return [Violation(Rule.NODE, node.name, what, fix, node_id=node.id)]
 
     # A node with older scripts, or without Python, reports only on its disks.
     with suppress(NodeError):

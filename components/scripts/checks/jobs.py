@@ -31,8 +31,8 @@ def failed_jobs(swarm: Swarm) -> Iterator[Violation]:
             dismiss = f"To accept the failure, run `digitalocean-swarm run --dismiss {name}`"
             yield Violation(Rule.JOB, name, what, f"{logs}{again}. {dismiss}")
         if now - due > OVERDUE_SECONDS:
-            todo = "`journalctl -u digitalocean-swarm-minute` on the leader shows the reason"
-            yield Violation(Rule.RUNNING, name, f"the job {name} was not started at {iso_time(due)}", todo)
+            fix = "`journalctl -u digitalocean-swarm-minute` on the leader shows the reason"
+            yield Violation(Rule.RUNNING, name, f"the job {name} was not started at {iso_time(due)}", fix)
         elif history.started and job.run:
             is_waiting = job.run.waiting_tasks and now - history.started > STARTING_SECONDS
             if is_waiting or job.triggers.stuck_at(history.started) < now:
@@ -45,8 +45,8 @@ def failed_jobs(swarm: Swarm) -> Iterator[Violation]:
                 yield Violation(Rule.RUNNING, name, what, f"{logs}. {how_to_stop(swarm, job.run)}")
     for name, run in orphaned_runs(swarm).items():
         if not ended_task(run):
-            todo = f"`digitalocean-swarm logs {name}` shows its output. {how_to_stop(swarm, run)}"
-            yield Violation(Rule.RUNNING, name, f"the job {name} was removed, but its run continues", todo)
+            fix = f"`digitalocean-swarm logs {name}` shows its output. {how_to_stop(swarm, run)}"
+            yield Violation(Rule.RUNNING, name, f"the job {name} was removed, but its run continues", fix)
 
 
 def how_to_stop(swarm: Swarm, run: Service) -> str:

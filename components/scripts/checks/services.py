@@ -102,15 +102,15 @@ def missing_tasks(swarm: Swarm, service: Service) -> Iterator[Violation]:
     why = last_error(service)
     if completed and lifecycle is Lifecycle.SERVER:
         why = "it is a server, and has exited with status 0"
-    todo = f"`docker service ps --no-trunc {spec.name}` on a manager shows the details"
+    fix = f"`docker service ps --no-trunc {spec.name}` on a manager shows the details"
     if service.stopped_replicas and spec.label(OWNER_LABEL):
-        todo = f"The swarm does not start it again. To start it, {redeploy(spec.stack)}"
+        fix = f"The swarm does not start it again. To start it, {redeploy(spec.stack)}"
     what = f"{title_of(service)} runs {running} of {wanted} tasks"
     if failures and failures[-1].has_container:
         yield replace(repeated_exits(swarm, service, failures), rule=Rule.RUNNING)
     else:
         failed = [task.container_id for task in service.tasks if task.error][-1:]
-        yield Violation(Rule.RUNNING, spec.name, f"{what}: {why}" if why else what, todo, containers=failed)
+        yield Violation(Rule.RUNNING, spec.name, f"{what}: {why}" if why else what, fix, containers=failed)
 
 
 def repeated_exits(swarm: Swarm, service: Service, failures: Sequence[Task]) -> Violation:
@@ -139,11 +139,11 @@ def removed_services(swarm: Swarm) -> Iterator[Violation]:
         expected[spec.stack] = expected.get(spec.stack, names) & names
     for stack, names in sorted(expected.items()):
         for name in sorted(names - swarm.services.keys()):
-            todo = (
+            fix = (
                 f"To create it again, {redeploy(stack)}. If it is a one-off that failed, the rollback has"
                 " removed it: fix it first, because it runs again"
             )
-            yield Violation(Rule.REMOVED, name, f"the service {name} of the stack {stack} is gone", todo)
+            yield Violation(Rule.REMOVED, name, f"the service {name} of the stack {stack} is gone", fix)
 
 
 def restart_policy(_: Swarm, service: Service) -> Iterator[Violation]:

@@ -45,17 +45,15 @@ def unavailable_nodes(swarm: Swarm) -> Iterator[Violation]:
     for node in swarm.nodes:
         name = node.name or node.hostname
         if not node.is_ready:
-            todo = (
-                "Check `journalctl -u docker` on that node: the managers and the node must reach each other"
-            )
-            yield Violation(Rule.NODE, name, f"{name} is down in the swarm", todo, node_id=node.id)
+            fix = "Check `journalctl -u docker` on that node: the managers and the node must reach each other"
+            yield Violation(Rule.NODE, name, f"{name} is down in the swarm", fix, node_id=node.id)
         elif node.reachability not in ("", "reachable"):
-            todo = (
+            fix = (
                 f"Check that the other managers can connect to {node.manager_address}, and check"
                 " `journalctl -u docker` on that node"
             )
             what = f"{name} is unreachable for the other managers"
-            yield Violation(Rule.NODE, name, what, todo, node_id=node.id)
+            yield Violation(Rule.NODE, name, what, fix, node_id=node.id)
 
 
 def ingress_addresses(swarm: Swarm) -> Iterator[Violation]:
@@ -85,7 +83,7 @@ def lost_data(swarm: Swarm) -> Iterator[Violation]:
         if mark == MEMORY:
             continue
         word = shlex.quote(name)
-        todo = (
+        fix = (
             f"If a copy on {titles(swarm.nodes_with(name))} is the correct data, select it by its node:"
             f" `digitalocean-swarm volumes move {word} NODE`"
             if swarm.nodes_with(name)
@@ -96,8 +94,8 @@ def lost_data(swarm: Swarm) -> Iterator[Violation]:
         is_incoming = any(node.data_labels.get(name) == INCOMING for node in swarm.nodes)
         if is_incoming and any(service.spec.label(COPYING_LABEL) for service in waiting):
             what = f"{names} waits for the copy of its files into {name}"
-            todo = "Run `pulumi up`, unless it still runs. Prune no container before that: one has the files"
-        yield Violation(Rule.DATA, name, what, todo)
+            fix = "Run `pulumi up`, unless it still runs. Prune no container before that: one has the files"
+        yield Violation(Rule.DATA, name, what, fix)
 
 
 def data_in_use(swarm: Swarm) -> Iterator[Violation]:

@@ -46,8 +46,8 @@ def silent_servers(swarm: Swarm, services: Iterable[Service]) -> Iterator[Violat
         )
         if task := next((task for task in due if task.is_running and is_silent(task)), None):
             what = f"{title_of(service)} no longer listens on any port, in {name_of(service, task)}"
-            todo = f"{logs_or_restart(service.name)}. {IF_ON_PURPOSE}"
-            yield Violation(Rule.LISTENING, service.name, what, todo)
+            fix = f"{logs_or_restart(service.name)}. {IF_ON_PURPOSE}"
+            yield Violation(Rule.LISTENING, service.name, what, fix)
 
 
 def is_silent(task: Task) -> bool:

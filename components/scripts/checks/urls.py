@@ -150,8 +150,8 @@ def route_failure(proxy: Proxy, route: Route, had_page: bool) -> Optional[Violat
     if problem:
         return failure(url, f"{what}, and does not reach {service}", service)
     if is_proxy_error(page.last) and not route.allows_5xx:
-        todo = f"{PROXY_ERROR}: `digitalocean-swarm logs {proxy.spec.name}` may show why"
-        return Violation(Rule.URL, url, f"{url} {page.symptom}", todo)
+        fix = f"{PROXY_ERROR}: `digitalocean-swarm logs {proxy.spec.name}` may show why"
+        return Violation(Rule.URL, url, f"{url} {page.symptom}", fix)
     return failure(url, page.symptom, service) if page.fails(route.allows_5xx, had_page) else None
 
 
@@ -165,7 +165,5 @@ def certificate_problems(proxy: Proxy, host: str, now: float, responds: bool) ->
     if validity := VALIDITY.search(certificate):
         end = f"20{b'-'.join(validity.groups()).decode()}"
         if parse_time(f"{end}T00:00:00") - now < RENEWED_DAYS * 86400:
-            todo = (
-                "Renew it if you uploaded it. Otherwise check the domain's DNS records, and run `pulumi up`"
-            )
-            yield Violation(Rule.CERTIFICATE, host, f"the certificate of {host} ends on {end}", todo)
+            fix = "Renew it if you uploaded it. Otherwise check the domain's DNS records, and run `pulumi up`"
+            yield Violation(Rule.CERTIFICATE, host, f"the certificate of {host} ends on {end}", fix)

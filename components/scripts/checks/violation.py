@@ -53,9 +53,9 @@ class Violation:
     rule: Rule
     # The name of a service, a node or a volume, or `swarm`.
     about: str
-    # `what` describes the problem and `todo` the fix, each as a sentence without a final full stop.
+    # `what` describes the problem and `fix` the fix, each as a sentence without a final full stop.
     what: str
-    todo: str
+    fix: str
     # The volume or path that is missing on the task's node.
     volume: str = ""
     # The IDs of the containers that have failed. Only their nodes know whether they ran out of memory.

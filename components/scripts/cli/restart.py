@@ -50,7 +50,7 @@ def refuse_to_drop_files(swarm: Swarm, service: Service) -> None:
     subjects = [subject for subject in scan_targets_of(swarm, [service]) if subject.is_live]
     scans = scan_nodes(subjects, scan_thoroughly)
     incomplete = [found for found in scans if found.is_incomplete]
-    lines = [f"  {what}.\n    {todo}." for _, what, todo in warnings_of(scans)]
+    lines = [f"  {what}.\n    {fix}." for _, what, fix in warnings_of(scans)]
     if lines or incomplete:
         heading = f"{service.name} was not restarted, because it {'would' if lines else 'might'} lose files."
         way_on = f"To restart it now without them, run `digitalocean-swarm restart --force {service.name}`"

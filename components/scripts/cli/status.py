@@ -75,7 +75,7 @@ def status(checks_assets: bool = False) -> None:
             "raft": {"voters": quorum.voters, "reachable": quorum.reachable, "mayFail": quorum.may_fail},
             "violations": list(map(describe_violation, problems)),
             "placement": [
-                {"about": warning.about, "what": warning.what, "todo": warning.todo}
+                {"about": warning.about, "what": warning.what, "todo": warning.fix}
                 for warning in replicas_on_one_node(swarm, swarm.services.values())
             ],
         }
@@ -125,8 +125,7 @@ def scan_targets_on(node_id: str, subjects: Sequence[ScanTarget]) -> list[ScanTa
 def describe_files(scans: Sequence[Scan], errors: Sequence[str] = ()) -> Json:
     return {
         "warnings": [
-            {"about": subject.service, "what": what, "todo": todo}
-            for subject, what, todo in warnings_of(scans)
+            {"about": subject.service, "what": what, "todo": fix} for subject, what, fix in warnings_of(scans)
         ],
         "unchecked": [*unchecked(scans), *errors],
     }
@@ -136,7 +135,7 @@ def describe_violation(found: Violation) -> Json:
     return {
         "about": found.about,
         "what": found.what,
-        "todo": found.todo,
+        "todo": found.fix,
         "containers": found.containers,
         "nodeId": found.node_id,
     }

@@ -28,8 +28,8 @@ def warnings_of(scans: Sequence[Scan]) -> Iterator[tuple[ScanTarget, str, str]]:
             continue
         subject, finding = found[0]
         subjects = list({subject.container: subject for subject, _ in found}.values())
-        what, todo = at_risk(subject, finding) if subject.is_live else left_behind(subjects, finding)
-        yield subject, printable(what), printable(todo)
+        what, fix = at_risk(subject, finding) if subject.is_live else left_behind(subjects, finding)
+        yield subject, printable(what), printable(fix)
 
 
 def describe(finding: FileFinding) -> str:

@@ -44,7 +44,7 @@ def spread_replicas(
             else:
                 swarm, current = inspect_service(console, name)
                 for warning in replicas_on_one_node(swarm, [current]):
-                    console.warn(f"{warning.what}. {warning.todo}")
+                    console.warn(f"{warning.what}. {warning.fix}")
         except (EngineError, SpreadError) as error:
             console.warn(
                 f"replicas of {name} share a node, and could not be spread: {error}. Once the cause is fixed,"

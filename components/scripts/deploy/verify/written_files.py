@@ -96,5 +96,5 @@ class WrittenFiles:
         unchanged = {name for name, service in self.plan.services.items() if not service.has_changed}
         for line in unchecked(found for found in scans if found.subject.service not in unchanged):
             self.console.say(f"note: {line}")
-        for _, what, todo in warnings_of(scans):
-            self.console.warn(f"{what}. {todo}")
+        for _, what, fix in warnings_of(scans):
+            self.console.warn(f"{what}. {fix}")
