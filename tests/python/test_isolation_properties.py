@@ -240,7 +240,7 @@ def test_a_url_passes_only_from_a_stack_that_goes():
 
 def test_a_stack_that_is_being_deployed_has_its_names_already():
     cluster = with_ingress()
-    claimed = cluster.plan(stack_of("prod", {"web": routed("shop.org")})).exposures
+    claimed = cluster.plan(stack_of("prod", {"web": routed("shop.org")})).visible_names
     plan = cluster.plan(stack_of("stage", {"web": routed("shop.org")}), claimed_names=claimed)
     assert "prod_web has the name shop.org" in plan.refusals[0]
 

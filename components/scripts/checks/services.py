@@ -7,13 +7,13 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
 from checks.violation import Rule, Violation, redeploy_setting
-from model.exposure import running_exposures
 from model.health import crash_loop, lacks_tasks, last_error, task_counts
 from model.isolation import NameIndex, how_to_close
 from model.mounts import DISPOSABLE_LABEL, is_path
 from model.service import Lifecycle, Service, State, Task
 from model.spec import Scale
 from model.swarm import Node, Swarm, titles
+from model.visible_names import running_visible_names
 from shared.service_labels import (
     EXPLICIT_RESTART_LABEL,
     LIFECYCLE_LABEL,
@@ -43,7 +43,7 @@ def violations(swarm: Swarm, services: Sequence[Service]) -> list[Violation]:
 def isolation_violations(swarm: Swarm) -> Iterator[Violation]:
     """Finds the aliases that unintentionally leak between stacks, for the `status` command. A deployment
     detects the same leaks while planning."""
-    index = NameIndex(running_exposures(swarm))
+    index = NameIndex(running_visible_names(swarm))
     for exposure, leak in index.leaks():
         if index.is_unintended(exposure, leak):
             yield Violation(Rule.ISOLATION, leak.service, str(leak), how_to_close(exposure, leak))

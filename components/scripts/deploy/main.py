@@ -182,7 +182,7 @@ class Preparation:
     def reserve(self, inventory: Inventory, swarm: Swarm, plan: Plan) -> None:
         running = swarm.services_of(self.request.name)
         specs = [old.spec for old in running.values()] + [new.spec for new in plan.services.values()]
-        claim({name for spec in specs for name in spec.owned}, plan.exposures)
+        claim({name for spec in specs for name in spec.owned}, plan.visible_names)
         # Pin the running services to their nodes before changing them. A rollback then restores specs that
         # include the pins, so the services stay on the nodes that have their data.
         pin_running_services(inventory, self.request.name)

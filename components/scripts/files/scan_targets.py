@@ -4,10 +4,10 @@ from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
 from typing import Optional
 
-from model.exposure import key_of
 from model.mounts import has_disposable_label
 from model.service import Lifecycle, Service, State, Task
 from model.swarm import Swarm
+from model.visible_names import key_of
 
 
 @dataclass(frozen=True)

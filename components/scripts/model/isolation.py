@@ -8,8 +8,8 @@ from collections import defaultdict
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
 
-from model.exposure import Exposure
 from model.traefik import INGRESS_NETWORK
+from model.visible_names import VisibleNames
 
 
 @dataclass(frozen=True)
@@ -32,14 +32,14 @@ class Leak:
 class NameIndex:
     """An index of the service names and networks that each stack uses."""
 
-    def __init__(self, exposures: Iterable[Exposure]) -> None:
-        self.exposures = list(exposures)
+    def __init__(self, visible_names: Iterable[VisibleNames]) -> None:
+        self.visible_names = list(visible_names)
         self.stacks_with_name: dict[str, set[str]] = defaultdict(set)
         # The stacks that have a service of a given name on a given network, keyed by (name, network).
         self.stacks_with_name_on: dict[tuple[str, str], set[str]] = defaultdict(set)
         # The services attached to each network, keyed by network and then by stack.
-        self.attached: dict[str, dict[str, list[Exposure]]] = defaultdict(lambda: defaultdict(list))
-        for exposure in self.exposures:
+        self.attached: dict[str, dict[str, list[VisibleNames]]] = defaultdict(lambda: defaultdict(list))
+        for exposure in self.visible_names:
             for network in exposure.aliases:
                 self.attached[network][exposure.stack].append(exposure)
             for name in exposure.names if exposure.stack else ():
@@ -47,7 +47,7 @@ class NameIndex:
                 for network in exposure.aliases:
                     self.stacks_with_name_on[name, network].add(exposure.stack)
 
-    def rivals(self, exposure: Exposure, network: str, name: str) -> set[str]:
+    def rivals(self, exposure: VisibleNames, network: str, name: str) -> set[str]:
         """Returns the other stacks that also use the alias `name`, and so force this service to drop it. On
         the ingress's network, these are all stacks that use the name anywhere. On a user-defined network,
         which exists for calls between stacks, they are only the stacks that use the name on that network."""
@@ -55,17 +55,17 @@ class NameIndex:
         stacks = self.stacks_with_name[name] if is_ingress else self.stacks_with_name_on[name, network]
         return stacks - {exposure.stack}
 
-    def is_only_link(self, exposure: Exposure, network: str) -> bool:
+    def is_only_link(self, exposure: VisibleNames, network: str) -> bool:
         """Returns whether a user-defined shared network is the only network over which some service of the
         same stack can reach this service."""
         own = exposure.aliases.keys() - exposure.short_names.keys()
         peers = (peer for peer in self.attached[network][exposure.stack] if peer.service != exposure.service)
         return network != INGRESS_NETWORK and any(own.isdisjoint(peer.aliases) for peer in peers)
 
-    def must_give_up(self, exposure: Exposure, network: str, name: str) -> bool:
+    def must_give_up(self, exposure: VisibleNames, network: str, name: str) -> bool:
         return bool(self.rivals(exposure, network, name)) and not self.is_only_link(exposure, network)
 
-    def is_unintended(self, exposure: Exposure, leak: Leak) -> bool:
+    def is_unintended(self, exposure: VisibleNames, leak: Leak) -> bool:
         """Returns whether the leaked name is an implicit alias or hostname, rather than an alias that the
         compose file asks for."""
         if leak.network not in exposure.short_names:
@@ -73,10 +73,10 @@ class NameIndex:
         is_implicit = leak.name in (exposure.hostname, *exposure.short_names[leak.network])
         return is_implicit and leak.caller in self.rivals(exposure, leak.network, leak.name)
 
-    def leaks(self) -> Iterator[tuple[Exposure, Leak]]:
+    def leaks(self) -> Iterator[tuple[VisibleNames, Leak]]:
         """Yields each name that wrongly resolves to another stack's service (a leak), together with the
         service that would wrongly receive the requests."""
-        for exposure in (exposure for exposure in self.exposures if exposure.answers):
+        for exposure in (exposure for exposure in self.visible_names if exposure.answers):
             for network, aliases in exposure.aliases.items():
                 for name in sorted({*aliases, exposure.hostname} - {""}):
                     for caller in sorted(self.stacks_with_name[name] - {exposure.stack}):
@@ -84,7 +84,7 @@ class NameIndex:
                             yield exposure, Leak(caller, name, network, exposure.service)
 
 
-def how_to_close(exposure: Exposure, leak: Leak) -> str:
+def how_to_close(exposure: VisibleNames, leak: Leak) -> str:
     """Returns advice on how to fix a leak, as a sentence without a final full stop."""
     if leak.name == exposure.hostname:
         return f"Remove the `hostname` of {leak.service}, or put the name of its stack into it"

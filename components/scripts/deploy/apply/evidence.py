@@ -5,10 +5,10 @@ from dataclasses import dataclass
 
 from client.excerpt import Line, Rank, excerpt, fold, highest_rank, without_terminal_codes
 from deploy.console import Console
-from model.exposure import key_of
 from model.service import Task
 from model.spec import ServiceSpec
 from model.swarm import Swarm
+from model.visible_names import key_of
 from shared.service_labels import HELPER_OF_LABEL
 
 QUOTE = "  | "

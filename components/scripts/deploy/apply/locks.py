@@ -16,8 +16,8 @@ from pathlib import Path
 from typing import Optional
 
 from deploy.console import Console
-from model.exposure import Exposure
 from model.spec import ServiceSpec
+from model.visible_names import VisibleNames
 from shared.locks import try_lock
 from shared.progress import wait_until
 
@@ -140,26 +140,26 @@ class SwarmLock:
             )
 
 
-def claim(volumes: Iterable[str], exposures: Iterable[Exposure]) -> None:
+def claim(volumes: Iterable[str], visible_names: Iterable[VisibleNames]) -> None:
     """Reserves this stack's volumes, network aliases and Traefik names by writing them to a file that
     concurrent deployments read. The swarm's service specs do not show these names while the stack's services
     have not been created yet or are still stopping."""
     file = os.open(CLAIMS, os.O_WRONLY | os.O_CREAT | os.O_TRUNC, 0o600)
     fcntl.flock(file, fcntl.LOCK_EX)
     with open(file, "w", encoding="utf-8", closefd=False) as stream:
-        json.dump({"volumes": list(volumes), "exposures": list(map(asdict, exposures))}, stream)
+        json.dump({"volumes": list(volumes), "exposures": list(map(asdict, visible_names))}, stream)
 
 
-def claims_of_others() -> tuple[Mapping[str, str], Sequence[Exposure]]:
+def claims_of_others() -> tuple[Mapping[str, str], Sequence[VisibleNames]]:
     """Returns the reservations of concurrent deployments: the stack that has reserved each volume, and the
     reserved aliases and Traefik names. The caller must hold the placement lock, as for `claim`."""
     volumes: dict[str, str] = {}
-    exposures: list[Exposure] = []
+    visible_names: list[VisibleNames] = []
     for path in Path("..").glob(f"*/{CLAIMS}"):
         # The file disappears if its stack is being removed at the same time.
         with suppress(FileNotFoundError), path.open(encoding="utf-8") as file:
             if not try_lock(file.fileno()):
                 claimed = json.load(file)
                 volumes.update(dict.fromkeys(claimed["volumes"], path.parent.name))
-                exposures += [Exposure(**fields) for fields in claimed["exposures"]]
-    return volumes, exposures
+                visible_names += [VisibleNames(**fields) for fields in claimed["exposures"]]
+    return volumes, visible_names

@@ -4,8 +4,8 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Optional
 
-from model.exposure import Exposure
 from model.shadowed import ShadowedFiles
+from model.visible_names import VisibleNames
 from release.record import Attempt, ReleaseRecord
 
 
@@ -51,7 +51,7 @@ class Facts(Attempt):
     # For each volume that a concurrent deployment will write to: the name of that deployment's stack.
     claims: Mapping[str, str] = field(default_factory=dict)
     # The network aliases and Traefik names that concurrent deployments of other stacks have reserved.
-    claimed_names: Sequence[Exposure] = ()
+    claimed_names: Sequence[VisibleNames] = ()
     # For each host path, the IDs of the nodes that have it. Empty when the planner first runs: the planner
     # says which paths to search for, and runs again with the results.
     paths: Mapping[str, frozenset[str]] = field(default_factory=dict)

@@ -10,11 +10,11 @@ from dataclasses import dataclass
 
 from deploy.model.request import Request
 from deploy.plan.operations import AliasRemoval, PlanWarning
-from model.exposure import Exposure, aliases_of, exposure_of, is_foreign
 from model.isolation import NameIndex, how_to_close
 from model.spec import ServiceSpec
 from model.swarm import Swarm
 from model.traefik import INGRESS_NETWORK
+from model.visible_names import VisibleNames, aliases_of, is_foreign, visible_names_of
 from shared.service_labels import EXPLICIT_ALIASES_LABEL, INGRESS_LABEL, VERSION_LABEL
 
 
@@ -26,14 +26,14 @@ class IsolationPlan:
 
 
 def isolate(
-    request: Request, swarm: Swarm, specs: Mapping[str, ServiceSpec], others: Sequence[Exposure]
+    request: Request, swarm: Swarm, specs: Mapping[str, ServiceSpec], others: Sequence[VisibleNames]
 ) -> Mapping[str, ServiceSpec]:
     """Returns the specs without the implicit aliases that are not allowed on shared networks. `specs` is
     keyed by compose service name."""
     labelled = {key: with_explicit_aliases(request, swarm, key, spec) for key, spec in specs.items()}
-    exposures = {key: exposure_of(swarm, spec) for key, spec in labelled.items()}
-    index = NameIndex([*others, *exposures.values()])
-    return {key: with_allowed_names(swarm, index, spec, exposures[key]) for key, spec in labelled.items()}
+    visible_names = {key: visible_names_of(swarm, spec) for key, spec in labelled.items()}
+    index = NameIndex([*others, *visible_names.values()])
+    return {key: with_allowed_names(swarm, index, spec, visible_names[key]) for key, spec in labelled.items()}
 
 
 def with_explicit_aliases(request: Request, swarm: Swarm, key: str, spec: ServiceSpec) -> ServiceSpec:
@@ -51,7 +51,9 @@ def with_explicit_aliases(request: Request, swarm: Swarm, key: str, spec: Servic
     return spec.with_labels({EXPLICIT_ALIASES_LABEL: explicit}) if shared else spec
 
 
-def with_allowed_names(swarm: Swarm, index: NameIndex, spec: ServiceSpec, exposure: Exposure) -> ServiceSpec:
+def with_allowed_names(
+    swarm: Swarm, index: NameIndex, spec: ServiceSpec, exposure: VisibleNames
+) -> ServiceSpec:
     running = swarm.services.get(spec.name)
     present = aliases_of(swarm, running.spec) if running else {}
     is_same_version = running is not None and running.spec.label(VERSION_LABEL) == spec.label(VERSION_LABEL)
@@ -70,9 +72,9 @@ def with_allowed_names(swarm: Swarm, index: NameIndex, spec: ServiceSpec, exposu
 def plan_isolation(
     request: Request,
     swarm: Swarm,
-    own: Sequence[Exposure],
-    running: Sequence[Exposure],
-    others: Sequence[Exposure],
+    own: Sequence[VisibleNames],
+    running: Sequence[VisibleNames],
+    others: Sequence[VisibleNames],
 ) -> IsolationPlan:
     """Plans which network aliases to remove from running services. own: the DNS and Traefik names that the
     stack's services will have after the deployment. running: the names that they have now."""
@@ -105,14 +107,14 @@ def plan_isolation(
     return IsolationPlan(removals, refusals, warnings)
 
 
-def contested_names(index: NameIndex, exposure: Exposure) -> Iterator[tuple[str, str]]:
+def contested_names(index: NameIndex, exposure: VisibleNames) -> Iterator[tuple[str, str]]:
     """Yields the (network, alias) pairs that a service must drop. A one-off keeps its aliases, because any
     change would run it again."""
     for network, names in exposure.short_names.items() if exposure.answers else ():
         yield from ((network, name) for name in names if index.must_give_up(exposure, network, name))
 
 
-def kept_names(exposure: Exposure, removed: set[tuple[str, str, str]]) -> Iterator[PlanWarning]:
+def kept_names(exposure: VisibleNames, removed: set[tuple[str, str, str]]) -> Iterator[PlanWarning]:
     for name in exposure.short_names.get(INGRESS_NETWORK, ()) if exposure.answers else ():
         if (exposure.service, INGRESS_NETWORK, name) not in removed:
             yield PlanWarning(

@@ -14,13 +14,13 @@ from deploy.plan.operations import Action, Plan, Role, ServicePlan, with_depende
 from deploy.plan.shadowed import moves_of
 from deploy.plan.templates import escape_values
 from deploy.plan.translate import health_check, words
-from model.exposure import key_of
 from model.hashing import hash_of
 from model.one_offs import is_one_off
 from model.service import Service
 from model.spec import ServiceSpec, TaskTemplate
 from model.swarm import Swarm
 from model.traefik import urls_of
+from model.visible_names import key_of
 from release.parts import with_parts
 from release.record import ReleaseRecord, ServiceRecord, Settings, Summary, Version, pre_start_of
 from shared.service_labels import (

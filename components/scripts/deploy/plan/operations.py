@@ -5,12 +5,12 @@ from dataclasses import dataclass, field
 from enum import Enum, auto
 from typing import Optional
 
-from model.exposure import Exposure
 from model.service import Lifecycle, Task
 from model.shadowed import Source
 from model.spec import ServiceSpec
 from model.swarm import ContentKind, Network, Node
 from model.traefik import Route
+from model.visible_names import VisibleNames
 from release.record import ReleaseRecord, Version
 
 
@@ -227,7 +227,7 @@ class Plan:
     alias_removals: Sequence[AliasRemoval] = ()
     # The aliases and Traefik names that the services will have. Concurrent deployments of other stacks need
     # them for their plans.
-    exposures: Sequence[Exposure] = ()
+    visible_names: Sequence[VisibleNames] = ()
     # The URLs that must respond after the deployment.
     routes: Sequence[Route] = ()
     # The seconds added to `timeoutSeconds` for delays that the services' own settings cause, such as

@@ -27,11 +27,11 @@ from deploy.plan.shadowed import label_refusals, plan_copies, sources_to_read
 from deploy.plan.sites import Sites
 from deploy.plan.traefik_labels import publish, token_of
 from deploy.plan.versions import resolve
-from model.exposure import exposure_of, running_exposures
 from model.service import Lifecycle
 from model.spec import ServiceSpec
 from model.swarm import Swarm
 from model.traefik import routes_of
+from model.visible_names import running_visible_names, visible_names_of
 from release.record import pre_start_of
 from shared.service_labels import HELPER_OF_LABEL, PRE_START_LABEL, PRE_START_PENDING_LABEL
 
@@ -50,7 +50,7 @@ def plan_deployment(
     resolved = resolve(request, swarm, facts.lookups)
     facts = replace(facts, lookups=resolved.lookups)
     written = written_specs(request, resolved.file)
-    existing = [*running_exposures(swarm), *facts.claimed_names]
+    existing = [*running_visible_names(swarm), *facts.claimed_names]
     # Stacks that this `pulumi up` removes are ignored, because such a stack may be this stack under its
     # former name.
     others = [found for found in existing if found.stack not in (request.name, *request.removed_stacks)]
@@ -60,9 +60,9 @@ def plan_deployment(
     if facts.live and facts.live.hold.versions:
         hold, published = keep_hold(request, swarm, facts.live, published)
     drafts = draft_services(request, swarm, published, facts)
-    exposures = [exposure_of(swarm, draft.spec, draft.accepts_requests) for draft in drafts]
+    visible_names = [visible_names_of(swarm, draft.spec, draft.accepts_requests) for draft in drafts]
     running = [found for found in existing if found.stack == request.name]
-    isolation = plan_isolation(request, swarm, exposures, running, others)
+    isolation = plan_isolation(request, swarm, visible_names, running, others)
     placement = place(request, swarm, drafts, facts)
     needs, cycles = order_of(request)
     services = plan_services(request, swarm, facts, resolved.file, drafts, placement, needs, hold)
@@ -92,7 +92,7 @@ def plan_deployment(
         *unchecked_data(new - swarm.may_be_deleted, facts),
         *resolved.refusals,
         *route_refusals(request, swarm, written, others),
-        *withdrawn_definitions(request, exposures, running, others),
+        *withdrawn_definitions(request, visible_names, running, others),
         *isolation.refusals,
         *conflicts(request, swarm, drafts),
         *networks.refusals,
@@ -142,7 +142,7 @@ def plan_deployment(
         new_data=new,
         waits_for_data=bool(lost.keys() - swarm.may_be_deleted),
         alias_removals=isolation.removals,
-        exposures=exposures,
+        visible_names=visible_names,
         routes=[
             route for draft in serving for route in routes_of(draft.spec, token_of(swarm, written[draft.key]))
         ],

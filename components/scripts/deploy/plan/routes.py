@@ -6,15 +6,15 @@ from typing import Optional
 from deploy.model.request import Request
 from deploy.plan.operations import PlanWarning
 from deploy.plan.traefik_labels import custom_routers, unmatched_routers
-from model.exposure import Exposure, rule_hash
 from model.spec import ServiceSpec
 from model.swarm import Swarm
 from model.traefik import is_enabled, objects_of, option, router_of, urls_of
+from model.visible_names import VisibleNames, rule_hash
 from shared.service_labels import INGRESS_LABEL
 
 
 def route_refusals(
-    request: Request, swarm: Swarm, specs: Mapping[str, ServiceSpec], others: Sequence[Exposure]
+    request: Request, swarm: Swarm, specs: Mapping[str, ServiceSpec], others: Sequence[VisibleNames]
 ) -> Iterator[str]:
     """Yields the reasons to refuse the stack's URLs and routers. specs: the specs as the compose file defines
     them. others: the services of the other stacks that remain deployed."""
@@ -73,7 +73,10 @@ def taken_rules(swarm: Swarm, spec: ServiceSpec, rules: Mapping[str, str]) -> It
 
 
 def withdrawn_definitions(
-    request: Request, own: Sequence[Exposure], running: Sequence[Exposure], others: Sequence[Exposure]
+    request: Request,
+    own: Sequence[VisibleNames],
+    running: Sequence[VisibleNames],
+    others: Sequence[VisibleNames],
 ) -> Iterator[str]:
     """Finds the Traefik middlewares and services that this deployment would remove although another stack
     refers to them."""

@@ -8,7 +8,6 @@ service's name as a suffix, and keeps that suffix in later deployments.
 from collections import defaultdict
 from collections.abc import Iterator, Mapping, Sequence
 
-from model.exposure import Exposure, definition_hash
 from model.hashing import hash_of
 from model.spec import ServiceSpec
 from model.swarm import Swarm
@@ -29,6 +28,7 @@ from model.traefik import (
     with_objects,
     with_option,
 )
+from model.visible_names import VisibleNames, definition_hash
 from shared.service_labels import INGRESS_LABEL, ROUTE_IDS_LABEL
 
 CHECK_PRIORITY = 1_000_000
@@ -37,7 +37,7 @@ Renames = Mapping[Name, Name]
 
 
 def publish(
-    swarm: Swarm, specs: Mapping[str, ServiceSpec], existing: Sequence[Exposure]
+    swarm: Swarm, specs: Mapping[str, ServiceSpec], existing: Sequence[VisibleNames]
 ) -> Mapping[str, ServiceSpec]:
     """Returns the specs with their final labels. `specs` is keyed by compose service name. existing: all
     services of the swarm."""
@@ -67,7 +67,7 @@ class Namespace:
     """The names of the Traefik objects that exist in the swarm, plus the names that this deployment has
     assigned."""
 
-    def __init__(self, swarm: Swarm, existing: Sequence[Exposure], planned: frozenset[str]) -> None:
+    def __init__(self, swarm: Swarm, existing: Sequence[VisibleNames], planned: frozenset[str]) -> None:
         self.swarm = swarm
         self.planned = planned
         # For each Traefik object name: the hash of its definition, keyed by the swarm service that defines

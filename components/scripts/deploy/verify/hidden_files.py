@@ -12,9 +12,9 @@ from deploy.console import Console
 from deploy.model.facts import ImageConfig
 from deploy.plan.operations import Role, ServicePlan
 from files.images import MOST_FILES, Files, hidden_in
-from model.exposure import key_of
 from model.mounts import contains_path
 from model.spec import Mount, ServiceSpec
+from model.visible_names import key_of
 from nodes import NodeError
 from nodes.call import call_on_node
 from release.attempt import AttemptStore

@@ -23,10 +23,10 @@ from deploy.verify.downtime import Downtime
 from deploy.verify.statuses import StatusCheck
 from deploy.verify.suspects import changed_servers, logs_of, may_be_behind, may_be_starting, with_logs
 from deploy.verify.waiting import overdue_problems
-from model.exposure import key_of
 from model.spec import ServiceSpec
 from model.swarm import Availability, Swarm
 from model.traefik import Route, is_enabled, routes_of
+from model.visible_names import key_of
 from shared.progress import WAIT_SECONDS, wait_until
 from shared.service_labels import INGRESS_LABEL
 

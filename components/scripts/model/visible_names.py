@@ -14,7 +14,7 @@ from shared.service_labels import EXPLICIT_ALIASES_LABEL, OWNER_LABEL, STACK_LAB
 
 
 @dataclass(frozen=True)
-class Exposure:
+class VisibleNames:
     """The names that a service exposes to other stacks. A deployment writes this to disk as JSON for other
     deployments, so it must contain no secrets and only JSON types."""
 
@@ -47,9 +47,10 @@ class Exposure:
         return frozenset(name for name in (key_of(self.service, self.stack), self.hostname, *aliases) if name)
 
 
-def running_exposures(swarm: Swarm) -> list[Exposure]:
+def running_visible_names(swarm: Swarm) -> list[VisibleNames]:
     return [
-        exposure_of(swarm, service.spec, accepts_requests(service)) for service in swarm.services.values()
+        visible_names_of(swarm, service.spec, accepts_requests(service))
+        for service in swarm.services.values()
     ]
 
 
@@ -57,11 +58,11 @@ def accepts_requests(service: Service) -> bool:
     return service.lifecycle is not Lifecycle.ONE_OFF and not service.has_completed
 
 
-def exposure_of(swarm: Swarm, spec: ServiceSpec, answers: bool = True) -> Exposure:
+def visible_names_of(swarm: Swarm, spec: ServiceSpec, answers: bool = True) -> VisibleNames:
     aliases = aliases_of(swarm, spec)
     objects = traefik.objects_of(spec) if traefik.is_enabled(spec) else {}
     hostname = str(spec.template.container.get("Hostname") or "")
-    return Exposure(
+    return VisibleNames(
         service=spec.name,
         stack=spec.stack,
         aliases=aliases,
