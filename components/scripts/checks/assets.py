@@ -77,7 +77,7 @@ class AssetParser(HTMLParser):
 
 
 def is_html(page: Page) -> bool:
-    return page.is_shown and page.last.headers.get_content_type() == "text/html"
+    return page.is_successful and page.last.headers.get_content_type() == "text/html"
 
 
 def load_assets(visitor: Visitor, url: str, asset_bytes: int = FIRST_BYTES) -> PageAssets:
@@ -120,6 +120,6 @@ def asset_from(name: str, loaded: Page) -> Asset:
     text = loaded.last.body.decode(errors="replace")
     if loaded.fails(had_page=True):
         return Asset(name, loaded.symptom, loaded.status)
-    if loaded.is_shown and re.match(r"\s*<(!doctype|html)", text, re.IGNORECASE):
+    if loaded.is_successful and re.match(r"\s*<(!doctype|html)", text, re.IGNORECASE):
         return Asset(name, "responds with an HTML page", loaded.status)
     return Asset(name, "", loaded.status, re.findall(rf"{LOCALHOST}:\d{{2,5}}", text))

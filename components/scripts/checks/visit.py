@@ -48,7 +48,7 @@ class Page:
         return self.last.status
 
     @property
-    def is_shown(self) -> bool:
+    def is_successful(self) -> bool:
         return 200 <= self.status < 300
 
     def fails(self, allows_5xx: bool = False, had_page: bool = False) -> bool:

@@ -64,7 +64,7 @@ class Line:
     similar: int = 0
 
     @property
-    def shown(self) -> str:
+    def formatted(self) -> str:
         count = f" (and {self.similar} similar)" if self.similar else ""
         rows = ROWS_OF_ERROR if self.rank >= Rank.ERROR else ROWS_OF_OTHER_LINE
         length = rows * ROW_WIDTH - len(count)
@@ -154,7 +154,7 @@ def highest_rank(lines: Sequence[Line]) -> Rank:
 
 def excerpt(lines: Sequence[Line], rows: int) -> list[str]:
     """Returns the most telling lines that fit in `rows` rows of a terminal, in their original order."""
-    everything = [line.shown for line in lines]
+    everything = [line.formatted for line in lines]
     if rows_of(everything) <= rows:
         return everything
 
@@ -186,7 +186,7 @@ def with_gaps(lines: Sequence[Line], chosen: set[int]) -> list[str]:
     for index in sorted(chosen):
         if shown and index - 1 not in chosen:
             shown.append("...")
-        shown.append(lines[index].shown)
+        shown.append(lines[index].formatted)
     return shown
 
 

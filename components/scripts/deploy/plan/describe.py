@@ -84,7 +84,7 @@ def describe_release(
 
 
 def deployed_version(request: Request, plan: Plan, spec: ServiceSpec, salt: str) -> Version:
-    version = describe_version(spec, list(shown_values(request, key_of(spec.name, request.name))), salt)
+    version = describe_version(spec, list(redacted_values(request, key_of(spec.name, request.name))), salt)
     version = replace(version, source=request.sources.get(spec.label(IMAGE_LABEL), ""))
     held = plan.hold.services.get(spec.name)
     return with_parts(version, held.restored, held.parts) if held else version
@@ -139,7 +139,7 @@ def one_off_versions(services: Mapping[str, Service]) -> Mapping[str, str]:
     return steps
 
 
-def shown_values(request: Request, key: str) -> Iterator[Values]:
+def redacted_values(request: Request, key: str) -> Iterator[Values]:
     for service in (file["services"][key] for file in request.shown if key in file["services"]):
         variables = escape_values(service.get("environment", {}))
         yield {

@@ -65,7 +65,7 @@ class StatusCheck:
         before = for_each([] if plan.kind is Kind.TAKEOVER else self.old, lambda url: url.usual_page(3))
         self.before = before
         failing = {url.text for url in self.old if url not in before or before[url].fails()}
-        self.had_page = {url.text for url, page in before.items() if page.is_shown}
+        self.had_page = {url.text for url, page in before.items() if page.is_successful}
         self.had_page |= earlier.intersection(recorded)
         # The deployment is rolled back if one of these URLs fails.
         self.working = ({url.text for url in self.old} - failing) | (earlier if is_takeover else set())
@@ -154,7 +154,7 @@ class StatusCheck:
                 )
             # A middleware may refuse other addresses than this one.
             if (
-                page.is_shown or url.text in {*self.had_page, *self.recorded}
+                page.is_successful or url.text in {*self.had_page, *self.recorded}
             ) and not url.route.has_middlewares:
                 pages[url.text] = self.is_strict and page.status not in NO_PAGE
         return pages
