@@ -7,7 +7,7 @@ import pytest
 from cluster import Cluster, request, service
 
 from client.excerpt import excerpt, fold
-from deploy.apply.evidence import Finding, TaskLog, ending, masked_lines, show_deleted_logs
+from deploy.apply.evidence import Finding, TaskLog, closing_lines, masked_lines, show_deleted_logs
 from deploy.console import Console
 
 SYMPTOM = "https://shop.example.com responds with 500, but it worked before this release"
@@ -78,7 +78,7 @@ def failure(log: list[str], *volumes: str, fate: str = "runs", hidden: str = "")
     console = Console(request({}, hidden=[hidden]))
     findings = [Finding(SYMPTOM, logs=[TaskLog(web.spec, task, masked_lines(console, log), "Its log:")])]
     show_deleted_logs(console, swarm, findings)
-    return "\n".join(ending(console, swarm, findings))
+    return "\n".join(closing_lines(console, swarm, findings))
 
 
 @pytest.mark.parametrize("access_log", ["", *REQUESTS])

@@ -5,7 +5,7 @@ from dataclasses import replace
 import pytest
 from cluster import Cluster, request, service
 
-from client.containers import Ending
+from client.containers import ExitInfo
 from deploy.apply import monitor
 
 
@@ -21,7 +21,7 @@ def test_a_slow_start_does_not_count_as_work(monkeypatch, exit_after, had_health
     watcher = monitor.Monitor("test", "shop")
     [task] = watcher.tasks()
 
-    watcher.endings[task.id] = Ending(
+    watcher.exit_infos[task.id] = ExitInfo(
         seconds=5 + exit_after, finished_at=task.state_since + exit_after, had_health_check=had_health_check
     )
     seconds = watcher.working_seconds(replace(task, state_since=task.state_since + 9))

@@ -13,7 +13,7 @@ import pytest
 from test_written_files import SUBJECT
 
 from checks.replicas import Probe, statuses_of
-from client.containers import Container, Containers, Ending, watch_containers
+from client.containers import Container, Containers, ExitInfo, watch_containers
 from client.parse import iso_time
 from deploy.inspect.health import HealthCheck, read_health_check
 from deploy.inspect.images import local_configs
@@ -49,7 +49,7 @@ def received(log, kind):
 @pytest.mark.parametrize(
     ("value", "kind"),
     [
-        ({"a": Container(True, sockets=SOCKETS), "b": Container(ending=Ending(seconds=1.5))}, Containers),
+        ({"a": Container(True, sockets=SOCKETS), "b": Container(ending=ExitInfo(seconds=1.5))}, Containers),
         ([FileFinding(Kind.UPLOAD, "/größe/a b", "/größe")] * 500, list[FileFinding]),
         (Measurement(None, Content("/data", 1)), Measurement),
         (Access("1:1", ["/a"], {"/b": "/c"}), Access),

@@ -23,7 +23,7 @@ REPEAT_SECONDS = 1
 
 
 @dataclass(frozen=True)
-class Ending:
+class ExitInfo:
     """How a container has ended. The swarm reports only its exit status."""
 
     # Whether its health check was failing. A server that Docker stops for that may exit with 0.
@@ -48,7 +48,7 @@ class Container:
     # Whether a database still runs the scripts in /docker-entrypoint-initdb.d. The official images meanwhile
     # have a temporary server, which passes a health check but accepts no client.
     runs_init_scripts: bool = False
-    ending: Ending = Ending()
+    ending: ExitInfo = ExitInfo()
 
 
 # By container ID.
@@ -70,7 +70,7 @@ def is_deleted(container_id: str) -> bool:
 
 def describe_container(details: Json) -> Container:
     if not details["State"].get("Pid"):
-        return Container(ending=read_ending(details))
+        return Container(ending=read_exit_info(details))
 
     process = PROC / str(details["State"]["Pid"])
     addresses = {name: own["IPAddress"] for name, own in details["NetworkSettings"]["Networks"].items()}
@@ -80,12 +80,12 @@ def describe_container(details: Json) -> Container:
     return Container(True, defines_health_check(details["Config"]), addresses, sockets, is_initializing)
 
 
-def read_ending(details: Json) -> Ending:
+def read_exit_info(details: Json) -> ExitInfo:
     state = details["State"]
     retries = (details["Config"].get("Healthcheck") or {}).get("Retries") or DEFAULT_RETRIES
     if state.get("Status") == "created":
-        return Ending()
-    return Ending(
+        return ExitInfo()
+    return ExitInfo(
         was_unhealthy=(state.get("Health") or {}).get("FailingStreak", 0) >= retries,
         ran_out_of_memory=bool(state.get("OOMKilled")),
         seconds=parse_time(state["FinishedAt"]) - parse_time(state["StartedAt"]),

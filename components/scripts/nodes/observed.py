@@ -13,7 +13,7 @@ from typing import Optional
 from client.containers import (
     Container,
     Containers,
-    Ending,
+    ExitInfo,
     describe_container,
     inspect_container,
     watch_containers,
@@ -137,5 +137,5 @@ def runs_init_scripts(task: Task) -> bool:
     return (container_of(task) or Container()).runs_init_scripts
 
 
-def ending_of(task: Task) -> Ending:
+def exit_info_of(task: Task) -> ExitInfo:
     return (observed(task) or Container()).ending

@@ -89,7 +89,7 @@ def lines_of(console: Console, findings: Sequence[Finding]) -> list[str]:
     return lines
 
 
-def ending(console: Console, swarm: Swarm, findings: Sequence[Finding], action: str = "") -> list[str]:
+def closing_lines(console: Console, swarm: Swarm, findings: Sequence[Finding], action: str = "") -> list[str]:
     """Returns the last lines of a failure. swarm: the state after any rollback, in which the action must
     work. action: something more urgent than reading a log."""
     ordered = sorted(findings, key=lambda finding: any(log.has_error for log in finding.logs))

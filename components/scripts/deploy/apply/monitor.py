@@ -6,7 +6,7 @@ from dataclasses import dataclass, field
 from enum import Enum, auto
 from typing import Optional
 
-from client.containers import Ending
+from client.containers import ExitInfo
 from client.inspect import poll_stack
 from client.logs import task_log
 from deploy.apply.ports import PortMonitor, PortProblem
@@ -14,7 +14,7 @@ from deploy.plan.operations import Action, Role, ServicePlan
 from model.health import OUTLIVE_FACTOR, RECOVERY_SECONDS, STEADY_SECONDS, is_failing
 from model.service import Lifecycle, Service, State, Task, UpdateState
 from model.spec import ServiceSpec
-from nodes.observed import ending_of, runs_init_scripts, watch_nodes
+from nodes.observed import exit_info_of, runs_init_scripts, watch_nodes
 
 # The pause between two polls. It grows with the time that a poll takes, to limit the load on a busy manager.
 SHORTEST_PAUSE, LONGEST_PAUSE, PAUSE_FACTOR = 0.1, 1.0, 4
@@ -86,7 +86,7 @@ class Monitor:
         self.lifetimes: dict[str, float] = {}
         self.ports = PortMonitor()
         # By task ID. They are read at once, because the swarm deletes all but the last few containers.
-        self.endings: dict[str, Ending] = {}
+        self.exit_infos: dict[str, ExitInfo] = {}
         self.first_logs: dict[str, Sequence[str]] = {}
         # The tasks that were seen stopping, by the name of their service and their ID.
         self.stopped: dict[str, dict[str, Task]] = {}
@@ -165,8 +165,8 @@ class Monitor:
 
     def observe_exits(self, service: Service, watched: Watched) -> None:
         for task in watched.exits.values():
-            if task.id not in self.endings:
-                self.endings[task.id] = ending_of(task)
+            if task.id not in self.exit_infos:
+                self.exit_infos[task.id] = exit_info_of(task)
                 has_worked = self.working_seconds(task) >= IMMEDIATE_SECONDS
                 if has_worked and self.is_clean_exit_of_worker(service.name, task):
                     watched.restarts_itself = True
@@ -177,14 +177,14 @@ class Monitor:
 
     def working_seconds(self, task: Task) -> float:
         """Returns how long an exited task ran. A slow start on a busy node must not count."""
-        ending = self.endings[task.id]
-        if ending.seconds is None:
+        exit_info = self.exit_infos[task.id]
+        if exit_info.seconds is None:
             return self.lifetimes.get(task.id, 0)
         # Such a task is reported as running only once it is healthy.
-        if ending.had_health_check:
-            return ending.seconds
+        if exit_info.had_health_check:
+            return exit_info.seconds
         if task.id in self.started_at:
-            return ending.finished_at - self.started_at[task.id]
+            return exit_info.finished_at - self.started_at[task.id]
         # It has started and ended between two polls.
         return 0
 
@@ -197,13 +197,15 @@ class Monitor:
         is_undone = watched.spec.update_config.get("FailureAction") == "rollback"
         is_server = watched.spec.has_clients or (plan.has_listened and watched.spec.may_listen)
         # Its node has not told the results of its health check.
-        is_unchecked = watched.spec.has_health_check and self.endings.get(task.id, Ending()).seconds is None
+        is_unchecked = (
+            watched.spec.has_health_check and self.exit_infos.get(task.id, ExitInfo()).seconds is None
+        )
         if may_be_one_off or is_undone or is_server or is_unchecked:
             return False
         return task.state is State.COMPLETE and service.is_current(task) and not self.is_unhealthy(task)
 
     def is_unhealthy(self, task: Task) -> bool:
-        return task.is_unhealthy or self.endings.get(task.id, Ending()).was_unhealthy
+        return task.is_unhealthy or self.exit_infos.get(task.id, ExitInfo()).was_unhealthy
 
     def only_restarts_itself(self, name: str) -> bool:
         return name in self.watched and self.watched[name].restarts_itself and not self.unexpected_exits(name)

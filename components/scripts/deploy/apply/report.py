@@ -6,7 +6,7 @@ from dataclasses import replace
 from typing import Optional
 
 from checks.tasks import IF_ON_PURPOSE
-from client.containers import Ending
+from client.containers import ExitInfo
 from client.excerpt import VARIABLE_PART
 from client.logs import task_log
 from deploy.apply.evidence import FEWEST_LOG_ROWS, Finding, TaskLog, masked_lines, quoted
@@ -101,7 +101,7 @@ def advice_for(console: Console, monitor: Monitor, name: str, task: Task, has_he
             "Lower `deploy.resources.reservations`, or add a node. If other services of the stack have"
             " taken its room, let them depend on it."
         )
-    if monitor.endings.get(task.id, Ending()).ran_out_of_memory:
+    if monitor.exit_infos.get(task.id, ExitInfo()).ran_out_of_memory:
         return MORE_MEMORY
     if monitor.is_unhealthy(task) and task.has_exited:
         return (
@@ -241,7 +241,7 @@ def most_relevant_task(monitor: Monitor, failure: ServiceFailure) -> Optional[Ta
 
 
 def reason_of_task(monitor: Monitor, name: str, task: Task, has_health_check: bool) -> str:
-    if monitor.endings.get(task.id, Ending()).ran_out_of_memory:
+    if monitor.exit_infos.get(task.id, ExitInfo()).ran_out_of_memory:
         return "it ran out of memory"
     if task.has_exited and monitor.is_unhealthy(task):
         return task.error if task.is_unhealthy else "its health check has failed"
