@@ -151,7 +151,7 @@ class Cluster:
             for key, value in spec.labels.items()
             if key not in (LIFECYCLE_LABEL, EXPLICIT_RESTART_LABEL)
         }
-        spec = ServiceSpec({**spec.body, "Labels": labels}).with_constraints(spec.own_constraints)
+        spec = ServiceSpec({**spec.body, "Labels": labels}).with_constraints(spec.user_constraints)
         self.run(spec.with_template(spec.template.changed(**template)), on)
 
     def nodes_of(self, name):

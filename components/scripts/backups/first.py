@@ -52,7 +52,7 @@ def awaited_plan(bucket: Bucket) -> Iterator[Optional[BackupPlan]]:
         return
     plan = BackupPlan.parse(bucket.read("plan"))
     yield plan if plan.time != handled else None
-    if not any(target.name in plan.unready and sources_of(target) for target in plan.own_targets()):
+    if not any(target.name in plan.unready and sources_of(target) for target in plan.local_targets()):
         covered += [identity for identity, since in new.items() if since < plan.time]
     save_json(FIRST_BACKUPS, [covered, plan.time])
 
@@ -70,7 +70,9 @@ def local_data() -> Iterator[tuple[str, float]]:
 
 def without_backup(bucket: Bucket, plan: BackupPlan) -> list[str]:
     """Returns the keys of this node's data that is ready, and whose backup has never been tried."""
-    targets = [target for target in plan.own_targets() if target.is_used and target.name not in plan.unready]
+    targets = [
+        target for target in plan.local_targets() if target.is_used and target.name not in plan.unready
+    ]
     deleted = bucket.read("deleted") if targets else {}
     results = ((target, bucket.read(f"results/{target.key}")) for target in targets)
     return [

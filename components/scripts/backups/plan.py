@@ -64,7 +64,7 @@ class BackupPlan:
             jobs=[WritingJob(**entry) for entry in value.get("jobs", [])],
         )
 
-    def own_targets(self) -> list[Target]:
+    def local_targets(self) -> list[Target]:
         hostname = ask("GET", "/info")["Name"]
         return [target for target in self.targets if target.hostname == hostname]
 

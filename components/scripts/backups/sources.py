@@ -10,7 +10,7 @@ from urllib.parse import quote
 
 from backups import BackupError
 from model.backups import PAUSE, Target, backup_key
-from model.mounts import is_path, name_on_node, overlaps, own_path
+from model.mounts import is_path, name_on_node, non_system_path, overlaps
 from shared.engine import EngineError, ask
 from shared.service_labels import RUN_LABEL
 
@@ -58,7 +58,9 @@ def containers() -> Iterator[Container]:
             if error.status == NOT_FOUND:
                 continue
             raise
-        names = [mount.get("Name") or own_path(mount["Source"]) for mount in found["Mounts"] if mount["RW"]]
+        names = [
+            mount.get("Name") or non_system_path(mount["Source"]) for mount in found["Mounts"] if mount["RW"]
+        ]
         # A volume can be a bind mount of a host path.
         names += [
             name_on_node(mount)

@@ -61,7 +61,7 @@ class Run:
 
     def take_all(self, plan: BackupPlan, is_trusted: bool, only: Optional[Collection[str]] = None) -> None:
         """only: the keys of the data to back up, with the data that is copied in the same pause."""
-        targets, journal, found = plan.own_targets(), self.journal, list(containers())
+        targets, journal, found = plan.local_targets(), self.journal, list(containers())
         journal.pending = [target.key for target in targets if only is None or target.key in only]
         journal.paths = sorted(
             {*journal.paths, *(name for own in found for name in own.written if is_path(name))}

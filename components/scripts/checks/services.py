@@ -219,7 +219,7 @@ def how_to_co_locate(swarm: Swarm, service: Service, name: str, node: Node) -> s
             f"Bring its volumes together: `digitalocean-swarm volumes move {shlex.quote(others[0])}"
             f" {node.hostname}`, then {redeploy(spec.stack)}"
         )
-    if not node.meets(spec.own_constraints) or spec.should_be_spread:
+    if not node.meets(spec.user_constraints) or spec.should_be_spread:
         return f"Change its placement, so that all its tasks may run on {node.title}. {IF_A_CACHE}"
     if spec.label(OWNER_LABEL) and not is_path(name):
         return f"A deployment moves the service to that node: {redeploy(spec.stack)}"

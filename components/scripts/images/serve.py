@@ -69,7 +69,7 @@ class Handler(BaseHTTPRequestHandler):
             if self.command == "GET":
                 shutil.copyfileobj(body, self.wfile, store.CHUNK_BYTES)
 
-    def send_own_blob(self, digest: str) -> bool:
+    def send_local_blob(self, digest: str) -> bool:
         path = store.blob_path(digest)
         if not path.exists():
             return False
@@ -81,7 +81,7 @@ class EngineHandler(Handler):
     def do_GET(self) -> None:
         found = re.fullmatch(rf"/v2/({REPOSITORY})/(?:manifests|blobs)/(?:({DIGEST})|({TAG}))", self.path)
         digest = found and (found[2] or store.digest_of(f"{found[1]}:{found[3]}"))
-        if not (digest and (self.send_own_blob(digest) or self.relay(digest))):
+        if not (digest and (self.send_local_blob(digest) or self.relay(digest))):
             self.send_status(self.path == "/v2/")
 
     def relay(self, digest: str) -> bool:
@@ -105,7 +105,7 @@ class MemberHandler(Handler):
             self.send_status(True)
         elif found and found[1] == "images":
             self.send_status(store.has_image(found[2]))
-        elif not (found and self.send_own_blob(found[2])):
+        elif not (found and self.send_local_blob(found[2])):
             self.send_status(False)
 
 

@@ -111,14 +111,14 @@ def name_on_node(mount: Json) -> Optional[str]:
     """Returns the volume name or host path in which a mount stores files on its node, or None if the mount
     stores no data on the node."""
     if mount.get("Type") == "bind":
-        return own_path(mount["Source"])
+        return non_system_path(mount["Source"])
     driver = (mount.get("VolumeOptions") or {}).get("DriverConfig") or {}
     if mount.get("Type") != "volume" or (driver.get("Name") or "local") != "local":
         return None
     options = driver.get("Options") or {}
     device = options.get("device", "")
     if {"bind", "rbind"} & set(options.get("o", "").split(",")):
-        return own_path(device)
+        return non_system_path(device)
     # A device outside /dev is a tmpfs or a network file system, which stores nothing on this node.
     return mount.get("Source") if not device or device.startswith("/dev/") else None
 
@@ -131,6 +131,6 @@ def name_in_report(line: str) -> Optional[str]:
     return name_on_node({"Type": kind, "Source": name, "VolumeOptions": volume})
 
 
-def own_path(path: str) -> Optional[str]:
+def non_system_path(path: str) -> Optional[str]:
     path = posixpath.normpath("/" + path.lstrip("/"))
     return None if SYSTEM.fullmatch(path) else path

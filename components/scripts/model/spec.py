@@ -423,7 +423,7 @@ class ServiceSpec:
         return [text for text in self.template.constraints if data_labels.PREFIX not in text]
 
     @cached_property
-    def own_constraints(self) -> Sequence[str]:
+    def user_constraints(self) -> Sequence[str]:
         """The service's constraints, without those that a deployment has added to pin or stop the service."""
         added = [NO_NODE, data_labels.pin_to_node(self.pinned_to)]
         return [text for text in self.unpinned_constraints if text not in added]
@@ -432,7 +432,7 @@ class ServiceSpec:
         """Returns whether this spec is `other` with more pins."""
 
         def unpinned(spec: ServiceSpec) -> ServiceSpec:
-            return spec.with_constraints(spec.own_constraints).with_labels({data_labels.PINNED_LABEL: ""})
+            return spec.with_constraints(spec.user_constraints).with_labels({data_labels.PINNED_LABEL: ""})
 
         has_more = set(self.template.constraints) > set(other.template.constraints)
         return has_more and self.replicas == other.replicas and unpinned(self) == unpinned(other)
@@ -464,7 +464,7 @@ class ServiceSpec:
         """Returns the spec scaled to 0 tasks, with the reason in a label."""
         labelled = self.with_labels({SCALE_LABEL: why.value})
         if self.mode.is_global:
-            return labelled.with_constraints([*self.own_constraints, NO_NODE])
+            return labelled.with_constraints([*self.user_constraints, NO_NODE])
         return labelled.with_replicas(0)
 
     def without_aliases(self, network: str, aliases: Sequence[str]) -> "ServiceSpec":

@@ -17,7 +17,7 @@ from model.service import State, Task
 from model.swarm import Availability, Node
 from nodes import NodeError, NodeUnavailableError
 from nodes.messages import Messages
-from nodes.temporary import WHO, create, own_label, remove
+from nodes.temporary import WHO, caller_label, create, remove
 from shared.engine import EngineError, Json, ask
 from shared.progress import retry
 from shared.task_log import read_task_log
@@ -150,7 +150,7 @@ class NodeTask:
         file = {"Name": "/code", "UID": "0", "GID": "0", "Mode": 0o400}
         container = {
             "Image": image,
-            "Labels": own_label(),
+            "Labels": caller_label(),
             "Command": ["/bin/sh", "-c", 'exec chroot /host /bin/sh -c "$0" "$@" </code', ON_HOST],
             "Args": [image, str(self.seconds), PROGRAM, encode_call],
             "Env": ["PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"],

@@ -22,7 +22,7 @@ ABANDONED_SECONDS = 24 * 3600
 creating = threading.Lock()
 
 
-def own_label() -> dict[str, str]:
+def caller_label() -> dict[str, str]:
     return {CALLER_LABEL: f"{local_node_id()} {os.getpid()}"}
 
 
@@ -31,7 +31,7 @@ def create(kind: str, spec: Json) -> tuple[str, str]:
     name = f"digitalocean-swarm-ask-{os.urandom(6).hex()}"
     with creating:
         remove_at_exit()
-        body = {**spec, "Name": name, "Labels": own_label()}
+        body = {**spec, "Name": name, "Labels": caller_label()}
         return retry(WHO, lambda: ask("POST", f"/{kind}/create", body))["ID"], name
 
 

@@ -7,7 +7,7 @@ from collections.abc import Collection
 from data.inventory import Inventory
 from deploy.model.request import Request
 from model.labels import NEW_LABEL
-from model.mounts import is_path, own_path
+from model.mounts import is_path, non_system_path
 from model.volume_templates import is_template, pattern_of
 from shared.progress import retry
 from shared.settings import label_swarm
@@ -27,7 +27,7 @@ def track_mounts(who: str, request: Request) -> frozenset[str]:
     new = {*recorded.get(str(generation), ()), *request.new_mounts}
     if request.new_mounts:
         label_swarm(who, {key: json.dumps({generation: sorted(new)})})
-    names = (own_path(name) if is_path(name) else name for name in set(request.earlier_mounts) - new)
+    names = (non_system_path(name) if is_path(name) else name for name in set(request.earlier_mounts) - new)
     return frozenset(filter(None, names))
 
 

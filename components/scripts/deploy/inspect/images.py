@@ -62,7 +62,7 @@ def with_images_of_nodes(
     unread: dict[str, set[str]] = {}
     for spec in (spec for spec in specs if images[spec.template.image].error):
         # No node has the label of a new volume yet.
-        for node in swarm.fitting(spec.own_constraints):
+        for node in swarm.fitting(spec.user_constraints):
             if node.takes_tasks and node.id != local_node_id():
                 unread.setdefault(node.id, set()).add(spec.template.image)
 

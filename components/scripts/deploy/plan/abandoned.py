@@ -33,7 +33,7 @@ def possible_nodes(
     # The deployment is planned again once the nodes have been searched for the path.
     if name in placement.paths_to_search and name not in facts.paths:
         return []
-    return swarm.fitting(draft.spec.own_constraints) if draft.is_edited else []
+    return swarm.fitting(draft.spec.user_constraints) if draft.is_edited else []
 
 
 def refusal(swarm: Swarm, node: Node, name: str) -> str:

@@ -120,7 +120,7 @@ def misplaced_tasks(
     service is pinned to."""
     if running is None or spec.mode.is_job or spec.template.constraints == running.spec.template.constraints:
         return frozenset()
-    allowed = {"", *(other.id for other in ([node] if node else swarm.fitting(spec.own_constraints)))}
+    allowed = {"", *(other.id for other in ([node] if node else swarm.fitting(spec.user_constraints)))}
     return frozenset(task.id for task in running.replicas if task.is_wanted and task.node_id not in allowed)
 
 

@@ -95,10 +95,10 @@ def too_old(nodes: Sequence[Node], major: int, feature: str) -> Iterator[str]:
 def unschedulable(swarm: Swarm, spec: ServiceSpec) -> Iterator[str]:
     if spec.replicas == 0:
         return
-    fitting = swarm.fitting(spec.own_constraints)
+    fitting = swarm.fitting(spec.user_constraints)
     if not fitting:
         yield (
-            f".deploy.placement.constraints: no node has {' and '.join(spec.own_constraints)}; change the"
+            f".deploy.placement.constraints: no node has {' and '.join(spec.user_constraints)}; change the"
             " constraints, or the labels of a pool"
         )
     for resource, word in RESOURCES.items():
@@ -118,7 +118,7 @@ def too_few_nodes(swarm: Swarm, draft: Draft) -> Iterator[str]:
     spec, limit = draft.spec, draft.spec.max_per_node
     if draft.is_unchanged or draft.lifecycle is Lifecycle.ONE_OFF or spec.mode is not Mode.REPLICATED:
         return
-    fitting = swarm.fitting(spec.own_constraints)
+    fitting = swarm.fitting(spec.user_constraints)
     room = limit * sum(node.availability is Availability.ACTIVE for node in fitting)
     if limit and fitting and room < spec.replicas:
         yield (

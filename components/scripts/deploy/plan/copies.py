@@ -274,7 +274,7 @@ class CopyFinder:
         return [node for node in nodes if not node.has_abandoned(name)]
 
     def fitting(self, draft: Draft) -> Sequence[Node]:
-        return self.swarm.fitting(draft.spec.own_constraints)
+        return self.swarm.fitting(draft.spec.user_constraints)
 
 
 def found(name: str, node: Node) -> Copy:

@@ -64,12 +64,12 @@ class Draft:
             return True
         before = self.running.spec
         is_scaled = self.spec.replicas != before.replicas and not self.spec.defines_job
-        return is_scaled or own_placement(self.spec) != own_placement(before)
+        return is_scaled or user_placement(self.spec) != user_placement(before)
 
 
-def own_placement(spec: ServiceSpec) -> tuple[object, ...]:
+def user_placement(spec: ServiceSpec) -> tuple[object, ...]:
     """Returns everything that `deploy.placement` sets."""
-    return spec.own_constraints, spec.max_per_node, spec.template.placement.get("Preferences") or []
+    return spec.user_constraints, spec.max_per_node, spec.template.placement.get("Preferences") or []
 
 
 def written_specs(request: Request, file: compose.File) -> Mapping[str, ServiceSpec]:
@@ -115,7 +115,7 @@ def draft_services(
         if before.spec.label(IMAGE_CHECK_LABEL):
             spec = with_image_check(spec, lifecycle)
         spec = with_order(with_running_template(spec, before, lifecycle), lifecycle)
-        is_settled = is_left_running or (is_done and spec.own_constraints == before.spec.own_constraints)
+        is_settled = is_left_running or (is_done and spec.user_constraints == before.spec.user_constraints)
         drafts.append(Draft(key, spec, lifecycle, before, is_unchanged=True, is_settled=is_settled))
     return drafts
 

@@ -86,4 +86,4 @@ def is_optional_link(copy: Copy) -> bool:
 
 def possible_nodes(swarm: Swarm, requirement: Requirement) -> set[Node]:
     located = {copy.node for copy in requirement.copies if copy.node}
-    return located or set(swarm.fitting(requirement.draft.spec.own_constraints))
+    return located or set(swarm.fitting(requirement.draft.spec.user_constraints))

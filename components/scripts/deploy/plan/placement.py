@@ -246,7 +246,7 @@ def as_placed(draft: Draft) -> ServiceSpec:
     if draft.running is None:
         return draft.spec
     before = draft.running.spec
-    pins = [text for text in before.template.constraints if text not in before.own_constraints]
+    pins = [text for text in before.template.constraints if text not in before.user_constraints]
     constraints = list(dict.fromkeys([*draft.spec.template.constraints, *pins]))
     labels = {PINNED_LABEL: before.pinned_to} if before.pinned_to else {}
     return draft.spec.with_constraints(constraints).with_labels(labels)

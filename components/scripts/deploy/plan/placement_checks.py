@@ -97,11 +97,12 @@ class PlacementChecks:
         allowed = [
             node
             for node in (*(on_disk or group.nodes), *(self.swarm.nodes if is_move_needed else ()))
-            if not self.excluding(group, node) and all(node.meets(spec.own_constraints) for spec in outsiders)
+            if not self.excluding(group, node)
+            and all(node.meets(spec.user_constraints) for spec in outsiders)
         ]
         if not allowed and is_move_needed:
             specs = [*(draft.spec for draft in group.drafts), *outsiders]
-            constrained = " and ".join(spec.name for spec in specs if spec.own_constraints)
+            constrained = " and ".join(spec.name for spec in specs if spec.user_constraints)
             yield PlacementProblem(
                 f"{listed(group.drafts)}: their volumes are on different nodes, {titles(group.nodes)}, and no"
                 f" node meets the constraints of {constrained}. Change the constraints, or give each"
@@ -150,7 +151,7 @@ class PlacementChecks:
 
     def excluded(self, group: Group) -> Iterator[PlacementProblem]:
         if not group.nodes and not self.common_nodes(group):
-            constrained = [draft for draft in group.drafts if draft.spec.own_constraints]
+            constrained = [draft for draft in group.drafts if draft.spec.user_constraints]
             # Report the conflict only if several services have constraints. For a single service,
             # conflicts.py already reports that no node meets them.
             if len(constrained) > 1:
@@ -231,7 +232,7 @@ class PlacementChecks:
         if not running.is_running or spec.replicas < running.spec.replicas:
             return
         capacity = Capacity([*self.staying, running])
-        nodes = [pinned] if pinned else self.swarm.fitting(spec.own_constraints)
+        nodes = [pinned] if pinned else self.swarm.fitting(spec.user_constraints)
         reasons = [capacity.shortage([spec.with_replicas(1)], node) for node in nodes if node.takes_tasks]
         if any(reasons) and (spec.mode.is_global or all(reasons)):
             yield (
@@ -248,10 +249,12 @@ class PlacementChecks:
         return Capacity(service for service in self.staying if service.name not in members)
 
     def excluding(self, group: Group, node: Node) -> Sequence[Draft]:
-        return [draft for draft in group.drafts if node not in self.swarm.fitting(draft.spec.own_constraints)]
+        return [
+            draft for draft in group.drafts if node not in self.swarm.fitting(draft.spec.user_constraints)
+        ]
 
     def common_nodes(self, group: Group) -> Sequence[Node]:
-        constraints = {constraint for draft in group.drafts for constraint in draft.spec.own_constraints}
+        constraints = {constraint for draft in group.drafts for constraint in draft.spec.user_constraints}
         return self.swarm.fitting(sorted(constraints))
 
 

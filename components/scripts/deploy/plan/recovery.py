@@ -46,7 +46,7 @@ def is_known(swarm: Swarm, name: str) -> bool:
 
 def is_on_block_volume(swarm: Swarm, draft: Draft, name: str) -> bool:
     # A path on a block volume has survived, but a single task must know on which node.
-    nodes = [node for node in swarm.fitting(draft.spec.own_constraints) if node.is_persistent(name)]
+    nodes = [node for node in swarm.fitting(draft.spec.user_constraints) if node.is_persistent(name)]
     return is_path(name) and 0 < len(nodes) <= draft.spec.replicas
 
 
@@ -61,7 +61,7 @@ def recovery_refusals(
     # An import must be told the node, because the swarm does not know the service's constraints yet.
     targets = {}
     for name, draft in awaited.items():
-        nodes = placement.locations.get(name) or swarm.fitting(draft.spec.own_constraints)
+        nodes = placement.locations.get(name) or swarm.fitting(draft.spec.user_constraints)
         targets[name] = f" {nodes[0].hostname}" if nodes and len(swarm.nodes) > 1 else ""
     off = [
         name

@@ -79,11 +79,11 @@ class RouteCheck:
         self.began = 0.0
         self.neighbours: Sequence[Route] = []
         self.is_ingress = planned is not running
-        self.own_ids = tuple(route_id(spec.name) for spec in specs if is_enabled(spec))
+        self.route_ids = tuple(route_id(spec.name) for spec in specs if is_enabled(spec))
         if (
             running
             and planned
-            and (self.is_ingress or self.own_ids)
+            and (self.is_ingress or self.route_ids)
             and (via := self.way_to(running)) is not None
         ):
             self.proxy = Proxy(planned, via)
@@ -222,8 +222,8 @@ class RouteCheck:
         """Returns whether this deployment has caused the problem with another stack's route. That stack may
         instead be failing on its own, or be in the middle of a deployment."""
         if problem is RouteProblem.OTHER_SERVICE:
-            own = replace(route, ids=self.own_ids)
-            return bool(self.own_ids) and proxy.problem_of(own) is not RouteProblem.OTHER_SERVICE
+            own = replace(route, ids=self.route_ids)
+            return bool(self.route_ids) and proxy.problem_of(own) is not RouteProblem.OTHER_SERVICE
         is_silent = problem in (RouteProblem.NO_RESPONSE, RouteProblem.TIMEOUT)
         if problem in (RouteProblem.NOT_LISTENING, RouteProblem.BAD_GATEWAY) or (
             is_silent and not self.is_ingress
