@@ -89,7 +89,7 @@ export const HANDLERS: Readonly<Record<Request["action"], readonly [string, stri
   logs: ["cli.logs", "logs"],
   "kept-logs": ["cli.kept_logs", "kept_logs"],
   "check-tasks": ["cli.status", "check_tasks"],
-  look: ["volumes.look", "look"],
+  look: ["volumes.inspect", "inspect_data"],
   move: ["volumes.move", "move"],
   forget: ["volumes.move", "forget"],
   export: ["volumes.archive", "export"],

@@ -39,7 +39,7 @@ from release.index import list_releases
 from shared.engine import Json
 from shared.progress import retry
 from shared.swarm import look_at_swarm
-from volumes.look import describe_data
+from volumes.inspect import describe_data
 
 
 def status(checks_assets: bool = False) -> None:

@@ -17,7 +17,7 @@ from model.volume_templates import is_template, patterns_of
 from shared.engine import Json
 
 
-def look() -> None:
+def inspect_data() -> None:
     swarm = take_inventory(COMMAND).swarm
     reply(describe_data(swarm, volume_backups(swarm)))
 
