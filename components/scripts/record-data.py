@@ -64,7 +64,7 @@ def main(
         inventory.label(swarm_node, labels.RETIRING_LABEL, "true" if is_retiring else None)
     reports = [(found, disk) for disk in disks if (found := inventory.swarm.node(disk["id"]))]
     for member, disk in reports:
-        inventory.label(member, labels.LASTING_LABEL, " ".join(disk["lasting"]) or None)
+        inventory.label(member, labels.PERSISTENT_LABEL, " ".join(disk["lasting"]) or None)
         follow_new_name(inventory, disk["former_name"], member.name)
     inventory.save()
     label_swarm(node, {labels.KNOWN_LABEL: "true"})

@@ -28,7 +28,7 @@ RULES = {"r": Rule.RUNNING, "c": Rule.CRASH_LOOP, "j": Rule.JOB}
     ("seen", "heard"),
     [("rr.rr.", "000000"), ("rcr.c..r....", "001111111100"), ("j...", "1110"), ("rrrj", "0012")],
 )
-def test_a_lasting_problem_gives_one_alert_and_one_recovery(seen, heard):
+def test_a_persistent_problem_gives_one_alert_and_one_recovery(seen, heard):
     problems, counts = {}, ""
     for letter in seen:
         problems = advance(

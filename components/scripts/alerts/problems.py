@@ -35,7 +35,7 @@ def advance(known: Problems, swarm: Swarm, found: Sequence[Violation]) -> dict[s
         # A service in a crash loop alternates between these two rules.
         rule = Rule.RUNNING if violation.rule is Rule.CRASH_LOOP else violation.rule
         key = f"{rule.value} {violation.about}"
-        wait = known[key]["wait"] if key in known else patience(swarm, violation)
+        wait = known[key]["wait"] if key in known else minutes_before_alert(swarm, violation)
         problems[key] = TrackedProblem(text=public_text(swarm, violation), wait=max(0, wait - 1), absent=0)
     return problems
 
@@ -59,7 +59,7 @@ def alerted(problems: Problems) -> dict[str, str]:
     return {key: problem["text"] for key, problem in problems.items() if not problem["wait"]}
 
 
-def patience(swarm: Swarm, violation: Violation) -> int:
+def minutes_before_alert(swarm: Swarm, violation: Violation) -> int:
     node = swarm.node(violation.node_id)
     if node and node.availability is Availability.DRAIN:
         return DRAINED_MINUTES

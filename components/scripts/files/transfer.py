@@ -63,7 +63,7 @@ def content_at(container: str, path: str, ignored: Sequence[str]) -> Optional[Co
     return None
 
 
-def lasting_mounts(files: ContainerFiles) -> set[str]:
+def persistent_mounts(files: ContainerFiles) -> set[str]:
     return files.mounts.keys() - files.anonymous_volumes.keys()
 
 
@@ -154,7 +154,7 @@ def copy_folder(files: ContainerFiles, source: Source, target: Path, seconds: fl
     folder = source.path
     inner = [
         f"--exclude=.{path.removeprefix(folder)}"
-        for path in lasting_mounts(files)
+        for path in persistent_mounts(files)
         if contains_path(folder, path)
     ]
     extract(f"{files.id}:{folder}/.", target, seconds, "--anchored", "--no-wildcards", *inner)

@@ -17,7 +17,7 @@ from shared.swarm import NAME_LABEL
 PREFIX = "digitalocean-swarm.data."
 # Node label: a space-separated list of the data that survives the deletion of the node's droplet. Each entry
 # is a path or ALL_VOLUMES.
-LASTING_LABEL = f"{PREFIX}lasting"
+PERSISTENT_LABEL = f"{PREFIX}lasting"
 ALL_VOLUMES = "volumes"
 # Node label: set once the list of volumes and paths that the host found on its disk has been turned into node
 # labels. The value is made of the arguments swarm.generation and swarm.reconcile at that time, so the list,
@@ -31,7 +31,7 @@ IMPORTED_LABEL = f"{PREFIX}imported."
 ABANDONED_LABEL = f"{PREFIX}abandoned"
 # Node label: the names of the abandoned copies that the node has listed on its disk, as JSON.
 ABANDONED_ON_DISK_LABEL = f"{PREFIX}abandoned-on-disk"
-# Swarm label: set once LASTING_LABEL is up to date on all nodes.
+# Swarm label: set once PERSISTENT_LABEL is up to date on all nodes.
 KNOWN_LABEL = f"{PREFIX}known"
 # Swarm label: the cluster's `deleteData` argument, as JSON.
 DELETE_LABEL = f"{PREFIX}delete"

@@ -31,7 +31,7 @@ def data_of(spec: Json) -> set[str]:
     return names_of([mount for mount in mounts_of(spec) if not mount.get("ReadOnly") and not is_cache(mount)])
 
 
-def has_lasting_files(spec: Json) -> bool:
+def has_persistent_files(spec: Json) -> bool:
     """Unlike `data_of`, this also counts network volumes, and the volumes of a global service."""
     return not has_disposable_label(spec) and any(
         name_on_node(mount) if mount.get("Type") == "bind" else mount.get("Source")

@@ -12,9 +12,9 @@ from model.constraints import matches
 from model.labels import (
     ABANDONED,
     ALL_VOLUMES,
-    LASTING_LABEL,
     LOCKED,
     MEMORY,
+    PERSISTENT_LABEL,
     RETIRING_LABEL,
     copy_id_in,
     name_in,
@@ -101,13 +101,13 @@ class Node:
 
     @property
     def has_persistent_volumes(self) -> bool:
-        return ALL_VOLUMES in self.labels.get(LASTING_LABEL, "").split()
+        return ALL_VOLUMES in self.labels.get(PERSISTENT_LABEL, "").split()
 
     def is_persistent(self, name: str) -> bool:
         """Returns whether a volume or path survives the deletion of the node's droplet."""
         if not is_path(name):
             return self.has_persistent_volumes
-        folders = self.labels.get(LASTING_LABEL, "").split() or self.assumed_persistent
+        folders = self.labels.get(PERSISTENT_LABEL, "").split() or self.assumed_persistent
         return any(f"{name}/".startswith(f"{folder}/") for folder in folders)
 
 

@@ -17,7 +17,7 @@ from model.service import State, Task
 from model.swarm import Availability, Node
 from nodes import NodeError, NodeUnavailableError
 from nodes.messages import Messages
-from nodes.temporary import WHO, caller_label, create, remove
+from nodes.temporary import LOG_PREFIX, caller_label, create, remove
 from shared.engine import EngineError, Json, ask
 from shared.progress import retry
 from shared.task_log import read_task_log
@@ -92,7 +92,7 @@ class NodeTask:
             remove("services", self.service_id)
 
     def node(self) -> Node:
-        found = retry(WHO, lambda: ask("GET", f"/nodes/{self.node_id}"))
+        found = retry(LOG_PREFIX, lambda: ask("GET", f"/nodes/{self.node_id}"))
         # After an election, all nodes are "unknown" for a moment.
         if found["Status"]["State"] in ("down", "disconnected"):
             raise NodeUnavailableError("it is down")
@@ -100,7 +100,9 @@ class NodeTask:
 
     def poll(self) -> Optional[Task]:
         self.node()
-        listed = retry(WHO, lambda: ask("GET", "/tasks", filters=json.dumps({"service": [self.service_id]})))
+        listed = retry(
+            LOG_PREFIX, lambda: ask("GET", "/tasks", filters=json.dumps({"service": [self.service_id]}))
+        )
         task = min(map(parse_task, listed), key=lambda task: task.created_at, default=None)
         if task and task.exit_code == NO_PYTHON:
             raise NodeUnavailableError("it lacks Python 3.9 or newer")

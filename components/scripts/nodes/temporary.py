@@ -14,7 +14,7 @@ from shared.engine import EngineError, Json, ask
 from shared.progress import retry, say
 from shared.service_labels import CALLER_LABEL
 
-WHO = "swarm"
+LOG_PREFIX = "swarm"
 IN_USE, NOT_FOUND = 400, 404
 # Only its own manager can tell whether a process has ended. Any other waits this long.
 ABANDONED_SECONDS = 24 * 3600
@@ -32,20 +32,22 @@ def create(kind: str, spec: Json) -> tuple[str, str]:
     with creating:
         remove_at_exit()
         body = {**spec, "Name": name, "Labels": caller_label()}
-        return retry(WHO, lambda: ask("POST", f"/{kind}/create", body))["ID"], name
+        return retry(LOG_PREFIX, lambda: ask("POST", f"/{kind}/create", body))["ID"], name
 
 
 def remove(kind: str, object_id: str) -> None:
     try:
-        retry(WHO, lambda: ask("DELETE", f"/{kind}/{object_id}"))
+        retry(LOG_PREFIX, lambda: ask("DELETE", f"/{kind}/{object_id}"))
     except EngineError as error:
         if error.status not in (IN_USE, NOT_FOUND):
-            say(WHO, f"the next deployment removes the temporary {kind}/{object_id}: {error}")
+            say(LOG_PREFIX, f"the next deployment removes the temporary {kind}/{object_id}: {error}")
 
 
 def remove_leftovers(is_exiting: bool = False) -> None:
     for kind in ("services", "configs"):
-        listed = retry(WHO, lambda: ask("GET", f"/{kind}", filters=json.dumps({"label": [CALLER_LABEL]})))
+        listed = retry(
+            LOG_PREFIX, lambda: ask("GET", f"/{kind}", filters=json.dumps({"label": [CALLER_LABEL]}))
+        )
         for found in listed or []:
             node_id, _, pid = found["Spec"]["Labels"][CALLER_LABEL].partition(" ")
             is_own = is_exiting and int(pid) == os.getpid()
@@ -72,4 +74,4 @@ def remove_at_exit() -> None:
         try:
             remove_leftovers(is_exiting=True)
         except EngineError as error:
-            say(WHO, f"the next deployment removes this one's temporary services: {error}")
+            say(LOG_PREFIX, f"the next deployment removes this one's temporary services: {error}")

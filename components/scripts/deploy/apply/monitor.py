@@ -283,7 +283,7 @@ class Monitor:
             return OUTLIVE_FACTOR * self.lifetimes.get(last.id, 0)
         # It was started before this deployment.
         lifetime = last.state_since - last.created_at
-        return min(OUTLIVE_FACTOR * lifetime, RECOVERY_SECONDS) if watched.plan.is_unproven else 0
+        return min(OUTLIVE_FACTOR * lifetime, RECOVERY_SECONDS) if watched.plan.is_unverified else 0
 
     def outliving_seconds(self, name: str) -> float:
         """Returns how long the running replacement of a crashed task must run, unless it has done so."""

@@ -37,7 +37,7 @@ def spread_replicas(
             continue
 
         planned = plan.services.get(name)
-        is_replaced = planned is not None and (planned.action is Action.RESTART or planned.is_unproven)
+        is_replaced = planned is not None and (planned.action is Action.RESTART or planned.is_unverified)
         try:
             if is_replaced and allows_extra_replica(service.spec):
                 spread_service(console, name, seconds, before_poll)

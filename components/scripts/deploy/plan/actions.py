@@ -66,7 +66,7 @@ def plan_service(
         may_be_one_off=action.changes_tasks and may_be_one_off(spec, lifecycle, running),
         gets_login=running is None or not draft.is_unchanged or survives_new_login(running, spec),
         was_failing=was_failing,
-        is_unproven=draft.name in facts.unproven,
+        is_unverified=draft.name in facts.unproven,
         has_listened=facts.listening.get(draft.name),
         is_built=sites.is_built(draft),
         role=sites.role_of(draft),

@@ -4,7 +4,7 @@ an older version may be unable to read the upgraded files."""
 from collections.abc import Iterable
 
 from deploy.plan.operations import Role, ServicePlan
-from model.mounts import has_lasting_files
+from model.mounts import has_persistent_files
 from model.spec import ServiceSpec
 from model.swarm import Swarm
 from release.parts import without_tag
@@ -24,7 +24,7 @@ def may_be_database_in_plan(service: ServicePlan) -> bool:
 
 
 def may_be_database_in_release(spec: ServiceSpec, service: ServiceRecord) -> bool:
-    if spec.defines_job or not (spec.declared_role or has_lasting_files(spec.body)):
+    if spec.defines_job or not (spec.declared_role or has_persistent_files(spec.body)):
         return False
     # A role is derived from the data on a node, and says nothing about other volumes.
     role = Role[service.role] if spec.data or spec.is_routed else Role.DATABASE

@@ -92,7 +92,7 @@ class ServicePlan:
     # Whether the service is unchanged and was already failing. Such a service does not fail the deployment.
     was_failing: bool = False
     # Whether an earlier deployment has changed the service, and has not confirmed it as healthy.
-    is_unproven: bool = False
+    is_unverified: bool = False
     # Whether the service has listened on a port. None if that is unknown.
     has_listened: Optional[bool] = None
     is_built: bool = False
@@ -109,7 +109,7 @@ class ServicePlan:
     @property
     def has_changed(self) -> bool:
         """Whether its tasks differ from those of the last successful deployment."""
-        return self.action.changes_tasks or self.is_unproven
+        return self.action.changes_tasks or self.is_unverified
 
     @property
     def is_expected_to_serve(self) -> bool:

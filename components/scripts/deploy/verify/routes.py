@@ -118,10 +118,10 @@ class RouteCheck:
         if self.proxy is None:
             return []
         self.began = time.time()
-        patience = partial(self.patience, monitor, statuses)
+        timeout_for = partial(self.timeout_for, monitor, statuses)
         progress = partial(self.progress, monitor)
         problems = partial(timed_problems, self.proxy, statuses.downtime)
-        for overdue in overdue_problems(self.console, self.routes, problems, patience, progress, poll):
+        for overdue in overdue_problems(self.console, self.routes, problems, timeout_for, progress, poll):
             excuses = {route: self.excuse(statuses, route, problem) for route, problem in overdue.items()}
             if failed := {route: problem for route, problem in overdue.items() if not excuses[route]}:
                 self.console.say(
@@ -153,7 +153,9 @@ class RouteCheck:
         symptom = monitor.ports.other_ports.get(route.service, symptom)
         return f"waits for {names} to serve https://{route.url}, for up to {seconds} s: {symptom}"
 
-    def patience(self, monitor: Monitor, statuses: StatusCheck, route: Route, problem: RouteProblem) -> float:
+    def timeout_for(
+        self, monitor: Monitor, statuses: StatusCheck, route: Route, problem: RouteProblem
+    ) -> float:
         """Returns how many seconds to wait for a problem to clear."""
         port = monitor.ports.problem_of(route.service)
         if problem is RouteProblem.NOT_LISTENING and port and port.is_permanent:

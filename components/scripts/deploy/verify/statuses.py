@@ -98,7 +98,7 @@ class StatusCheck:
         """Returns why a URL's failure is no reason for a rollback, if there is such a reason."""
         if stopped := self.stopped_behind(front):
             return f"this release sets `replicas: 0` for {', '.join(stopped)}"
-        if url in self.already_failing and not self.plan.services[front].is_unproven:
+        if url in self.already_failing and not self.plan.services[front].is_unverified:
             return "it was already failing before this release"
         if url in self.working and not self.changes_behind(front):
             return "this release has changed nothing behind it"
