@@ -66,8 +66,8 @@ class Upload:
         if not all(layers):
             raise StoreError(f"a layer of {name} is missing. Run `pulumi up` again")
 
-        notes = {note_of(layer) for layer in layers if layer and note_of(layer).exists()}
-        self.engine_bytes += sum(int(note.read_text() or 0) for note in notes)
+        notes = {note_of(layer) for layer in layers if layer}
+        self.engine_bytes += sum(bytes_in(note) for note in notes)
         store.require_room(self.engine_bytes)
 
         manifest = {
@@ -87,6 +87,14 @@ class Upload:
 def note_of(layer: str) -> Path:
     """The file with the bytes that the engine will need for a new layer. A resumed upload counts it too."""
     return store.ROOT / "partial" / f"{layer}.size"
+
+
+def bytes_in(note: Path) -> int:
+    """Returns the size in a layer's note, or 0 if an earlier or a simultaneous upload has counted it."""
+    try:
+        return int(note.read_text() or 0)
+    except FileNotFoundError:
+        return 0
 
 
 def use_image(name: str) -> bool:
