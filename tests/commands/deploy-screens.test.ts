@@ -19,20 +19,9 @@ afterEach(() => {
 });
 
 function recorded(name: string): string[] {
-  return readFileSync(path.join(__dirname, "deploy-screens", `one-${name}.jsonl`), "utf8")
+  return readFileSync(path.join(__dirname, "deploy-screens", `${name}.jsonl`), "utf8")
     .trim()
     .split("\n");
-}
-
-/** Interleaves a recording with a second stack, which is the recorded good release under another name and without its warning. */
-function withBlog(shop: readonly string[]): string[] {
-  const blog = recorded("warning")
-    .filter(line => !/SwarmIngress|interrupts|no backup/.test(line))
-    .map(line => line.replaceAll("shop", "blog"));
-  return [
-    ...shop.flatMap((line, index) => [line, ...blog.slice(index, index + 1)]),
-    ...blog.slice(shop.length),
-  ];
 }
 
 function replay(
@@ -59,7 +48,7 @@ describe.each(["one", "two"])("stacks: %s", stacks => {
     ["migration", 1, [/rolled back/, /column "owner" does not exist[^]*Fix the error/]],
     ["500", 1, [/rolled back/, /responds with 500/, /cart\.html is missing[^]*\n +digitalocean-swarm logs /]],
   ])("%s", (release, status, facts) => {
-    const screen = () => replay(stacks === "one" ? recorded(release) : withBlog(recorded(release)), status);
+    const screen = () => replay(recorded(`${stacks}-${release}`), status);
 
     test("the screen", () => {
       expect(screen()).toMatchSnapshot();
@@ -83,16 +72,16 @@ describe.each(["one", "two"])("stacks: %s", stacks => {
 });
 
 test.each(["migration", "500"])("with two stacks, the result of the %s names the rollback", release => {
-  expect(replay(withBlog(recorded(release)), 1)).toMatch(
+  expect(replay(recorded(`two-${release}`), 1)).toMatch(
     /\nblog: .*\nshop: The deployment failed\. The stack was rolled back\.$/,
   );
 });
 
 test("colours need a terminal without NO_COLOR, and change no text", () => {
-  const plain = replay(recorded("500"), 1);
-  const coloured = replay(recorded("500"), 1, {});
+  const plain = replay(recorded("one-500"), 1);
+  const coloured = replay(recorded("one-500"), 1, {});
 
   expect(coloured).not.toBe(plain);
   expect(stripVTControlCharacters(coloured)).toBe(plain);
-  expect(replay(recorded("500"), 1, {}, false)).not.toContain("\u001b");
+  expect(replay(recorded("one-500"), 1, {}, false)).not.toContain("\u001b");
 });
