@@ -24,20 +24,20 @@ def not_abandoned(nodes: Sequence[Node], name: str) -> list[Node]:
     return [node for node in nodes if known_abandoned(node).get(name, "") != node.copy_id(name)]
 
 
-def abandoned_copies(swarm: Swarm, node: Node, known: Mapping[str, str]) -> dict[str, str]:
+def abandoned_copies(swarm: Swarm, node: Node, saved_copies: Mapping[str, str]) -> dict[str, str]:
     """Returns the names of a node's abandoned copies, each with its copy ID, if the node has a copy ID.
 
     A copy in `known` stays abandoned after its services are removed. The copy counts as current again if a
     service writes to it, or if the copy gets a different copy ID."""
     abandoned = {}
-    for name in sorted({*node.data_labels, *known}):
+    for name in sorted({*node.data_labels, *saved_copies}):
         writers = current_writers(swarm, name)
         if any(node in swarm.nodes_used(writer, name) for writer in writers):
             continue
 
         # `volumes remove` removes the label of a host path, but leaves the files.
         exists = name in node.data_labels or is_path(name)
-        stays_abandoned = exists and name in known and node.copy_id(name) in (None, known[name])
+        stays_abandoned = exists and name in saved_copies and node.copy_id(name) in (None, saved_copies[name])
         if (
             stays_abandoned
             or node.data_labels.get(name) == ABANDONED
@@ -60,7 +60,8 @@ def is_replaced(swarm: Swarm, node: Node, name: str, writers: list[Service]) -> 
 
 
 def current_writers(swarm: Swarm, name: str) -> list[Service]:
-    """Leaves out the one-offs of a stack that has other writers, because a one-off keeps its old pin."""
+    """Returns the services that write to a volume or path. Leaves out the one-offs of a stack that has other
+    writers, because a one-off keeps its old pin."""
 
     writers = swarm.writers(name)
     stacks = {writer.spec.stack for writer in writers if not is_one_off_or_completed(writer)}

@@ -36,8 +36,9 @@ class Target:
         return backup_key(self.name, self.mark)
 
 
-def backup_key(name: str, mark: str) -> str:
-    return f"{mark.replace('.', '-')}.{key_of(name).removeprefix(PREFIX)}"
+def backup_key(name: str, copy_id: str) -> str:
+    """Returns the key that identifies the backups of one copy of a volume or path."""
+    return f"{copy_id.replace('.', '-')}.{key_of(name).removeprefix(PREFIX)}"
 
 
 def name_in_key(key: str) -> str:
@@ -45,23 +46,26 @@ def name_in_key(key: str) -> str:
 
 
 def backup_targets(swarm: Swarm) -> Iterator[Target]:
+    """Yields each node's usable copies of volumes and paths, except tmpfs volumes and disposable data."""
     for node in swarm.nodes:
         for name in sorted(node.data_labels):
-            if (mark := node.copy_id(name)) and mark != MEMORY and not is_disposable(swarm, name):
+            if (copy_id := node.copy_id(name)) and copy_id != MEMORY and not is_disposable(swarm, name):
                 patterns = list(patterns_of(swarm, node, name).values()) if is_template(name) else []
                 specs = [service.spec for service in swarm.writers(name)]
-                yield Target(name, mark, node.hostname, mode_of(specs, name), patterns, bool(specs))
+                yield Target(name, copy_id, node.hostname, mode_of(specs, name), patterns, bool(specs))
 
 
 def not_backed_up(swarm: Swarm, spec: ServiceSpec) -> list[str]:
-    """Returns what only a global service writes to, unless a label says that it may be lost."""
+    """Returns the volumes and paths that only this global service writes to, which get no backups. Omits the
+    volumes and paths that are labeled as disposable."""
     if not spec.mode.is_global or has_disposable_label(spec.body):
         return []
     return sorted(name for name in spec.disposable - spec.marked_disposable if not swarm.nodes_with(name))
 
 
 def mode_of(writers: Sequence[ServiceSpec], name: str) -> str:
-    """A volume's label overrides those of its writers. If they disagree, the safest mode applies."""
+    """Returns the backup mode of a volume or path. A label on the volume overrides the labels on the services
+    that write to the volume. If labels disagree, the safest mode applies."""
     specs = [spec for spec in writers if not spec.is_run]
     mounts = (mount for spec in specs for mount in spec.template.mounts if mount.name == name)
     values = [mount.labels[BACKUP_LABEL] for mount in mounts if BACKUP_LABEL in mount.labels] or [

@@ -27,7 +27,8 @@ class Capacity:
 
     def shortage(self, specs: Sequence[ServiceSpec], node: Node) -> str:
         """Returns why all replicas of these services do not fit on a node; empty if they do."""
-        present, specs = self.specs[node.id], [spec for spec in specs if spec.replicas and spec.needs_room]
+        present = self.specs[node.id]
+        specs = [spec for spec in specs if spec.replicas and spec.needs_room]
         ports = {port: spec.name for spec in present for port in spec.host_ports}
         for spec in specs:
             replicas = spec.replicas + sum(other.replicas for other in present if other.name == spec.name)
@@ -38,11 +39,13 @@ class Capacity:
                     other = "its other task" if ports.get(port, spec.name) == spec.name else ports[port]
                     return f"{spec.name} needs the port {port}, as {other} does"
                 ports[port] = spec.name
-        for resource, word in RESOURCES.items():
-            needed, used = reservations(specs, resource), reservations(present, resource)
+
+        for resource, resource_name in RESOURCES.items():
+            needed = reservations(specs, resource)
+            used = reservations(present, resource)
             if needed and 0 < node.resources.get(resource, 0) < sum((needed + used).values()):
                 limit = f"is left beside {', '.join(used)}" if used else f"{node.title} has"
-                return f"{', '.join(needed)} would reserve more {word} than {limit}"
+                return f"{', '.join(needed)} would reserve more {resource_name} than {limit}"
         return ""
 
     def with_room(self, specs: Sequence[ServiceSpec], nodes: Iterable[Node]) -> list[Node]:
@@ -52,6 +55,7 @@ class Capacity:
         """Chooses the node for new data that these services use."""
 
         def drawbacks(node: Node) -> tuple[object, ...]:
+            """Returns a sort key that puts the best node first. Earlier entries matter more."""
             return (
                 bool(Capacity().shortage(specs, node)),
                 not node.takes_tasks,

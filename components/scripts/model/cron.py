@@ -10,16 +10,17 @@ LONGEST_GAP_DAYS = 8 * 366
 
 
 def zone_of(name: str) -> tzinfo:
-    """UTC works even on a host without time zone data."""
+    """Returns the time zone with this name. UTC works even on a host without time zone data."""
     return timezone.utc if name == "UTC" else ZoneInfo(name)
 
 
-def values_of(field: str, least: int, most: int) -> set[int]:
+def values_of(field: str, minimum: int, maximum: int) -> set[int]:
+    """Returns the numbers that a field of a cron expression matches, such as `1-5` or `*/10`."""
     values: set[int] = set()
     for part in field.split(","):
         span, _, step = part.partition("/")
-        first, _, last = span.replace("*", f"{least}-{most}").partition("-")
-        end = int(last) if last else max(most, int(first)) if step else int(first)
+        first, _, last = span.replace("*", f"{minimum}-{maximum}").partition("-")
+        end = int(last) if last else max(maximum, int(first)) if step else int(first)
         values.update(range(int(first), end + 1, int(step or 1)))
     return values
 
@@ -27,12 +28,17 @@ def values_of(field: str, least: int, most: int) -> set[int]:
 def due_times(cron: str, zone_name: str, after: float) -> Iterator[float]:
     """Yields the Unix times after `after`, in order. A time that the start of summer time skips is due an
     hour later. A time that its end repeats is due once, unless the job runs every hour."""
-    fields, zone = cron.split(), zone_of(zone_name)
-    minutes, hours, days, months, weekdays = (values_of(text, *ends) for text, ends in zip(fields, RANGES))
+    fields = cron.split()
+    zone = zone_of(zone_name)
+    minutes, hours, days, months, weekdays = (
+        values_of(text, *bounds) for text, bounds in zip(fields, RANGES)
+    )
     # If both day fields are restricted, either may match.
     combine = all if {"*", "*/1"} & {*fields[2].split(","), *fields[4].split(",")} else any
 
     def times_on(day: date) -> Iterator[float]:
+        """Yields the due times of a day. An hourly job is also due in the hour that a clock change
+        repeats."""
         for local in (
             datetime.combine(day, time(hour, minute), zone) for hour in hours for minute in minutes
         ):

@@ -12,7 +12,8 @@ STEADY_SECONDS = 5
 # A task's failure is over once its replacement has run this many times as long.
 OUTLIVE_FACTOR = 2
 # A failure is certain if nodes have refused so many tasks of a replica, or if it has had no node for so long.
-MOST_REJECTIONS, NO_NODE_SECONDS = 3, 10
+MOST_REJECTIONS = 3
+NO_NODE_SECONDS = 10
 # How long a task may pull its image, or wait for its health check, before it counts as missing.
 STARTING_SECONDS = 300
 # A deployment does not rely on a service for this long after one of its tasks has exited.
@@ -42,9 +43,10 @@ def wanted_tasks(swarm: Swarm, service: Service) -> int:
     spec = service.spec
     if not spec.mode.is_global or spec.is_parked:
         return spec.replicas
+
     on_live_nodes = sum(swarm.is_up(task.node_id) for task in service.replicas)
-    fitting = swarm.fitting(spec.template.constraints)
-    is_stranded = bool(fitting) and not any(node.takes_tasks for node in fitting)
+    matching_nodes = swarm.fitting(spec.template.constraints)
+    is_stranded = bool(matching_nodes) and not any(node.takes_tasks for node in matching_nodes)
     if service.lifecycle is Lifecycle.ONE_OFF:
         return on_live_nodes
     return max(on_live_nodes, int(service.lifecycle is Lifecycle.SERVER or is_stranded))
@@ -52,13 +54,13 @@ def wanted_tasks(swarm: Swarm, service: Service) -> int:
 
 def lacks_tasks(swarm: Swarm, service: Service) -> bool:
     """Returns whether a replica is neither running, nor starting normally, nor allowed to stay exited."""
-    running, wanted = task_counts(swarm, service)
-    served = {task.replica for task in swarm.active_tasks(service) if task.is_running}
+    running, desired = task_counts(swarm, service)
+    running_replicas = {task.replica for task in swarm.active_tasks(service) if task.is_running}
     starting = sum(
-        is_starting(swarm, service, task) for task in service.replicas if task.replica not in served
+        is_starting(swarm, service, task) for task in service.replicas if task.replica not in running_replicas
     )
     completed = sum(task.state is State.COMPLETE for task in service.stopped_replicas)
-    return running + starting + (completed if service.lifecycle is Lifecycle.UNDECIDED else 0) < wanted
+    return running + starting + (completed if service.lifecycle is Lifecycle.UNDECIDED else 0) < desired
 
 
 def is_starting(swarm: Swarm, service: Service, task: Task) -> bool:
@@ -94,6 +96,7 @@ def is_failure(swarm: Swarm, service: Service, task: Task) -> bool:
 
 
 def recent_exits(swarm: Swarm, service: Service, replica: str) -> list[Task]:
+    """Returns a replica's tasks of the current version that have exited within RECENT_SECONDS."""
     exited = (task for task in service.tasks if task.replica == replica and task.has_exited)
     return [
         task for task in exited if service.is_current(task) and swarm.now - task.state_since < RECENT_SECONDS
@@ -119,6 +122,7 @@ def is_failing(swarm: Swarm, service: Service, lifecycle: Lifecycle) -> bool:
     lacks tasks of its current version, is in a crash loop, or has only just been restarted."""
 
     def is_sound(task: Task) -> bool:
+        """Returns whether a task works and was not just restarted, or is starting for the first time."""
         if service.is_serving(task, lifecycle):
             is_young = task.is_running and swarm.now - task.created_at < RECOVERY_SECONDS
             return not (is_young and service.exit_before(task))
@@ -133,4 +137,5 @@ def last_error(service: Service) -> str:
 
 
 def most_of_one_replica(tasks: Iterable[Task]) -> int:
+    """Returns the highest number of these tasks that belong to the same replica."""
     return max(Counter(task.replica for task in tasks).values(), default=0)

@@ -39,63 +39,66 @@ class NameIndex:
         self.stacks_with_name_on: dict[tuple[str, str], set[str]] = defaultdict(set)
         # The services attached to each network, keyed by network and then by stack.
         self.attached: dict[str, dict[str, list[VisibleNames]]] = defaultdict(lambda: defaultdict(list))
-        for exposure in self.visible_names:
-            for network in exposure.aliases:
-                self.attached[network][exposure.stack].append(exposure)
-            for name in exposure.names if exposure.stack else ():
-                self.stacks_with_name[name].add(exposure.stack)
-                for network in exposure.aliases:
-                    self.stacks_with_name_on[name, network].add(exposure.stack)
 
-    def rivals(self, exposure: VisibleNames, network: str, name: str) -> set[str]:
+        for visible in self.visible_names:
+            for network in visible.aliases:
+                self.attached[network][visible.stack].append(visible)
+            for name in visible.names if visible.stack else ():
+                self.stacks_with_name[name].add(visible.stack)
+                for network in visible.aliases:
+                    self.stacks_with_name_on[name, network].add(visible.stack)
+
+    def rivals(self, visible: VisibleNames, network: str, name: str) -> set[str]:
         """Returns the other stacks that also use the alias `name`, and so force this service to drop it. On
         the ingress's network, these are all stacks that use the name anywhere. On a user-defined network,
         which exists for calls between stacks, they are only the stacks that use the name on that network."""
         is_ingress = network == INGRESS_NETWORK
         stacks = self.stacks_with_name[name] if is_ingress else self.stacks_with_name_on[name, network]
-        return stacks - {exposure.stack}
+        return stacks - {visible.stack}
 
-    def is_only_link(self, exposure: VisibleNames, network: str) -> bool:
+    def is_only_link(self, visible: VisibleNames, network: str) -> bool:
         """Returns whether a user-defined shared network is the only network over which some service of the
         same stack can reach this service."""
-        own = exposure.aliases.keys() - exposure.short_names.keys()
-        peers = (peer for peer in self.attached[network][exposure.stack] if peer.service != exposure.service)
-        return network != INGRESS_NETWORK and any(own.isdisjoint(peer.aliases) for peer in peers)
+        private_networks = visible.aliases.keys() - visible.short_names.keys()
+        peers = (peer for peer in self.attached[network][visible.stack] if peer.service != visible.service)
+        return network != INGRESS_NETWORK and any(private_networks.isdisjoint(peer.aliases) for peer in peers)
 
-    def must_give_up(self, exposure: VisibleNames, network: str, name: str) -> bool:
-        return bool(self.rivals(exposure, network, name)) and not self.is_only_link(exposure, network)
+    def must_give_up(self, visible: VisibleNames, network: str, name: str) -> bool:
+        """Returns whether a service must drop the alias `name` on a network."""
+        return bool(self.rivals(visible, network, name)) and not self.is_only_link(visible, network)
 
-    def is_unintended(self, exposure: VisibleNames, leak: Leak) -> bool:
+    def is_unintended(self, visible: VisibleNames, leak: Leak) -> bool:
         """Returns whether the leaked name is an implicit alias or hostname, rather than an alias that the
         compose file asks for."""
-        if leak.network not in exposure.short_names:
+        if leak.network not in visible.short_names:
             return False
-        is_implicit = leak.name in (exposure.hostname, *exposure.short_names[leak.network])
-        return is_implicit and leak.caller in self.rivals(exposure, leak.network, leak.name)
+        is_implicit = leak.name in (visible.hostname, *visible.short_names[leak.network])
+        return is_implicit and leak.caller in self.rivals(visible, leak.network, leak.name)
 
     def leaks(self) -> Iterator[tuple[VisibleNames, Leak]]:
         """Yields each name that wrongly resolves to another stack's service (a leak), together with the
         service that would wrongly receive the requests."""
-        for exposure in (exposure for exposure in self.visible_names if exposure.answers):
-            for network, aliases in exposure.aliases.items():
-                for name in sorted({*aliases, exposure.hostname} - {""}):
-                    for caller in sorted(self.stacks_with_name[name] - {exposure.stack}):
+        for visible in (visible for visible in self.visible_names if visible.answers):
+            for network, aliases in visible.aliases.items():
+                for name in sorted({*aliases, visible.hostname} - {""}):
+                    for caller in sorted(self.stacks_with_name[name] - {visible.stack}):
                         if self.attached[network].get(caller):
-                            yield exposure, Leak(caller, name, network, exposure.service)
+                            yield visible, Leak(caller, name, network, visible.service)
 
 
-def how_to_close(exposure: VisibleNames, leak: Leak) -> str:
+def how_to_close(visible: VisibleNames, leak: Leak) -> str:
     """Returns advice on how to fix a leak, as a sentence without a final full stop."""
-    if leak.name == exposure.hostname:
+    if leak.name == visible.hostname:
         return f"Remove the `hostname` of {leak.service}, or put the name of its stack into it"
-    if leak.name not in exposure.short_names.get(leak.network, ()):
+    if leak.name not in visible.short_names.get(leak.network, ()):
         return (
             "Give one of the two services another name, or call the intended service as"
             f" `{leak.caller}_{leak.name}`"
         )
     if leak.network == INGRESS_NETWORK:
         return "The next deployment of either stack removes that alias"
+
     return (
-        f"Give the services of {exposure.stack} a network of their own too, such as `default`. If both"
+        f"Give the services of {visible.stack} a network of their own too, such as `default`. If both"
         f" services are on {leak.network}, the next deployment then removes the alias. Otherwise rename one"
     )

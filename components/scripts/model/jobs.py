@@ -12,7 +12,8 @@ from shared.service_labels import JOB_LABEL
 # A due time counts as missed if no manager has handled it for this long.
 MISSED_SECONDS = 90
 # A daily run that takes this long is reported, which leaves time to stop it before the next is due.
-STUCK_SECONDS, DAY_SECONDS = 20 * 3600, 86400
+STUCK_SECONDS = 20 * 3600
+DAY_SECONDS = 86400
 
 
 @dataclass(frozen=True)
@@ -58,7 +59,8 @@ class History:
     error: str = ""
 
     def under(self, triggers: Triggers, deployed_at: float) -> "History":
-        """A new schedule counts from its deployment, so that a deployment starts no run."""
+        """Returns the history adjusted to the job's current schedule. A new schedule counts from its
+        deployment, so that a deployment starts no run."""
         if self.schedule == triggers.schedule:
             return self
         return replace(
@@ -66,7 +68,8 @@ class History:
         )
 
     def at(self, triggers: Triggers, now: float) -> "History":
-        """Handles the due times until `now`. A run is to be started if that changes `started`."""
+        """Returns the history after each due time until `now` was started, queued or skipped. If `started`
+        has changed in the result, the caller must start a run."""
         due = max(takewhile(lambda moment: moment <= now, triggers.after(self.handled)), default=0)
         is_due = bool(due) and (triggers.missed_fires == "one" or now - due <= MISSED_SECONDS)
         history = replace(self, handled=due or self.handled)

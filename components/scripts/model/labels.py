@@ -63,7 +63,8 @@ MEMORY = "in-memory"
 LOCKED = "held:"
 # The values of a node's data label for copies that no service may use. INCOMING: the copy is incomplete.
 # MOVED: a newer copy is on another node.
-INCOMING, MOVED = "incoming", "moved"
+INCOMING = "incoming"
+MOVED = "moved"
 # The value of a node's data label for a copy that was marked as abandoned when the host joined. The copy is
 # protected like other data, but no service may use it.
 ABANDONED = "abandoned"
@@ -78,18 +79,24 @@ def key_of(name: str) -> str:
 
 
 def name_in(key: str) -> Optional[str]:
-    found = re.fullmatch(rf"{re.escape(PREFIX)}(?:volume\.(.+)|hex\.((?:[0-9a-f]{{2}})+))", key)
-    if not found:
+    """Returns the volume or path in the key of a data label, or None for the key of any other label."""
+    match = re.fullmatch(rf"{re.escape(PREFIX)}(?:volume\.(.+)|hex\.((?:[0-9a-f]{{2}})+))", key)
+    if not match:
         return None
-    return found[1] or bytes.fromhex(found[2]).decode(errors="replace")
+    return match[1] or bytes.fromhex(match[2]).decode(errors="replace")
 
 
-def copy_id_in(record: Optional[str]) -> Optional[str]:
-    return None if record is None or record in (INCOMING, MOVED, ABANDONED) else record.removeprefix(LOCKED)
+def copy_id_in(label_value: Optional[str]) -> Optional[str]:
+    """Returns the copy ID in a data label's value, or None if no service may use that copy."""
+    return (
+        None
+        if label_value is None or label_value in (INCOMING, MOVED, ABANDONED)
+        else label_value.removeprefix(LOCKED)
+    )
 
 
-def pin_to_copy(name: str, mark: str) -> str:
-    return f"node.labels.{key_of(name)}=={mark}"
+def pin_to_copy(name: str, copy_id: str) -> str:
+    return f"node.labels.{key_of(name)}=={copy_id}"
 
 
 def pin_to_node(name: str) -> str:

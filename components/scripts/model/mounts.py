@@ -32,7 +32,8 @@ def data_of(spec: Json) -> set[str]:
 
 
 def has_persistent_files(spec: Json) -> bool:
-    """Unlike `data_of`, this also counts network volumes, and the volumes of a global service."""
+    """Returns whether a service writes to a mount whose files should outlive its containers. Unlike
+    `data_of`, this also counts network volumes, and the volumes of a global service."""
     return not has_disposable_label(spec) and any(
         name_on_node(mount) if mount.get("Type") == "bind" else mount.get("Source")
         for mount in mounts_of(spec)
@@ -112,9 +113,11 @@ def name_on_node(mount: Json) -> Optional[str]:
     stores no data on the node."""
     if mount.get("Type") == "bind":
         return non_system_path(mount["Source"])
+
     driver = (mount.get("VolumeOptions") or {}).get("DriverConfig") or {}
     if mount.get("Type") != "volume" or (driver.get("Name") or "local") != "local":
         return None
+
     options = driver.get("Options") or {}
     device = options.get("device", "")
     if {"bind", "rbind"} & set(options.get("o", "").split(",")):
@@ -124,7 +127,8 @@ def name_on_node(mount: Json) -> Optional[str]:
 
 
 def name_in_report(line: str) -> Optional[str]:
-    """Returns the data that a line of a host's report stands for, if any. See shared/disk.sh."""
+    """Returns the volume or path in a line that shared/disk.sh prints about a host's disk, or None if the
+    line describes no data."""
     name, device, options = [*line.split("\t"), "", ""][:3]
     volume = {"DriverConfig": {"Options": {"device": device, "o": options}}}
     kind = "bind" if is_path(name) else "volume"

@@ -48,9 +48,11 @@ def may_be_one_off(spec: ServiceSpec, lifecycle: Lifecycle, running: Optional[Se
 
 
 def has_completed_by_itself(swarm: Swarm, service: Service, seconds: int) -> bool:
-    """Returns whether a service has completed within `seconds`. A worker also exits with 0 in a reboot."""
+    """Returns whether a service has completed within `seconds`, and not because its node rebooted. A reboot
+    is assumed if a long-running task on the same node exited at about the same time."""
     if not service.has_completed or service.spec.template.has_health_check:
         return False
+
     servers = (other for other in swarm.services.values() if not other.may_exit)
     exits = [task for other in servers for task in other.tasks if task.has_exited]
     return not any(

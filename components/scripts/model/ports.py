@@ -27,7 +27,7 @@ class PortRoute:
 
     @property
     def as_json(self) -> Mapping[str, object]:
-        """The `PortRoute` of components/network/url-check.ts."""
+        """The route as JSON, in the form of `PortRoute` in components/network/url-check.ts."""
         return {
             "port": self.port,
             "service": self.service,
@@ -37,6 +37,9 @@ class PortRoute:
 
 
 def port_routes(spec: ServiceSpec) -> list[PortRoute]:
+    """Returns a route for each published TCP port of a service, with the HTTP errors that its labels
+    allow."""
+
     def is_listed(number: str, label: str) -> bool:
         # The label may have `http://IP:8080` or only `8080`.
         return any(url.rpartition(":")[2] in ("true", number) for url in urls_in(spec, label))

@@ -25,7 +25,7 @@ def needs_no_data_label(swarm: Swarm, name: str) -> bool:
 def at_stake(swarm: Swarm, node: Node) -> list[str]:
     """Returns the volumes and paths that would be lost if a node's droplet were deleted."""
 
-    def counts(name: str) -> bool:
+    def is_worth_keeping(name: str) -> bool:
         if node.data_labels[name] == MOVED:
             # The old copy is protected until a service is running with the new one.
             running = [service.is_running for service in swarm.writers(name)]
@@ -33,7 +33,9 @@ def at_stake(swarm: Swarm, node: Node) -> list[str]:
         has_files = node.copy_id(name) not in (None, MEMORY) or node.has_abandoned(name)
         return has_files and not is_disposable(swarm, name)
 
-    return [name for name in sorted(node.data_labels) if counts(name) and not node.is_persistent(name)]
+    return [
+        name for name in sorted(node.data_labels) if is_worth_keeping(name) and not node.is_persistent(name)
+    ]
 
 
 def protected_data(swarm: Swarm, node: Node) -> list[str]:
@@ -44,66 +46,71 @@ def protected_data(swarm: Swarm, node: Node) -> list[str]:
 def writers_on(swarm: Swarm, node: Node, name: str) -> list[str]:
     """Returns the names of the services that write, or have written, to this node's copy of `name`."""
 
-    def uses(service: Service) -> bool:
+    def uses_node(service: Service) -> bool:
         if service.spec.is_pinned:
             return swarm.data_node(service) is node
         return any(task.has_container and task.node_id == node.id for task in service.tasks)
 
     return sorted(
-        service.name for service in swarm.writers(name) if uses(service) and not service.spec.is_run
+        service.name for service in swarm.writers(name) if uses_node(service) and not service.spec.is_run
     )
 
 
 def missing_data(swarm: Swarm) -> Mapping[tuple[str, str], Sequence[Service]]:
     """Returns the services that are pinned to data that no node has, keyed by the data's name and the
     required label value."""
-    found = defaultdict(list)
+    waiting_services = defaultdict(list)
     for service in swarm.services.values():
-        for name, mark in service.spec.pins.items():
-            if not swarm.node_with_copy(name, mark):
-                found[name, mark].append(service)
-    return dict(found)
+        for name, copy_id in service.spec.pins.items():
+            if not swarm.node_with_copy(name, copy_id):
+                waiting_services[name, copy_id].append(service)
+    return dict(waiting_services)
 
 
 def unused_copy_id(swarm: Swarm, node: Node, name: str, avoided: Collection[str] = ()) -> str:
     """Returns a value for the label that records `name` on a node. No other node's label has that value, and
     no service requires it, so a constraint on it matches only this node."""
-    taken = {"", *avoided, *(holder.copy_id(name) for holder in swarm.nodes_with(name))}
+    taken = {"", *avoided, *(other.copy_id(name) for other in swarm.nodes_with(name))}
     taken |= {service.spec.pins.get(name) for service in swarm.users(name)}
-    return next((mark for mark in (HERE, node.name, node.hostname) if mark not in taken), node.id)
+    return next((copy_id for copy_id in (HERE, node.name, node.hostname) if copy_id not in taken), node.id)
 
 
-def with_pins(spec: ServiceSpec, node: Node, marks: Mapping[str, str]) -> ServiceSpec:
+def with_pins(spec: ServiceSpec, node: Node, copy_ids: Mapping[str, str]) -> ServiceSpec:
     """Returns a spec with constraints that pin it to these volumes and paths of a node. For a path on a block
-    volume, the constraint matches the node's name, because a replacement droplet starts without records."""
+    volume, the constraint matches the node's name, because a replacement droplet starts without labels."""
     pins = []
-    for name, mark in marks.items():
+    for name, copy_id in copy_ids.items():
         if is_path(name) and node.is_persistent(name):
             pins.append(pin_to_node(node.name))
             spec = spec.with_labels({PINNED_LABEL: node.name})
         else:
-            pins.append(pin_to_copy(name, mark))
+            pins.append(pin_to_copy(name, copy_id))
     return spec.with_constraints(list(dict.fromkeys([*spec.template.constraints, *pins]))) if pins else spec
 
 
 def node_for_missing(swarm: Swarm, waiting: Sequence[Service], nodes: Sequence[Node]) -> Optional[Node]:
     """Chooses the active node, among `nodes`, for the missing data of the `waiting` services. The node must
     also suit the services that share other missing data with them, directly or through further services."""
-    missing, group = missing_data(swarm), list(waiting)
+    missing = missing_data(swarm)
+    group = list(waiting)
     for service in group:
         for pin in service.spec.pins.items():
             group += [other for other in missing.get(pin, []) if other not in group]
+
     constraints = {text for service in group for text in service.spec.template.constraints}
     constraints -= {pin_to_copy(*pin) for pin in missing}
     specs = [service.spec for service in group if service.lifecycle is not Lifecycle.ONE_OFF]
     capacity = expected_capacity(swarm, {service.name for service in group})
+
     return capacity.node_for_data(
         specs, (node for node in nodes if node.takes_tasks and node.meets(constraints))
     )
 
 
 def expected_capacity(swarm: Swarm, without: Collection[str]) -> Capacity:
-    """Counts the tasks of all services but those in `without`, and the tasks that a pinned service lacks."""
+    """Returns the nodes' reservations and host ports, including those of tasks that a pinned service has yet
+    to start.
+    without: the names of the services to ignore."""
     services = [service for service in swarm.services.values() if service.name not in without]
     capacity = Capacity(services)
     for service in services:

@@ -149,16 +149,12 @@ class Task:
     @property
     def public_error(self) -> str:
         """The error without the details that could quote a command or a mount's password."""
-        known = re.search(
+        safe_part = re.search(
             r"non-zero exit \(\d+\)(: dockerexec: unhealthy container)?|no suitable node.*", self.error
         )
-        return (
-            known[0]
-            if known
-            else "its image was not pulled"
-            if self.lacks_its_image
-            else "its task has failed"
-        )
+        if safe_part:
+            return safe_part[0]
+        return "its image was not pulled" if self.lacks_its_image else "its task has failed"
 
     @property
     def lacks_its_image(self) -> bool:
@@ -235,9 +231,9 @@ class Service:
     def is_current(self, task: Task, spec: Optional[ServiceSpec] = None) -> bool:
         """Returns whether a task runs the container settings of `spec`, which defaults to the service's
         current spec."""
-        wanted = (spec or self.spec).template.body
+        desired = (spec or self.spec).template.body
         keys = ("ContainerSpec", "ForceUpdate")
-        return all((task.template.body.get(key) or None) == (wanted.get(key) or None) for key in keys)
+        return all((task.template.body.get(key) or None) == (desired.get(key) or None) for key in keys)
 
     @property
     def may_exit(self) -> bool:
@@ -261,8 +257,8 @@ class Service:
     @property
     def stopped_replicas(self) -> Sequence[Task]:
         """The last task of each replica that the swarm has stopped restarting."""
-        is_short = sum(task.is_wanted for task in self.replicas) < self.wanted
-        return [task for task in self.replicas if is_short and not task.is_wanted]
+        lacks_replicas = sum(task.is_wanted for task in self.replicas) < self.wanted
+        return [task for task in self.replicas if lacks_replicas and not task.is_wanted]
 
     @property
     def has_unscheduled_task(self) -> bool:
@@ -286,9 +282,11 @@ class Service:
     def exit_before(self, task: Task) -> Optional[Task]:
         """Returns the task that `task` has replaced, if that task had the same settings and has exited by
         itself."""
-        same = [other for other in self.tasks if other.replica == task.replica]
+        replica_tasks = [other for other in self.tasks if other.replica == task.replica]
         earlier = (
-            last for last in same[: same.index(task)][-1:] if not (last.is_evicted or last.is_cancelled)
+            last
+            for last in replica_tasks[: replica_tasks.index(task)][-1:]
+            if not (last.is_evicted or last.is_cancelled)
         )
         return next((last for last in earlier if last.has_exited and last.template == task.template), None)
 
@@ -300,7 +298,8 @@ class Service:
     def lifecycle(self) -> Lifecycle:
         """Whether the service is a server or a one-off, judged from the swarm's state alone, without the
         compose file."""
-        spec, label = self.spec, self.spec.label(LIFECYCLE_LABEL)
+        spec = self.spec
+        label = self.spec.label(LIFECYCLE_LABEL)
         if spec.mode.is_job or spec.is_hook_or_helper or label == Lifecycle.ONE_OFF.value:
             return Lifecycle.ONE_OFF
         # Without a lifecycle label, FailureAction "continue" identifies a one-off: a deployment sets that

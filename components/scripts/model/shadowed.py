@@ -1,4 +1,4 @@
-"""Describes the files of a running container that a new volume would cover."""
+"""Describes the files of a running container that a new volume would hide."""
 
 from dataclasses import dataclass
 from typing import Optional

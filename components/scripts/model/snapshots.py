@@ -39,17 +39,25 @@ def shrinkages(snapshots: Sequence[Snapshot]) -> list[tuple[Snapshot, Snapshot]]
 
 
 def expired(snapshots: Sequence[Snapshot], keep_days: int, deleted_at: float = 0) -> list[Snapshot]:
-    """Returns the snapshots to delete. The days count from the newest good one. Each cluster's last backups
-    with files stay, and its last without doubt, so a new cluster that started empty does not displace them.
-    deleted_at: when the user deleted earlier data of this name, whose backups all stay."""
+    """Returns the snapshots to delete. `keep_days` counts back from the newest good snapshot.
+
+    Each cluster's last backups with files are kept, and so is its last backup without incomplete jobs. A new
+    cluster that started empty therefore does not displace them.
+    deleted_at: when the user deleted earlier data of this name. All backups of that data are kept."""
     good = [snapshot for snapshot in snapshots if snapshot.is_good]
     listed = [snapshot for snapshot in snapshots if snapshot.is_listed]
     kept = {snapshot for snapshot in listed if snapshot.time < deleted_at}.union(*shrinkages(snapshots))
-    for some in (good, listed):
-        kept.update(snapshot for snapshot in some if some[-1].time - snapshot.time <= keep_days * DAY_SECONDS)
-    for owner in {snapshot.owner for snapshot in good}:
-        filled = [snapshot for snapshot in good if snapshot.owner == owner and snapshot.size]
+    for candidates in (good, listed):
         kept.update(
-            filled[-KEEP_LAST:], [snapshot for snapshot in filled if not snapshot.incomplete_jobs][-1:]
+            snapshot
+            for snapshot in candidates
+            if candidates[-1].time - snapshot.time <= keep_days * DAY_SECONDS
+        )
+
+    for owner in {snapshot.owner for snapshot in good}:
+        with_files = [snapshot for snapshot in good if snapshot.owner == owner and snapshot.size]
+        kept.update(
+            with_files[-KEEP_LAST:],
+            [snapshot for snapshot in with_files if not snapshot.incomplete_jobs][-1:],
         )
     return [snapshot for snapshot in snapshots if listed and snapshot.owner and snapshot not in kept]

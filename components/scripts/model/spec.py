@@ -174,13 +174,14 @@ class TaskTemplate:
 
     @property
     def has_health_check(self) -> bool:
-        """Whether it has one of the user's. The readiness check shows only that a server has started."""
+        """Whether the user has defined a health check. The readiness check that a deployment adds does not
+        count."""
         check = self.container.get("Healthcheck") or {}
         return any(check.values()) and check.get("Test") != ["NONE"] and not self.readiness_ports
 
     @property
     def readiness_ports(self) -> Sequence[int]:
-        """The ports that its readiness check waits for, if it has one."""
+        """The ports that the readiness check waits for. Empty if the deployment has added no such check."""
         test = (self.container.get("Healthcheck") or {}).get("Test") or []
         return [int(port) for port in test[-1].split()] if READINESS_CHECK in test else []
 
@@ -263,6 +264,7 @@ class ServiceSpec:
 
     @property
     def is_run(self) -> bool:
+        """Whether the service is the temporary service for one run of a job."""
         return RUN_LABEL in self.labels
 
     @property
@@ -304,6 +306,7 @@ class ServiceSpec:
 
     @property
     def has_clients(self) -> bool:
+        """Whether the service publishes a port, or has a URL on the ingress."""
         return self.has_ports or bool(self.label(ROUTES_LABEL))
 
     @property
@@ -317,7 +320,7 @@ class ServiceSpec:
 
     @property
     def has_health_check(self) -> bool:
-        """Unlike the property of the template, this includes the HEALTHCHECK of the image."""
+        """Whether the compose file or the image defines a health check."""
         return self.template.has_health_check or IMAGE_CHECK_LABEL in self.labels
 
     @property
@@ -359,6 +362,7 @@ class ServiceSpec:
 
     @property
     def should_be_spread(self) -> bool:
+        """Whether the placement settings ask for replicas on more than one node."""
         placement = self.template.placement
         is_limited = 0 < self.max_per_node < self.replicas
         return is_limited or (self.replicas > 1 and bool(placement.get("Preferences")))
@@ -401,10 +405,13 @@ class ServiceSpec:
 
     @cached_property
     def pins(self) -> Mapping[str, str]:
-        """The label values (marks) that the service's constraints require, keyed by volume name or path."""
+        """The copy IDs that the service's constraints require in nodes' data labels, by volume name or
+        path."""
         texts = (text.replace(" ", "").removeprefix("node.labels.") for text in self.template.constraints)
         parts = (text.partition("==") for text in texts)
-        return {name: mark for key, equals, mark in parts if equals and (name := data_labels.name_in(key))}
+        return {
+            name: copy_id for key, equals, copy_id in parts if equals and (name := data_labels.name_in(key))
+        }
 
     @property
     def pinned_to(self) -> str:
@@ -429,7 +436,7 @@ class ServiceSpec:
         return [text for text in self.unpinned_constraints if text not in added]
 
     def adds_pins_to(self, other: "ServiceSpec") -> bool:
-        """Returns whether this spec is `other` with more pins."""
+        """Returns whether this spec differs from `other` only by added constraints that pin it to data."""
 
         def unpinned(spec: ServiceSpec) -> ServiceSpec:
             return spec.with_constraints(spec.user_constraints).with_labels({data_labels.PINNED_LABEL: ""})
@@ -460,9 +467,9 @@ class ServiceSpec:
         """Returns the spec with which the swarm replaces all tasks."""
         return self.with_force_count(self.template.force_count + 1)
 
-    def stopped(self, why: Scale) -> "ServiceSpec":
+    def stopped(self, reason: Scale) -> "ServiceSpec":
         """Returns the spec scaled to 0 tasks, with the reason in a label."""
-        labelled = self.with_labels({SCALE_LABEL: why.value})
+        labelled = self.with_labels({SCALE_LABEL: reason.value})
         if self.mode.is_global:
             return labelled.with_constraints([*self.user_constraints, NO_NODE])
         return labelled.with_replicas(0)
@@ -500,6 +507,7 @@ def parse_mount(mount: Json) -> Mount:
     declaration = VolumeDeclaration(
         driver.get("Name") or "local", driver.get("Options") or {}, options.get("Labels") or {}
     )
+
     return Mount(
         kind=mount.get("Type", ""),
         source=mount.get("Source") or "",

@@ -1,5 +1,5 @@
-"""An immutable snapshot of the swarm's nodes, services and networks. model/labels.py explains records, marks
-and pins."""
+"""An immutable snapshot of the swarm's nodes, services and networks. model/labels.py explains data labels,
+copy IDs and pins."""
 
 from collections import defaultdict
 from collections.abc import Iterable, Mapping, Sequence
@@ -72,7 +72,8 @@ class Node:
 
     @property
     def address(self) -> str:
-        """The swarm may list 0.0.0.0 as the leader's `node.ip`."""
+        """The node's IP address. Prefers the manager address, because the leader's `node.ip` may be
+        0.0.0.0."""
         return self.manager_address.rpartition(":")[0] or self.reported.get("node.ip", "")
 
     @property
@@ -151,7 +152,9 @@ class Swarm:
     @property
     def ingress(self) -> Optional[Service]:
         """The ingress's Traefik service, or None if the swarm has no ingress."""
-        return next((found for found in self.services.values() if found.spec.label(INGRESS_LABEL)), None)
+        return next(
+            (service for service in self.services.values() if service.spec.label(INGRESS_LABEL)), None
+        )
 
     def services_of(self, stack: str) -> Mapping[str, Service]:
         return {name: service for name, service in self.services.items() if service.spec.stack == stack}
@@ -178,8 +181,8 @@ class Swarm:
         """Returns the nodes that have a usable copy of a volume or path."""
         return self._nodes_by_data.get(name, [])
 
-    def node_with_copy(self, name: str, mark: str) -> Optional[Node]:
-        return next((node for node in self.nodes_with(name) if node.copy_id(name) == mark), None)
+    def node_with_copy(self, name: str, copy_id: str) -> Optional[Node]:
+        return next((node for node in self.nodes_with(name) if node.copy_id(name) == copy_id), None)
 
     def has_data(self, name: str) -> bool:
         return any(node.copy_id(name) != MEMORY for node in self.nodes_with(name))
@@ -260,14 +263,16 @@ class Swarm:
 
     @cached_property
     def _nodes_by_data(self) -> Mapping[str, Sequence[Node]]:
-        holders = defaultdict(list)
+        """The nodes that have a usable copy, by volume name or path."""
+        nodes_by_data = defaultdict(list)
         for node in self.nodes:
             for name in filter(node.copy_id, node.data_labels):
-                holders[name].append(node)
-        return holders
+                nodes_by_data[name].append(node)
+        return nodes_by_data
 
     @cached_property
     def _users(self) -> Mapping[str, Sequence[Service]]:
+        """The services that mount each volume or path, by its name."""
         users = defaultdict(list)
         for service in self.services.values():
             for name in service.spec.mounted | service.spec.in_memory:

@@ -19,7 +19,8 @@ UNAVAILABLE_ID = "unavailable"
 # middlewares and passes the request straight to the service.
 CHECK_HEADER = "X-Route-Check"
 
-HTTP_ROUTER, HTTP_MIDDLEWARE = "http.routers", "http.middlewares"
+HTTP_ROUTER = "http.routers"
+HTTP_MIDDLEWARE = "http.middlewares"
 LABEL = re.compile(r"traefik\.((?:http|tcp|udp)\.\w+)\.([^.]+)\.(.+)", re.IGNORECASE)
 # Maps each Traefik option that refers to another Traefik object to the kind of that object.
 REFERENCES = {
@@ -69,7 +70,7 @@ class Route:
 
     @property
     def as_json(self) -> Mapping[str, object]:
-        """The `Route` of components/network/url-check.ts."""
+        """The route as JSON, in the form of `Route` in components/network/url-check.ts."""
         return {
             "url": f"https://{self.url}",
             "service": self.service,
@@ -99,6 +100,7 @@ def urls_in(spec: ServiceSpec, label: str) -> set[str]:
 
 
 def routes_of(spec: ServiceSpec, token: str = "") -> list[Route]:
+    """Returns a route for each URL in a service's labels. token: the value for CHECK_HEADER."""
     ids = tuple(spec.label(ROUTE_IDS_LABEL).split())
     return [
         Route(
@@ -139,8 +141,8 @@ def port_of(spec: ServiceSpec, url: str) -> int:
 
 def token_in(spec: ServiceSpec) -> str:
     """Returns the token for CHECK_HEADER that a deployed service's labels have, if any."""
-    found = re.search(rf"Header\(`{CHECK_HEADER}`, `(\w+)`\)", " ".join(spec.labels.values()))
-    return found[1] if found else ""
+    match = re.search(rf"Header\(`{CHECK_HEADER}`, `(\w+)`\)", " ".join(spec.labels.values()))
+    return match[1] if match else ""
 
 
 def is_enabled(spec: ServiceSpec) -> bool:
@@ -148,10 +150,11 @@ def is_enabled(spec: ServiceSpec) -> bool:
 
 
 def objects_of(spec: ServiceSpec) -> Objects:
+    """Parses a service's `traefik.*` labels into the options of each router, service and middleware."""
     objects: dict[Name, dict[str, str]] = defaultdict(dict)
     for key, value in spec.labels.items():
-        if found := LABEL.fullmatch(key):
-            objects[Name(found[1].lower(), found[2])][found[3]] = value
+        if match := LABEL.fullmatch(key):
+            objects[Name(match[1].lower(), match[2])][match[3]] = value
     return dict(objects)
 
 

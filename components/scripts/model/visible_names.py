@@ -48,6 +48,7 @@ class VisibleNames:
 
 
 def running_visible_names(swarm: Swarm) -> list[VisibleNames]:
+    """Returns the DNS names and Traefik names of each service in the swarm."""
     return [
         visible_names_of(swarm, service.spec, accepts_requests(service))
         for service in swarm.services.values()
@@ -59,6 +60,8 @@ def accepts_requests(service: Service) -> bool:
 
 
 def visible_names_of(swarm: Swarm, spec: ServiceSpec, answers: bool = True) -> VisibleNames:
+    """Returns the DNS names and Traefik names of a service that other stacks can see.
+    answers: whether the service accepts requests."""
     aliases = aliases_of(swarm, spec)
     objects = traefik.objects_of(spec) if traefik.is_enabled(spec) else {}
     hostname = str(spec.template.container.get("Hostname") or "")
@@ -89,18 +92,22 @@ def aliases_of(swarm: Swarm, spec: ServiceSpec) -> Mapping[str, Sequence[str]]:
     """Returns a service's aliases by network name. Omits the networks `host` and `bridge`, which have no
     aliases and no DNS."""
     attachments = spec.template.body.get("Networks") or []
-    found = {swarm.network_name(entry["Target"]): entry.get("Aliases") or [] for entry in attachments}
+    by_network = {swarm.network_name(entry["Target"]): entry.get("Aliases") or [] for entry in attachments}
     return {
-        name: aliases for name, aliases in found.items() if aliases or is_foreign(swarm, spec.stack, name)
+        name: aliases
+        for name, aliases in by_network.items()
+        if aliases or is_foreign(swarm, spec.stack, name)
     }
 
 
 def is_foreign(swarm: Swarm, stack: str, network: str) -> bool:
-    found = swarm.networks.get(network)
-    return found is not None and found.is_swarm_scoped and found.labels.get(STACK_LABEL) != stack
+    """Returns whether a network is a swarm network that does not belong to the stack."""
+    existing = swarm.networks.get(network)
+    return existing is not None and existing.is_swarm_scoped and existing.labels.get(STACK_LABEL) != stack
 
 
 def short_names(spec: ServiceSpec, network: str, aliases: Sequence[str]) -> list[str]:
+    """Returns a service's implicit aliases on a network, which the compose file does not list."""
     if EXPLICIT_ALIASES_LABEL in spec.labels:
         explicit = spec.label(EXPLICIT_ALIASES_LABEL).split()
         return [alias for alias in aliases if f"{network}={alias}" not in explicit]
@@ -115,6 +122,7 @@ def short_names(spec: ServiceSpec, network: str, aliases: Sequence[str]) -> list
 
 
 def key_of(service: str, stack: str) -> str:
+    """Returns a service's name in its compose file."""
     return service.removeprefix(f"{stack}_")
 
 

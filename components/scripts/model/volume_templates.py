@@ -23,11 +23,12 @@ def patterns_of(swarm: Swarm, node: Node, template: str) -> Mapping[str, str]:
     """Returns a regular expression for the expanded volume names, keyed by service name. If no service uses
     the template any more, the only key is the empty string. The CLI evaluates these expressions in
     JavaScript, so they must be valid in both languages."""
-    found = {service.name: pattern_of(template, node, service) for service in swarm.writers(template)}
-    return found or {"": pattern_of(template, node, None)}
+    patterns = {service.name: pattern_of(template, node, service) for service in swarm.writers(template)}
+    return patterns or {"": pattern_of(template, node, None)}
 
 
 def pattern_of(template: str, node: Node, service: Optional[Service]) -> str:
+    """Returns a regular expression for the volume names to which Docker can expand a template on a node."""
     name = re.escape(service.name) if service else ANY
     fields = {
         ".Service.Name": name,
