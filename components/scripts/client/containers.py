@@ -56,6 +56,7 @@ Containers = Mapping[str, Container]
 
 
 def inspect_container(container_id: str) -> Optional[Json]:
+    """Returns the result of `docker inspect` for a container, or None if the container does not exist."""
     try:
         return dict(ask("GET", f"/containers/{container_id}/json"))
     except EngineError as error:
@@ -69,11 +70,14 @@ def is_deleted(container_id: str) -> bool:
 
 
 def describe_container(details: Json) -> Container:
+    """Builds a `Container` from the result of `docker inspect`, and from /proc if the container runs."""
     if not details["State"].get("Pid"):
         return Container(ending=read_exit_info(details))
 
     process = PROC / str(details["State"]["Pid"])
-    addresses = {name: own["IPAddress"] for name, own in details["NetworkSettings"]["Networks"].items()}
+    addresses = {
+        name: network["IPAddress"] for name, network in details["NetworkSettings"]["Networks"].items()
+    }
     # In the host's network, its sockets cannot be told from those of the node.
     sockets = None if "host" in addresses else read_sockets(process)
     is_initializing = sockets is not None and not open_ports(sockets) and has_init_scripts(process)
@@ -81,10 +85,12 @@ def describe_container(details: Json) -> Container:
 
 
 def read_exit_info(details: Json) -> ExitInfo:
+    """Returns how a stopped container has exited, given the result of `docker inspect`."""
     state = details["State"]
     retries = (details["Config"].get("Healthcheck") or {}).get("Retries") or DEFAULT_RETRIES
     if state.get("Status") == "created":
         return ExitInfo()
+
     return ExitInfo(
         was_unhealthy=(state.get("Health") or {}).get("FailingStreak", 0) >= retries,
         ran_out_of_memory=bool(state.get("OOMKilled")),
@@ -95,7 +101,9 @@ def read_exit_info(details: Json) -> ExitInfo:
 
 
 def read_sockets(process: Path) -> Optional[list[Socket]]:
-    ipv4, ipv6 = process / "net/tcp", process / "net/tcp6"
+    """Returns the listening TCP sockets, or None if they cannot be read. process: a folder in /proc."""
+    ipv4 = process / "net/tcp"
+    ipv6 = process / "net/tcp6"
     sockets: list[Socket] = []
     try:
         for table in (ipv4, ipv6) if ipv6.exists() else (ipv4,):
@@ -108,6 +116,7 @@ def read_sockets(process: Path) -> Optional[list[Socket]]:
 
 
 def has_init_scripts(process: Path) -> bool:
+    """Returns whether a process is still the entrypoint of a container that has database init scripts."""
     try:
         has_scripts = any((process / "root/docker-entrypoint-initdb.d").iterdir())
         return has_scripts and b"entrypoint" in (process / "cmdline").read_bytes()
@@ -121,8 +130,8 @@ def list_containers(label: str = STACK_LABEL, with_stopped: bool = False) -> lis
 
 
 def running_containers() -> Containers:
-    found = filter(None, (inspect_container(entry["Id"]) for entry in list_containers()))
-    return {details["Id"]: describe_container(details) for details in found}
+    inspected = filter(None, (inspect_container(entry["Id"]) for entry in list_containers()))
+    return {details["Id"]: describe_container(details) for details in inspected}
 
 
 def watch_containers(stack: str) -> Iterator[Containers]:
@@ -132,8 +141,8 @@ def watch_containers(stack: str) -> Iterator[Containers]:
     repeat_at = 0.0
     while True:
         listed = list_containers(f"{STACK_LABEL}={stack}", with_stopped=True)
-        found = filter(None, (inspect_once(entry["Id"], entry["State"]) for entry in listed))
-        containers = {details["Id"]: describe_container(details) for details in found}
+        inspected = filter(None, (inspect_once(entry["Id"], entry["State"]) for entry in listed))
+        containers = {details["Id"]: describe_container(details) for details in inspected}
         if containers != last or time.monotonic() >= repeat_at:
             yield containers
             last = containers

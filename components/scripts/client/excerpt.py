@@ -65,6 +65,7 @@ class Line:
 
     @property
     def formatted(self) -> str:
+        """The text with the number of similar lines, truncated to the rows that its rank allows."""
         count = f" (and {self.similar} similar)" if self.similar else ""
         rows = ROWS_OF_ERROR if self.rank >= Rank.ERROR else ROWS_OF_OTHER_LINE
         length = rows * ROW_WIDTH - len(count)
@@ -96,6 +97,7 @@ def shorten(text: str) -> str:
 
 
 def rank_of(text: str) -> Rank:
+    """Returns how likely a line of a log is to explain a failure."""
     if EXCEPTION.search(text):
         return Rank.EXCEPTION
     if ERROR_WORD.search(text.replace("500 Internal Server Error", "")):
@@ -136,7 +138,8 @@ def message_above(lines: Sequence[Line]) -> Optional[Line]:
 
 
 def without_error_fields(log: Sequence[str]) -> Iterator[str]:
-    """Node.js prints an error's fields in braces after its last frame. Keeps only the fields that explain."""
+    """Yields a log without the fields that Node.js prints in braces after an error's last stack frame. Keeps
+    the fields that explain the error, such as `detail` and `hint`."""
     in_fields = False
     for text in log:
         if in_fields and text.startswith((" ", "}")):
@@ -167,7 +170,8 @@ def excerpt(lines: Sequence[Line], rows: int) -> list[str]:
 
 
 def by_importance(lines: Sequence[Line]) -> list[int]:
-    """Returns indexes: the last error of the highest rank, the log's last line, and then their context."""
+    """Returns the indexes of the lines, the most important first: the errors of the highest rank, the log's
+    last message, and then the lines around the main error."""
     latest_first = range(len(lines) - 1, -1, -1)
     ranked = sorted(latest_first, key=lambda index: -lines[index].rank)
     main = ranked[0]
@@ -182,12 +186,13 @@ def by_importance(lines: Sequence[Line]) -> list[int]:
 
 
 def with_gaps(lines: Sequence[Line], chosen: set[int]) -> list[str]:
-    shown: list[str] = []
+    """Returns the lines at the chosen indexes, with `...` wherever lines between them are omitted."""
+    output: list[str] = []
     for index in sorted(chosen):
-        if shown and index - 1 not in chosen:
-            shown.append("...")
-        shown.append(lines[index].formatted)
-    return shown
+        if output and index - 1 not in chosen:
+            output.append("...")
+        output.append(lines[index].formatted)
+    return output
 
 
 def rows_of(texts: Sequence[str]) -> int:

@@ -24,6 +24,7 @@ def local_node_id() -> str:
 
 
 def list_objects(who: str, kind: str, **filters: Sequence[str]) -> list[Json]:
+    """Lists the swarm's objects of a kind, such as `nodes`, without internal services and their tasks."""
     listed = retry(who, lambda: ask("GET", f"/{kind}", filters=json.dumps(filters))) or []
     return [entry for entry in listed if kind not in ("services", "tasks") or not is_internal(entry["Spec"])]
 
@@ -50,14 +51,15 @@ def inspect_swarm(who: str, stack: str = "") -> Swarm:
     """Returns the nodes and all services. With a `stack`, the tasks of other stacks are read only if they
     matter for placement: they show where data is, or they take up room on their nodes."""
 
-    def matters(spec: ServiceSpec) -> bool:
+    def affects_placement(spec: ServiceSpec) -> bool:
         has_unpinned_data = spec.may_have_data and bool(spec.mounted) and not spec.is_pinned
         return spec.stack != stack and (has_unpinned_data or spec.needs_room)
 
-    nodes, services = list_objects(who, "nodes"), list_objects(who, "services")
+    nodes = list_objects(who, "nodes")
+    services = list_objects(who, "services")
     if stack:
         services = without_runs(services)
-        others = [service["ID"] for service in services if matters(ServiceSpec(service["Spec"]))]
+        others = [service["ID"] for service in services if affects_placement(ServiceSpec(service["Spec"]))]
         tasks = list_of_stack(who, "tasks", stack) + tasks_of_services(who, others)
     else:
         tasks = list_objects(who, "tasks")
@@ -90,7 +92,8 @@ def tasks_of_services(who: str, ids: Sequence[str]) -> list[Json]:
 def poll_stack(who: str, stack: str) -> tuple[Swarm, Sequence[Task]]:
     """Returns the nodes and the services of one stack, and any remaining tasks of services that have been
     removed."""
-    services, tasks = list_of_stack(who, "services", stack), list_of_stack(who, "tasks", stack)
+    services = list_of_stack(who, "services", stack)
+    tasks = list_of_stack(who, "tasks", stack)
     nodes = inspect_nodes(who)
     ids = {service["ID"] for service in services}
     orphans = [parse_task(task) for task in tasks if task["ServiceID"] not in ids]
@@ -101,6 +104,6 @@ def inspect_networks(who: str) -> Mapping[str, Network]:
     """Returns the networks by name. If a local network on the manager has the same name as a swarm network,
     the swarm network wins."""
     networks = sorted(
-        map(parse_network, list_objects(who, "networks")), key=lambda found: found.is_swarm_scoped
+        map(parse_network, list_objects(who, "networks")), key=lambda network: network.is_swarm_scoped
     )
     return {network.name: network for network in networks}

@@ -10,7 +10,8 @@ MOST_LINES = 10_000
 
 
 def log_tail(service_or_task: str, lines: int) -> bytes:
-    """Returns stdout and stderr together, as far as they have arrived within the time limit."""
+    """Returns the last lines of a log, from both stdout and stderr, as far as they arrive within
+    LOG_SECONDS."""
     logs = ["docker", "service", "logs", "--raw", "--tail", str(lines), service_or_task]
     command = ["timeout", str(LOG_SECONDS), *logs]
     return subprocess.run(command, input=b"", stdout=subprocess.PIPE, stderr=subprocess.STDOUT).stdout

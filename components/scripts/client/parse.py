@@ -20,7 +20,7 @@ from shared.swarm import is_manager, labels_of, name_of
 def parse_swarm(
     settings: Json, nodes: Iterable[Json], services: Iterable[Json], tasks: Iterable[Json]
 ) -> Swarm:
-    """settings: the swarm's own object."""
+    """Builds a `Swarm` from the Engine API's objects. settings: the response to `GET /swarm`."""
     labels = labels_of(settings["Spec"])
     return Swarm(
         sorted((parse_node(node, KNOWN_LABEL in labels) for node in nodes), key=lambda node: node.created_at),
@@ -36,11 +36,14 @@ def parse_swarm(
 
 
 def parse_node(node: Json, knows_block_volumes: bool = True) -> Node:
-    """knows_block_volumes: whether record-data.py has labelled the nodes. Until then, everything under /mnt
-    is assumed to survive the deletion of a droplet."""
+    """Builds a `Node` from the Engine API's object.
+    knows_block_volumes: whether record-data.py has labelled the nodes. Until then, everything under /mnt is
+    assumed to survive the deletion of a droplet."""
     description = node["Description"]
-    platform, engine = description.get("Platform") or {}, description.get("Engine") or {}
+    platform = description.get("Platform") or {}
+    engine = description.get("Engine") or {}
     resources = description.get("Resources") or {}
+
     return Node(
         id=node["ID"],
         name=name_of(node),
@@ -65,9 +68,11 @@ def parse_node(node: Json, knows_block_volumes: bool = True) -> Node:
 
 
 def parse_services(services: Iterable[Json], tasks: Iterable[Json]) -> Mapping[str, Service]:
+    """Returns the services by name, each with its tasks, oldest first."""
     by_service = defaultdict(list)
     for task in tasks:
         by_service[task["ServiceID"]].append(task)
+
     return {
         service["Spec"]["Name"]: Service(
             id=service["ID"],
@@ -86,6 +91,7 @@ def parse_services(services: Iterable[Json], tasks: Iterable[Json]) -> Mapping[s
 
 
 def parse_task(task: Json, is_per_node: bool = False) -> Task:
+    """Builds a `Task` from the Engine API's object. is_per_node: whether the task's service is global."""
     status = task["Status"]
     return Task(
         id=task["ID"],

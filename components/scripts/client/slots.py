@@ -12,7 +12,8 @@ SLOT = ".Task.Slot"
 
 
 def may_use_slot(spec: ServiceSpec) -> bool:
-    """The engine does not return the content of a secret, so every templated secret counts."""
+    """Returns whether a service's container settings, configs or secrets may use `{{.Task.Slot}}`. The engine
+    does not return the content of a secret, so every templated secret counts."""
     container = spec.template.container
     paths = [
         *(f"/configs/{config['ConfigID']}" for config in container.get("Configs") or []),

@@ -11,7 +11,8 @@ from shared.progress import retry
 
 # Only the labels of a config can be updated, so a value that changes is stored in this label.
 STATE_LABEL = "digitalocean-swarm.state"
-NOT_FOUND, CONFLICT = 404, 409
+NOT_FOUND = 404
+CONFLICT = 409
 
 T = TypeVar("T")
 
@@ -41,6 +42,7 @@ def create_or_update(who: str, attempt: Callable[[], T]) -> T:
 
 
 def remove(kind: str, name: str) -> None:
+    """Removes an object of the swarm, such as a config, if the object exists."""
     try:
         ask("DELETE", f"/{kind}/{name}")
     except EngineError as error:
@@ -61,11 +63,13 @@ class State:
         return dict(json.loads(self.config["Spec"]["Labels"][STATE_LABEL])) if self.config else {}
 
     def write(self, value: Json) -> None:
+        """Stores a changed value in the config's label, and creates the config if necessary."""
         labels = {**self.labels, STATE_LABEL: json.dumps(value)}
         if value == self.value:
             return
         if self.config is None:
             create_config(self.name, b"-", labels)
         else:
-            spec, version = {**self.config["Spec"], "Labels": labels}, self.config["Version"]["Index"]
+            spec = {**self.config["Spec"], "Labels": labels}
+            version = self.config["Version"]["Index"]
             ask("POST", f"/configs/{self.config['ID']}/update", spec, version=version)

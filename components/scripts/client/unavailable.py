@@ -46,30 +46,37 @@ def before_route_change(who: str, name: str, spec: Optional[ServiceSpec]) -> Non
 
 
 def update(who: str, upcoming: Mapping[str, Optional[ServiceSpec]]) -> None:
-    def labelled(key: str) -> list[Json]:
+    """Creates or updates the fallback service, whose routers respond with 503 for services without a task.
+    upcoming: by name, the spec that a service is about to get, or None if the service is about to be
+    removed."""
+
+    def services_with_label(key: str) -> list[Json]:
         return ask("GET", "/services", filters=json.dumps({"label": [key]}), status="true") or []
 
     def attempt() -> None:
-        listed = {entry["Spec"]["Name"]: entry for entry in labelled("traefik.enable")}
-        own = listed.pop(NAME, None)
-        if upcoming and not (own and upcoming.keys() & listed.keys()):
+        """Reads the routed services, and writes the fallback service if its routers are outdated."""
+        listed = {entry["Spec"]["Name"]: entry for entry in services_with_label("traefik.enable")}
+        fallback = listed.pop(NAME, None)
+        if upcoming and not (fallback and upcoming.keys() & listed.keys()):
             return
+
         specs = (upcoming.get(name, ServiceSpec(listed[name]["Spec"])) for name in sorted(listed))
         running = {name for name, entry in listed.items() if entry["ServiceStatus"].get("RunningTasks")}
-        current = objects_of(ServiceSpec(own["Spec"])) if own else {}
+        current = objects_of(ServiceSpec(fallback["Spec"])) if fallback else {}
         routers = [
             copy
             for spec in filter(None, specs)
             for copy in copies_of(spec, spec.name in running - upcoming.keys(), current.values())
         ]
-        proxies = labelled(INGRESS_LABEL)
-        if not proxies or not (own or routers):
+        proxies = services_with_label(INGRESS_LABEL)
+        if not proxies or not (fallback or routers):
             return
+
         spec = service_with(routers, ServiceSpec(proxies[0]["Spec"]))
-        if not own:
+        if not fallback:
             ask("POST", "/services/create", spec.body)
-        elif own["Spec"]["Labels"] != spec.labels:
-            ask("POST", f"/services/{own['ID']}/update", spec.body, version=own["Version"]["Index"])
+        elif fallback["Spec"]["Labels"] != spec.labels:
+            ask("POST", f"/services/{fallback['ID']}/update", spec.body, version=fallback["Version"]["Index"])
 
     create_or_update(who, attempt)
 
@@ -77,9 +84,11 @@ def update(who: str, upcoming: Mapping[str, Optional[ServiceSpec]]) -> None:
 def copies_of(
     spec: ServiceSpec, is_running: bool, current: Collection[Mapping[str, str]]
 ) -> Iterator[Mapping[str, str]]:
-    """Yields a copy of each router of a service. current: the copies that exist."""
+    """Yields a copy of each Traefik router of a service, which has a lower priority and responds with 503.
+    current: the copies that exist already."""
     if not is_enabled(spec) or spec.label(INGRESS_LABEL):
         return
+
     for name, options in objects_of(spec).items():
         rule = option(options, "rule")
         if name.kind != HTTP_ROUTER or not rule or CHECK_HEADER in rule:
@@ -100,6 +109,8 @@ def copies_of(
 
 
 def service_with(routers: Sequence[Mapping[str, str]], proxy: ServiceSpec) -> ServiceSpec:
+    """Returns the spec of the fallback service, which has no tasks and makes these routers respond with
+    503."""
     labels = {STACK_LABEL: proxy.stack, OWNER_LABEL: proxy.label(OWNER_LABEL), UNAVAILABLE_LABEL: "true"}
     body = {
         "Name": NAME,

@@ -52,14 +52,14 @@ def restore_service(who: str, spec: ServiceSpec) -> None:
     """Restores an earlier spec of a service. If that spec is the service's PreviousSpec, this uses the
     swarm's own rollback, which follows `rollback_config` and restores the registry login."""
 
-    def is_wanted(body: Json) -> bool:
+    def is_restored_spec(body: Json) -> bool:
         # `prepare_rollback` may have changed the RollbackConfig.
         return ServiceSpec(body).changed(RollbackConfig=None) == spec.changed(RollbackConfig=None)
 
     def attempt() -> None:
         current = ask("GET", f"/services/{spec.name}")
-        if not is_wanted(current["Spec"]):
-            rollback = "previous" if is_wanted(current.get("PreviousSpec") or {}) else "none"
+        if not is_restored_spec(current["Spec"]):
+            rollback = "previous" if is_restored_spec(current.get("PreviousSpec") or {}) else "none"
             version = current["Version"]["Index"]
             ask("POST", f"/services/{current['ID']}/update", spec.body, version=version, rollback=rollback)
 
