@@ -1,7 +1,7 @@
 """Calls a function of these scripts as root on any node, without a port, a key or an installed agent.
 
-`ask` is the interface. For another node, `task` starts a temporary service with the modules that `code`
-packs. There, `answer` calls the function, and prints its result as `messages` encodes it.
+`call` is the interface. For another node, `task` starts a temporary service with the modules that `code`
+packs. There, `run_call` calls the function, and prints its result as `messages` encodes it.
 
 `observed` and `listening` use such calls to track the containers of all nodes.
 """
@@ -12,12 +12,12 @@ class ExpectedError(Exception):
 
 
 class NodeError(Exception):
-    """A node gave no usable answer. That never means that there is nothing to find."""
+    """A node gave no usable result. That never means that there is nothing to find."""
 
 
 class NodeUnavailableError(NodeError):
-    """The node is down, or has no Python, so asking again would not help."""
+    """The node is down, or has no Python, so calling again would not help."""
 
 
 class CallFailedError(NodeError):
-    """The node has answered that the function failed."""
+    """The node has reported that the function failed."""

@@ -27,7 +27,8 @@ SECONDS = 45
 def call_on_node(
     node_id: str, call: "partial[Result]", seconds: float = SECONDS, start_seconds: float = START_SECONDS
 ) -> Result:
-    """Raises NodeError unless the node returns a result. The time limits apply to other nodes only."""
+    """Calls a function as root on a node, and returns the result. Raises NodeError unless the node returns a
+    result. The time limits apply to other nodes only."""
     if node_id != local_node_id():
         with closing(
             messages_from(node_id, call.func.__module__, encode_call(call), seconds, start_seconds)
@@ -46,7 +47,7 @@ def call_on_node(
 def call_on_nodes(
     calls: Mapping[str, "partial[Result]"], seconds: float = SECONDS, start_seconds: float = START_SECONDS
 ) -> dict[str, Union[Result, NodeError]]:
-    """Asks all nodes at once. Both mappings are by node ID."""
+    """Calls a function on each node in parallel, and returns each result or error by node ID."""
 
     def result_of(node_id: str) -> Union[Result, NodeError]:
         try:
@@ -70,9 +71,10 @@ def encode_call(call: "partial[Any]") -> str:
     return encode([call.func.__module__, call.func.__name__, call.args])
 
 
-def with_sudo(text: str) -> str:
-    """A deployment runs as the SSH user, who cannot read Docker's folders."""
-    command = ["sudo", "-n", sys.executable, "-BES", "-m", "nodes.run_call", text]
+def with_sudo(encoded_call: str) -> str:
+    """Runs a call on this node with `sudo`, and returns the encoded result. A deployment needs this because
+    it runs as the SSH user, who cannot read Docker's folders."""
+    command = ["sudo", "-n", sys.executable, "-BES", "-m", "nodes.run_call", encoded_call]
     try:
         process = subprocess.run(
             command, input="", capture_output=True, text=True, cwd=Path(__file__).parents[1]

@@ -1,6 +1,6 @@
 """Remembers which services listen on a port, so that one that no longer does is noticed.
 
-Deployments and the leader's timer write the record. It is a config of the swarm, because a label would need
+Deployments and the leader's timer write the list. It is a config of the swarm, because a label would need
 a second update of the service, which overwrites the spec that Docker's own rollback restores.
 """
 
@@ -32,13 +32,14 @@ def may_listen(service: Service) -> bool:
 
 
 def observe_all_stacks(who: str) -> None:
-    """Observes all stacks, which catches servers that start listening only after their first deployment."""
+    """Saves which services of all stacks listen on a port. This catches the servers that start listening only
+    after their first deployment."""
     tasks = list_objects(who, "tasks", **{"desired-state": ["running"]})
-    record = read_listening_services()
+    listeners = read_listening_services()
     # A port that an older task opens for the first time may belong to one of its jobs.
     services = [
         service
-        if service.id in record
+        if service.id in listeners
         else replace(service, tasks=[task for task in service.tasks if is_young(task)])
         for service in parse_services(list_objects(who, "services"), tasks).values()
     ]
@@ -50,33 +51,37 @@ def is_young(task: Task) -> bool:
 
 
 def observe_listening(who: str, services: Collection[Service], is_complete: bool = False) -> dict[str, bool]:
-    """Observes services, and returns by name whether each listens or has listened. Those of which that is
-    unknown are left out. is_complete: whether the swarm has no other services."""
+    """Saves which services listen on a port, and returns by name whether each service listens or has
+    listened. Omits a service if that is unknown.
+    is_complete: whether the swarm has no other services."""
     observed = {service.id: observe(service) for service in services}
 
     def attempt() -> ListeningServices:
+        """Merges the observations into the stored config, and returns its new value."""
         state = State(CONFIG, find_config(CONFIG))
-        record = {key: tasks for key, tasks in state.value.items() if key in observed or not is_complete}
+        listeners = {key: tasks for key, tasks in state.value.items() if key in observed or not is_complete}
         for service in services:
-            update(record, service, observed[service.id])
-        state.write(record)
-        return record
+            update(listeners, service, observed[service.id])
+        state.write(listeners)
+        return listeners
 
-    record = create_or_update(who, attempt)
-    known = (service for service in services if service.id in record or observed[service.id])
-    return {service.name: service.id in record for service in known}
+    listeners = create_or_update(who, attempt)
+    checked_services = (service for service in services if service.id in listeners or observed[service.id])
+    return {service.name: service.id in listeners for service in checked_services}
 
 
 def observe(service: Service) -> Mapping[str, bool]:
     """Returns whether each observed task listens, by its ID."""
     ports = {task.id: ports_of(task) for task in service.tasks if task.is_running and may_listen(service)}
-    return {key: bool(found) for key, found in ports.items() if found is not None}
+    return {key: bool(task_ports) for key, task_ports in ports.items() if task_ports is not None}
 
 
-def update(record: dict[str, Sequence[str]], service: Service, observed: Mapping[str, bool]) -> None:
+def update(listeners: dict[str, Sequence[str]], service: Service, observed: Mapping[str, bool]) -> None:
+    """Adds a service's listening tasks to `listeners`, or removes a service that need not listen any more.
+    observed: by task ID, whether the task listens on a port."""
     listening = {key for key, listens in observed.items() if listens}
     if listening:
-        earlier = {task.id for task in service.live_tasks}.intersection(record.get(service.id, ()))
-        record[service.id] = sorted(listening | earlier)
+        earlier = {task.id for task in service.live_tasks}.intersection(listeners.get(service.id, ()))
+        listeners[service.id] = sorted(listening | earlier)
     elif not may_listen(service) or (observed and service.spec.has_health_check):
-        record.pop(service.id, None)
+        listeners.pop(service.id, None)

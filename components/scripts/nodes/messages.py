@@ -20,7 +20,7 @@ from shared.words import printable
 
 MOST_BYTES = 2**20
 LONGEST_TEXT = 4096
-# Docker splits long lines of a log, so a message is printed in parts, each after one of these marks.
+# Docker splits long lines of a log, so a message is printed in parts, each after one of these prefixes.
 PART = "+"
 LAST_PART = "="
 PART_LENGTH = 8000
@@ -29,7 +29,9 @@ hints_of = cache(get_type_hints)
 
 
 def encode(value: object) -> str:
-    def plain(part: object) -> object:
+    """Returns a value as JSON. The value may contain dataclasses, enums and IP addresses."""
+
+    def to_json_value(part: object) -> object:
         if is_dataclass(part):
             return {field.name: getattr(part, field.name) for field in fields(part)}
         if isinstance(part, Enum):
@@ -38,11 +40,11 @@ def encode(value: object) -> str:
             return str(part)
         raise TypeError(f"{type(part)} cannot be sent to or from a node")
 
-    return json.dumps(value, default=plain)
+    return json.dumps(value, default=to_json_value)
 
 
 def result_in(message: str, kind: Any) -> Any:
-    """Reads `{"result": ...}` or `{"error": ...}`."""
+    """Returns the result in a node's JSON message as the type `kind`, or raises the error in the message."""
     try:
         parsed = checked(json.loads(message), dict)
         if "error" in parsed:
@@ -53,26 +55,35 @@ def result_in(message: str, kind: Any) -> Any:
 
 
 def decode(value: Any, kind: Any, is_trusted: bool = False) -> Any:
-    def part(item: Any, item_kind: Any) -> Any:
+    """Converts a JSON value to the type `kind`, and raises an error if the value does not fit. Unless the
+    value is trusted, strings are truncated and made printable."""
+
+    def decode_part(item: Any, item_kind: Any) -> Any:
         return decode(item, item_kind, is_trusted)
 
-    origin, inner = get_origin(kind), get_args(kind)
-    if IPv4Address in inner:
+    origin = get_origin(kind)
+    type_arguments = get_args(kind)
+    if IPv4Address in type_arguments:
         # An IPv6 address may end in any text.
-        return ip_address(part(value, str).partition("%")[0])
+        return ip_address(decode_part(value, str).partition("%")[0])
     if origin is Union:
-        return None if value is None else part(value, inner[0])
+        return None if value is None else decode_part(value, type_arguments[0])
     if origin in (list, tuple, abc.Sequence):
-        return (tuple if origin is tuple else list)(part(item, inner[0]) for item in checked(value, list))
+        return (tuple if origin is tuple else list)(
+            decode_part(item, type_arguments[0]) for item in checked(value, list)
+        )
     if origin in (dict, abc.Mapping):
-        return {part(key, str): part(item, inner[1]) for key, item in checked(value, dict).items()}
+        return {
+            decode_part(key, str): decode_part(item, type_arguments[1])
+            for key, item in checked(value, dict).items()
+        }
 
     if issubclass(kind, Enum):
         return kind(value)
     if hasattr(kind, "__dataclass_fields__"):
         # A node with newer scripts may report further fields.
-        known = checked(value, dict).keys() & hints_of(kind).keys()
-        return kind(**{name: part(value[name], hints_of(kind)[name]) for name in known})
+        field_names = checked(value, dict).keys() & hints_of(kind).keys()
+        return kind(**{name: decode_part(value[name], hints_of(kind)[name]) for name in field_names})
     if kind is str and not is_trusted:
         return printable(checked(value, str)[:LONGEST_TEXT])
     return checked(float(value) if kind is float and type(value) is int else value, kind)
@@ -85,7 +96,7 @@ def checked(value: Any, kind: type) -> Any:
 
 
 class Messages:
-    """Joins the parts that `answer` prints."""
+    """Joins the parts that `run_call` prints."""
 
     def __init__(self) -> None:
         self.begun = ""
@@ -93,6 +104,7 @@ class Messages:
         self.noise = ""
 
     def add(self, line: str) -> Optional[str]:
+        """Reads one line of a task's log, and returns the whole message if the line is its last part."""
         if not line.startswith((PART, LAST_PART)):
             self.noise = printable(line.strip()[:200]) or self.noise
             return None

@@ -46,6 +46,7 @@ class Watch:
         threading.Thread(target=self.run, args=(node_id, stack), daemon=True).start()
 
     def run(self, node_id: str, stack: str) -> None:
+        """Stores each report of the node's containers, or the final error, and wakes the waiting threads."""
         try:
             for containers in follow_node(node_id, partial(watch_containers, stack), WATCH_SECONDS):
                 with self.changed:
@@ -64,24 +65,30 @@ class Watch:
 
     @property
     def may_restart(self) -> bool:
-        """Whether it has worked, and has ended a while ago, as by its time limit or a restart of Docker."""
+        """Whether the watch has worked and then ended a while ago, for example because Docker restarted."""
         return bool(self.error and self.reports) and time.monotonic() >= self.deadline
 
     def container_of(self, task: Task) -> Optional[Container]:
-        """Waits until the node's report has caught up with the task's state."""
+        """Returns a task's container, after waiting until the node's report has caught up with the task's
+        state. Returns None if the container is gone, or the node no longer reports."""
 
         def is_current() -> bool:
-            found = self.containers.get(task.container_id)
-            if found is None:
+            """Returns whether the reported container agrees with the task's state."""
+            container = self.containers.get(task.container_id)
+            if container is None:
                 return False
-            has_started = found.is_running or found.ending.seconds is not None
-            return not found.is_running if task.has_exited else has_started or task.state is not State.RUNNING
+            has_started = container.is_running or container.ending.seconds is not None
+            return (
+                not container.is_running
+                if task.has_exited
+                else has_started or task.state is not State.RUNNING
+            )
 
         with self.changed:
-            enough = self.reports + LAGGING_REPORTS
+            report_limit = self.reports + LAGGING_REPORTS
             while not (is_current() or self.problem or task.container_id in self.gone):
                 self.changed.wait(1)
-                if self.reports >= enough and not is_current():
+                if self.reports >= report_limit and not is_current():
                     self.gone.add(task.container_id)
             return None if self.problem else self.containers.get(task.container_id)
 
@@ -93,8 +100,8 @@ reported: dict[str, Containers] = {}
 
 def watch_nodes(swarm: Swarm, stack: str) -> None:
     """Starts to watch the other nodes that run the stack, without waiting for them."""
-    services = (own for own in swarm.services_of(stack).values() if not own.spec.is_helper)
-    tasks = (task for own in services for task in own.live_tasks)
+    services = (service for service in swarm.services_of(stack).values() if not service.spec.is_helper)
+    tasks = (task for service in services for task in service.live_tasks)
     for node_id in {task.node_id for task in tasks if swarm.is_up(task.node_id)}:
         if node_id != local_node_id() and (node_id not in watches or watches[node_id].may_restart):
             watches[node_id] = Watch(node_id, stack)
@@ -109,6 +116,7 @@ def why_unobserved(node_id: str) -> str:
 
 
 def observed(task: Task) -> Optional[Container]:
+    """Returns a task's container from the local engine or from its node's latest report. None if unknown."""
     if not task.has_container:
         return None
     if task.node_id == local_node_id():
@@ -121,10 +129,10 @@ def observed(task: Task) -> Optional[Container]:
 
 def container_of(task: Task) -> Optional[Container]:
     """Returns a task's container if it is seen running. Our readiness check counts as no health check."""
-    found = observed(task)
-    if not (found and found.is_running):
+    container = observed(task)
+    if not (container and container.is_running):
         return None
-    return replace(found, has_health_check=False) if task.template.readiness_ports else found
+    return replace(container, has_health_check=False) if task.template.readiness_ports else container
 
 
 def ports_of(task: Task) -> Optional[list[int]]:

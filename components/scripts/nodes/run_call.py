@@ -1,4 +1,4 @@
-"""Runs on the node that is asked: calls the function that its argument names, and prints each result."""
+"""Runs on the called node: calls the function that its argument names, and prints each result."""
 
 import json
 import subprocess
@@ -15,6 +15,7 @@ FAILURES = (ExpectedError, EngineError, OSError, subprocess.SubprocessError)
 
 
 def main() -> None:
+    """Calls the function that the JSON in the first argument names, and prints each result or the error."""
     module, name, values = json.loads(sys.argv[1])
     function = getattr(import_module(module), name)
     kinds = [hints_of(function)[parameter] for parameter in signature(function).parameters]
@@ -28,6 +29,7 @@ def main() -> None:
 
 
 def send(message: object) -> None:
+    """Prints a message as JSON, in parts that are short enough for one line of Docker's log."""
     text = encode(message)
     for start in range(0, len(text), PART_LENGTH):
         end = start + PART_LENGTH

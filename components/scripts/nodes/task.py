@@ -1,4 +1,4 @@
-"""Runs `answer` on another node, in a task that mounts the host's root and starts the host's Python.
+"""Runs `run_call` on another node, in a task that mounts the host's root and starts the host's Python.
 
 Docker's default AppArmor profile permits that: it allows all files outside /proc and /sys, and reading the
 processes of other containers. Nothing here mounts anything, or reads a process of the host.
@@ -42,7 +42,7 @@ ON_HOST = f"""[ "$0" = {HOST_IMAGE} ] || docker tag "$0" {HOST_IMAGE}
 command -v python3 >/dev/null || exit {NO_PYTHON}
 timeout -s KILL "$1" python3 -ISB -c "$2" "$3" && sleep 5"""
 
-# The nodes on which no task has started in time. Asking them again would only repeat that wait.
+# The nodes on which no task has started in time. Calling them again would only repeat that wait.
 stalled: set[str] = set()
 packing = threading.Lock()
 
@@ -52,15 +52,17 @@ class RejectedError(NodeError):
 
 
 def messages_from(
-    node_id: str, module: str, encode_call: str, seconds: float, start_seconds: float = START_SECONDS
+    node_id: str, module: str, encoded_call: str, seconds: float, start_seconds: float = START_SECONDS
 ) -> Generator[str, None, None]:
-    """Yields messages until it is closed, or raises NodeError. seconds: the time limit of the function."""
+    """Runs a call in a task on another node, and yields the task's messages until the generator is closed.
+    Raises NodeError if the task fails.
+    seconds: the time limit of the called function."""
     task = NodeTask(node_id, seconds, start_seconds)
     try:
         try:
-            yield from task.run(HOST_IMAGE, module, encode_call)
+            yield from task.run(HOST_IMAGE, module, encoded_call)
         except RejectedError:
-            yield from task.run(PUBLIC_IMAGE, module, encode_call)
+            yield from task.run(PUBLIC_IMAGE, module, encoded_call)
     except (EngineError, OSError) as error:
         raise NodeError(str(error)) from error
 
@@ -73,7 +75,9 @@ class NodeTask:
         self.began = time.monotonic()
         self.service_id = ""
 
-    def run(self, image: str, module: str, encode_call: str) -> Iterator[str]:
+    def run(self, image: str, module: str, encoded_call: str) -> Iterator[str]:
+        """Creates a temporary service for the call, yields its task's messages, and then removes the
+        service."""
         node = self.node()
         if node.availability is not Availability.ACTIVE:
             raise NodeError(f"its availability is `{node.availability.value}`, so it starts no task")
@@ -82,7 +86,7 @@ class NodeTask:
 
         with packing:
             config = config_for(module)
-        self.service_id, _ = create("services", self.spec(image, config, encode_call))
+        self.service_id, _ = create("services", self.spec(image, config, encoded_call))
         try:
             task = self.await_start()
             # A new leader ends the stream, which then starts from the first line again.
@@ -92,13 +96,16 @@ class NodeTask:
             remove("services", self.service_id)
 
     def node(self) -> Node:
-        found = retry(LOG_PREFIX, lambda: ask("GET", f"/nodes/{self.node_id}"))
+        """Returns the node's current state, or raises NodeUnavailableError if the node is down."""
+        details = retry(LOG_PREFIX, lambda: ask("GET", f"/nodes/{self.node_id}"))
         # After an election, all nodes are "unknown" for a moment.
-        if found["Status"]["State"] in ("down", "disconnected"):
+        if details["Status"]["State"] in ("down", "disconnected"):
             raise NodeUnavailableError("it is down")
-        return parse_node(found)
+        return parse_node(details)
 
     def poll(self) -> Optional[Task]:
+        """Returns the service's first task, if it exists yet. Raises NodeError if the node cannot run the
+        task."""
         self.node()
         listed = retry(
             LOG_PREFIX, lambda: ask("GET", "/tasks", filters=json.dumps({"service": [self.service_id]}))
@@ -111,6 +118,7 @@ class NodeTask:
         return task
 
     def await_start(self) -> Task:
+        """Returns the task once it has started. After a timeout, later calls on this node fail at once."""
         while (waited := time.monotonic() - self.began) < self.start_seconds:
             task = self.poll()
             if task and (task.state is State.RUNNING or task.has_exited):
@@ -120,6 +128,8 @@ class NodeTask:
         raise NodeError(f"it has started no task within {self.start_seconds:g} s")
 
     def read(self, task: Task) -> Iterator[str]:
+        """Follows the task's log, and yields its messages. Raises NodeError if the task fails or times
+        out."""
         messages = Messages()
         try:
             for frames in read_task_log(task.id, follow=1):
@@ -132,29 +142,33 @@ class NodeTask:
         except EngineError as error:
             # The task's state decides whether to read again.
             messages.noise = messages.noise or printable(str(error)[:200])
+
         self.check_task(messages.noise)
         self.check_time()
         time.sleep(1)
 
-    def check_task(self, noise: str) -> None:
+    def check_task(self, last_output: str) -> None:
+        """Raises NodeError if the task was removed, or has exited without a result."""
         task = self.poll()
         if not task:
             raise NodeError("its task was removed")
-        # The answer of a completed task may still be on its way.
+        # The result of a completed task may still be on its way.
         if task.has_exited and (task.has_failed or time.time() - task.state_since > START_SECONDS):
-            raise NodeError(f"it gave no answer ({noise or printable(task.error[:200]) or 'status 0'})")
+            raise NodeError(f"it gave no answer ({last_output or printable(task.error[:200]) or 'status 0'})")
 
     def check_time(self) -> None:
         if time.monotonic() - self.began > self.start_seconds + self.seconds:
             raise NodeError(f"it gave no answer within {self.start_seconds + self.seconds:g} s")
 
-    def spec(self, image: str, config: tuple[str, str], encode_call: str) -> Json:
+    def spec(self, image: str, config: tuple[str, str], encoded_call: str) -> Json:
+        """Returns the spec of a service that runs the call with the Python of the node's host.
+        config: the ID and name of the swarm config that contains the code."""
         file = {"Name": "/code", "UID": "0", "GID": "0", "Mode": 0o400}
         container = {
             "Image": image,
             "Labels": caller_label(),
             "Command": ["/bin/sh", "-c", 'exec chroot /host /bin/sh -c "$0" "$@" </code', ON_HOST],
-            "Args": [image, str(self.seconds), PROGRAM, encode_call],
+            "Args": [image, str(self.seconds), PROGRAM, encoded_call],
             "Env": ["PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"],
             "Init": False,
             "StopSignal": "SIGKILL",
@@ -169,12 +183,13 @@ class NodeTask:
             "RestartPolicy": {"Condition": "none"},
             "LogDriver": {"Name": "json-file", "Options": {"max-size": "10m", "max-file": "2"}},
         }
-        # The mounts of a global service never count as data, and it holds up no drain.
+        # The mounts of a global service never count as data, and it delays no drain.
         return {"Mode": {"Global": {}}, "TaskTemplate": template}
 
 
 @cache
 def config_for(module: str) -> tuple[str, str]:
+    """Creates a swarm config with a zip of a module and its imports, and returns the config's ID and name."""
     # A single droplet never needs these imports.
     from nodes.code import zip_of
 

@@ -1,4 +1,4 @@
-"""Creates the services and configs with which nodes are asked, and removes those that are left over."""
+"""Creates the services and configs for calls on other nodes, and removes those that are left over."""
 
 import atexit
 import json
@@ -15,7 +15,8 @@ from shared.progress import retry, say
 from shared.service_labels import CALLER_LABEL
 
 LOG_PREFIX = "swarm"
-IN_USE, NOT_FOUND = 400, 404
+IN_USE = 400
+NOT_FOUND = 404
 # Only its own manager can tell whether a process has ended. Any other waits this long.
 ABANDONED_SECONDS = 24 * 3600
 
@@ -27,7 +28,7 @@ def caller_label() -> dict[str, str]:
 
 
 def create(kind: str, spec: Json) -> tuple[str, str]:
-    """Returns the object's ID and name."""
+    """Creates a service or config that is removed when this process exits, and returns its ID and name."""
     name = f"digitalocean-swarm-ask-{os.urandom(6).hex()}"
     with creating:
         remove_at_exit()
@@ -36,6 +37,7 @@ def create(kind: str, spec: Json) -> tuple[str, str]:
 
 
 def remove(kind: str, object_id: str) -> None:
+    """Removes a temporary service or config. A failure is not fatal, as the next deployment tries again."""
     try:
         retry(LOG_PREFIX, lambda: ask("DELETE", f"/{kind}/{object_id}"))
     except EngineError as error:
@@ -44,16 +46,18 @@ def remove(kind: str, object_id: str) -> None:
 
 
 def remove_leftovers(is_exiting: bool = False) -> None:
+    """Removes the temporary services and configs of processes that have ended.
+    is_exiting: whether this process counts as ended."""
     for kind in ("services", "configs"):
         listed = retry(
             LOG_PREFIX, lambda: ask("GET", f"/{kind}", filters=json.dumps({"label": [CALLER_LABEL]}))
         )
-        for found in listed or []:
-            node_id, _, pid = found["Spec"]["Labels"][CALLER_LABEL].partition(" ")
-            is_own = is_exiting and int(pid) == os.getpid()
-            has_ended = node_id == local_node_id() and (is_own or not is_running(int(pid)))
-            if has_ended or time.time() - parse_time(found["CreatedAt"]) > ABANDONED_SECONDS:
-                remove(kind, found["ID"])
+        for entry in listed or []:
+            node_id, _, pid = entry["Spec"]["Labels"][CALLER_LABEL].partition(" ")
+            is_this_process = is_exiting and int(pid) == os.getpid()
+            has_ended = node_id == local_node_id() and (is_this_process or not is_running(int(pid)))
+            if has_ended or time.time() - parse_time(entry["CreatedAt"]) > ABANDONED_SECONDS:
+                remove(kind, entry["ID"])
 
 
 def is_running(pid: int) -> bool:
@@ -67,8 +71,10 @@ def is_running(pid: int) -> bool:
 
 @cache
 def remove_at_exit() -> None:
+    """Registers, only once, an exit handler that removes this process's temporary services and configs."""
+
     @atexit.register
-    def remove_own() -> None:
+    def clean_up() -> None:
         # The lock is kept, so that no other thread creates anything afterwards.
         creating.acquire()
         try:
