@@ -22,21 +22,24 @@ class Access:
 
 
 def access_of(container: str, files_to_read: Sequence[str], volumes: Sequence[str]) -> Access:
+    """Returns which of these files a container's program cannot read, and which volumes it cannot write
+    to."""
     files = ContainerFiles(container)
     status = status_of_program(files)
     uid = int(status["Uid"][-1])
     groups = [int(group) for group in (status["Gid"][-1], *status["Groups"])]
 
-    def may(permission: int, on_node: str) -> bool:
-        found = os.lstat(on_node)
-        shift = 6 if found.st_uid == uid else 3 if found.st_gid in groups else 0
-        return uid == 0 or bool(found.st_mode >> shift & permission)
+    def has_permission(permission: int, host_path: str) -> bool:
+        file_status = os.lstat(host_path)
+        shift = 6 if file_status.st_uid == uid else 3 if file_status.st_gid in groups else 0
+        return uid == 0 or bool(file_status.st_mode >> shift & permission)
 
     def is_writable(folder: str) -> bool:
-        """An entrypoint may have prepared only a subfolder."""
+        """Returns whether the program can write to a folder or to one of its entries, because an entrypoint
+        may have prepared only a subfolder."""
         with os.scandir(folder) as entries:
             inner = [entry.path for entry in islice(entries, BATCH) if not entry.is_symlink()]
-        return any(may(os.W_OK, path) for path in (folder, *inner))
+        return any(has_permission(os.W_OK, path) for path in (folder, *inner))
 
     folders = {path: files.mounts[path]["Source"] for path in volumes if path in files.mounts}
     unwritable = {path: folder for path, folder in folders.items() if not is_writable(folder)}
@@ -45,7 +48,7 @@ def access_of(container: str, files_to_read: Sequence[str], volumes: Sequence[st
         unwritable = {}
     return Access(
         f"{uid}:{groups[0]}",
-        [path for path in files_to_read if not may(os.R_OK, files.root + files.resolve(path))],
+        [path for path in files_to_read if not has_permission(os.R_OK, files.root + files.resolve(path))],
         {path: folder for path, folder in unwritable.items() if not is_filled_by_other_image(files, path)},
     )
 

@@ -13,29 +13,30 @@ Search = Callable[[Sequence[ScanTarget]], list[Scan]]
 
 
 def scan_nodes(
-    subjects: Sequence[ScanTarget],
+    targets: Sequence[ScanTarget],
     search: Search,
     seconds: float = SECONDS,
     start_seconds: float = START_SECONDS,
 ) -> list[Scan]:
-    """Returns a scan for each subject, also if its node has not answered."""
+    """Runs `search` on the nodes of these containers in parallel, and returns a scan for each container that
+    is not skipped entirely. If a node returns no usable result, the scans of its containers have an error."""
     by_node: dict[str, list[ScanTarget]] = {}
-    for subject in subjects:
-        if "/" not in subject.skipped:
-            by_node.setdefault(subject.node_id, []).append(subject)
-    calls = {node_id: partial(search, asked) for node_id, asked in by_node.items()}
+    for target in targets:
+        if "/" not in target.skipped:
+            by_node.setdefault(target.node_id, []).append(target)
+    calls = {node_id: partial(search, node_targets) for node_id, node_targets in by_node.items()}
 
     scans: list[Scan] = []
-    for node_id, answer in call_on_nodes(calls, seconds, start_seconds).items():
-        asked = by_node[node_id]
-        answered = [] if isinstance(answer, NodeError) else scans_of(asked, answer)
-        if len(answered) == len(asked):
-            scans += answered
+    for node_id, result in call_on_nodes(calls, seconds, start_seconds).items():
+        node_targets = by_node[node_id]
+        node_scans = [] if isinstance(result, NodeError) else scans_of(node_targets, result)
+        if len(node_scans) == len(node_targets):
+            scans += node_scans
             continue
 
-        reason = answer if isinstance(answer, NodeError) else "its answer is malformed"
-        is_checkable = not isinstance(answer, NodeUnavailableError)
+        reason = result if isinstance(result, NodeError) else "its answer is malformed"
+        is_checkable = not isinstance(result, NodeUnavailableError)
         scans += [
-            Scan(subject, [], f"{subject.node} is unchecked: {reason}", is_checkable) for subject in asked
+            Scan(target, [], f"{target.node} is unchecked: {reason}", is_checkable) for target in node_targets
         ]
-    return sorted(scans, key=lambda found: subjects.index(found.subject))
+    return sorted(scans, key=lambda scan: targets.index(scan.subject))

@@ -15,75 +15,82 @@ from shared.words import file_name, on_node, printable, slug, to_file
 
 
 def warnings_of(scans: Sequence[Scan]) -> Iterator[tuple[ScanTarget, str, str]]:
-    """Yields a problem and its fix for each place of a service: for its running and its stopped tasks."""
+    """Yields a container, a problem and its fix for each path at which a service has unprotected files."""
     places: dict[tuple[str, bool, Kind, str], list[tuple[ScanTarget, FileFinding]]] = defaultdict(list)
     for scan in scans:
-        subject = scan.subject
+        target = scan.subject
         for finding in scan.findings:
-            places[subject.service, subject.is_live, finding.kind, finding.place].append((subject, finding))
+            places[target.service, target.is_live, finding.kind, finding.place].append((target, finding))
 
-    for (service, is_live, kind, place), found in places.items():
+    for (service, is_live, kind, place), occurrences in places.items():
         # The message about the stopped container names the volume too.
         if is_live and (service, False, kind, place) in places:
             continue
-        subject, finding = found[0]
-        subjects = list({subject.container: subject for subject, _ in found}.values())
-        what, fix = at_risk(subject, finding) if subject.is_live else left_behind(subjects, finding)
-        yield subject, printable(what), printable(fix)
+        target, finding = occurrences[0]
+        targets = list({target.container: target for target, _ in occurrences}.values())
+        description, fix = at_risk(target, finding) if target.is_live else left_behind(targets, finding)
+        yield target, printable(description), printable(fix)
 
 
 def describe(finding: FileFinding) -> str:
+    """Returns a phrase for a message, such as `a database (/app/db.sqlite)`."""
     if not finding.is_merged:
         return f"{finding.kind.value} ({finding.path})"
 
-    what = "databases" if finding.kind is Kind.DATABASE else finding.kind.value
-    return f"{what} at {finding.count} paths in {finding.folder} (such as {', '.join(finding.examples)})"
-
-
-def at_risk(subject: ScanTarget, finding: FileFinding) -> tuple[str, str]:
+    description = "databases" if finding.kind is Kind.DATABASE else finding.kind.value
     return (
-        f"{subject.service} has {describe(finding)} that no named volume protects. Each"
+        f"{description} at {finding.count} paths in {finding.folder} (such as {', '.join(finding.examples)})"
+    )
+
+
+def at_risk(target: ScanTarget, finding: FileFinding) -> tuple[str, str]:
+    """Returns the problem and the fix for files of a running container that no named volume protects."""
+    return (
+        f"{target.service} has {describe(finding)} that no named volume protects. Each"
         " release, restart or crash starts without these files",
-        f"{how_to_keep(subject, finding)}. {how_to_ignore(finding)}",
+        f"{how_to_keep(target, finding)}. {how_to_ignore(finding)}",
     )
 
 
 def how_to_ignore(finding: FileFinding) -> str:
+    """Returns advice on how to silence the warning about these files with a label."""
     condition = (
         f"no file that is written in {finding.folder} matters" if finding.is_merged else "they do not matter"
     )
     return f"If {condition}, add `{IGNORE_FILES_LABEL}: {finding.place}` to the service's `deploy.labels`"
 
 
-def how_to_keep(subject: ScanTarget, finding: FileFinding) -> str:
+def how_to_keep(target: ScanTarget, finding: FileFinding) -> str:
+    """Returns advice on how to get a container's unprotected files into a named volume."""
     copies = "`pulumi up` then copies the files into the volume, or stops and says how to copy them"
     if not finding.must_move:
-        frozen = ". Releases then no longer update the image's own files there" * finding.has_image_files
-        mount = add_mount(subject.key, finding.folder, finding.kind is Kind.ANONYMOUS)
-        return f"To keep them, {mount}. {copies}{frozen}"
+        image_note = ". Releases then no longer update the image's own files there" * finding.has_image_files
+        mount = add_mount(target.key, finding.folder, finding.kind is Kind.ANONYMOUS)
+        return f"To keep them, {mount}. {copies}{image_note}"
 
     if finding.is_merged:
         return (
             f"A volume at {finding.folder} could hide code. To keep them, mount a volume at each folder that"
             " has only data, or make the program write to a new folder with a volume (see docs/files.md)."
-            f" This saves today's files: {download(subject, finding.folder)}"
+            f" This saves today's files: {download(target, finding.folder)}"
         )
 
     reason = f"A volume at {finding.folder} would keep releases from updating the image's files there"
     if finding.kind is not Kind.DATABASE:
         return (
-            f"{reason}. So make the program write to /uploads, and {add_mount(subject.key, '/uploads')}."
-            f" This saves today's files: {download(subject, finding.folder)}"
+            f"{reason}. So make the program write to /uploads, and {add_mount(target.key, '/uploads')}."
+            f" This saves today's files: {download(target, finding.folder)}"
         )
     return (
         f"{reason}. So in one release, make the program use /database/{posixpath.basename(finding.path)},"
-        f" {add_mount(subject.key, '/database')}, and add `{MOVE_FILES_LABEL}: {finding.path}:/database` to"
+        f" {add_mount(target.key, '/database')}, and add `{MOVE_FILES_LABEL}: {finding.path}:/database` to"
         f" the service's `deploy.labels`, with commas between several databases. {copies}"
     )
 
 
 def volume_key(key: str, folder: str, is_anonymous: bool = False) -> str:
-    """An anonymous volume gets the name that the other warnings about it propose."""
+    """Proposes a volume name for a folder of the service `key`. An anonymous volume gets the name that the
+    other warnings about it propose."""
     return slug(f"{key}-{posixpath.basename(folder)}" if is_anonymous else key + folder)
 
 
@@ -92,64 +99,69 @@ def add_mount(key: str, folder: str, is_anonymous: bool = False) -> str:
     return f"add `- {volume}:{folder}` to the `volumes` of {key} and `{volume}:` to the top-level `volumes`"
 
 
-def left_behind(subjects: Sequence[ScanTarget], finding: FileFinding) -> tuple[str, str]:
-    newest = subjects[0]
-    limits = [subject.tasks_left for subject in subjects if subject.tasks_left is not None]
+def left_behind(targets: Sequence[ScanTarget], finding: FileFinding) -> tuple[str, str]:
+    """Returns the problem and the fix for files that remain only in stopped containers, given newest
+    first."""
+    newest = targets[0]
+    limits = [target.tasks_left for target in targets if target.tasks_left is not None]
     until = "until Docker restarts, as in a reboot, containers are pruned or the service is removed"
     if limits:
         times = "once more" if min(limits) == 1 else f"{min(limits)} more times"
         until = f"until a release, restart or crash has replaced the task {times}, or {until}"
-    downloads = " and ".join(download(subject, finding.folder) for subject in subjects)
+
+    downloads = " and ".join(download(target, finding.folder) for target in targets)
     return (
         f"a stopped container of {newest.service} has {describe(finding)} that its"
         f" successor did not get. The files stay {until}",
-        f"This saves them: {downloads}. {how_to_put_back(newest, finding, len(subjects) > 1)}",
+        f"This saves them: {downloads}. {how_to_put_back(newest, finding, len(targets) > 1)}",
     )
 
 
-def how_to_put_back(subject: ScanTarget, finding: FileFinding, has_others: bool) -> str:
+def how_to_put_back(target: ScanTarget, finding: FileFinding, has_others: bool) -> str:
+    """Returns advice on how to restore a stopped container's files into the running service.
+    has_others: whether further stopped containers have files in the same folder."""
     folder = finding.folder
-    is_mounted = any(contains_path(path, folder) for path in subject.mounted)
+    is_mounted = any(contains_path(path, folder) for path in target.mounted)
     ignore = how_to_ignore(finding)
     if finding.must_move:
-        return f"{how_to_keep(subject, finding)}. docs/files.md shows how to put saved files back. {ignore}"
+        return f"{how_to_keep(target, finding)}. docs/files.md shows how to put saved files back. {ignore}"
     if finding.kind is Kind.DATABASE and is_mounted:
         return f"docs/files.md shows how to put them back. {ignore}"
 
-    mount = add_mount(subject.key, folder)
+    mount = add_mount(target.key, folder)
     if finding.kind is Kind.DATABASE:
         # A database must not be replaced while it is open.
-        volume = subject.service.removesuffix(subject.key) + volume_key(subject.key, folder)
-        send = on_node(
-            subject.node, shlex.join(["docker", "cp", f"{subject.container[:12]}:{folder}/.", "-"])
-        )
+        volume = target.service.removesuffix(target.key) + volume_key(target.key, folder)
+        send = on_node(target.node, shlex.join(["docker", "cp", f"{target.container[:12]}:{folder}/.", "-"]))
         return (
             f"To keep the database, {mount}. To get this one back in place of the running one, run `{send} |"
-            f" digitalocean-swarm volumes import {volume} {subject.node}` before you deploy that. {ignore}"
+            f" digitalocean-swarm volumes import {volume} {target.node}` before you deploy that. {ignore}"
         )
 
-    unpack = shlex.join(["exec", subject.service, "tar", "-xf", "-", "-C", posixpath.dirname(folder)])
+    unpack = shlex.join(["exec", target.service, "tar", "-xf", "-", "-C", posixpath.dirname(folder)])
     first = "" if is_mounted else f"{mount}, deploy that, and "
     return (
         f"To put them back, over files of the same name, {first}run `digitalocean-swarm {unpack}"
-        f" <{archive_name(subject, folder)}`{' for each archive' * has_others}. {ignore}"
+        f" <{archive_name(target, folder)}`{' for each archive' * has_others}. {ignore}"
     )
 
 
-def download(subject: ScanTarget, folder: str) -> str:
-    command = shlex.join(["docker", "cp", f"{subject.container[:12]}:{folder}", "-"])
-    return f"`{on_node(subject.node, command)} {to_file(archive_name(subject, folder))}`"
+def download(target: ScanTarget, folder: str) -> str:
+    """Returns the command with which a user downloads a container's folder."""
+    command = shlex.join(["docker", "cp", f"{target.container[:12]}:{folder}", "-"])
+    return f"`{on_node(target.node, command)} {to_file(archive_name(target, folder))}`"
 
 
-def removal(subject: ScanTarget) -> str:
-    return f"`{on_node(subject.node, f'docker rm --force {subject.container[:12]}')}`"
+def removal(target: ScanTarget) -> str:
+    return f"`{on_node(target.node, f'docker rm --force {target.container[:12]}')}`"
 
 
-def archive_name(subject: ScanTarget, folder: str) -> str:
-    return f"{file_name(subject.service + folder)}-{subject.container[:12]}.tar"
+def archive_name(target: ScanTarget, folder: str) -> str:
+    return f"{file_name(target.service + folder)}-{target.container[:12]}.tar"
 
 
 def unchecked(scans: Iterable[Scan]) -> Iterator[str]:
+    """Yields one message for each error that cut a scan short, with the names of the affected services."""
     services: dict[str, set[str]] = defaultdict(set)
     for scan in scans:
         if scan.error:

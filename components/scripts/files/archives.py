@@ -26,28 +26,30 @@ PACK_WRITTEN_FILES = """cd "$2" && find "./$3" -ignore_readdir_race ! -type c ! 
   { tar -cf "$1" --numeric-owner --ignore-failed-read --no-recursion --null -T - || [ $? = 1 ]; }"""
 
 
-def scan_and_save(subjects: Sequence[ScanTarget]) -> list[Scan]:
-    scans = scan_thoroughly(subjects)
-    for found in scans:
+def scan_and_save(targets: Sequence[ScanTarget]) -> list[Scan]:
+    """Scans containers, saves each folder with unprotected files as an archive, and returns the scans."""
+    scans = scan_thoroughly(targets)
+    for scan in scans:
         # A folder has one archive. Its first finding names a database, if the folder has any.
         by_folder: dict[str, FileFinding] = {}
-        for finding in found.findings:
+        for finding in scan.findings:
             by_folder.setdefault(finding.folder, finding)
-        found.findings = [saved(found.subject, finding) for finding in by_folder.values()]
+        scan.findings = [saved(scan.subject, finding) for finding in by_folder.values()]
     return scans
 
 
-def saved(subject: ScanTarget, finding: FileFinding) -> FileFinding:
-    archive = ARCHIVES / archive_name(subject, finding.folder)
+def saved(target: ScanTarget, finding: FileFinding) -> FileFinding:
+    """Saves a finding's folder as an archive, and returns the finding, with `save_error` if that failed."""
+    archive = ARCHIVES / archive_name(target, finding.folder)
     try:
         if finding.is_merged:
             # `docker cp` would add the image's files and all volumes below the common parent.
             parent, name = posixpath.split(finding.folder)
             save_archive(
-                archive, PACK_WRITTEN_FILES, ContainerFiles(subject.container).layers[0] + parent, name
+                archive, PACK_WRITTEN_FILES, ContainerFiles(target.container).layers[0] + parent, name
             )
         else:
-            save_archive(archive, COPY_FOLDER, f"{subject.container}:{finding.folder}")
+            save_archive(archive, COPY_FOLDER, f"{target.container}:{finding.folder}")
     except (EngineError, FilesError, OSError) as error:
         return replace(finding, save_error=str(error))
     return finding
@@ -70,25 +72,27 @@ def save_archive(archive: Path, script: str, *arguments: str) -> None:
 
 
 def describe_archives(scans: Sequence[Scan]) -> tuple[list[str], list[str]]:
-    """Returns a warning for each archive, and an error for each one that has failed."""
-    warnings, errors = [], []
-    for found in scans:
-        for finding in found.findings:
+    """Returns a warning for each saved archive, and an error for each archive that could not be saved."""
+    warnings = []
+    errors = []
+    for scan in scans:
+        for finding in scan.findings:
             if finding.save_error:
-                errors.append(describe_archive(found.subject, finding))
+                errors.append(describe_archive(scan.subject, finding))
             else:
-                warnings.append(describe_archive(found.subject, finding))
+                warnings.append(describe_archive(scan.subject, finding))
     return warnings, errors
 
 
-def describe_archive(subject: ScanTarget, finding: FileFinding) -> str:
-    what = f"a container of {subject.service} may be deleted with {describe(finding)}"
+def describe_archive(target: ScanTarget, finding: FileFinding) -> str:
+    """Returns a message that says how to download an archive, or why the archive could not be saved."""
+    what = f"a container of {target.service} may be deleted with {describe(finding)}"
     if finding.save_error:
         return printable(
-            f"{what}, which could not be saved: {finding.save_error}. Run {download(subject, finding.folder)}"
-            f" if you need the files. Then delete them with {removal(subject)}, and try again."
+            f"{what}, which could not be saved: {finding.save_error}. Run {download(target, finding.folder)}"
+            f" if you need the files. Then delete them with {removal(target)}, and try again."
         )
 
-    name = archive_name(subject, finding.folder)
-    command = on_node(subject.node, shlex.join(["sudo", "cat", str(ARCHIVES / name)]))
+    name = archive_name(target, finding.folder)
+    command = on_node(target.node, shlex.join(["sudo", "cat", str(ARCHIVES / name)]))
     return printable(f"{what}. A copy stays until you delete it: `{command} {to_file(name)}`")

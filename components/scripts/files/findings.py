@@ -40,6 +40,8 @@ class FileFinding:
 
     @property
     def must_move(self) -> bool:
+        """Whether the files need a new folder, because a volume at their folder would hide the image's
+        files."""
         return self.has_program or (self.has_image_files and self.kind is Kind.DATABASE)
 
     @property
@@ -76,14 +78,16 @@ class Grouping:
     code_folders: Collection[str]
 
     def findings(self, uploads: Iterable[str]) -> list[FileFinding]:
-        """Databases come first, and are never merged with uploads."""
+        """Returns the findings for the container's databases and uploads. Databases come first, and are never
+        merged with uploads."""
         databases = self.findings_of(Kind.DATABASE, sorted(self.databases), [])
         return [*databases, *self.findings_of(Kind.UPLOAD, uploads, databases)]
 
     def findings_of(
         self, kind: Kind, paths: Iterable[str], earlier: Sequence[FileFinding]
     ) -> list[FileFinding]:
-        """Leaves out the paths that the volume for another finding would protect."""
+        """Returns the findings for files of one kind. Leaves out the paths that the volume for another
+        finding would protect."""
         protected = {finding.folder for finding in earlier if not finding.must_move}
         findings = []
         for path in paths:
@@ -95,6 +99,8 @@ class Grouping:
         return self.merge_crowded(kind, findings)
 
     def finding_for(self, kind: Kind, path: str) -> FileFinding:
+        """Returns the finding for one file, with the folder at which a volume should be mounted to protect
+        it."""
         folder = dirname(path)
         # Redis keeps its log in a subfolder of its data.
         if folder.endswith("/appendonlydir") and not self.has_image_files(dirname(folder)):
@@ -113,7 +119,8 @@ class Grouping:
         return FileFinding(kind, path, folder)
 
     def merge_crowded(self, kind: Kind, findings: Sequence[FileFinding]) -> list[FileFinding]:
-        """Merges from the inside out, so that a finding outside a crowded folder keeps its advice."""
+        """Merges the findings of each folder that has too many to list. The deepest folders are merged first,
+        so that a finding outside a crowded folder keeps its advice."""
         by_folder: dict[str, list[FileFinding]] = defaultdict(list)
         for finding in findings:
             by_folder[finding.folder].append(finding)
@@ -128,6 +135,7 @@ class Grouping:
         return by_folder["/"]
 
     def merge(self, folder: str, findings: Sequence[FileFinding]) -> FileFinding:
+        """Returns one finding that stands for all these findings in or below a folder."""
         # Any file of the image may be part of the program, unless it looks like the data.
         has_only_data = (
             not is_general(folder, self.files.working_dir)
@@ -140,6 +148,7 @@ class Grouping:
         )
         is_database = findings[0].kind is Kind.DATABASE
         examples = [finding.path if is_database else finding.folder for finding in findings]
+
         return replace(
             findings[0],
             folder=folder,

@@ -21,7 +21,7 @@ Files = Mapping[str, str]
 
 @contextmanager
 def opened_image(image: str) -> Iterator[str]:
-    """Yields the ID of a container that never starts."""
+    """Yields the ID of a temporary container that never starts, from which an image's files can be copied."""
     body = {"Image": image, "Entrypoint": ["/dev/null/read"], "HostConfig": {"NetworkMode": "none"}}
     container = ask("POST", "/containers/create", body)["Id"]
     try:
@@ -33,14 +33,15 @@ def opened_image(image: str) -> Iterator[str]:
 def hidden_in(
     container: str, old_image: str, new_image: str, folders: Sequence[str], earlier: Files
 ) -> Files:
-    """Returns changed files of the new image that the container does not see."""
+    """Returns some files that the new image has changed, but that a volume hides from the container.
+    earlier: the files that were hidden before this deployment."""
     changed = earlier
     if old_image != new_image:
         new = files_of_image(new_image, folders)
         old = files_of_image(old_image, folders) if new else {}
         changed = {path: digest for path, digest in new.items() if old.get(path) != digest or path in earlier}
 
-    # A `pre_start` step or the image's entrypoint may have copied them.
+    # A `pre_start` hook or the image's entrypoint may have copied them.
     paths = sorted(changed, key=lambda path: (path not in earlier, path))[:MOST_FILES]
     return {path: changed[path] for path in paths if files_at(container, path).get(path) != changed[path]}
 
@@ -51,14 +52,14 @@ def files_of_image(image: str, folders: Sequence[str]) -> Files:
 
 
 def lacks_path(error: str) -> bool:
-    """Recognizes that error of `docker cp`."""
+    """Returns whether an error of `docker cp` says that the path does not exist."""
     return any(
         text in error for text in ("Could not find the file", "No such container:path", "not a directory")
     )
 
 
 def files_at(container: str, path: str) -> Files:
-    """Returns the file at a path, or those in the folder. Empty if the container has neither."""
+    """Returns the hash of each file at or below a path of a container. Empty if the path does not exist."""
     path = posixpath.normpath(path)
     command = ["timeout", str(COPY_SECONDS), "docker", "cp", f"{container}:{path}", "-"]
     with subprocess.Popen(command, stdout=subprocess.PIPE, stderr=subprocess.PIPE) as process:
@@ -72,13 +73,15 @@ def files_at(container: str, path: str) -> Files:
         except tarfile.TarError:
             files = {}
         error = process.communicate()[1].decode(errors="replace").strip()
+
     if process.returncode and not lacks_path(error):
         raise FilesError(error or f"reading {path} took more than {COPY_SECONDS} s")
     return files
 
 
 def hash_of_entry(archive: tarfile.TarFile, entry: tarfile.TarInfo) -> str:
-    digest, file = hashlib.sha256(), archive.extractfile(entry)
+    digest = hashlib.sha256()
+    file = archive.extractfile(entry)
     for part in iter(partial(file.read, 2**20), b"") if file else ():
         digest.update(part)
     return digest.hexdigest()

@@ -65,6 +65,7 @@ def is_expendable(name: str) -> bool:
 
 
 def kind_of(path: str, header: bytes) -> Optional[Kind]:
+    """Guesses from its name and first bytes whether a file is a database, an upload or code."""
     if DATABASE_HEADER.match(header):
         return Kind.DATABASE
     if UPLOAD_HEADER.match(header) or path.lower().endswith(UPLOAD_EXTENSIONS):

@@ -53,7 +53,7 @@ class ContainerFiles:
 
     @property
     def anonymous_volumes(self) -> dict[str, str]:
-        """Their folders on the node, by their paths in the container."""
+        """The host folders of the writable anonymous volumes, by their paths in the container."""
         return {
             path: mount["Source"]
             for path, mount in self.mounts.items()
@@ -62,22 +62,25 @@ class ContainerFiles:
 
     @cached_property
     def layers(self) -> Sequence[str]:
-        """The folder with the written files, followed by those of the image."""
-        classic = (self.details.get("GraphDriver") or {}).get("Data") or {}
-        if "UpperDir" in classic:
-            return [classic["UpperDir"], *classic["LowerDir"].split(":")]
+        """The host folder of the container's writable layer, followed by the folders of the image's
+        layers."""
+        graph_driver = (self.details.get("GraphDriver") or {}).get("Data") or {}
+        if "UpperDir" in graph_driver:
+            return [graph_driver["UpperDir"], *graph_driver["LowerDir"].split(":")]
 
         # `ctr` is slow, and each replica has several stopped containers.
         with suppress(OSError, ValueError):
-            noted = list(json.loads(self.note(LAYERS).read_text()))
-            if os.path.isdir(noted[0]):
-                return noted
+            cached = list(json.loads(self.metadata_file(LAYERS).read_text()))
+            if os.path.isdir(cached[0]):
+                return cached
         layers = self.mounted_layers()
         with suppress(OSError):
-            self.note(LAYERS).write_text(json.dumps(layers))
+            self.metadata_file(LAYERS).write_text(json.dumps(layers))
         return layers
 
     def mounted_layers(self) -> list[str]:
+        """Returns the folders of the layers from the options of the overlay mount, the writable layer
+        first."""
         options = dict(re.findall(r"\b(upper|lower)dir=([^,\s]+)", self.root_mount()))
         if len(options) < 2:
             raise UnsupportedStorageError("Docker's storage driver is not based on overlayfs")
@@ -86,6 +89,8 @@ class ContainerFiles:
         return [options["upper"], *(str(snapshots / lower) for lower in options["lower"].split(":"))]
 
     def root_mount(self) -> str:
+        """Returns text with the mount options of the container's root file system, or an empty string. The
+        text comes from /proc for a running container, and from containerd for a stopped container."""
         if self.pid:
             # The container may just have exited.
             with suppress(OSError):
@@ -108,7 +113,7 @@ class ContainerFiles:
         return process.stdout
 
     def resolve(self, path: str) -> str:
-        """Follows symbolic links as the running container would, and so never leaves it."""
+        """Returns a path with its symbolic links resolved inside the running container's file system."""
         resolved = "/"
         parts = deque(path.split("/"))
         links = 0
@@ -129,11 +134,12 @@ class ContainerFiles:
         mount = max((path for path in self.mounts if contains_path(path, folder)), key=len, default="")
         base = self.anonymous_volumes.get(mount) if mount else self.layers[0]
         if base:
-            on_node = base + folder.removeprefix(mount)
-            yield from walk(on_node, folder, lambda path: path in self.mounts or skip(path))
+            host_path = base + folder.removeprefix(mount)
+            yield from walk(host_path, folder, lambda path: path in self.mounts or skip(path))
 
     def is_changed(self, path: str, entry: "os.DirEntry[str]") -> bool:
-        """False for a file of the image that Docker has only copied: into a volume, or for a `chown`."""
+        """Returns whether the container has written a file. A file of the image does not count if Docker has
+        only copied it into a volume, or for a `chown`."""
         return entry.stat(follow_symlinks=False).st_mtime >= self.created_at or not any(
             os.path.lexists(layer + path) for layer in self.layers[1:]
         )
@@ -145,30 +151,33 @@ class ContainerFiles:
                 if entry.is_file(follow_symlinks=False) and not entry.name.startswith("."):
                     yield path
 
-    def note(self, name: str) -> Path:
-        """Returns a file in Docker's folder for this container, which is deleted with it."""
+    def metadata_file(self, name: str) -> Path:
+        """Returns the path for a file of metadata in Docker's folder for this container. Docker deletes the
+        file together with the container."""
         if not self.details.get("HostnamePath"):
             raise FileNotFoundError("the container has never started")
         return Path(self.details["HostnamePath"]).with_name(name)
 
     def copied(self) -> list[str]:
+        """Returns the container's paths that were already copied into volumes."""
         try:
-            return self.note(COPIED).read_text().splitlines()
+            return self.metadata_file(COPIED).read_text().splitlines()
         except FileNotFoundError:
             return []
 
 
-def walk(on_node: str, folder: str, skip: Callable[[str], bool]) -> Iterator[Entry]:
-    """Yields the entries below a folder, the shallow ones first. It follows no link, and a huge folder does
-    not keep it from the others."""
+def walk(host_path: str, folder: str, skip: Callable[[str], bool]) -> Iterator[Entry]:
+    """Yields the entries below a container's folder, breadth first, without following links. Folders are read
+    in batches, so that a huge folder does not delay the other folders.
+    host_path: where the folder is on the node."""
 
-    def entries(on_node: str, folder: str) -> Iterator[Entry]:
+    def entries(host_path: str, folder: str) -> Iterator[Entry]:
         # The container may delete its files at any time.
         with suppress(FileNotFoundError, NotADirectoryError):
-            if not os.path.islink(on_node):
-                yield from ((f"{folder}/{entry.name}", entry) for entry in list(os.scandir(on_node)))
+            if not os.path.islink(host_path):
+                yield from ((f"{folder}/{entry.name}", entry) for entry in list(os.scandir(host_path)))
 
-    folders = deque([entries(on_node, folder.rstrip("/"))])
+    folders = deque([entries(host_path, folder.rstrip("/"))])
     while folders:
         current = folders.popleft()
         batch = list(islice(current, BATCH))

@@ -18,17 +18,20 @@ IGNORED = "digitalocean-swarm-ignored-in-update"
 IGNORED_SECONDS = 3600
 
 
-def save_before_drain(subjects: Sequence[ScanTarget]) -> list[Scan]:
-    for subject in subjects:
+def save_before_drain(targets: Sequence[ScanTarget]) -> list[Scan]:
+    """Archives the containers' unprotected files, and saves their ignored paths for the check after the
+    drain."""
+    for target in targets:
         # The container may be gone, or the disk full. Without a list, the second check ignores nothing.
         with suppress(OSError, EngineError):
-            ContainerFiles(subject.container).note(IGNORED).write_text("\n".join(subject.skipped))
-    return scan_and_save(subjects)
+            ContainerFiles(target.container).metadata_file(IGNORED).write_text("\n".join(target.skipped))
+    return scan_and_save(targets)
 
 
 def ignored_before_drain(container: str) -> list[str]:
+    """Returns the ignored paths that `save_before_drain` has recently saved for a container."""
     with suppress(FileNotFoundError, EngineError):
-        file = ContainerFiles(container).note(IGNORED)
+        file = ContainerFiles(container).metadata_file(IGNORED)
         if time.time() - file.stat().st_mtime < IGNORED_SECONDS:
             return file.read_text().splitlines()
     return []
@@ -39,10 +42,10 @@ def refusals(scans: Sequence[Scan]) -> list[str]:
     _, errors = describe_archives(scans)
     return errors + [
         printable(
-            f"a container of {found.subject.service} would be deleted, but {found.error}. Run `pulumi up`"
-            f" again. If this repeats, save all its files with {download(found.subject, '/')}, and then"
-            f" delete it with {removal(found.subject)}."
+            f"a container of {scan.subject.service} would be deleted, but {scan.error}. Run `pulumi up`"
+            f" again. If this repeats, save all its files with {download(scan.subject, '/')}, and then"
+            f" delete it with {removal(scan.subject)}."
         )
-        for found in scans
-        if found.is_incomplete
+        for scan in scans
+        if scan.is_incomplete
     ]

@@ -11,18 +11,22 @@ from typing import Optional
 from files.kinds import JOURNALS
 
 
-def rebase(copy: Path, old: Optional[Path], new: Optional[Path], whole: Collection[Path]) -> None:
-    """old, new: the same folder in each image, if that has it. whole: the paths in `copy` that stay."""
-    in_copy, in_old, in_new = entries_of(copy), entries_of(old), entries_of(new)
+def rebase(copy: Path, old: Optional[Path], new: Optional[Path], kept_paths: Collection[Path]) -> None:
+    """Replaces the old image's unchanged files in the folder `copy` with the new image's files.
+    old, new: the same folder in each image, or None if the image lacks the folder.
+    kept_paths: the paths in `copy` that must not be touched."""
+    in_copy = entries_of(copy)
+    in_old = entries_of(old)
+    in_new = entries_of(new)
     names = {*in_copy, *in_old}
     changed = {database_of(name) for name in names if not is_same(in_copy.get(name), in_old.get(name))}
 
     for name in {*in_old, *in_new}:
         path = copy / name
-        if path in whole:
+        if path in kept_paths:
             continue
         if is_folder(path):
-            rebase(path, in_old.get(name), in_new.get(name), whole)
+            rebase(path, in_old.get(name), in_new.get(name), kept_paths)
             # The new image has a link or a file in place of this folder.
             if name in in_new and not is_folder(in_new[name]) and not entries_of(path):
                 path.rmdir()
@@ -34,7 +38,7 @@ def rebase(copy: Path, old: Optional[Path], new: Optional[Path], whole: Collecti
 
 
 def database_of(name: str) -> str:
-    """A database and its journal must come from the same place."""
+    """Returns a file's name without a journal's suffix, so that a database and its journal stay together."""
     return next((name.removesuffix(end) for end in (*JOURNALS, "-shm") if name.endswith(end)), name)
 
 
@@ -47,6 +51,7 @@ def entries_of(folder: Optional[Path]) -> dict[str, Path]:
 
 
 def is_same(first: Optional[Path], second: Optional[Path]) -> bool:
+    """Returns whether both paths exist, and have the same content or the same link target."""
     if not (first and second):
         return False
     if first.is_symlink() or second.is_symlink():

@@ -43,12 +43,13 @@ class Scan:
         return bool(self.error) and self.is_checkable
 
 
-def scan(subjects: Sequence[ScanTarget], is_thorough: bool = False) -> list[Scan]:
-    """The containers take turns, so that one with many files does not use up the time of the others.
-    is_thorough: whether the containers are about to be dropped. Anonymous volumes then count too."""
+def scan(targets: Sequence[ScanTarget], is_thorough: bool = False) -> list[Scan]:
+    """Searches containers of this node for unprotected databases and uploads, within a time limit. The
+    containers take turns, so that a container with many files does not use up all the time.
+    is_thorough: whether the containers are about to be deleted. Anonymous volumes are then searched too."""
     seconds = THOROUGH_SECONDS if is_thorough else SECONDS
     deadline = time.monotonic() + seconds
-    scanners = [Scanner(subject, is_thorough) for subject in subjects]
+    scanners = [Scanner(target, is_thorough) for target in targets]
     pending = deque(sorted(scanners, key=lambda scanner: not scanner.result.subject.is_live))
     while pending and time.monotonic() < deadline:
         scanner = pending.popleft()
@@ -61,25 +62,26 @@ def scan(subjects: Sequence[ScanTarget], is_thorough: bool = False) -> list[Scan
     return [scanner.result for scanner in scanners]
 
 
-def scans_of(subjects: Sequence[ScanTarget], answer: Sequence[Scan]) -> list[Scan]:
-    """Takes only the findings from a node's answer, because it must not speak for another container."""
-    by_container = {found.subject.container: found for found in answer}
+def scans_of(targets: Sequence[ScanTarget], reported_scans: Sequence[Scan]) -> list[Scan]:
+    """Returns the scans that a node has reported for these containers. Ignores any other scan, because a node
+    is not trusted to describe the containers of other nodes."""
+    by_container = {reported.subject.container: reported for reported in reported_scans}
     return [
-        Scan(subject, found.findings, found.error, found.is_checkable)
-        for subject in subjects
-        if (found := by_container.get(subject.container))
+        Scan(target, reported.findings, reported.error, reported.is_checkable)
+        for target in targets
+        if (reported := by_container.get(target.container))
     ]
 
 
-def scan_thoroughly(subjects: Sequence[ScanTarget]) -> list[Scan]:
-    return scan(subjects, is_thorough=True)
+def scan_thoroughly(targets: Sequence[ScanTarget]) -> list[Scan]:
+    return scan(targets, is_thorough=True)
 
 
 class Scanner:
     """Searches one container, one file for each item of `steps`."""
 
-    def __init__(self, subject: ScanTarget, is_thorough: bool) -> None:
-        self.result = Scan(subject)
+    def __init__(self, target: ScanTarget, is_thorough: bool) -> None:
+        self.result = Scan(target)
         self.is_thorough = is_thorough
         self.databases: set[str] = set()
         # By folder: the time and the path of the newest file that may be an upload.
@@ -89,6 +91,7 @@ class Scanner:
         self.steps = self.search()
 
     def search(self) -> Iterator[None]:
+        """Searches the container, and fills `result`. Yields once per file, so that the caller can pause."""
         try:
             self.files = ContainerFiles(self.result.subject.container)
             self.skipped = {*SYSTEM_FOLDERS, *self.result.subject.skipped, *self.files.copied()}
@@ -105,6 +108,8 @@ class Scanner:
         self.conclude()
 
     def search_folder(self, folder: str) -> Iterator[None]:
+        """Searches the writable layer if `folder` is `/`, and otherwise the anonymous volume at `folder`. In
+        an anonymous volume, the first written file ends the search."""
         for path, entry in self.files.written(folder, self.is_skipped):
             yield
             if not entry.is_file(follow_symlinks=False):
@@ -122,6 +127,8 @@ class Scanner:
         return is_expendable(path.rpartition("/")[2]) and not contains_path(path, self.files.working_dir)
 
     def read(self, path: str, entry: "os.DirEntry[str]") -> None:
+        """Classifies a written file by its name and first bytes, and adds it to `databases`, `uploads` or
+        `code`."""
         file = os.open(entry.path, os.O_RDONLY | os.O_NOFOLLOW | os.O_NONBLOCK)
         try:
             kind = kind_of(path, os.read(file, HEADER_BYTES))
@@ -130,22 +137,25 @@ class Scanner:
         if kind is None or not self.files.is_changed(path, entry):
             return
 
-        moment = entry.stat(follow_symlinks=False).st_ctime
+        written_at = entry.stat(follow_symlinks=False).st_ctime
         if kind is Kind.DATABASE:
             self.databases.add(path.removesuffix("-wal"))
         elif kind is Kind.UPLOAD:
-            self.uploads[dirname(path)] = max(self.uploads.get(dirname(path), (0, "")), (moment, path))
-        elif moment < self.files.created_at + START_SECONDS:
+            self.uploads[dirname(path)] = max(self.uploads.get(dirname(path), (0, "")), (written_at, path))
+        elif written_at < self.files.created_at + START_SECONDS:
             for folder in mountable_parents(path, self.files.working_dir):
-                first, last = self.code.get(folder, (moment, moment))
-                self.code[folder] = (min(first, moment), max(last, moment))
+                first, last = self.code.get(folder, (written_at, written_at))
+                self.code[folder] = (min(first, written_at), max(last, written_at))
 
     def conclude(self) -> None:
-        uploads = [path for moment, path in self.uploads.values() if not self.is_asset(path, moment)]
+        """Adds the databases and uploads that were collected so far to the result."""
+        uploads = [path for written_at, path in self.uploads.values() if not self.is_asset(path, written_at)]
         if self.databases or uploads:
             self.result.findings += Grouping(self.files, self.databases, self.code).findings(uploads)
 
-    def is_asset(self, path: str, moment: float) -> bool:
+    def is_asset(self, path: str, written_at: float) -> bool:
+        """Returns whether a file is a static asset, because code was written near it at about the same
+        time."""
         parents = mountable_parents(path, self.files.working_dir)
         periods = [self.code[folder] for folder in parents if folder in self.code]
-        return any(first - ASSET_SECONDS <= moment <= last + ASSET_SECONDS for first, last in periods)
+        return any(first - ASSET_SECONDS <= written_at <= last + ASSET_SECONDS for first, last in periods)

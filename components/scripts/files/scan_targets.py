@@ -63,7 +63,8 @@ def scan_targets_of(swarm: Swarm, services: Iterable[Service]) -> list[ScanTarge
 
 
 def tasks_left(swarm: Swarm, service: Service, task: Task) -> Optional[int]:
-    """https://github.com/moby/swarmkit/blob/master/manager/orchestrator/taskreaper/task_reaper.go"""
+    """Returns after how many further tasks of its replica the swarm deletes a task, or None for never:
+    https://github.com/moby/swarmkit/blob/master/manager/orchestrator/taskreaper/task_reaper.go"""
     attempts = (service.spec.template.body.get("RestartPolicy") or {}).get("MaxAttempts")
     limit: int = attempts + 1 if attempts else swarm.task_history
     newer = sum(

@@ -1,4 +1,4 @@
-"""Copies files out of a container into a volume that is about to cover them."""
+"""Copies files out of a container into a volume that is about to hide them."""
 
 import os
 import shutil
@@ -51,10 +51,10 @@ def content_at(container: str, path: str, ignored: Sequence[str]) -> Optional[Co
             with suppress(FileNotFoundError):
                 status = entry.stat(follow_symlinks=False)
                 size += max(status.st_size, status.st_blocks * 512)
-                counts = stat.S_ISREG(status.st_mode) and not any(
+                is_relevant = stat.S_ISREG(status.st_mode) and not any(
                     contains_path(other, inner) for other in ignored
                 )
-                if counts and not is_needed and files.is_changed(inner, entry):
+                if is_relevant and not is_needed and files.is_changed(inner, entry):
                     is_written = True
                     is_needed = not any(map(is_expendable, inner.removeprefix(path).split("/")))
 
@@ -81,6 +81,8 @@ def room_in(volume: str) -> Optional[int]:
 
 
 def measure(source: Source, ignored: Sequence[str], is_mounted: bool) -> Measurement:
+    """Returns what a container has written at the source's path, and the free space for copying those files.
+    is_mounted: whether the volume is mounted already, in which case its free space is not measured."""
     room = 0 if is_mounted else room_in(source.volume)
     content = None if room is None else content_at(source.container, source.path, ignored)
     if content and content.is_unwritten and source.is_moved:
@@ -94,6 +96,7 @@ def measure(source: Source, ignored: Sequence[str], is_mounted: bool) -> Measure
 
 
 def size_in_image(files: ContainerFiles, folder: str) -> int:
+    """Returns the bytes of the image's files below a folder, or 0 if a mount hides the folder."""
     layers = [] if any(contains_path(mount, folder) for mount in files.mounts) else reversed(files.layers[1:])
     entries = dict(entry for layer in layers for entry in walk(layer + folder, folder, lambda _: False))
     return sum(entry.stat(follow_symlinks=False).st_size for entry in entries.values())
@@ -102,8 +105,8 @@ def size_in_image(files: ContainerFiles, folder: str) -> int:
 def fill_volume(
     volume: str, labels: Mapping[str, str], sources: Sequence[Source], stop_seconds: float, seconds: float
 ) -> bool:
-    """Gives an empty volume all files of a container's paths, or none, once that has stopped. Returns False
-    if the container is gone. It is safe to run twice, also at the same time."""
+    """Waits for a container to stop, and atomically copies the files at its paths into an empty volume.
+    Returns False if the container is gone. The function is safe to run twice, even at the same time."""
     container = sources[0].container
     # An empty volume must not be left in place of its files.
     if is_deleted(container):
@@ -129,7 +132,7 @@ def fill_volume(
         incoming = cleanup.enter_context(scratch(data.with_name("_incoming")))
         for source in sources:
             (copy_file if source.is_file else copy_folder)(files, source, incoming, seconds)
-        with files.note(COPIED).open("a") as copied:
+        with files.metadata_file(COPIED).open("a") as copied:
             copied.writelines(f"{source.path}\n" for source in sources)
         os.sync()
         # This fails unless the volume is empty.
@@ -140,8 +143,10 @@ def fill_volume(
 
 @contextmanager
 def scratch(folder: Path) -> Iterator[Path]:
+    """Creates an empty temporary folder at this path, and deletes the folder afterwards."""
     if folder.exists():
         shutil.rmtree(folder)
+
     folder.mkdir()
     try:
         yield folder
@@ -151,13 +156,15 @@ def scratch(folder: Path) -> Iterator[Path]:
 
 
 def copy_folder(files: ContainerFiles, source: Source, target: Path, seconds: float) -> None:
+    """Copies a container's folder to `target`, without the named volumes and bind mounts inside the folder.
+    If the source has a new image, that image's files replace the old image's unchanged files in the copy."""
     folder = source.path
-    inner = [
+    exclusions = [
         f"--exclude=.{path.removeprefix(folder)}"
         for path in persistent_mounts(files)
         if contains_path(folder, path)
     ]
-    extract(f"{files.id}:{folder}/.", target, seconds, "--anchored", "--no-wildcards", *inner)
+    extract(f"{files.id}:{folder}/.", target, seconds, "--anchored", "--no-wildcards", *exclusions)
 
     is_in_volume = any(contains_path(mount, folder) for mount in files.mounts)
     is_still_unwritten = source.is_unwritten and not has_written_files(files, folder)
@@ -187,6 +194,7 @@ def has_written_files(files: ContainerFiles, folder: str) -> bool:
 
 
 def extract_from_image(image: str, folder: str, target: Path, seconds: float) -> None:
+    """Copies a folder of an image to `target`. Does nothing if the image lacks the folder."""
     with opened_image(image) as container:
         try:
             extract(f"{container}:{folder}/.", target, seconds)
@@ -196,11 +204,12 @@ def extract_from_image(image: str, folder: str, target: Path, seconds: float) ->
 
 
 def copy_file(files: ContainerFiles, source: Source, target: Path, seconds: float) -> None:
-    """Copies a database with its journal. It also needs to write to its folder."""
+    """Copies a database file and its journals into the folder `target`. The file's owner gets that folder,
+    because a database creates its journals there."""
     path = source.path
     journals = [path + suffix for suffix in JOURNALS]
-    beside = files.written(os.path.dirname(path), lambda other: other not in journals)
-    for file in (path, *(journal for journal, _ in beside)):
+    written_journals = files.written(os.path.dirname(path), lambda other: other not in journals)
+    for file in (path, *(journal for journal, _ in written_journals)):
         extract(f"{files.id}:{file}", target, seconds)
     owner = (target / os.path.basename(path)).lstat()
     os.chown(target, owner.st_uid, owner.st_gid)
@@ -212,11 +221,12 @@ def extract(source: str, target: Path, seconds: float, *options: str) -> None:
 
 
 def run_on_volume(volume: str, script: str, arguments: Sequence[str], seconds: float) -> None:
-    """The script gets the volume's folder as its first argument."""
+    """Runs a bash script with the volume's folder as its first argument."""
     run_script(script, seconds, ask("GET", f"/volumes/{quote(volume, safe='')}")["Mountpoint"], *arguments)
 
 
 def run_script(script: str, seconds: float, *arguments: str) -> None:
+    """Runs a bash script with a time limit, and raises FilesError if the script fails."""
     command = ["timeout", str(seconds), "bash", "--norc", "-o", "pipefail", "-c", script, "copy", *arguments]
     process = subprocess.run(command, stdin=subprocess.DEVNULL, capture_output=True)
     if process.returncode:
