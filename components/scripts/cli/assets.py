@@ -27,12 +27,14 @@ class Site:
 
 
 def asset_problems(swarm: Swarm, pages: Collection[str]) -> list[Json]:
-    """Returns `SwarmView.assets`. pages: the URLs that have shown a page in the live releases."""
+    """Returns the problems with the scripts and styles of all sites, for the CLI's `SwarmView.assets`.
+    pages: the URLs that have served a page in the live releases."""
     with ThreadPoolExecutor(AT_A_TIME) as pool:
         return [problem for problem in pool.map(problem_of, sites_of(swarm, pages)) if problem]
 
 
 def sites_of(swarm: Swarm, pages: Collection[str]) -> Iterator[Site]:
+    """Yields the sites to check: the ingress's routes, and the published ports of the URLs in `pages`."""
     if swarm.ingress:
         proxy = replace(proxy_of(swarm, swarm.ingress), seconds=SHORT_SECONDS)
         for route in (route for route in served_routes(swarm) if not route.allows_5xx):
@@ -46,6 +48,8 @@ def sites_of(swarm: Swarm, pages: Collection[str]) -> Iterator[Site]:
 
 
 def problem_of(site: Site) -> Optional[Json]:
+    """Loads a site's page with its scripts and styles, and returns the problem for `status`, if there is
+    any."""
     page = site.visitor.visit(site.test_url)
     if page.status == NO_RESPONSE:
         return {

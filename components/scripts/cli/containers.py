@@ -20,6 +20,7 @@ class NodeReport:
 
 
 def containers(subjects: Sequence[Json], probes: Sequence[Json]) -> None:
+    """Replies with this node's containers, the probes' HTTP statuses, and the file scans of `subjects`."""
     statuses = statuses_of([Probe(**fields) for fields in probes])
     scans = scan([ScanTarget(**fields) for fields in subjects])
     reply({"report": encode({"result": NodeReport(running_containers(), statuses, scans)})})

@@ -20,11 +20,11 @@ class Refusal(Exception):
     """The request cannot be carried out. The message says why, and what to do."""
 
 
-def reply(answer: Json) -> None:
+def reply(response: Json) -> None:
     """Sends a reply to the CLI. If the CLI was interrupted, the reply is dropped, so that this script can
     still finish."""
     with suppress(BrokenPipeError):
-        print(json.dumps(answer), flush=True)
+        print(json.dumps(response), flush=True)
 
 
 def keep_waiting() -> None:
@@ -49,11 +49,11 @@ def read_line() -> str:
             f"the command was silent for {SILENCE_SECONDS} s, so the manager gave up. No data was moved"
         )
 
-    former = signal.signal(signal.SIGALRM, give_up)
+    previous_handler = signal.signal(signal.SIGALRM, give_up)
     line = "\n"
     while line == "\n":
         signal.alarm(SILENCE_SECONDS)
         line = sys.stdin.readline()
     signal.alarm(0)
-    signal.signal(signal.SIGALRM, former)
+    signal.signal(signal.SIGALRM, previous_handler)
     return line.strip()

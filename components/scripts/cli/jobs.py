@@ -14,19 +14,22 @@ def jobs() -> None:
 
 
 def dismiss(name: str) -> None:
-    """Replies with the start of the dismissed run, which is empty if the last run has not failed."""
-    found = {job.name: (job, history) for job, history in jobs_with_histories(inspect_swarm(COMMAND))}
-    if name not in found:
+    """Dismisses the failure of a job's last run. Replies with that run's start time, or with an empty string
+    if the run has not failed."""
+    jobs_by_name = {job.name: (job, history) for job, history in jobs_with_histories(inspect_swarm(COMMAND))}
+    if name not in jobs_by_name:
         raise Refusal(
-            f"--dismiss needs a job, and {name} is none; the jobs are: {', '.join(found) or 'none'}"
+            f"--dismiss needs a job, and {name} is none; the jobs are: {', '.join(jobs_by_name) or 'none'}"
         )
-    job, history = found[name]
+
+    job, history = jobs_by_name[name]
     if history.error:
         dismiss_run(job, history.last_started)
     reply({"dismissed": iso_time(history.last_started) if history.error else ""})
 
 
 def describe_jobs(swarm: Swarm) -> Json:
+    """Returns the state of each job for the CLI, and where the logs of current and removed jobs are."""
     return {
         "jobs": [
             {

@@ -26,8 +26,13 @@ def kept_logs(
     until: str,
     sent: Mapping[str, tuple[Mapping[str, str], int]],
 ) -> None:
-    """names: those of `services`, of `stacks`, and the `unknown` ones, which may be of a removed service.
-    sent: for each task, the time of each stream's oldest line that Docker has sent, and their number."""
+    """Sends the CLI the log lines that this node has archived and that Docker has not sent, and then a
+    summary.
+
+    names: the requested names, under the keys `services`, `stacks` and `unknown`. An unknown name may belong
+    to a removed service.
+    sent: for each task, the time of each stream's oldest line that Docker has sent, and the number of
+    lines."""
     exit_with_cli()
     info = ask("GET", "/info")
     store = Store(info["DockerRootDir"])
@@ -45,30 +50,42 @@ def kept_logs(
             if is_wanted(origin := origin_of(file)):
                 files[origin][status.st_mtime_ns, file.name.split(",")[len(origin)]] = file.name
 
-    for origin, own in files.items():
+    for origin, task_files in files.items():
         oldest, count = sent.get(origin.task.rpartition(".")[2], ({}, 0))
         before = {"stdout": until, "stderr": until, **oldest}
-        recent = [name for (written_at, _), name in sorted(own.items()) if written_at / 1e9 >= since - 1]
+        recent = [
+            name for (written_at, _), name in sorted(task_files.items()) if written_at / 1e9 >= since - 1
+        ]
         task = f"{origin.service}.{origin.task}@{info['Name']}"
         parts = [entries_in(store, name, task, time_text(since), before) for name in recent]
         send_all(chain(*parts) if tail == "all" else last_of(parts, int(tail) - count))
 
-    first: dict[str, int] = {}
+    first_created: dict[str, int] = {}
     for origin in sorted(files, key=lambda origin: int(origin.created)):
-        first.setdefault(origin.service, int(origin.created))
-    marks = {origin_of(file): status.st_mtime for file, status in files_in(store.trimmed)}
-    trimmed = {origin.service: moment for origin, moment in marks.items() if is_wanted(origin)}
-    known = {name for origin in (*files, *marks) for name in spellings(origin)}
+        first_created.setdefault(origin.service, int(origin.created))
+    trimmed_at = {origin_of(file): status.st_mtime for file, status in files_in(store.trimmed)}
+    trimmed = {origin.service: moment for origin, moment in trimmed_at.items() if is_wanted(origin)}
+    known_names = {name for origin in (*files, *trimmed_at) for name in spellings(origin)}
     began = store.began.stat().st_mtime
-    send({"summary": {"began": began, "first": first, "trimmed": trimmed, "known": sorted(known)}})
+    send(
+        {
+            "summary": {
+                "began": began,
+                "first": first_created,
+                "trimmed": trimmed,
+                "known": sorted(known_names),
+            }
+        }
+    )
 
 
 def spellings(origin: Origin) -> set[str]:
+    """Returns the names by which a user can select a task's log."""
     return {origin.stack, origin.service, origin.service.removeprefix(f"{origin.stack}_")}
 
 
 def last_of(parts: list[Iterator[Entry]], count: int) -> Iterator[Entry]:
-    """Reads only the files that it needs."""
+    """Returns the last `count` entries of consecutive log files, and reads only the files that it needs."""
     last: list[Entry] = []
     while parts and len(last) < count:
         last[:0] = deque(parts.pop(), count - len(last))
@@ -81,10 +98,12 @@ def send_all(entries: Iterator[Entry]) -> None:
 
 
 def open_moving(store: Store, name: str) -> BinaryIO:
-    """Finds a file in whichever folder it is by now. One that was trimmed meanwhile is empty."""
+    """Opens a log file, which may have been moved or compressed since it was listed. Returns an empty stream
+    if the file was deleted."""
     has_time = name.count(",") > len(Origin._fields)
     with suppress(FileNotFoundError):
         return (store.linked / name).open("rb")
+
     for folder in (store.plain, store.compressed):
         file = folder / name if has_time else max(folder.glob(f"{name},*"), default=folder / name)
         with suppress(FileNotFoundError):
@@ -93,6 +112,7 @@ def open_moving(store: Store, name: str) -> BinaryIO:
 
 
 def entries_in(store: Store, name: str, task: str, since: str, before: Mapping[str, str]) -> Iterator[Entry]:
+    """Yields the entries of the log file `name`, from `since` until the time in `before` for each stream."""
     # The CLI gives up on a silent node.
     send({"entries": []})
     end = time_text(seconds_of(min(before.values())) + DISORDER_SECONDS)
@@ -100,13 +120,13 @@ def entries_in(store: Store, name: str, task: str, since: str, before: Mapping[s
         for line in lines:
             try:
                 # A power cut leaves zeros, or half a line.
-                record = json.loads(line.rpartition(b"\0")[2])
+                fields = json.loads(line.rpartition(b"\0")[2])
             except ValueError:
                 continue
 
-            seconds, _, decimals = record["time"].removesuffix("Z").partition(".")
+            seconds, _, decimals = fields["time"].removesuffix("Z").partition(".")
             moment = f"{seconds}.{decimals:0<9}Z"
             if moment > end:
                 return
-            if since <= moment < before[record["stream"]]:
-                yield entry(moment, task, record["stream"], record.get("log", "").encode(errors="replace"))
+            if since <= moment < before[fields["stream"]]:
+                yield entry(moment, task, fields["stream"], fields.get("log", "").encode(errors="replace"))

@@ -31,7 +31,8 @@ def seconds_of(text: str) -> float:
 
 
 def exit_with_cli() -> None:
-    """Without a terminal, sshd sends no signal when its client is gone. It only closes stdin."""
+    """Starts a thread that ends this process when the CLI disconnects. Without a terminal, sshd sends no
+    signal when its client is gone. It only closes stdin."""
 
     def wait() -> None:
         while os.read(0, 1024):

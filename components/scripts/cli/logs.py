@@ -45,18 +45,20 @@ class TaskLog:
         self.lost_until = 0.0
 
     def request(self, follow: bool = False, **query: object) -> Iterator[list[Frame]]:
-        patience = FIRST_LINE_SECONDS if query.get("since") else SILENT_SECONDS
+        """Requests the task's log from Docker, and yields batches of frames. Without `follow`, raises
+        EngineError if the node stays silent for too long."""
+        seconds_left = FIRST_LINE_SECONDS if query.get("since") else SILENT_SECONDS
         for frames in read_task_log(self.task["ID"], self.has_tty, timestamps=1, follow=int(follow), **query):
-            patience = SILENT_SECONDS if frames else patience - QUIET_SECONDS
+            seconds_left = SILENT_SECONDS if frames else seconds_left - QUIET_SECONDS
             if frames:
                 yield frames
             elif follow and not self.is_running:
                 return
-            elif not follow and patience <= 0:
+            elif not follow and seconds_left <= 0:
                 raise EngineError(0, "its node does not respond")
 
     def relay(self, batches: Iterable[list[Frame]]) -> None:
-        """Leaves out what an earlier request has sent."""
+        """Sends log lines to the CLI, except the lines that an earlier request has sent."""
         sent = dict(self.newest)
         first = b""
         for frames in batches:
@@ -78,17 +80,19 @@ class TaskLog:
             send({"entries": entries})
 
     def parse(self, data: bytes) -> tuple[str, bytes]:
-        """With a terminal, Docker's errors are plain lines, and a long line repeats its time."""
+        """Splits a log line into its timestamp and its text. With a terminal, a line without a timestamp is
+        an error from Docker, and a long line repeats its timestamp."""
         stamp, space, text = data.partition(b" ")
         if not TIME.fullmatch(moment := stamp.decode("latin1")):
             raise EngineError(0, data[:200].decode(errors="replace").strip())
         return moment, text.replace(stamp + space, b"") if self.has_tty else text
 
     def read_backlog(self, tail: str, since: float) -> str:
-        """Returns a warning if it is incomplete."""
+        """Sends the task's existing log to the CLI. Returns a warning if the log is incomplete."""
         ended = seconds_of(self.task["Status"]["Timestamp"]) + 1
         if not self.is_running and ended < since:
             return ""
+
         try:
             self.relay(self.request(tail=tail, since=f"{since:.9f}" if since else 0))
             if since and not (self.count or self.is_running or any(self.request(tail=1))):
@@ -96,12 +100,15 @@ class TaskLog:
         except (EngineError, OSError) as error:
             if getattr(error, "status", 0) != NOT_FOUND:
                 return f"the log of {self.name} is incomplete: {error}"
+
         if self.size > ROTATED_BYTES:
             self.lost_until = seconds_of(min(self.oldest.values()))
         return ""
 
     def follow(self, since: float) -> None:
-        """A new leader ends a request. The last one does not follow, which can miss the lines at an exit."""
+        """Sends new lines to the CLI until the task ends. Repeats the request, because a change of leader
+        ends it. The last request does not follow the log, because following can miss the lines just before an
+        exit."""
         warned = False
         while True:
             is_last = not self.is_running
@@ -156,26 +163,27 @@ class ServiceLogs:
         self.logs.update(new)
         return list(new.values())
 
-    def reach_of(self, service: str, history: int) -> Json:
+    def reach_of(self, service: str, history_limit: int) -> Json:
         """Returns since when a service exists, and the time before which Docker may have deleted its logs."""
         try:
-            found = retry(COMMAND, lambda: ask("GET", f"/services/{service}"))
+            details = retry(COMMAND, lambda: ask("GET", f"/services/{service}"))
         except EngineError as error:
             if error.status != NOT_FOUND:
                 raise
             return {"created": 0, "lostUntil": time.time()}
-        created = seconds_of(found["CreatedAt"])
+        created = seconds_of(details["CreatedAt"])
 
         slots: dict[object, list[float]] = {}
         for task in (task for task in self.tasks if task["ServiceID"] == service):
             slots.setdefault(task.get("Slot") or task.get("NodeID"), []).append(seconds_of(task["CreatedAt"]))
-        firsts = [min(map(min, slots.values()), default=seconds_of(found["UpdatedAt"]))]
-        firsts += [min(times) for times in slots.values() if len(times) >= history >= 0]
+        oldest_times = [min(map(min, slots.values()), default=seconds_of(details["UpdatedAt"]))]
+        oldest_times += [min(times) for times in slots.values() if len(times) >= history_limit >= 0]
         lost = [log.lost_until for log in self.logs.values() if log.task["ServiceID"] == service]
-        removed = [first for first in firsts if first > created + FIRST_TASKS_SECONDS]
+        removed = [first for first in oldest_times if first > created + FIRST_TASKS_SECONDS]
         return {"created": created, "lostUntil": max([0, *lost, *removed])}
 
     def follow(self, began: float) -> None:
+        """Follows the log of each running or future task in a thread, and sends heartbeats. Never returns."""
         new = [log for log in self.logs.values() if log.is_running]
         while True:
             for log in new:
@@ -186,6 +194,7 @@ class ServiceLogs:
 
 
 def tasks_of(service: str) -> list[Json]:
+    """Returns a service's tasks, or an empty list if the service was removed."""
     try:
         return list(retry(COMMAND, lambda: ask("GET", "/tasks", filters=json.dumps({"service": [service]}))))
     except EngineError as error:
@@ -195,15 +204,19 @@ def tasks_of(service: str) -> list[Json]:
 
 
 def logs(services: Mapping[str, str], tail: str, since: Optional[float], follow: bool) -> None:
-    """services: names by ID. since: a Unix time, or, if it is not positive, seconds from now."""
+    """Sends the CLI the existing logs of services, then a summary, and with `follow` all new lines.
+    services: the services' names by ID.
+    since: a Unix time, or, if it is not positive, seconds from now."""
     exit_with_cli()
     began = time.time()
     start = 0 if since is None else since if since > 0 else max(1, began + since)
-    every = ServiceLogs(services)
+    service_logs = ServiceLogs(services)
     with ThreadPoolExecutor(AT_A_TIME) as pool:
-        warnings = list(filter(None, pool.map(lambda log: log.read_backlog(tail, start), every.poll())))
+        warnings = list(
+            filter(None, pool.map(lambda log: log.read_backlog(tail, start), service_logs.poll()))
+        )
 
-    summary: Json = {"warnings": warnings, "down": sorted(every.down)}
+    summary: Json = {"warnings": warnings, "down": sorted(service_logs.down)}
     if start:
         info = ask("GET", "/info")
         history = info["Swarm"]["Cluster"]["Spec"]["Orchestration"].get("TaskHistoryRetentionLimit", 5)
@@ -211,9 +224,11 @@ def logs(services: Mapping[str, str], tail: str, since: Optional[float], follow:
             "since": start,
             "until": time_text(began),
             "isKept": Store(info["DockerRootDir"]).root.exists(),
-            "sent": {key[:12]: (log.oldest, log.count) for key, log in every.logs.items() if log.count},
-            "services": {name: every.reach_of(key, history) for key, name in services.items()},
+            "sent": {
+                key[:12]: (log.oldest, log.count) for key, log in service_logs.logs.items() if log.count
+            },
+            "services": {name: service_logs.reach_of(key, history) for key, name in services.items()},
         }
     send({"summary": summary})
     if follow:
-        every.follow(max(began, start))
+        service_logs.follow(max(began, start))

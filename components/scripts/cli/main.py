@@ -11,6 +11,7 @@ from shared.progress import fail
 
 
 def main() -> None:
+    """Reads the CLI's request from stdin, and calls the function that the request names."""
     request: Json = json.loads(sys.stdin.readline())
     handle = getattr(import_module(request["module"]), request["function"])
     try:

@@ -19,7 +19,8 @@ EXITED = "its task has exited"
 
 
 def main(container_id: str, port: str, greeting: str) -> None:
-    """Prints the greeting once it is connected. All later output is the server's."""
+    """Connects stdin and stdout to a container's port. Prints `greeting` once connected. All later output
+    comes from the server."""
     try:
         container = ask("GET", f"/containers/{container_id}/json")
         enter_network(container["State"]["Pid"])
@@ -34,6 +35,7 @@ def main(container_id: str, port: str, greeting: str) -> None:
 
 
 def enter_network(pid: int) -> None:
+    """Moves this process into the network namespace of the process `pid`."""
     if not pid:
         raise ConnectionError(EXITED)
     with open(f"/proc/{pid}/ns/net", "rb") as namespace:
@@ -43,14 +45,16 @@ def enter_network(pid: int) -> None:
 
 
 def addresses_of(container: Json) -> list[str]:
-    """Loopback comes last, because a database may ask for no password there. The routing mesh's network is
-    left out, because it is only for published ports."""
+    """Returns a container's IP addresses, in the order in which to try them. Loopback comes last, because a
+    database may ask for no password there. The routing mesh's network is left out, because it is only for
+    published ports."""
     networks = container["NetworkSettings"]["Networks"]
     addresses = [network["IPAddress"] for name, network in networks.items() if name != "ingress"]
     return [*filter(None, addresses), "127.0.0.1", "::1"]
 
 
 def connect(addresses: list[str], port: int) -> socket.socket:
+    """Returns a connection to the first address that accepts a connection on the port."""
     reason = f"nothing listens on TCP port {port} in its container. Check the port, and the service's logs"
     for address in addresses:
         try:
@@ -67,6 +71,7 @@ def connect(addresses: list[str], port: int) -> socket.socket:
 
 
 def upload(server: socket.socket) -> None:
+    """Copies stdin to the server."""
     # If the server has closed the connection, `download` still delivers its last response, and then exits.
     with suppress(OSError):
         while chunk := os.read(sys.stdin.fileno(), CHUNK_BYTES):
@@ -75,7 +80,8 @@ def upload(server: socket.socket) -> None:
 
 
 def download(server: socket.socket) -> None:
-    """Also returns when the SSH session has ended, so that a silent server leaves no relay behind."""
+    """Copies the server's output to stdout until the server closes the connection. Also returns when the SSH
+    session has ended, so that a silent server leaves no relay behind."""
     events = select.poll()
     events.register(server, select.POLLIN)
     events.register(sys.stdout, select.POLLERR)

@@ -28,7 +28,9 @@ DEFAULT_SECONDS = 600
 
 
 def restart(name: str, address: str, http_ranges: Sequence[Sequence[int]], force: bool) -> None:
-    """address, http_ranges: as in a deployment's request. A release record has its own."""
+    """Restarts a service while its stack is locked, and replies with the result.
+    address, http_ranges: as in a deployment's request. They apply only if the stack has no release record.
+    force: whether to restart even if files outside named volumes would be lost."""
     defaults = Settings(COMMAND, DEFAULT_SECONDS, address, http_ranges, setting_prefix="")
     stack_name = restartable(inspect_swarm(COMMAND), name).spec.stack
     with in_folder_of(stack_name), relaying_progress():
@@ -46,20 +48,26 @@ def restart(name: str, address: str, http_ranges: Sequence[Sequence[int]], force
 
 
 def refuse_to_drop_files(swarm: Swarm, service: Service) -> None:
-    """Unlike `docker compose restart`, a swarm replaces the containers and their anonymous volumes."""
-    subjects = [subject for subject in scan_targets_of(swarm, [service]) if subject.is_live]
-    scans = scan_nodes(subjects, scan_thoroughly)
-    incomplete = [found for found in scans if found.is_incomplete]
+    """Raises a Refusal if a restart may lose files. Unlike `docker compose restart`, a swarm replaces the
+    containers and their anonymous volumes."""
+    targets = [target for target in scan_targets_of(swarm, [service]) if target.is_live]
+    scans = scan_nodes(targets, scan_thoroughly)
+    incomplete = [scan for scan in scans if scan.is_incomplete]
     lines = [f"  {what}.\n    {fix}." for _, what, fix in warnings_of(scans)]
     if lines or incomplete:
         heading = f"{service.name} was not restarted, because it {'would' if lines else 'might'} lose files."
-        way_on = f"To restart it now without them, run `digitalocean-swarm restart --force {service.name}`"
-        raise Refusal("\n".join([heading, *lines, *(f"  {line}." for line in unchecked(incomplete)), way_on]))
+        how_to_force = (
+            f"To restart it now without them, run `digitalocean-swarm restart --force {service.name}`"
+        )
+        raise Refusal(
+            "\n".join([heading, *lines, *(f"  {line}." for line in unchecked(incomplete)), how_to_force])
+        )
     for line in unchecked(scans):
         reply({"progress": f"note: {line}"})
 
 
 def restartable(swarm: Swarm, name: str) -> Service:
+    """Returns the service with this name, or raises a Refusal that says why it cannot be restarted."""
     if name not in swarm.services:
         raise Refusal(f"{name} has just been removed")
     if is_one_off(swarm.services[name]) and is_rejected(COMMAND, swarm.services[name].spec):
@@ -72,8 +80,10 @@ def restartable(swarm: Swarm, name: str) -> Service:
 
 
 def replace_tasks(stack: LiveStack, lock: DeploymentLock, service: Service) -> str:
-    """Returns an error unless the new tasks pass the checks of a release."""
-    name, spec = service.name, service.spec
+    """Replaces a service's tasks. Returns an error message unless the new tasks pass a deployment's
+    checks."""
+    name = service.name
+    spec = service.spec
     plan = plan_restart(stack.swarm, stack.facts, spec)
     seconds = stack.request.seconds + int(plan.extra_seconds)
     order = "start-first" if spec.starts_first else "stop-first"
@@ -90,7 +100,8 @@ def replace_tasks(stack: LiveStack, lock: DeploymentLock, service: Service) -> s
 
 def reasons_not_to_restart(swarm: Swarm, service: Service) -> Iterator[str]:
     """Yields the reasons why a restart would do nothing, or leave the service worse off."""
-    name, spec = service.name, service.spec
+    name = service.name
+    spec = service.spec
     nodes = [node for node in swarm.fitting(spec.template.constraints) if node.takes_tasks]
     if spec.defines_job or is_one_off(service):
         yield f"it is a job or a one-off. `digitalocean-swarm run {name}` runs it"
@@ -107,7 +118,8 @@ def reasons_not_to_restart(swarm: Swarm, service: Service) -> Iterator[str]:
 
 
 def keep_old_tasks(old: Service) -> str:
-    """Cancels the restart if an old task still runs. Otherwise that would only be a second restart."""
+    """Cancels a failed restart if an old task still runs, and returns the end of the error message. Without
+    an old task, cancelling would only restart the service again."""
     monitor = Monitor(COMMAND, old.spec.stack)
     if old.name not in monitor.services:
         return "The service was removed meanwhile"

@@ -29,17 +29,21 @@ class Output:
         self.lock = Lock()
 
     def read(self, *args: str) -> tuple["subprocess.Popen[str]", list[Thread]]:
-        command, pipe = ["docker", "service", "logs", "--raw", *args], subprocess.PIPE
+        """Starts `docker service logs`, and returns the process and the threads that forward its output."""
+        command = ["docker", "service", "logs", "--raw", *args]
+        pipe = subprocess.PIPE
         process = subprocess.Popen(command, stdout=pipe, stderr=pipe, text=True, errors="replace")
         threads = [
             Thread(target=self.forward, args=pair, daemon=True)
             for pair in zip(self.sent, (process.stdout, process.stderr))
         ]
+
         for thread in threads:
             thread.start()
         return process, threads
 
     def forward(self, stream: str, lines: IO[str]) -> None:
+        """Sends the CLI the lines of a stream that were not sent yet."""
         for number, line in enumerate(lines, 1):
             with self.lock:
                 if number > self.sent[stream]:
@@ -48,8 +52,14 @@ class Output:
 
 
 def run(name: str, force: bool = False) -> None:
+    """Runs a job or a one-off, such as a migration, and streams its log to the CLI.
+    force: whether to run a one-off even if its version failed or was rolled back."""
     services = parse_services(list_objects(COMMAND, "services"), list_objects(COMMAND, "tasks"))
-    runnable = [own.name for own in services.values() if own.spec.defines_job or own.is_one_off_of_a_file]
+    runnable = [
+        service.name
+        for service in services.values()
+        if service.spec.defines_job or service.is_one_off_of_a_file
+    ]
     if name not in runnable:
         raise Refusal(
             f"{name} is a service; the jobs and one-offs are: {', '.join(sorted(runnable)) or 'none'}"
@@ -71,9 +81,10 @@ def running_already(name: str) -> Refusal:
 
 
 def run_one_off(service: Service) -> None:
-    """Runs the service itself again. So it keeps its registry login, a deployment waits for it, and `status`
-    reports its failure."""
-    name, earlier = service.name, {task.id for task in service.tasks}
+    """Runs a one-off again, and replies with its exit status. The existing service is updated, so that it
+    keeps its registry login, a deployment waits for it, and `status` reports its failure."""
+    name = service.name
+    earlier_task_ids = {task.id for task in service.tasks}
     if service.live_tasks:
         raise running_already(name)
     if service.spec.mode.is_global or service.spec.replicas > 1:
@@ -85,7 +96,7 @@ def run_one_off(service: Service) -> None:
     def tasks() -> Optional[Sequence[Task]]:
         listed = list_objects(COMMAND, "services", id=[service.id])
         current = parse_services(listed, tasks_of_services(COMMAND, [service.id])).get(name)
-        return [task for task in current.tasks if task.id not in earlier] if current else None
+        return [task for task in current.tasks if task.id not in earlier_task_ids] if current else None
 
     task = follow(name, tasks)
     status, error = outcome_of(task) if task else (NO_STATUS, "it was removed before it ended")
@@ -93,9 +104,11 @@ def run_one_off(service: Service) -> None:
 
 
 def once_more(spec: ServiceSpec) -> ServiceSpec:
+    """Returns the spec with which the swarm runs a one-off's task exactly once more."""
     spec = spec.with_labels({LIFECYCLE_LABEL: Lifecycle.ONE_OFF.value}).forced()
     if spec.mode.is_job:
         return spec.changed(Mode={spec.mode.value: {"MaxConcurrent": 1, "TotalCompletions": 1}})
+
     return (
         spec.with_replicas(1)
         .with_labels({SCALE_LABEL: Scale.FILE.value})
@@ -105,8 +118,10 @@ def once_more(spec: ServiceSpec) -> ServiceSpec:
 
 
 def run_job(name: str) -> None:
+    """Starts a run of a job, streams its log to the CLI, and replies with its exit status."""
     finish_runs(COMMAND)
-    job, now = job_of(inspect_jobs(COMMAND), name), time.time()
+    job = job_of(inspect_jobs(COMMAND), name)
+    now = time.time()
     history = settled(job, now)
     if not job.triggers.manual:
         raise Refusal(f"{name} has `manual: false` in its `triggers`, so only its schedule starts it")
@@ -129,7 +144,8 @@ def run_job(name: str) -> None:
 def follow(name: str, poll: Callable[[], Optional[Sequence[Task]]]) -> Optional[Task]:
     """Streams the log of a run's task, and returns the task once it has ended. poll: returns the run's
     tasks, or None if the run was removed."""
-    output, shown = Output(), ""
+    output = Output()
+    reported_error = ""
     follower: Optional[subprocess.Popen[str]] = None
     try:
         while (tasks := poll()) is not None:
@@ -143,8 +159,8 @@ def follow(name: str, poll: Callable[[], Optional[Sequence[Task]]]) -> Optional[
             if task and task.state is State.RUNNING and not follower:
                 follower = output.read("--follow", task.id)[0]
             with output.lock:
-                if task and task.error not in ("", shown):
-                    reply({"progress": f"{name} waits: {(shown := task.error)}"})
+                if task and task.error not in ("", reported_error):
+                    reply({"progress": f"{name} waits: {(reported_error := task.error)}"})
                 # This keeps the CLI waiting, and raises an error if it has exited.
                 print(flush=True)
             time.sleep(POLL_SECONDS)

@@ -53,9 +53,11 @@ class LiveStack:
         return Console(self.request, knows_secrets=False)
 
     def lock(self, takeover_reason: str = "") -> DeploymentLock:
-        """Makes deployments wait until this script exits. With a reason, it stops a running one first."""
+        """Locks the stack, so that deployments wait until this script exits. With a `takeover_reason`, first
+        stops a running deployment, which reports that reason."""
         if not try_lock(os.open(COMMAND_LOCK, os.O_RDONLY | os.O_CREAT, 0o600)):
             raise being_changed(self.request.name)
+
         # A deployment first finishes the copy of a volume.
         seconds = self.request.seconds + COPY_SECONDS if takeover_reason else 0
         lock = DeploymentLock(self.console, self.request.owner, seconds, takeover_reason)
@@ -67,6 +69,7 @@ class LiveStack:
         return lock
 
     def run(self, lock: DeploymentLock, plan: Plan, images: Mapping[str, ImageConfig]) -> Outcome:
+        """Applies and verifies a plan as a deployment does, prints any error, and returns the outcome."""
         client = StackClient(self.request, self.console)
         if plan.kind is Kind.ROLLBACK:
             plan = add_readiness_checks(client, self.swarm, plan, lambda: None)
@@ -77,7 +80,8 @@ class LiveStack:
 
 
 def inspect_stack(stack: str, defaults: Optional[Settings] = None) -> LiveStack:
-    """Call this in the stack's folder. defaults: the settings of a stack without a release record."""
+    """Reads a deployed stack's services, settings and releases from the swarm. Call this in the stack's
+    folder. defaults: the settings of a stack without a release record."""
     history = read_releases(COMMAND, stack)
     live = history[-1] if history else None
     settings = live.settings if live else defaults
@@ -113,6 +117,7 @@ def secret_variables(stack: str, swarm: Swarm, live: Optional[ReleaseRecord]) ->
     names = " ".join(
         f"{spec.name} {spec.template.image} https://{spec.label(ROUTES_LABEL)}" for spec in specs
     )
+
     for spec in specs:
         record = live.services.get(spec.name) if live else None
         for key, value in values_of(spec.template).items():
@@ -123,7 +128,8 @@ def secret_variables(stack: str, swarm: Swarm, live: Optional[ReleaseRecord]) ->
 
 @contextmanager
 def in_folder_of(stack: str) -> Iterator[None]:
-    """Enters the folder of the stack's locks, which a new manager lacks."""
+    """Enters the folder of the stack's locks, and creates the folder if necessary. Raises a Refusal if
+    another command is changing the stack, or if the disk is full."""
     folder = Path("swarm-stacks", stack).absolute()
     folder.mkdir(parents=True, exist_ok=True)
     return_to_user(folder.parent, folder)
@@ -145,7 +151,8 @@ def in_folder_of(stack: str) -> Iterator[None]:
 
 
 def is_locked(path: str = ".") -> bool:
-    """By default, returns whether the stack is being changed."""
+    """Returns whether a process has locked a path. The default is the stack's folder, which is locked while
+    the stack is being changed."""
     if not os.path.exists(path):
         return False
     descriptor = os.open(path, os.O_RDONLY)
@@ -167,7 +174,7 @@ class Progress(io.StringIO):
 
 @contextmanager
 def relaying_progress() -> Iterator[None]:
-    """Sends messages to the CLI as they come, and drops them once it is gone."""
+    """Sends stderr and regular heartbeats to the CLI while the block runs."""
     done = threading.Event()
 
     def send_heartbeats() -> None:

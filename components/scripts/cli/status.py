@@ -43,18 +43,24 @@ from volumes.inspect import describe_data
 
 
 def status(checks_assets: bool = False) -> None:
+    """Replies with the swarm's state and problems. If other nodes run containers of stacks, the checks of
+    tasks and files are left to `check_tasks`.
+    checks_assets: whether to load the scripts and styles of each site."""
     with on_a_manager():
         settings = retry(COMMAND, look_at_swarm)
         nodes, services, tasks = (list_objects(COMMAND, kind) for kind in ("nodes", "services", "tasks"))
+
     swarm = replace(parse_swarm(settings, nodes, services, tasks), networks=inspect_networks(COMMAND))
     swarm = Inventory(COMMAND, swarm).label_service_data().swarm
+
     quorum = inspect_quorum(swarm.nodes)
     backups = volume_backups(swarm)
     stacks = list(missing_stacks(swarm, expected_stacks(COMMAND))) if has_alerts() else []
     http_ports = State("", find_config(URLS_CONFIG)).value.get("http_ports", []) if has_alerts() else []
-    subjects = scan_targets_of(swarm, swarm.services.values())
-    others = other_nodes(swarm, subjects)
+    targets = scan_targets_of(swarm, swarm.services.values())
+    others = other_nodes(swarm, targets)
     problems = [*check_swarm(swarm, quorum, backups), *([] if others else task_problems(swarm)), *stacks]
+
     releases = [release for release in list_releases(COMMAND) if release["live"]]
     pages = {url for release in releases for url in release.get("pages", {})}
     reply(
@@ -69,7 +75,7 @@ def status(checks_assets: bool = False) -> None:
             "ports": [{**route.as_json, "isHttp": route.key in http_ports} for route in served_ports(swarm)],
             "tasks": [task for task in tasks if task["DesiredState"] == "running"],
             "data": describe_data(swarm, backups),
-            "files": describe_files([] if others else scan(scan_targets_on(local_node_id(), subjects))),
+            "files": describe_files([] if others else scan(scan_targets_on(local_node_id(), targets))),
             "otherNodes": others,
             "routes": [route.as_json for route in served_routes(swarm)],
             "raft": {"voters": quorum.voters, "reachable": quorum.reachable, "mayFail": quorum.may_fail},
@@ -82,25 +88,27 @@ def status(checks_assets: bool = False) -> None:
     )
 
 
-def other_nodes(swarm: Swarm, subjects: Sequence[ScanTarget]) -> list[Json]:
-    """Returns what the CLI asks each other node that runs a stack. It then calls `check_tasks`."""
-    used = {subject.node_id for subject in subjects}
+def other_nodes(swarm: Swarm, targets: Sequence[ScanTarget]) -> list[Json]:
+    """Returns the containers to scan and the probes to run on each other node that runs a stack. The CLI
+    collects those nodes' reports, and passes them to `check_tasks`."""
+    used_node_ids = {target.node_id for target in targets}
     return [
         {
             "id": node.id,
-            "subjects": [asdict(subject) for subject in scan_targets_on(node.id, subjects)],
+            "subjects": [asdict(target) for target in scan_targets_on(node.id, targets)],
             "probes": [asdict(probe) for probe in probes_on(swarm, node.id)],
         }
         for node in swarm.nodes
-        if node.id in used and node.is_ready and node.id != local_node_id()
+        if node.id in used_node_ids and node.is_ready and node.id != local_node_id()
     ]
 
 
 def check_tasks(reports: Mapping[str, str]) -> None:
-    """reports: by node ID."""
+    """Replies with the problems of tasks and the unprotected files on all nodes.
+    reports: the encoded `NodeReport` of each other node, by node ID."""
     swarm = inspect_swarm(COMMAND)
-    subjects = scan_targets_of(swarm, swarm.services.values())
-    scans = scan(scan_targets_on(local_node_id(), subjects))
+    targets = scan_targets_of(swarm, swarm.services.values())
+    scans = scan(scan_targets_on(local_node_id(), targets))
     statuses = {}
     errors = []
     for node in (node for node in swarm.nodes if node.id in reports):
@@ -108,34 +116,36 @@ def check_tasks(reports: Mapping[str, str]) -> None:
             report: NodeReport = result_in(reports[node.id], NodeReport)
             use_report(node.id, report.containers)
             statuses[node.id] = report.statuses
-            scans += scans_of(scan_targets_on(node.id, subjects), report.scans)
+            scans += scans_of(scan_targets_on(node.id, targets), report.scans)
         except NodeError as error:
             name = node.name or node.hostname
             errors.append(f"ports and files outside volumes were not checked on {name}: {error}")
 
-    scans.sort(key=lambda found: subjects.index(found.subject))
+    scans.sort(key=lambda result: targets.index(result.subject))
     violations = list(map(describe_violation, task_problems(swarm, statuses)))
     reply({"violations": violations, "files": describe_files(scans, errors)})
 
 
-def scan_targets_on(node_id: str, subjects: Sequence[ScanTarget]) -> list[ScanTarget]:
-    return [subject for subject in subjects if subject.node_id == node_id]
+def scan_targets_on(node_id: str, targets: Sequence[ScanTarget]) -> list[ScanTarget]:
+    return [target for target in targets if target.node_id == node_id]
 
 
 def describe_files(scans: Sequence[Scan], errors: Sequence[str] = ()) -> Json:
+    """Returns the warnings about unprotected files, and the messages about incomplete scans, for the CLI."""
     return {
         "warnings": [
-            {"about": subject.service, "what": what, "todo": fix} for subject, what, fix in warnings_of(scans)
+            {"about": target.service, "what": what, "todo": fix} for target, what, fix in warnings_of(scans)
         ],
         "unchecked": [*unchecked(scans), *errors],
     }
 
 
-def describe_violation(found: Violation) -> Json:
+def describe_violation(violation: Violation) -> Json:
+    """Returns a problem of the swarm as the JSON that the CLI expects."""
     return {
-        "about": found.about,
-        "what": found.what,
-        "todo": found.fix,
-        "containers": found.containers,
-        "nodeId": found.node_id,
+        "about": violation.about,
+        "what": violation.what,
+        "todo": violation.fix,
+        "containers": violation.containers,
+        "nodeId": violation.node_id,
     }
