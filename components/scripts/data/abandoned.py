@@ -27,15 +27,18 @@ UNKNOWN = "unknown"
 
 
 def mark_abandoned_copies(who: str, node_id: Optional[str] = None, chosen: Collection[str] = ()) -> list[str]:
-    """Updates the list of one node, or of all nodes, and returns warnings about lists that remain outdated.
+    """Updates the list of abandoned copies of data on one node's disk, or on the disks of all nodes. Returns
+    warnings about the lists that remain outdated.
     chosen: the volumes and paths whose copy on that node the user has just made the current copy."""
     inventory = Inventory(who, inspect_swarm(who))
     swarm = inventory.swarm
 
     outdated = {}
     for node in (node for node in swarm.nodes if node_id in (None, node.id)):
-        known = {name: copy_id for name, copy_id in known_abandoned(node).items() if name not in chosen}
-        copies = abandoned_copies(swarm, node, known)
+        saved_copies = {
+            name: copy_id for name, copy_id in known_abandoned(node).items() if name not in chosen
+        }
+        copies = abandoned_copies(swarm, node, saved_copies)
         inventory.label(node, ABANDONED_LABEL, label_value(copies))
         if node.labels.get(ABANDONED_ON_DISK_LABEL) != label_value(sorted(copies)):
             # After an interruption, the node may have either the old list or the new list.
@@ -47,6 +50,7 @@ def mark_abandoned_copies(who: str, node_id: Optional[str] = None, chosen: Colle
 
 
 def write_lists(inventory: Inventory, lists: Mapping[Node, list[str]]) -> list[str]:
+    """Writes each node's list of abandoned copies to its disk, and returns warnings about failures."""
     calls = {node.id: partial(save_abandoned, names) for node, names in lists.items()}
     results = call_on_nodes(calls, WRITE_SECONDS, START_SECONDS)
 
@@ -74,11 +78,13 @@ def unmark_copies(who: str, node: Node, names: Collection[str]) -> None:
 
 
 def label_reported_abandoned_copies(
-    inventory: Inventory, node: Node, marked: Collection[str], found: Collection[str]
+    inventory: Inventory, node: Node, marked: Collection[str], on_disk: Collection[str]
 ) -> None:
-    """Restores the labels of a host that has joined with marks on its disk. found: the data on that disk."""
+    """Restores the node labels for the abandoned copies that a joining host has listed on its disk.
+    marked: the volumes and paths in that list.
+    on_disk: the volumes and paths that exist on the host."""
     for name in marked:
-        if (name in found or is_template(name)) and name not in inventory.current(node).data_labels:
+        if (name in on_disk or is_template(name)) and name not in inventory.current(node).data_labels:
             inventory.set_data_labels(node, {name: ABANDONED})
 
     if marked:

@@ -10,7 +10,8 @@ from model.labels import ORIGIN_LABEL, OUTCOME_LABEL
 from model.swarm import Swarm
 from shared.settings import label_swarm
 
-SUCCEEDED, FAILED = "succeeded", "failed"
+SUCCEEDED = "succeeded"
+FAILED = "failed"
 # The origin of data that was restored under its own name, or used since. Any other describes a spare copy.
 RESTORED = "restored"
 
@@ -20,6 +21,7 @@ def outcome_key(job: str, name: str) -> str:
 
 
 def read_outcomes(who: str) -> dict[str, dict[str, bool]]:
+    """Returns whether each job's last run has succeeded, by volume or path and then by job."""
     outcomes: dict[str, dict[str, bool]] = {}
     for key, value in sorted(labels_below(who, OUTCOME_LABEL).items()):
         job, _, name = key.partition(":")
@@ -37,7 +39,8 @@ def spare_copies(swarm: Swarm, origins: Mapping[str, str]) -> dict[str, str]:
 
 
 def record_outcome(who: str, job: str, data: Collection[str], has_succeeded: bool) -> None:
-    """Unlike the job's history, this record stays when the job is removed."""
+    """Saves in swarm labels whether a job's run on these volumes and paths has succeeded. Unlike the job's
+    history, the labels stay when the job is removed."""
     if not (data and has_volume_backups()):
         return
     names = affected_data(read_outcomes(who), job, data)
@@ -45,20 +48,23 @@ def record_outcome(who: str, job: str, data: Collection[str], has_succeeded: boo
 
 
 def record_origin(who: str, name: str, origin: Optional[str], incomplete_jobs: Collection[str] = ()) -> None:
-    """Replaces all records of data whose files were replaced. origin: None if they were deleted."""
+    """Saves where the new files of a volume or path came from, and replaces the saved outcomes of its jobs.
+    origin: None if the files were deleted."""
     former = {outcome_key(job, name): None for job in read_outcomes(who).get(name, {})}
     failed = {outcome_key(job, name): FAILED for job in incomplete_jobs}
     label_swarm(who, {**former, **failed, ORIGIN_LABEL + name: origin})
 
 
 def record_use(who: str, written: Collection[str]) -> None:
-    """A copy that a service or job writes to is no longer spare, even after that writer is removed."""
+    """Saves that these restored volumes and paths are in use. A copy that a service or job writes to is no
+    longer spare, even after that writer is removed."""
     if written and has_volume_backups():
         label_swarm(who, {ORIGIN_LABEL + name: RESTORED for name in read_origins(who) if name in written})
 
 
 def add_incomplete_jobs(who: str, name: str, incomplete_jobs: Collection[str]) -> None:
-    """For data whose files may get replaced. Its own doubts stay, and its successes must end no new one."""
+    """Marks jobs as failed on a volume or path whose files are about to be replaced. Earlier failures stay.
+    Earlier successes are removed, because they say nothing about the new files."""
     if incomplete_jobs:
         jobs = read_outcomes(who).get(name, {})
         successes = {outcome_key(job, name): None for job, has_succeeded in jobs.items() if has_succeeded}

@@ -22,6 +22,8 @@ SPARE_ENTRIES = 100
 
 
 def change_entries(who: str, changed: Callable[[dict[str, str]], dict[str, str]]) -> None:
+    """Applies a function to the swarm label that lists the former members by node ID."""
+
     def attempt() -> None:
         swarm = look_at_swarm()
         before = json.loads(labels_of(swarm["Spec"]).get(FORMER_LABEL, "{}"))
@@ -39,10 +41,14 @@ def record_safe_removal(who: str, node_id: str) -> None:
 def record_former_members(
     who: str, former: Mapping[str, str], members: Collection[str], listed: Collection[str]
 ) -> None:
-    """former: the entries of the nodes that Pulumi is about to remove, by node ID. members: the IDs of the
-    nodes that stay. listed: the IDs of all nodes of the swarm."""
+    """Saves in a swarm label which departing nodes may still have data.
+    former: for the ID of each node that Pulumi is about to remove, its droplet's name, or SAFE.
+    members: the IDs of the nodes that stay.
+    listed: the IDs of all nodes of the swarm."""
 
     def changed(before: dict[str, str]) -> dict[str, str]:
+        """Returns the label's new entries: the departing nodes, and the latest entries of other former
+        members."""
         others = [entry for entry in before.items() if entry[0] not in former and entry[0] not in members]
         entries = dict(others[-SPARE_ENTRIES:])
         for node_id, droplet in former.items():
@@ -64,6 +70,7 @@ def refuse_unchecked(node: str, node_id: str, is_listed: bool = False) -> None:
     droplet = json.loads(labels.get(FORMER_LABEL, "{}")).get(node_id, SAFE if is_listed else node)
     if droplet == SAFE or droplet in json.loads(labels.get(DELETE_LABEL, "[]")):
         return
+
     fail(
         node,
         f"{droplet} may have data, so it is not deleted. It was a member, and the swarm has no record of what"

@@ -11,6 +11,7 @@ from shared.swarm import labels_of, look_at_swarm
 
 
 def labels_below(who: str, prefix: str) -> dict[str, str]:
+    """Returns the swarm's labels that start with a prefix, keyed by the rest of their keys."""
     labels = labels_of(retry(who, look_at_swarm)["Spec"])
     return {key.removeprefix(prefix): value for key, value in labels.items() if key.startswith(prefix)}
 
@@ -20,12 +21,14 @@ def undeployed_data(who: str) -> set[str]:
 
 
 def record_new_data(who: str, stack: str, names: Collection[str]) -> None:
+    """Adds volumes and paths to the stack's list of data that no successful deployment has used yet."""
     if names and has_volume_backups():
         earlier = json.loads(labels_below(who, UNDEPLOYED_LABEL).get(stack, "[]"))
         label_swarm(who, {UNDEPLOYED_LABEL + stack: json.dumps(sorted({*earlier, *names}))})
 
 
 def record_deployment(who: str, stack: str) -> None:
+    """Clears the stack's list of new data after a successful deployment."""
     if has_volume_backups():
         label_swarm(who, {UNDEPLOYED_LABEL + stack: None})
 

@@ -52,7 +52,7 @@ class Inventory:
 
     def label_imported_copy(self, node: Node, name: str) -> None:
         """Records a copy that has arrived on a node, with the value that the waiting services require."""
-        waiting = [mark for other, mark in missing_data(self.swarm) if other == name]
+        waiting = [copy_id for other, copy_id in missing_data(self.swarm) if other == name]
         if len(waiting) == 1:
             self.label(node, key_of(name), waiting[0])
         self.label_copy(node, name)
@@ -72,6 +72,7 @@ class Inventory:
             self.unsaved[node.id][key] = value
 
     def save(self) -> "Inventory":
+        """Writes the changed node labels to the swarm."""
         for node_id, changes in self.unsaved.items():
             change_node(self.who, node_id, lambda spec: with_labels(spec, changes))
         self.unsaved.clear()
@@ -89,5 +90,5 @@ class Inventory:
 
 
 def take_inventory(who: str, stack: str = "") -> Inventory:
-    """Inspects the swarm, and adds the records that its services imply. stack: as for `inspect_swarm`."""
+    """Inspects the swarm, and adds the data labels that its services imply. stack: as for `inspect_swarm`."""
     return Inventory(who, inspect_swarm(who, stack)).label_service_data()

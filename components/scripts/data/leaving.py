@@ -17,6 +17,7 @@ def data_in_the_way(swarm: Swarm, node: Node, leaves_first: bool = False) -> str
     names = protected_data(swarm, node)
     if not names:
         return ""
+
     lines = [f"it has data that would be lost with its droplet, {node.hostname}:"]
     lines += [f"  - {name}, {use_of(swarm, node, name)}" for name in names]
     lines.append("Do one of these for each volume or path, then run `pulumi up` again:")
@@ -25,22 +26,25 @@ def data_in_the_way(swarm: Swarm, node: Node, leaves_first: bool = False) -> str
             "  - The node is down. Switch its droplet on to move the data. If the droplet is gone for good,"
             " run `pulumi up --refresh`."
         )
-    first = shlex.quote(names[0])
+
+    quoted = shlex.quote(names[0])
     source = f" --from {node.hostname}" if len(swarm.nodes_with(names[0])) > 1 else ""
     target = next((successor.hostname for successor in successors(swarm, node)), "NODE")
-    before = " Deploy that label first, without the edit that removes this node." if leaves_first else ""
+    caveat = " Deploy that label first, without the edit that removes this node." if leaves_first else ""
     lines += [
-        f"  - Remove the abandoned copy: digitalocean-swarm volumes remove {first} --from {node.hostname}"
+        f"  - Remove the abandoned copy: digitalocean-swarm volumes remove {quoted} --from {node.hostname}"
         if node.has_abandoned(names[0])
-        else f"  - Move it: digitalocean-swarm volumes move {first} {target}{source}",
-        f"  - If it is a cache, give the volume or its service the label {DISPOSABLE_LABEL}=true.{before}",
-        f"  - Allow its deletion: add {first} to the cluster's deleteData",
+        else f"  - Move it: digitalocean-swarm volumes move {quoted} {target}{source}",
+        f"  - If it is a cache, give the volume or its service the label {DISPOSABLE_LABEL}=true.{caveat}",
+        f"  - Allow its deletion: add {quoted} to the cluster's deleteData",
     ]
     return "\n".join(lines)
 
 
 def use_of(swarm: Swarm, node: Node, name: str) -> str:
-    value, users = node.data_labels[name], writers_on(swarm, node, name)
+    """Returns a phrase for an error message that says how a node's copy of a volume or path is used."""
+    value = node.data_labels[name]
+    users = writers_on(swarm, node, name)
     if value == MOVED:
         return (
             "which was moved to a node where its service does not run yet: deploy a constraint that matches"
@@ -66,12 +70,15 @@ def volumes_of_global_services(swarm: Swarm, node: Node) -> list[str]:
 
 
 def tied_services(swarm: Swarm, node: Node, leaves_first: bool) -> list[str]:
-    """Describes each service whose constraints would match no node once `node` has been replaced."""
+    """Describes each service whose constraints would match no node once `node` has been replaced.
+    leaves_first: whether the node leaves before its replacement joins."""
     if not node.is_ready or not (leaves_first or successors(swarm, node)):
         return []
+
     others = [other for other in swarm.nodes if other is not node and not other.is_retiring]
     if leaves_first:
         others.append(replace(node, id="new", hostname="new"))
+
     return [
         f"{service.name} ({' and '.join(constraints)}) can run only on {node.title}"
         for service in swarm.services.values()
@@ -84,8 +91,8 @@ def tied_services(swarm: Swarm, node: Node, leaves_first: bool) -> list[str]:
 def successors(swarm: Swarm, node: Node) -> list[Node]:
     """Returns the nodes that replace `node`: newer nodes with the same pool and number, in any revision."""
 
-    def places(name: str) -> set[str]:
+    def pool_positions(name: str) -> set[str]:
         return {name[: number.end()] for number in re.finditer(r"-\d+(?=-|$)", name)} | {name} - {""}
 
     newer = (other for other in swarm.nodes if other.created_at > node.created_at and not other.is_retiring)
-    return [other for other in newer if places(other.name) & places(node.name)]
+    return [other for other in newer if pool_positions(other.name) & pool_positions(node.name)]

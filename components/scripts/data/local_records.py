@@ -36,13 +36,14 @@ def save_abandoned(names: Sequence[str]) -> None:
 
 
 def save_local_lists(node: str, labels: Mapping[str, str]) -> None:
-    """Lists only a manager's originals, because a new swarm would take any other copy for an original."""
-    marks = {name: copy_id_in(value) for key, value in labels.items() if (name := name_in(key))}
-    current = (name for name in sorted(marks) if marks[name] == HERE)
-    content = "".join(f"{name}\n" for name in current).encode()
+    """Writes the list of the volumes and paths in a manager's data labels to its disk. Lists only original
+    copies, because a new swarm would take any other copy for an original."""
+    copy_ids = {name: copy_id_in(value) for key, value in labels.items() if (name := name_in(key))}
+    originals = (name for name in sorted(copy_ids) if copy_ids[name] == HERE)
+    content = "".join(f"{name}\n" for name in originals).encode()
     try:
         # Once the node has its labels again, the list from its former swarm would only become outdated.
-        if marks:
+        if copy_ids:
             DATA_LIST.with_suffix(".old").unlink(missing_ok=True)
         # Write in place: after a failure, an empty list is safer than an outdated one.
         if not DATA_LIST.exists() or DATA_LIST.read_bytes() != content:

@@ -37,7 +37,7 @@ def pin_services(inventory: Inventory, chosen: Callable[[ServiceSpec], bool] = i
 def pinned(swarm: Swarm, spec: ServiceSpec, node: Node) -> ServiceSpec:
     """Returns a spec that is pinned to each volume or path that it mounts and that is recorded on `node`."""
     names = (name for name in sorted(spec.mounted) if not is_disposable(swarm, name))
-    return with_pins(spec, node, {name: mark for name in names if (mark := node.copy_id(name))})
+    return with_pins(spec, node, {name: copy_id for name in names if (copy_id := node.copy_id(name))})
 
 
 def require_pins(who: str, node_ids: Optional[set[str]] = None) -> Swarm:
@@ -46,9 +46,12 @@ def require_pins(who: str, node_ids: Optional[set[str]] = None) -> Swarm:
     all nodes."""
     inventory = take_inventory(who)
     pin_services(inventory)
-    swarm, unpinned = inventory.swarm, []
+    swarm = inventory.swarm
+    unpinned = []
+
     for service in with_data(swarm, node_ids):
-        spec, data_node = service.spec, swarm.data_node(service)
+        spec = service.spec
+        data_node = swarm.data_node(service)
         if not data_node or spec.is_pinned or spec.replicas > 1:
             continue
         constraints = spec.template.constraints
@@ -59,6 +62,7 @@ def require_pins(who: str, node_ids: Optional[set[str]] = None) -> Swarm:
                 f"\n  - {spec.name} has {', '.join(sorted(spec.data))} on {data_node.title}. This pins it"
                 f" there, without a restart: docker service update --detach {flags} {spec.name}"
             )
+
     if unpinned:
         fail(
             who,
@@ -72,7 +76,8 @@ def require_pins(who: str, node_ids: Optional[set[str]] = None) -> Swarm:
 def announce_drains(who: str, swarm: Swarm, node_ids: Optional[set[str]] = None) -> None:
     """Warns about how draining these nodes will affect the services that have data."""
     for service in with_data(swarm, node_ids):
-        spec, data_node = service.spec, swarm.data_node(service)
+        spec = service.spec
+        data_node = swarm.data_node(service)
         names = ", ".join(sorted(spec.data | spec.pins.keys()))
         if spec.replicas > 1 and not spec.is_pinned:
             say(
@@ -104,16 +109,16 @@ def start_anew(inventory: Inventory) -> Inventory:
     is saved. Applies only to volumes listed in `deleteData`, and to tmpfs volumes."""
     swarm = inventory.swarm
     record_deletions(inventory.who, [name for name in swarm.may_be_deleted if not swarm.nodes_with(name)])
-    for (name, mark), waiting in missing_data(inventory.swarm).items():
+    for (name, copy_id), waiting in missing_data(inventory.swarm).items():
         swarm = inventory.swarm
-        if mark != MEMORY and name not in swarm.may_be_deleted:
+        if copy_id != MEMORY and name not in swarm.may_be_deleted:
             continue
         node = node_for_missing(
             swarm, waiting, [node for node in swarm.nodes if name not in node.data_labels]
         )
         if node:
-            inventory.set_data_labels(node, {name: mark})
-        if node and mark != MEMORY:
+            inventory.set_data_labels(node, {name: copy_id})
+        if node and copy_id != MEMORY:
             say(
                 inventory.who,
                 f"warning: {name} is gone, and as deleteData names it, it starts empty on {node.title}",
