@@ -37,7 +37,8 @@ def expect(word: str) -> None:
     """Waits for the CLI to send `word`, and raises a Refusal if it sends anything else or exits."""
     if read_line() != word:
         raise Refusal(
-            f"the manager did not receive `{word}` from the `volumes` command, so the data stays where it was"
+            f"the manager did not receive `{word}` from the `volumes` command, so the data stays where it"
+            " was. Run the command again"
         )
 
 
@@ -46,7 +47,8 @@ def read_line() -> str:
 
     def give_up(*_: object) -> NoReturn:
         raise Refusal(
-            f"the command was silent for {SILENCE_SECONDS} s, so the manager gave up. No data was moved"
+            f"the command was silent for {SILENCE_SECONDS} s, so the manager gave up. No data was moved."
+            " Run the command again"
         )
 
     previous_handler = signal.signal(signal.SIGALRM, give_up)

@@ -19,7 +19,8 @@ def dismiss(name: str) -> None:
     jobs_by_name = {job.name: (job, history) for job, history in jobs_with_histories(inspect_swarm(COMMAND))}
     if name not in jobs_by_name:
         raise Refusal(
-            f"--dismiss needs a job, and {name} is none; the jobs are: {', '.join(jobs_by_name) or 'none'}"
+            f"--dismiss needs a job, but {name} is not a job;"
+            f" the jobs are: {', '.join(jobs_by_name) or 'none'}"
         )
 
     job, history = jobs_by_name[name]

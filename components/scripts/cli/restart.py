@@ -57,7 +57,7 @@ def refuse_to_drop_files(swarm: Swarm, service: Service) -> None:
     if lines or incomplete:
         heading = f"{service.name} was not restarted, because it {'would' if lines else 'might'} lose files."
         how_to_force = (
-            f"To restart it now without them, run `digitalocean-swarm restart --force {service.name}`"
+            f"To restart anyway and lose the files, run `digitalocean-swarm restart --force {service.name}`"
         )
         raise Refusal(
             "\n".join([heading, *lines, *(f"  {line}." for line in unchecked(incomplete)), how_to_force])
@@ -72,7 +72,8 @@ def restartable(swarm: Swarm, name: str) -> Service:
         raise Refusal(f"{name} has just been removed")
     if is_one_off(swarm.services[name]) and is_rejected(COMMAND, swarm.services[name].spec):
         raise Refusal(
-            f"{name} was not restarted: it is a one-off of a release that failed or was rolled back"
+            f"{name} was not restarted: it is a one-off of a release that failed or was rolled back."
+            " Deploy a fixed version"
         )
     if reason := next(reasons_not_to_restart(swarm, swarm.services[name]), ""):
         raise Refusal(f"{name} was not restarted: {reason}")
@@ -104,17 +105,20 @@ def reasons_not_to_restart(swarm: Swarm, service: Service) -> Iterator[str]:
     spec = service.spec
     nodes = [node for node in swarm.fitting(spec.template.constraints) if node.takes_tasks]
     if spec.defines_job or is_one_off(service):
-        yield f"it is a job or a one-off. `digitalocean-swarm run {name}` runs it"
+        yield f"it is a job or a one-off. Use `digitalocean-swarm run {name}` instead"
     if not spec.stack:
         yield f"it belongs to no stack. Run `docker service update --force {name}` on a manager"
     if not service.wanted:
-        yield "it is scaled to 0. Set its `deploy.replicas`, and run `pulumi up`"
+        yield "it is scaled to 0. Set its `deploy.replicas`, and deploy"
     if not nodes:
         yield "no node could start its new tasks. `digitalocean-swarm status` says why"
     if spec.data and not spec.is_pinned and len(nodes) > 1:
         yield "it could start on a node without its data. Give it a constraint for the node that has the data"
     if any(task.is_running and task.template.container != spec.template.container for task in service.tasks):
-        yield "its last update is unfinished, so the new tasks would run another version. Run `pulumi up`"
+        yield (
+            "its last update is unfinished, so the new tasks would run a different version. Deploy the"
+            " stack first"
+        )
 
 
 def keep_old_tasks(old: Service) -> str:

@@ -69,7 +69,7 @@ def run(name: str, force: bool = False) -> None:
     elif not force and is_rejected(COMMAND, services[name].spec):
         raise Refusal(
             f"{name} was not run, because it belongs to a release that failed or was rolled back, and would"
-            " repeat what that release did to your data. Release a fixed version, or run the live version's"
+            " repeat what that release did to your data. Deploy a fixed version, or run the live version's"
             " command with `digitalocean-swarm exec`. `--force` runs it anyway"
         )
     else:
@@ -89,7 +89,8 @@ def run_one_off(service: Service) -> None:
         raise running_already(name)
     if service.spec.mode.is_global or service.spec.replicas > 1:
         raise Refusal(
-            f"{name} has several tasks, and `run` follows only one: change the service, and deploy it"
+            f"{name} has several tasks, and `run` follows only one task. To run the one-off again, change"
+            " the service and deploy"
         )
     update_service(COMMAND, service.id, once_more)
 

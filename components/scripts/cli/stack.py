@@ -144,7 +144,7 @@ def in_folder_of(stack: str) -> Iterator[None]:
         if error.errno != errno.ENOSPC:
             raise
         raise Refusal(
-            "the manager's disk is full. `digitalocean-swarm status` says how to free it"
+            "the manager's disk is full. `digitalocean-swarm status` says how to free space"
         ) from error
     finally:
         return_to_user(*folder.glob("*"))

@@ -23,8 +23,8 @@ def data_in_the_way(swarm: Swarm, node: Node, leaves_first: bool = False) -> str
     lines.append("Do one of these for each volume or path, then run `pulumi up` again:")
     if not node.is_ready:
         lines.append(
-            "  - The node is down. Switch its droplet on to move the data. If the droplet is gone for good,"
-            " run `pulumi up --refresh`."
+            "  - The node is down. Switch its droplet on to move the data. If the droplet is permanently"
+            " lost, run `pulumi up --refresh`."
         )
 
     quoted = shlex.quote(names[0])

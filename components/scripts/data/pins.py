@@ -68,7 +68,7 @@ def require_pins(who: str, node_ids: Optional[set[str]] = None) -> Swarm:
             who,
             f"a drain would start services without their data, so no node is drained:{''.join(unpinned)}\nIf"
             f" the data is only a cache: docker service update --detach --label-add {DISPOSABLE_LABEL}=true"
-            " SERVICE. Run one of these on a manager, then `pulumi up` again",
+            " SERVICE. Run one of these commands on a manager, then `pulumi up` again",
         )
     return swarm
 
@@ -121,6 +121,6 @@ def start_anew(inventory: Inventory) -> Inventory:
         if node and copy_id != MEMORY:
             say(
                 inventory.who,
-                f"warning: {name} is gone, and as deleteData names it, it starts empty on {node.title}",
+                f"warning: {name} is lost. Because deleteData lists it, {name} starts empty on {node.title}",
             )
     return inventory

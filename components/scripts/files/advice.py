@@ -72,14 +72,14 @@ def how_to_keep(target: ScanTarget, finding: FileFinding) -> str:
         return (
             f"A volume at {finding.folder} could hide code. To keep them, mount a volume at each folder that"
             " has only data, or make the program write to a new folder with a volume (see docs/files.md)."
-            f" This saves today's files: {download(target, finding.folder)}"
+            f" To save the current files, run {download(target, finding.folder)}"
         )
 
     reason = f"A volume at {finding.folder} would keep releases from updating the image's files there"
     if finding.kind is not Kind.DATABASE:
         return (
             f"{reason}. So make the program write to /uploads, and {add_mount(target.key, '/uploads')}."
-            f" This saves today's files: {download(target, finding.folder)}"
+            f" To save the current files, run {download(target, finding.folder)}"
         )
     return (
         f"{reason}. So in one release, make the program use /database/{posixpath.basename(finding.path)},"
@@ -111,9 +111,9 @@ def left_behind(targets: Sequence[ScanTarget], finding: FileFinding) -> tuple[st
 
     downloads = " and ".join(download(target, finding.folder) for target in targets)
     return (
-        f"a stopped container of {newest.service} has {describe(finding)} that its"
-        f" successor did not get. The files stay {until}",
-        f"This saves them: {downloads}. {how_to_put_back(newest, finding, len(targets) > 1)}",
+        f"a stopped container of {newest.service} has {describe(finding)} that the"
+        f" next container did not get. The files stay {until}",
+        f"To save the files, run {downloads}. {how_to_put_back(newest, finding, len(targets) > 1)}",
     )
 
 
@@ -126,7 +126,7 @@ def how_to_put_back(target: ScanTarget, finding: FileFinding, has_others: bool) 
     if finding.must_move:
         return f"{how_to_keep(target, finding)}. docs/files.md shows how to put saved files back. {ignore}"
     if finding.kind is Kind.DATABASE and is_mounted:
-        return f"docs/files.md shows how to put them back. {ignore}"
+        return f"docs/files.md shows how to put saved files back. {ignore}"
 
     mount = add_mount(target.key, folder)
     if finding.kind is Kind.DATABASE:
@@ -134,15 +134,16 @@ def how_to_put_back(target: ScanTarget, finding: FileFinding, has_others: bool) 
         volume = target.service.removesuffix(target.key) + volume_key(target.key, folder)
         send = on_node(target.node, shlex.join(["docker", "cp", f"{target.container[:12]}:{folder}/.", "-"]))
         return (
-            f"To keep the database, {mount}. To get this one back in place of the running one, run `{send} |"
-            f" digitalocean-swarm volumes import {volume} {target.node}` before you deploy that. {ignore}"
+            f"To keep the database, {mount}. To restore the stopped container's database instead of keeping"
+            f" the running container's database, run `{send} | digitalocean-swarm volumes import {volume}"
+            f" {target.node}` before you deploy the new mount. {ignore}"
         )
 
     unpack = shlex.join(["exec", target.service, "tar", "-xf", "-", "-C", posixpath.dirname(folder)])
-    first = "" if is_mounted else f"{mount}, deploy that, and "
+    first = "" if is_mounted else f"{mount}, deploy the new mount, and "
     return (
-        f"To put them back, over files of the same name, {first}run `digitalocean-swarm {unpack}"
-        f" <{archive_name(target, folder)}`{' for each archive' * has_others}. {ignore}"
+        f"To restore the files, overwriting files of the same name, {first}run `digitalocean-swarm"
+        f" {unpack} <{archive_name(target, folder)}`{' for each archive' * has_others}. {ignore}"
     )
 
 

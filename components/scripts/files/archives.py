@@ -86,13 +86,17 @@ def describe_archives(scans: Sequence[Scan]) -> tuple[list[str], list[str]]:
 
 def describe_archive(target: ScanTarget, finding: FileFinding) -> str:
     """Returns a message that says how to download an archive, or why the archive could not be saved."""
-    what = f"a container of {target.service} may be deleted with {describe(finding)}"
+    what = f"a container of {target.service} may be deleted, and contains {describe(finding)}"
     if finding.save_error:
         return printable(
-            f"{what}, which could not be saved: {finding.save_error}. Run {download(target, finding.folder)}"
-            f" if you need the files. Then delete them with {removal(target)}, and try again."
+            f"{what}. The files could not be saved: {finding.save_error}. If you need the files, run"
+            f" {download(target, finding.folder)}. Then delete the container with {removal(target)}, and try"
+            " again."
         )
 
     name = archive_name(target, finding.folder)
     command = on_node(target.node, shlex.join(["sudo", "cat", str(ARCHIVES / name)]))
-    return printable(f"{what}. A copy stays until you delete it: `{command} {to_file(name)}`")
+    return printable(
+        f"{what}. A copy stays on the node until you delete it. To download the copy, run"
+        f" `{command} {to_file(name)}`"
+    )

@@ -44,7 +44,7 @@ def refusals(scans: Sequence[Scan]) -> list[str]:
         printable(
             f"a container of {scan.subject.service} would be deleted, but {scan.error}. Run `pulumi up`"
             f" again. If this repeats, save all its files with {download(scan.subject, '/')}, and then"
-            f" delete it with {removal(scan.subject)}."
+            f" delete the container with {removal(scan.subject)}."
         )
         for scan in scans
         if scan.is_incomplete

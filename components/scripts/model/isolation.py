@@ -89,7 +89,7 @@ class NameIndex:
 def how_to_close(visible: VisibleNames, leak: Leak) -> str:
     """Returns advice on how to fix a leak, as a sentence without a final full stop."""
     if leak.name == visible.hostname:
-        return f"Remove the `hostname` of {leak.service}, or put the name of its stack into it"
+        return f"Remove the `hostname` of {leak.service}, or add the stack's name to that hostname"
     if leak.name not in visible.short_names.get(leak.network, ()):
         return (
             "Give one of the two services another name, or call the intended service as"
@@ -101,4 +101,5 @@ def how_to_close(visible: VisibleNames, leak: Leak) -> str:
     return (
         f"Give the services of {visible.stack} a network of their own too, such as `default`. If both"
         f" services are on {leak.network}, the next deployment then removes the alias. Otherwise rename one"
+        " of the two services"
     )

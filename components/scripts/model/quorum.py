@@ -8,7 +8,7 @@ from model.swarm import Node
 
 REMOVE_VOTER = (
     "Run `systemctl restart docker` on the leader (see `docker node ls`) while all other managers are"
-    " reachable. Its tasks restart, and with autolock it then needs `digitalocean-swarm unlock`"
+    " reachable. The leader's tasks will restart. If autolock is on, then run `digitalocean-swarm unlock`"
 )
 
 

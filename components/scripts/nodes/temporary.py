@@ -80,4 +80,7 @@ def remove_at_exit() -> None:
         try:
             remove_leftovers(is_exiting=True)
         except EngineError as error:
-            say(LOG_PREFIX, f"the next deployment removes this one's temporary services: {error}")
+            say(
+                LOG_PREFIX,
+                f"could not remove temporary services, so the next deployment removes them: {error}",
+            )
