@@ -58,7 +58,7 @@ def fill(tmp_path, monkeypatch):
     """Fills `_data` from a stopped container that has the file `a`."""
     note = tmp_path / "note"
     note.touch()
-    files = Mock(pid=0, note=lambda _: note, copied=lambda: note.read_text().split())
+    files = Mock(pid=0, metadata_file=lambda _: note, copied=lambda: note.read_text().split())
     monkeypatch.setattr(transfer, "ContainerFiles", lambda _: files)
     monkeypatch.setattr(transfer, "is_deleted", lambda container: container == "deleted")
     monkeypatch.setattr(transfer, "ask", Mock(return_value={"Mountpoint": tmp_path / "_data"}))

@@ -144,7 +144,7 @@ export async function updatedAndMoved(stack: DirectStack, cluster: Config): Prom
 
   const download = advised(refusal, /File name too long.* save all its files with `([^`]*) >[^`]+`/);
   await paste(world, `${download} | tar -t | grep anonymous/kept`);
-  await paste(world, advised(refusal, /then delete it with `([^`]*)`/));
+  await paste(world, advised(refusal, /then delete the container with `([^`]*)`/));
   await world.onControl(
     `docker service update --detach --label-add digitalocean-swarm.ignore-files=/previews ${name}_web`,
   );
