@@ -11,6 +11,7 @@ export interface BalancerSettings {
   readonly timeoutSeconds: number;
 }
 
+/** Creates the load balancer, which terminates HTTPS and forwards requests to the proxies on the managers. */
 export function makeBalancer(
   name: string,
   site: Site,

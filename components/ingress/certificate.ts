@@ -16,8 +16,8 @@ const REISSUED = "-reissued-";
  * Encrypt rejects a name that a wildcard in the same request already covers.
  */
 export function certificateNames(domains: readonly string[], records: readonly string[]): string[] {
-  const all = [...new Set([...domains.flatMap(domain => [domain, `*.${domain}`]), ...records])];
-  return all.filter(name => name.startsWith("*") || !all.includes(wildcardOf(name)));
+  const names = [...new Set([...domains.flatMap(domain => [domain, `*.${domain}`]), ...records])];
+  return names.filter(name => name.startsWith("*") || !names.includes(wildcardOf(name)));
 }
 
 /**
@@ -33,7 +33,7 @@ export function makeCertificate(
   return new digitalocean.Certificate(
     ingress,
     {
-      name: nameOf(ingress, names, parent) as Promise<string>,
+      name: chooseCertificateName(ingress, names, parent) as Promise<string>,
       type: "lets_encrypt",
       domains: zones.apply(() => [...names]),
     },
@@ -46,21 +46,21 @@ export function makeCertificate(
  * Returns the certificate's name, or `undefined` to let Pulumi choose it. If DigitalOcean failed to renew the
  * certificate, returns a new name, which makes Pulumi replace the certificate.
  */
-async function nameOf(
+async function chooseCertificateName(
   ingress: string,
   names: readonly string[],
   parent: pulumi.Resource,
 ): Promise<string | undefined> {
   const { name, state, domains = [] } = (await lastCertificate(ingress)) ?? {};
   if (name === undefined) return undefined;
-  const next = `${ingress}${REISSUED}${createHash("sha256").update(name).digest("hex").slice(0, 7)}`;
-  if (state !== "verified" || (await hasFailed(name, parent))) return next;
+  const replacementName = `${ingress}${REISSUED}${createHash("sha256").update(name).digest("hex").slice(0, 7)}`;
+  if (state !== "verified" || (await hasRenewalFailed(name, parent))) return replacementName;
   if (!name.includes(REISSUED)) return undefined;
-  return domains.toSorted().join() === names.toSorted().join() ? name : next;
+  return domains.toSorted().join() === names.toSorted().join() ? name : replacementName;
 }
 
 /** Returns whether DigitalOcean failed to renew the certificate. */
-async function hasFailed(name: string, parent: pulumi.Resource): Promise<boolean> {
+async function hasRenewalFailed(name: string, parent: pulumi.Resource): Promise<boolean> {
   try {
     return (await digitalocean.getCertificate({ name }, { parent })).state === "error";
   } catch (error) {

@@ -12,9 +12,9 @@ import { lookUp } from "../network/name-lookup";
 /** How long clients may keep using an address after it has changed. */
 export const TTL_SECONDS = 300;
 
-const inZone = (name: string, zone: string): string =>
+const relativeName = (name: string, zone: string): string =>
   name === zone ? "@" : name.slice(0, -zone.length - 1);
-const resourceOf = (ingress: string, name: string): string => `${ingress}-${name.replace("*", "all")}`;
+const resourceNameOf = (ingress: string, name: string): string => `${ingress}-${name.replace("*", "all")}`;
 
 /** The DNS records that an ingress needs for one of its domains. */
 export interface WantedRecords {
@@ -39,30 +39,32 @@ export interface Owner {
  */
 export async function zoneOf(owner: Owner, { domain, path, names }: WantedRecords): Promise<string> {
   const { errorPrefix, ingress, parent } = owner;
-  const own = await zonesOfRecords();
-  const added = names.filter(name => !own?.has(resourceOf(ingress, name)));
-  const known = names.map(name => own?.get(resourceOf(ingress, name))).find(Boolean);
-  const zone = known ?? (await findZone(domain, parent));
+  const managedZones = await zonesOfRecords();
+  const newNames = names.filter(name => !managedZones?.has(resourceNameOf(ingress, name)));
+  const savedZone = names.map(name => managedZones?.get(resourceNameOf(ingress, name))).find(Boolean);
+  const zone = savedZone ?? (await findZone(domain, parent));
   if (zone === undefined) {
     const reason = `${domain} is not in DigitalOcean's DNS. Run \`doctl compute domain create ${domain}\`, and enter DigitalOcean's name servers at your registrar; or set \`dns: elsewhere\``;
     raise(errorPrefix, [{ path, reason }]);
     return domain;
   }
   // If Pulumi's state is unavailable, skip the conflict check: the ingress's own records would look like somebody else's.
-  if (added.length === 0 || !own) return zone;
+  if (newNames.length === 0 || !managedZones) return zone;
+
   const { records: existing } = await requiredQuery(digitalocean.getRecords({ domain: zone }, { parent }));
-  const taken = added.filter(name =>
-    existing.some(record => record.name === inZone(name, zone) && /^(A|AAAA|CNAME)$/.test(record.type)),
+  const takenNames = newNames.filter(name =>
+    existing.some(record => record.name === relativeName(name, zone) && /^(A|AAAA|CNAME)$/.test(record.type)),
   );
   const reason = (name: string) =>
     `${name} already has a DNS record. If a site is live there, first move its data: see docs/migrating.md, or "The state is lost" in docs/recovery.md. Otherwise delete that record, or keep it by listing only the other names in \`ingress.records\``;
   raise(
     errorPrefix,
-    taken.map(name => ({ path: "records", reason: reason(name) })),
+    takenNames.map(name => ({ path: "records", reason: reason(name) })),
   );
   return zone;
 }
 
+/** Returns the account's most specific DNS zone that contains the domain. In a unit test, the domain is the fallback. */
 async function findZone(domain: string, parent: pulumi.Resource): Promise<string | undefined> {
   const { domains } = await requiredQuery(digitalocean.getDomains({}, { parent }));
   const zones = domains.map(({ name }) => name).filter(name => `.${domain}`.endsWith(`.${name}`));
@@ -72,16 +74,18 @@ async function findZone(domain: string, parent: pulumi.Resource): Promise<string
 /** Warns if the registrar has not delegated a zone to DigitalOcean. */
 export async function checkNameServers(zone: string, parent: pulumi.Resource): Promise<void> {
   if (!hasEngine()) return;
-  let found: string;
+
+  let problem: string;
   try {
     const servers = await lookUp(zone, "NS");
     if (servers.length > 0 && servers.every(server => /\.digitalocean\.com$/i.test(server))) return;
-    found = servers.length > 0 ? `has the name servers ${servers.sort().join(", ")}` : "has no name servers";
+    problem = servers.length > 0 ? `has the name servers ${servers.sort().join(", ")}` : "has no name servers";
   } catch (error) {
-    found = `has no name servers that this machine can look up (${reasonOf(error)})`;
+    problem = `has no name servers that this machine can look up (${reasonOf(error)})`;
   }
+
   await log.warn(
-    `${zone} ${found}. Its records and certificates work only with the name servers ns1.digitalocean.com, ns2 and ns3: enter these at your registrar, or set \`dns: elsewhere\``,
+    `${zone} ${problem}. Its records and certificates work only with the name servers ns1.digitalocean.com, ns2 and ns3: enter these at your registrar, or set \`dns: elsewhere\``,
     parent,
   );
 }
@@ -97,10 +101,10 @@ export function makeRecords(
   return names.map(
     name =>
       new digitalocean.DnsRecord(
-        resourceOf(ingress, name),
+        resourceNameOf(ingress, name),
         {
           domain: zone,
-          name: zone.apply(known => inZone(name, known)),
+          name: zone.apply(zoneName => relativeName(name, zoneName)),
           type: "A",
           value: address,
           ttl: TTL_SECONDS,

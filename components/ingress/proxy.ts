@@ -118,7 +118,8 @@ const MIDDLEWARES = {
     },
   },
 };
-const serving = (entryPoint: string, port: number, timeoutSeconds: number): string[] =>
+/** Returns Traefik's flags for the entry point that serves the sites. */
+const entryPointFlags = (entryPoint: string, port: number, timeoutSeconds: number): string[] =>
   [
     `address=:${port}`,
     "asDefault=true",
@@ -127,7 +128,7 @@ const serving = (entryPoint: string, port: number, timeoutSeconds: number): stri
   ].map(flag => `--entryPoints.${entryPoint}.${flag}`);
 
 /** The parts of Traefik's service definition that depend on whether there is a load balancer. */
-interface Part {
+interface TraefikSettings {
   readonly flags: readonly string[];
   readonly ports: readonly number[];
   readonly labels: Readonly<Record<string, string>>;
@@ -135,10 +136,11 @@ interface Part {
   readonly service?: object;
 }
 
-function behindBalancer({ trusted, certificateNames }: BehindBalancer, timeoutSeconds: number): Part {
+/** Returns Traefik's settings for serving plain HTTP behind a load balancer. */
+function behindBalancer({ trusted, certificateNames }: BehindBalancer, timeoutSeconds: number): TraefikSettings {
   return {
     flags: [
-      ...serving("http", BEHIND_BALANCER, timeoutSeconds),
+      ...entryPointFlags("http", BEHIND_BALANCER, timeoutSeconds),
       `--entryPoints.http.proxyProtocol.trustedIPs=${trusted}`,
       // Also trust the load balancer's `X-Forwarded-For` header. A load balancer created by an older version of this
       // package sends that header until it is switched to the PROXY protocol.
@@ -163,16 +165,18 @@ function behindBalancer({ trusted, certificateNames }: BehindBalancer, timeoutSe
   };
 }
 
-function direct(
+/** Returns Traefik's settings for a cluster without a load balancer, where Traefik obtains the certificates itself. */
+function withoutBalancer(
   { email, server, serverCertificate, retrySeconds = RETRY_SECONDS }: Direct,
   timeoutSeconds: number,
-): Part {
+): TraefikSettings {
   const acme = Object.entries({
     storage: "/certificates/acme.json",
     "httpChallenge.entryPoint": "http",
     email,
     caServer: server,
   });
+
   // Traefik retries a failed certificate request only when its configuration changes, so this loop triggers retries by
   // regularly rewriting a dummy middleware.
   const retry = `while sleep ${retrySeconds}; do echo "http: {middlewares: {at-$(date +%s): {compress: {}}}}" >/dynamic/retry.yaml; done`;
@@ -180,7 +184,7 @@ function direct(
     flags: [
       "--entryPoints.http.address=:80",
       "--entryPoints.http.http.redirections.entryPoint.to=https",
-      ...serving("https", 443, timeoutSeconds),
+      ...entryPointFlags("https", 443, timeoutSeconds),
       "--entryPoints.https.http.tls.certResolver=acme",
       ...acme.flatMap(([key, value]) => (value ? `--certificatesResolvers.acme.acme.${key}=${value}` : [])),
     ],
@@ -197,13 +201,14 @@ function direct(
 /** Returns the contents of the proxy's compose file. */
 export function proxyFile({ form, timeoutSeconds, accessLog, images }: ProxySettings): string {
   const { flags, ports, labels, graceSeconds, service } =
-    "node" in form ? direct(form, timeoutSeconds) : behindBalancer(form, timeoutSeconds);
+    "node" in form ? withoutBalancer(form, timeoutSeconds) : behindBalancer(form, timeoutSeconds);
   const authority = "node" in form && form.serverCertificate;
-  const where =
+  const constraint =
     "node" in form ? `node.labels.digitalocean-swarm.node == ${form.node}` : "node.role == manager";
+
   // The data-loss check ignores the volumes of global services, so the proxy's volumes never block the removal of a
   // node.
-  const deploy = { mode: "global", placement: { constraints: [where] } };
+  const deploy = { mode: "global", placement: { constraints: [constraint] } };
   const stop_grace_period = `${graceSeconds + 5}s`;
   const file = {
     services: {

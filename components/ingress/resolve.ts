@@ -6,7 +6,8 @@ import { certificateNames } from "./certificate";
 import type { WantedRecords } from "./dns";
 
 /** The lowest and highest value that DigitalOcean accepts for a load balancer's `http_idle_timeout_seconds`. */
-const [SHORTEST_TIMEOUT, LONGEST_TIMEOUT] = [30, 600];
+const SHORTEST_TIMEOUT = 30;
+const LONGEST_TIMEOUT = 600;
 const DAY = 86_400;
 /** The maximum number of names in one certificate: https://letsencrypt.org/docs/rate-limits/ */
 const MAX_NAMES = 100;
@@ -29,6 +30,7 @@ export function resolveIngress(args: SwarmIngressArgs, reader: Reader): IngressS
       reader.addError(`records[${i}]`, `"${record}" must be \`@\`, \`*\` or a subdomain such as \`shop\``);
   });
   checkCertificate(args, reader);
+
   integer(
     timeoutSeconds,
     [SHORTEST_TIMEOUT, loadBalancer ? LONGEST_TIMEOUT : DAY],
@@ -42,12 +44,14 @@ export function resolveIngress(args: SwarmIngressArgs, reader: Reader): IngressS
   });
   const names =
     loadBalancer && !args.certificate ? certificateNames([...paths.keys()], [...seen]) : undefined;
+
   if (names && names.length > MAX_NAMES)
     reader.addError(
       "domains",
       `a certificate can cover at most ${MAX_NAMES} names, but these domains need ${names.length}; list fewer domains`,
     );
   reader.raise();
+
   return {
     hasBalancer: loadBalancer,
     hasDns: dns === Dns.DigitalOcean,
@@ -65,6 +69,7 @@ function pathsOfDomains({ domain, domains = [] }: SwarmIngressArgs, reader: Read
   ]);
   if (paths.size === 0 && reader.errors.length === 0)
     reader.addError("domain", "is missing; set a domain such as `example.com`");
+
   for (const [name, path] of paths)
     if (!isHostName(name))
       reader.addError(
@@ -74,6 +79,7 @@ function pathsOfDomains({ domain, domains = [] }: SwarmIngressArgs, reader: Read
   return paths;
 }
 
+/** Validates that `certificate` and `letsEncrypt` fit the arguments `loadBalancer` and `dns`. */
 function checkCertificate(args: SwarmIngressArgs, reader: Reader): void {
   const { loadBalancer = true, dns, certificate, letsEncrypt } = args;
   if (loadBalancer && dns === Dns.Elsewhere && certificate === undefined)

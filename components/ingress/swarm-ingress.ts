@@ -44,8 +44,8 @@ export class SwarmIngress extends pulumi.ComponentResource {
   public constructor(name: string, args: SwarmIngressArgs, opts?: pulumi.ComponentResourceOptions) {
     const reader = new Reader(`SwarmIngress "${name}"`);
     const ignored: string[] = [];
-    const read = readArguments(reader, args, INGRESS, path => ignored.push(path));
-    const { hasBalancer, hasDns, domains, certificateNames, timeoutSeconds } = resolveIngress(read, reader);
+    const parsedArgs = readArguments(reader, args, INGRESS, path => ignored.push(path));
+    const { hasBalancer, hasDns, domains, certificateNames, timeoutSeconds } = resolveIngress(parsedArgs, reader);
     super("digitalocean-swarm:index:SwarmIngress", name, {}, opts);
     warnOfUnknownKeys(ignored, this);
 
@@ -57,7 +57,7 @@ export class SwarmIngress extends pulumi.ComponentResource {
     }));
     const checkedZones = pulumi
       .all(zones.map(({ zone }) => zone))
-      .apply(all => Promise.all([...new Set(all)].map(zone => checkNameServers(zone, this))));
+      .apply(zoneNames => Promise.all([...new Set(zoneNames)].map(zone => checkNameServers(zone, this))));
 
     // The load balancer is normally created before the proxy. But an existing load balancer without the PROXY protocol must
     // not switch to that protocol until the proxy has been updated to accept it.
@@ -66,7 +66,7 @@ export class SwarmIngress extends pulumi.ComponentResource {
     const dependsOn = formerAddress.then(async address => (address ? [await proxyDeployed] : []));
     const certificateName = certificateNames
       ? makeCertificate(name, certificateNames, checkedZones, this).name
-      : read.certificate;
+      : parsedArgs.certificate;
     const balancer =
       certificateName === undefined
         ? undefined
@@ -74,16 +74,18 @@ export class SwarmIngress extends pulumi.ComponentResource {
     const balancerAddress = balancer && ifCreated(balancer, balancer.ip);
     const wantedAddress = balancerAddress ?? site.controlAddress;
     this.address = orLastValue(wantedAddress, lastOutput("SwarmIngress", name, "address"));
-    const firewall = this.firewall(name, site, balancer);
+
+    const firewall = this.makeFirewall(name, site, balancer);
     const isOpen = known(firewall.id);
-    const switched = switchOf(name, site.controlAddress, balancerAddress).then(async change => {
+    const recordDependencies = switchOf(name, site.controlAddress, balancerAddress).then(async change => {
       if (!change || (balancer && (await wasSkipped(balancer)))) return [];
-      void log.warn(interruptionOf(change, hasDns, read.letsEncrypt?.retrySeconds), this);
+      void log.warn(interruptionOf(change, hasDns, parsedArgs.letsEncrypt?.retrySeconds), this);
       const deployment = { ready: Promise.all([known(args.cluster), isOpen]), ended: proxyDeployed };
       return hasDns ? untilProxySwitches(change, deployment, this) : [];
     });
+
     const records = zones.flatMap(({ names, zone }) =>
-      makeRecords(owner, names, zone, wantedAddress, switched),
+      makeRecords(owner, names, zone, wantedAddress, recordDependencies),
     );
     if (!hasDns) this.logRecords(domains.flatMap(({ names }) => names));
 
@@ -96,8 +98,8 @@ export class SwarmIngress extends pulumi.ComponentResource {
     );
     const form: pulumi.Output<Form> = balancer
       ? pulumi.output({ address, trusted: site.vpcRange, certificateNames })
-      : pulumi.output({ ...read.letsEncrypt, address, node: site.firstManager });
-    const proxy = this.proxy(name, { ...read, cluster: args.cluster, timeoutSeconds }, site, form);
+      : pulumi.output({ ...parsedArgs.letsEncrypt, address, node: site.firstManager });
+    const proxy = this.deployProxy(name, { ...parsedArgs, cluster: args.cluster, timeoutSeconds }, site, form);
     onProxyDeployed(known(proxy.services).then(() => proxy));
 
     const isReady = Promise.all(
@@ -107,6 +109,7 @@ export class SwarmIngress extends pulumi.ComponentResource {
       .secret(pulumi.all([args.cluster, isReady]))
       .apply(([access]) => access as AccessOutput);
     registerIngressAccess(this, this.access, args.cluster);
+
     withProgramCluster(args.cluster, cluster => {
       cluster?.protection.include(name, this);
       if (cluster)
@@ -123,19 +126,21 @@ export class SwarmIngress extends pulumi.ComponentResource {
    * When its droplets change, the firewall is replaced, so the old one stays until the end of the update. An update in place
    * would close the ports of a proxy that still serves requests.
    */
-  private firewall(name: string, site: Site, balancer?: digitalocean.LoadBalancer): digitalocean.Firewall {
+  private makeFirewall(name: string, site: Site, balancer?: digitalocean.LoadBalancer): digitalocean.Firewall {
     if (balancer) {
       const rule = {
         protocol: "tcp",
         portRange: String(BEHIND_BALANCER),
         sourceLoadBalancerUids: [balancer.id],
       };
+
       return new digitalocean.Firewall(
         name,
         { tags: [site.tag], inboundRules: [rule] },
         { parent: this, replaceOnChanges: ["tags", "tags[*]"] },
       );
     }
+
     const sourceAddresses = ["0.0.0.0/0", "::/0"];
     const inboundRules = ["80", "443"].map(portRange => ({ protocol: "tcp", portRange, sourceAddresses }));
     return new digitalocean.Firewall(
@@ -149,7 +154,11 @@ export class SwarmIngress extends pulumi.ComponentResource {
     this.address.apply(address => log.info(`point these A records to ${address}: ${names.join(", ")}`, this));
   }
 
-  private proxy(
+  /**
+   * Deploys the proxy as a `SwarmStack`.
+   * @param form - The settings that depend on whether there is a load balancer.
+   */
+  private deployProxy(
     name: string,
     args: SwarmIngressArgs & { readonly timeoutSeconds: number },
     site: Site,

@@ -21,18 +21,18 @@ export interface Switch {
 }
 
 /**
- * Returns the ingress's switch, if there is one. The addresses that visitors were given decide that, because a failed
- * update can leave a load balancer that nobody uses.
- * @param balancerAddress - Undefined if the arguments ask for no load balancer.
+ * Returns whether this update turns the load balancer on or off, or `undefined` if it does neither. The published
+ * addresses decide that, because a failed update can leave a load balancer that nobody uses.
+ * @param balancerAddress - Undefined if the arguments disable the load balancer.
  */
 export async function switchOf(
   ingress: string,
   controlAddress: pulumi.Output<string>,
   balancerAddress?: pulumi.Output<string>,
 ): Promise<Switch | undefined> {
-  const other = await (balancerAddress ? known(controlAddress) : lastBalancerAddress(ingress));
-  if (!other || !(await publishedAddresses()).includes(other)) return undefined;
-  return { turnsOn: balancerAddress !== undefined, balancerAddress: balancerAddress ?? other };
+  const oldAddress = await (balancerAddress ? known(controlAddress) : lastBalancerAddress(ingress));
+  if (!oldAddress || !(await publishedAddresses()).includes(oldAddress)) return undefined;
+  return { turnsOn: balancerAddress !== undefined, balancerAddress: balancerAddress ?? oldAddress };
 }
 
 /** Returns the warning that says how long a switch interrupts the sites. The seconds are rounded from docs/benchmarks.md. */
@@ -68,8 +68,10 @@ export async function untilProxySwitches(
   parent: pulumi.Resource,
 ): Promise<pulumi.Resource[]> {
   if (pulumi.runtime.isDryRun()) return [];
+
   const [address] = await Promise.all([known(balancerAddress), ready]);
   if (!address || !hasEngine()) return [await ended];
+
   void log.info("the DNS records wait for the proxy to switch", parent, undefined, true);
   const done = new AbortController();
   const watch = async (): Promise<never[]> => {
