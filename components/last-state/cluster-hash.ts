@@ -10,6 +10,7 @@ const RELEASE_SUFFIXES = ["-stack-scripts", "-stack-mounts", "-stack-deploy"];
 /** The values for `--target` that select the resources of a release. */
 export const RELEASE_TARGETS = RELEASE_SUFFIXES.map(suffix => `urn:pulumi:*::*${IN_STACK}*:*::*${suffix}`);
 
+/** Returns whether a resource is among those that change with each release of a Docker stack. */
 export const isOfRelease = (urn: string): boolean =>
   urn.includes(IN_STACK) && RELEASE_SUFFIXES.some(suffix => urn.endsWith(suffix));
 

@@ -29,7 +29,7 @@ export interface VolumeOutputs {
 
 /**
  * Information about one node with volumes, which the node's pool stores in its outputs. `pulumi refresh` removes
- * deleted droplets and volumes from the state, but leaves this record in place.
+ * deleted droplets and volumes from the state, but leaves this information in place.
  */
 export interface SavedNode {
   readonly dropletId: string;
@@ -109,7 +109,7 @@ export function clusterNamesIn(state: LastState): string[] {
   return clusters.filter(({ outputs }) => outputs.clusterId).map(({ name }) => name);
 }
 
-/** Finds a cluster in a state. */
+/** Returns the named cluster's droplets, volumes, addresses and settings, as saved in a Pulumi state. */
 export function clusterIn(state: LastState, name: string): LastCluster {
   const outputs = state.byName<ClusterOutputs>("SwarmCluster").get(name) ?? {};
   const tag = state.byName<{ name: string }>("Tag").get(name)?.name ?? outputs.tag;
@@ -119,11 +119,12 @@ export function clusterIn(state: LastState, name: string): LastCluster {
     .map(resource => resource.slice(name.length + 1))
     .filter(node => /^manager-\d/.test(node));
   const network = state.byName<{ vpc: { id: string }; reservedIp: string }>("Network").get(name);
-  const ofNodes = state
+  const nodeReservedIps = state
     .all<{ region: string }>("ReservedIp")
     .filter(ip => ip.urn.includes(":NodePool$") && ip.name.startsWith(`${name}-`));
+
   return {
-    region: [...droplets.values(), ...volumes.values(), ...ofNodes.map(ip => ip.outputs)][0]?.region,
+    region: [...droplets.values(), ...volumes.values(), ...nodeReservedIps.map(ip => ip.outputs)][0]?.region,
     isKnown: state.readError === undefined,
     tag,
     firewallId: outputs.firewallId,
@@ -138,7 +139,7 @@ export function clusterIn(state: LastState, name: string): LastCluster {
       reserved: state.byName<Assignment>("ReservedIp").get(`${name}-control`)?.ipAddress,
       assigned: assignments.get(`${name}-control`)?.ipAddress,
     },
-    addresses: addressesOf(outputs, [...assignments.values()]),
+    addresses: reservedAddressesOf(outputs, [...assignments.values()]),
     settings: runningSettings(state, name, managers, outputs),
   };
 }
@@ -150,27 +151,29 @@ export function clusterIn(state: LastState, name: string): LastCluster {
 function machinesOf(state: LastState, cluster: string, tag = ""): Pick<LastCluster, "droplets" | "volumes"> {
   const clusters = state.all("SwarmCluster").map(({ name }) => name);
   const droplets = state.all<DropletOutputs>("Droplet");
-  const isOwn = ({ urn, name }: LastResource<object>, holder?: LastResource<DropletOutputs>): boolean => {
+  const belongsToCluster = ({ urn, name }: LastResource<object>, taggedDroplet?: LastResource<DropletOutputs>): boolean => {
     if (!urn.includes(":NodePool$") || !name.startsWith(`${cluster}-`)) return false;
-    const rivals = clusters.filter(other => other !== cluster && name.startsWith(`${other}-`));
-    if (rivals.length === 0) return true;
-    return holder?.outputs.tags?.includes(tag) ?? rivals.every(other => other.length < cluster.length);
+    const otherCandidates = clusters.filter(other => other !== cluster && name.startsWith(`${other}-`));
+    if (otherCandidates.length === 0) return true;
+    return taggedDroplet?.outputs.tags?.includes(tag) ?? otherCandidates.every(other => other.length < cluster.length);
   };
-  const holderOf = (id = "") => droplets.find(({ outputs }) => outputs.volumeIds?.includes(id));
+
+  const dropletWithVolume = (id = "") => droplets.find(({ outputs }) => outputs.volumeIds?.includes(id));
   const volumes = state
     .all<VolumeOutputs>("Volume")
-    .filter(volume => isOwn(volume, holderOf(volume.outputs.id)));
+    .filter(volume => belongsToCluster(volume, dropletWithVolume(volume.outputs.id)));
+
   return {
     droplets: new Map(
-      droplets.filter(droplet => isOwn(droplet, droplet)).map(({ name, outputs }) => [name, outputs]),
+      droplets.filter(droplet => belongsToCluster(droplet, droplet)).map(({ name, outputs }) => [name, outputs]),
     ),
     volumes: new Map(volumes.map(({ name, outputs }) => [name, outputs])),
   };
 }
 
 /**
- * Returns the record of each node with volumes, as stored in its pool's outputs. Earlier releases stored no such
- * records, so a missing record is derived from the droplet's `volumeIds` in the state.
+ * Returns the droplet and the volumes of each node that has volumes, as saved in its pool's outputs. Earlier versions
+ * did not save this data, so a missing entry is derived from the droplet's `volumeIds`.
  */
 function savedNodesOf(
   state: LastState,
@@ -178,21 +181,25 @@ function savedNodesOf(
   volumes: LastCluster["volumes"],
 ): Map<string, SavedNode> {
   const pools = state.all<{ notes: Record<string, SavedNode> }>("NodePool");
-  const records = new Map(pools.flatMap(({ outputs }) => Object.entries(outputs.notes ?? {})));
+  const savedNodes = new Map(pools.flatMap(({ outputs }) => Object.entries(outputs.notes ?? {})));
   for (const [name, { id: dropletId = "", volumeIds = [] }] of droplets)
-    if (records.get(name)?.dropletId !== dropletId && volumeIds.length > 0) {
-      const all = [...volumes].map(([resource, { id = "", name = "" }]) => ({ resource, id, name }));
-      records.set(name, { dropletId, volumes: all.filter(({ id }) => volumeIds.includes(id)) });
+    if (savedNodes.get(name)?.dropletId !== dropletId && volumeIds.length > 0) {
+      const allVolumes = [...volumes].map(([resource, { id = "", name = "" }]) => ({ resource, id, name }));
+      savedNodes.set(name, { dropletId, volumes: allVolumes.filter(({ id }) => volumeIds.includes(id)) });
     }
-  return records;
+  return savedNodes;
 }
 
-function addressesOf(
+/**
+ * Returns the reserved IPs of the nodes. The control endpoint counts as the first manager's reserved IP, unless the
+ * endpoint is that manager's public address.
+ */
+function reservedAddressesOf(
   { controlEndpoint, managers = [], workers = [] }: Partial<ClusterOutputs>,
   assignments: readonly Partial<Assignment>[],
 ): LastAddress[] {
-  const first = managers.slice(0, 1).filter(({ publicAddress }) => publicAddress !== controlEndpoint);
-  return [...first.map(node => ({ ...node, reservedIp: controlEndpoint })), ...workers].flatMap(
+  const firstManager = managers.slice(0, 1).filter(({ publicAddress }) => publicAddress !== controlEndpoint);
+  return [...firstManager.map(node => ({ ...node, reservedIp: controlEndpoint })), ...workers].flatMap(
     ({ name, dropletId, reservedIp: ip }) =>
       ip
         ? {

@@ -40,6 +40,7 @@ export function stacksIn(state: LastState): LastStack[] {
     // Parses the delete command that stack/removal.ts generates.
     const [, name, volumes] = / bash -s (\S+) \d+ (keep|remove)-volumes /.exec(outputs.delete ?? "") ?? [];
     if (!name || !urn.includes(":SwarmStack$")) return [];
+
     return {
       name,
       namePrefix: command.replace(/-stack-remove.*$/, ""),

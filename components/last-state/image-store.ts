@@ -3,7 +3,10 @@ import { STORE_PREFIX } from "../common/image-store";
 import type { CommandOutputs } from "./commands";
 import { lastState } from "./read";
 
-/** Returns whether a node of the cluster has the store. See swarm/updates/timers.ts. */
+/**
+ * Returns whether the last update left the image store enabled on any node. swarm/updates/timers.ts sets the
+ * triggers.
+ */
 export async function hadImageStore(cluster: string): Promise<boolean> {
   return (await lastState())
     .all<CommandOutputs>("Command")

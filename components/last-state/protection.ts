@@ -2,19 +2,23 @@
 import { lastState } from "./read";
 import { undeclaredStacks } from "./stacks";
 
-/** Returns the names of the markers that Pulumi still protects. */
+/** Returns the names of the `DeletionProtection` resources that are still turned on. */
 export async function protectedMarkers(): Promise<string[]> {
   const markers = (await lastState()).all<{ isOn: boolean }>("DeletionProtection");
   return markers.filter(({ outputs }) => outputs.isOn !== false).map(({ name }) => name);
 }
 
-/** Returns a cluster's stacks that the program has not declared so far, and whose removal would delete volumes unchecked. */
+/**
+ * Returns the names of a cluster's stacks whose removal would delete volumes without checking `deletionProtection`.
+ * Only stacks that the program has not declared so far are considered.
+ */
 export async function unguardedRemovals(cluster: string): Promise<string[]> {
   const state = await lastState();
   const markers = await protectedMarkers();
-  const ownKey = state.byName<{ sshHostKey: string }>("SwarmCluster").get(cluster)?.sshHostKey;
+  const clusterHostKey = state.byName<{ sshHostKey: string }>("SwarmCluster").get(cluster)?.sshHostKey;
   const isOnCluster = (key: unknown) =>
-    typeof key !== "string" || typeof ownKey !== "string" || key.trim() === ownKey.trim();
+    typeof key !== "string" || typeof clusterHostKey !== "string" || key.trim() === clusterHostKey.trim();
+
   return undeclaredStacks(state)
     .filter(stack => stack.removesVolumes && !stack.obeysProtection && isOnCluster(stack.hostKey))
     .filter(({ namePrefix }) => !markers.includes(`${namePrefix}-stack-deletionProtection`))

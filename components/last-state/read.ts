@@ -24,13 +24,13 @@ const EXPORT_MS = 120_000;
  */
 export const lastState = oncePerRun(async (): Promise<LastState> => {
   try {
-    return new LastState(await read(fromEngine));
-  } catch (refused) {
+    return new LastState(await readWithRetries(fromEngine));
+  } catch (engineError) {
     try {
-      if (!isStartedByCli()) throw refused;
-      return new LastState(await read(fromExport));
+      if (!isStartedByCli()) throw engineError;
+      return new LastState(await readWithRetries(fromExport));
     } catch (error) {
-      const reasons = [...new Set([refused, error].map(reasonOf))].join("; ");
+      const reasons = [...new Set([engineError, error].map(reasonOf))].join("; ");
       void log.warn(
         `could not read the stack's last state (${reasons}). As a result, all nodes must be up, changes of \`imageCleanup\` are not applied to running nodes, and nothing checks that \`name\`, \`region\`, \`vpc\` and the other fixed settings are unchanged. ${STATE_ADVICE}`,
       );
@@ -40,7 +40,7 @@ export const lastState = oncePerRun(async (): Promise<LastState> => {
 });
 
 /** Returns the whole state, without decrypting its secrets. */
-export const encryptedState = oncePerRun(() => read(stack => exported(stack, false)));
+export const encryptedState = oncePerRun(() => readWithRetries(stack => exportState(stack, false)));
 
 /**
  * Returns the remote Commands that were replaced, and that a failed `pulumi up` has not deleted yet. The engine's function
@@ -49,6 +49,7 @@ export const encryptedState = oncePerRun(() => read(stack => exported(stack, fal
  */
 export const pendingCommands = oncePerRun(async (): Promise<readonly LastResource<object>[]> => {
   if (!isStartedByCli() || (await lastState()).all("Command").length === 0) return [];
+
   try {
     return ((await encryptedState()).resources ?? [])
       .filter(resource => resource.delete)
@@ -74,14 +75,15 @@ export function withoutState(risk: string): UserError {
   );
 }
 
-async function read<State>(from: (stack: string) => Promise<State>): Promise<State> {
+/** Calls `readState` with the current Pulumi stack's name, and retries while the state file is being rewritten. */
+async function readWithRetries<State>(readState: (stack: string) => Promise<State>): Promise<State> {
   const stack = pulumi.getStack();
-  const byFullName = async () => from(`${pulumi.getOrganization()}/${pulumi.getProject()}/${stack}`);
+  const byFullName = async () => readState(`${pulumi.getOrganization()}/${pulumi.getProject()}/${stack}`);
   for (let tries = 1; ; tries++)
     try {
       // Fall back to the short stack name: file backends before Pulumi 3.61 accept no other, and unit tests have no
       // organization.
-      return await byFullName().catch(() => from(stack));
+      return await byFullName().catch(() => readState(stack));
     } catch (error) {
       // The engine truncates the state file before rewriting it, so a read at that moment fails and is retried.
       if (tries === MAX_ATTEMPTS || !String(error).includes("failed to load checkpoint")) throw error;
@@ -99,6 +101,7 @@ async function fromEngine(stackName: string): Promise<OutputsByUrn> {
   });
   const resources =
     (response as { outputs?: Record<string, { outputs?: Record<string, unknown> }> }).outputs ?? {};
+
   // Unwrap secrets in a loop, because the SDK leaves a secret wrapped if it contains another secret, such as the
   // private key in a `connection`.
   for (const { outputs = {} } of Object.values(resources))
@@ -110,10 +113,11 @@ async function fromEngine(stackName: string): Promise<OutputsByUrn> {
 
 /** Reads the state with `pulumi stack export`, which is a stable interface but slower than querying the engine. */
 async function fromExport(stack: string): Promise<OutputsByUrn> {
-  return byUrn((await exported(stack, true)).resources ?? []);
+  return byUrn((await exportState(stack, true)).resources ?? []);
 }
 
-async function exported(stack: string, withSecrets: boolean): Promise<ExportedState> {
+/** Runs `pulumi stack export`, and returns the parsed state. */
+async function exportState(stack: string, withSecrets: boolean): Promise<ExportedState> {
   const args = [
     "stack",
     "export",
@@ -122,6 +126,7 @@ async function exported(stack: string, withSecrets: boolean): Promise<ExportedSt
     "--stack",
     stack,
   ];
+
   const { stdout } = await promisify(execFile)("pulumi", args, {
     // With `main` in Pulumi.yaml, the program may run in the folder of another project, which can name another backend.
     cwd: pulumi.runtime.getRootDirectory() || undefined,

@@ -38,39 +38,46 @@ export function runningSettings(
       (commands.get(`${cluster}-${name}-docker-api`) ?? commands.get(`${cluster}-${name}-join`))
         ?.connection ?? [],
   );
-  const found: Record<string, string | number | (string | number)[] | undefined> = {
-    ...ofSwarm(commands, cluster),
+  const settings: Record<string, string | number | (string | number)[] | undefined> = {
+    ...swarmSettingsOf(commands, cluster),
     "ssh.port": logins.map(({ port = 22 }) => port),
     "ssh.user": logins.map(({ user = "root" }) => user),
     controlEndpoint: endpointsOf(commands, cluster, outputs),
   };
+
   return Object.fromEntries(
-    Object.entries(found).map(([path, values]) => [path, [values ?? []].flat().map(String)]),
+    Object.entries(settings).map(([path, values]) => [path, [values ?? []].flat().map(String)]),
   );
 }
 
-function ofSwarm(commands: Commands, cluster: string): Record<string, string | number | undefined> {
+/**
+ * Returns the swarm's network settings by argument path, as read from the inputs of the Commands that formed the
+ * swarm.
+ */
+function swarmSettingsOf(commands: Commands, cluster: string): Record<string, string | number | undefined> {
   const [, bootstrap] =
     [...commands].find(([name]) => name.replace(/-g\d+$/, "") === `${cluster}-bootstrap`) ?? [];
-  const began = valuesIn(bootstrap?.stdin);
-  if (began.advertise === undefined) return {};
-  const [advertised, listenPort] = String(began.advertise).split(":");
+  const bootstrapInput = valuesIn(bootstrap?.stdin);
+  if (bootstrapInput.advertise === undefined) return {};
+
+  const [advertised, listenPort] = String(bootstrapInput.advertise).split(":");
   const kindOf = (address?: string | number) =>
     address === bootstrap?.connection?.host ? "public" : "private";
-  const [listening] = String(began.listen).split(":");
+  const [listening] = String(bootstrapInput.listen).split(":");
+
   // Take the swarm's ports from the managers' reconcile Command, which has verified them against the running swarm. Fall back
   // to the bootstrap Command's ports, unless the swarm was restored from a backup, in which case it uses the backup's ports.
-  const own = began.restore ? {} : { listenPort, dataPathPort: began.data_path_port };
-  const compared = valuesIn(commands.get(`${cluster}-manager-reconcile`)?.stdin);
+  const bootstrapPorts = bootstrapInput.restore ? {} : { listenPort, dataPathPort: bootstrapInput.data_path_port };
+  const reconcileInput = valuesIn(commands.get(`${cluster}-manager-reconcile`)?.stdin);
   return {
     "swarm.advertise": kindOf(advertised),
     "swarm.listen": listening === "0.0.0.0" ? "any" : kindOf(listening),
-    "swarm.dataPath": kindOf(began.data_path === "" ? advertised : began.data_path),
-    "swarm.listenPort": compared.listen_port ?? own.listenPort,
-    "swarm.dataPathPort": Number(compared.data_path_port) || own.dataPathPort,
-    "swarm.addressPools": String(began.pools).replaceAll(" ", ", "),
-    "swarm.addressPoolSize": began.pool_size,
-    "swarm.ingressSize": began.ingress_size,
+    "swarm.dataPath": kindOf(bootstrapInput.data_path === "" ? advertised : bootstrapInput.data_path),
+    "swarm.listenPort": reconcileInput.listen_port ?? bootstrapPorts.listenPort,
+    "swarm.dataPathPort": Number(reconcileInput.data_path_port) || bootstrapPorts.dataPathPort,
+    "swarm.addressPools": String(bootstrapInput.pools).replaceAll(" ", ", "),
+    "swarm.addressPoolSize": bootstrapInput.pool_size,
+    "swarm.ingressSize": bootstrapInput.ingress_size,
   };
 }
 
@@ -81,13 +88,15 @@ function ofSwarm(commands: Commands, cluster: string): Record<string, string | n
 function endpointsOf(commands: Commands, cluster: string, { controlEndpoint, managers }: Endpoint): string[] {
   const [first] = managers ?? [];
   if (!first || controlEndpoint === undefined) return [];
+
   const {
     listen,
     peers,
-    managers: others = peers,
+    managers: peerAddresses = peers,
   } = valuesIn(commands.get(`${cluster}-${first.name}-join`)?.stdin);
-  const then = String(listen).startsWith("0.0.0.0:") ? /([\d.]+):\d+$/.exec(String(others))?.[1] : undefined;
-  return [controlEndpoint, then ?? controlEndpoint].map(address =>
+  const endpointAtJoin = String(listen).startsWith("0.0.0.0:") ? /([\d.]+):\d+$/.exec(String(peerAddresses))?.[1] : undefined;
+
+  return [controlEndpoint, endpointAtJoin ?? controlEndpoint].map(address =>
     address === first.publicAddress ? "firstManager" : "reservedIp",
   );
 }

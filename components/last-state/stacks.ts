@@ -78,8 +78,8 @@ export interface StackHistory {
 const namesInProgram = oncePerRun(() => new Set<string>());
 
 /**
- * Records that the program declares a Docker stack, and returns the stack's history. Reading the state is asynchronous,
- * so by the time it finishes, every stack that the program creates synchronously has been recorded.
+ * Registers that the program declares a Docker stack, and returns the stack's history. Reading the state is asynchronous,
+ * so by the time it finishes, every stack that the program creates synchronously has been registered.
  *
  * @param namePrefix - The Pulumi name of the `SwarmStack`.
  * @param name - The Docker stack's name in the swarm.
@@ -87,30 +87,32 @@ const namesInProgram = oncePerRun(() => new Set<string>());
 export async function historyOf(namePrefix: string, name: string): Promise<StackHistory> {
   namesInProgram().add(name);
   const state = await lastState();
-  const last = stacksIn(state);
-  const [copiedFor = "#0"] =
+  const lastStacks = stacksIn(state);
+  const [uploadTrigger = "#0"] =
     state.byName<CommandOutputs>("CopyToRemote").get(`${namePrefix}-stack-scripts`)?.triggers ?? [];
   const deployedFor = state.byName<CommandOutputs>("Command").get(`${namePrefix}-stack-deploy`)?.triggers;
+
   // The deploy Command's second trigger holds the settings of the last deployment: see `triggers` in stack/deploy.ts.
   const settings = deployedFor?.[1] as { readonly versions?: { readonly folders?: object } } | undefined;
-  const records = savedMountsOf(state);
-  const namesakes = last.filter(stack => stack.name === name);
-  const same = namesakes.find(stack => stack.namePrefix === namePrefix) ?? namesakes.at(0);
-  const stdin = same && state.byName<CommandOutputs>("Command").get(`${same.namePrefix}-stack-deploy`)?.stdin;
+  const mountsByCommand = savedMountsOf(state);
+  const namesakes = lastStacks.filter(stack => stack.name === name);
+  const lastStack = namesakes.find(stack => stack.namePrefix === namePrefix) ?? namesakes.at(0);
+  const stdin = lastStack && state.byName<CommandOutputs>("Command").get(`${lastStack.namePrefix}-stack-deploy`)?.stdin;
+
   // A renamed `SwarmStack` has no triggers under its new name.
-  const hasSucceeded = deployedFor?.includes(copiedFor) ?? stdin !== undefined;
+  const hasSucceeded = deployedFor?.includes(uploadTrigger) ?? stdin !== undefined;
   return {
-    // A renamed `SwarmStack` finds its record by the name in the swarm.
+    // A renamed `SwarmStack` finds its saved mounts by the name in the swarm.
     savedMounts:
-      records.get(`${namePrefix}-stack-mounts`) ?? [...records.values()].find(({ stack }) => stack === name),
+      mountsByCommand.get(`${namePrefix}-stack-mounts`) ?? [...mountsByCommand.values()].find(({ stack }) => stack === name),
     isKnown: state.readError === undefined,
-    isNew: !same,
+    isNew: !lastStack,
     removed: undeclaredStacks(state),
-    attempt: Number(copiedFor.split("#")[1]) + (deployedFor?.includes(copiedFor) ? 0 : 1),
+    attempt: Number(uploadTrigger.split("#")[1]) + (deployedFor?.includes(uploadTrigger) ? 0 : 1),
     deployedFor,
     hasSucceeded,
     deployment: stdin ? (JSON.parse(stdin) as Deployment) : undefined,
-    login: same?.login,
+    login: lastStack?.login,
     folders: Object.keys(settings?.versions?.folders ?? {}),
   };
 }
@@ -130,6 +132,7 @@ export interface ClusterStacks {
   readonly deployed: string[];
 }
 
+/** Returns the names of the stacks that the program has declared on a cluster, and of those that were ever deployed. */
 export async function stacksOn(cluster: object): Promise<ClusterStacks> {
   const stacks = stacksInProgram().filter(stack => stack.cluster === cluster);
   const deployed = stacks.map(async ({ name, history }) => {
@@ -149,6 +152,7 @@ export async function lastMounts(): Promise<string[]> {
   return [...savedMountsOf(await lastState()).values()].flatMap(({ mounts }) => mounts);
 }
 
+/** Returns the saved mounts of each stack, keyed by the name of the local Command that stores them. */
 function savedMountsOf(state: LastState): Map<string, SavedMounts> {
   return new Map(
     state

@@ -49,12 +49,14 @@ export class LastSwarm {
     this.localCommands = state.byName("local Command");
   }
 
+  /** Returns the inputs with which a node last joined the swarm, received the scripts and was updated. */
   public node(name: string): LastNode {
     const joined = this.command(`${name}-join`);
     const ranWith = ({ triggers = [], stdin }: Partial<CommandOutputs>) => ({
       identity: triggers[0],
       imageDays: valuesIn(stdin).image_days as number | undefined,
     });
+
     return {
       // Join Commands of release 6a7ebbe have no trigger for `generation` and `reconcile`, so assume the defaults: "0 "
       // means generation 0 and an empty `reconcile`.
@@ -111,8 +113,9 @@ export class LastSwarm {
       // The script's last argument is the node's name. Comparing it skips the Commands of another cluster whose name has
       // the same prefix, such as `prod-eu` when this cluster is `prod`.
       const name = command.slice(0, -"-leave".length);
-      const isOwn = typeof leave.delete !== "string" || leave.delete.replaceAll("'", "").endsWith(` ${name}`);
-      if (!command.endsWith("-leave") || !isOwn) return [];
+      const belongsToCluster = typeof leave.delete !== "string" || leave.delete.replaceAll("'", "").endsWith(` ${name}`);
+      if (!command.endsWith("-leave") || !belongsToCluster) return [];
+
       return [
         {
           name,
