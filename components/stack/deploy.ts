@@ -60,6 +60,7 @@ export function deploy(context: StackContext, plan: Plan, removal: pulumi.Resour
       ...named,
       ...(config === undefined ? [] : loginsIn(config, context.errorPrefix)),
     ]);
+
   // A further key would deploy the stacks of earlier versions again.
   const settings = {
     redeploy,
@@ -68,7 +69,7 @@ export function deploy(context: StackContext, plan: Plan, removal: pulumi.Resour
     seconds,
     ...(args.readinessCheck && { readiness_check: true }),
   };
-  const asked = {
+  const desired = {
     ...settings,
     owner: context.owner,
     compose: real.file,
@@ -76,6 +77,7 @@ export function deploy(context: StackContext, plan: Plan, removal: pulumi.Resour
     hidden: real.hidden,
     registries,
   };
+
   // `release`, `plain`, `built`, the mounts and the local folders are sent on stdin but left out of the triggers, because they only
   // affect how a change is applied. For example, editing only `depends_on` does not redeploy the stack. Neither does
   // editing the files in a local folder whose bind mount was replaced by a volume.
@@ -97,33 +99,38 @@ export function deploy(context: StackContext, plan: Plan, removal: pulumi.Resour
       ...((await context.history).deployedFor ?? []).slice(0, 1),
     ]),
   };
+
   const request = pulumi
-    .all([asked, real.apply(compose => foldersForManager(name, compose)), mounts, details])
+    .all([desired, real.apply(compose => foldersForManager(name, compose)), mounts, details])
     .apply(parts => JSON.stringify(Object.assign({}, ...parts)));
+
   // The address resolves only after the whole cluster. The preview does not need the address, and must not wait for it.
   const stdin = pulumi
     .all([request, connection.host])
     .apply(([json, address]) => JSON.stringify({ ...(JSON.parse(json) as object), address }));
+
   // The hashes in the triggers are keyed with the SSH private key. If the cluster is in this program, read that key directly
   // from the cluster. The cluster's `access` output also has the key, but depends on the node pools, so using `access`
   // would redeploy the stack whenever a pool changes.
   const key = context.cluster?.privateKey ?? pulumi.output(args.cluster).privateKey;
   const versions = pulumi.unsecret(
-    pulumi.output({ key, real, redacted, asked: pulumi.jsonStringify(asked) }).apply(values => {
+    pulumi.output({ key, real, redacted, asked: pulumi.jsonStringify(desired) }).apply(values => {
       const versionOf: VersionOf = value =>
         createHmac("sha256", values.key).update(JSON.stringify(value)).digest("hex").slice(0, 12);
       return {
         all: versionOf(values.asked + targetOf(context)),
-        parts: hiddenParts(values.real, values.redacted, versionOf),
+        parts: hashesOfSecretParts(values.real, values.redacted, versionOf),
       };
     }),
   );
+
   const planned = pulumi.interpolate`${versions.all} #${attemptNumber(context)}`;
   // Like the last deployment, this one is read from its JSON.
   const snapshot = pulumi
     .jsonStringify({ compose: real.file, contents: real.contents, redeploy, prune, origin })
     .apply(json => snapshotOf(JSON.parse(json) as Deployment));
   redacted.apply(compose => logServices(context, compose));
+
   const previewed = previewRelease(context, plan, snapshot, planned, request);
   // Each resource of the release has this value as an input, and so waits for the confirmation.
   const attempt = planned.apply(async next => {
@@ -133,6 +140,7 @@ export function deploy(context: StackContext, plan: Plan, removal: pulumi.Resour
   });
   const copied = copyScripts(context, attempt);
   watchManager(context, attempt, copied);
+
   const removedNames = context.history.then(({ removed }) => removed.map(stack => stack.name));
   const deployed = new remote.Command(
     `${resourceName}-stack-deploy`,
@@ -165,6 +173,7 @@ export function deploy(context: StackContext, plan: Plan, removal: pulumi.Resour
       replaceOnChanges: onMove(context.cluster),
     },
   );
+
   relayWarnings(
     deployed,
     context.history.then(last => last.deployedFor),
@@ -172,7 +181,10 @@ export function deploy(context: StackContext, plan: Plan, removal: pulumi.Resour
   return { command: deployed, attempt };
 }
 
-/** Tells `deploy` which names it may shorten. A name that a volume shares stays complete, as `deleteData` needs it. */
+/**
+ * Tells the CLI's `deploy` which service names it may print without the stack's prefix. A name that a volume shares
+ * is left out, because `deleteData` needs the full name.
+ */
 function logServices({ name, parent }: StackContext, { file }: Compose): void {
   const text = Object.keys(file.services)
     .filter(service => !(service in file.volumes))
@@ -181,8 +193,8 @@ function logServices({ name, parent }: StackContext, { file }: Compose): void {
 }
 
 /**
- * Returns `attempt` once the cluster's store has the images. The deploy Command waits for that, so a failed build leaves the
- * old one in the state.
+ * Sends the built images to the cluster's image store unless the stack is unchanged, and then returns the trigger
+ * `attempt`. The deploy Command waits for that trigger, so a failed build leaves the old Command in the state.
  */
 async function afterUpload(context: StackContext, planned: Plan["upload"], attempt: string): Promise<string> {
   const upload = await planned;
@@ -193,7 +205,10 @@ async function afterUpload(context: StackContext, planned: Plan["upload"], attem
   return attempt;
 }
 
-/** Returns the number of this attempt. It also increases, which redeploys the stack, if another project has formed a new swarm. */
+/**
+ * Returns the number of this deployment attempt. If another project has formed a new swarm since the last deployment,
+ * the number is increased so that the stack is redeployed.
+ */
 function attemptNumber({ history, clusterId }: StackContext): pulumi.Output<number> {
   return pulumi.unsecret(pulumi.output(clusterId)).apply(async id => {
     const { attempt, savedMounts } = await history;
@@ -230,11 +245,12 @@ function targetOf({ resourceName, name, cluster }: StackContext): string {
  * Returns a hash for each config, secret and folder, and for each service that contains a secret value. The hashes let a
  * preview show which of them changed without revealing their contents.
  */
-function hiddenParts(real: Compose, redacted: Compose, versionOf: VersionOf): object {
+function hashesOfSecretParts(real: Compose, redacted: Compose, versionOf: VersionOf): object {
   const services = Object.entries(real.file.services).filter(
     ([name, service]) => !isDeepStrictEqual(service, redacted.file.services[name]),
   );
   const folders = Object.entries(real.folders).map(([key, { path }]) => [key, path] as const);
+
   return mapValues<Record<string, unknown>, object>(
     // The next `pulumi up` reads `folders` from Pulumi's state, to learn which bind mounts of local folders have already
     // been replaced by volumes.

@@ -16,27 +16,32 @@ import { isLocalOnly, NOT_READ, readLocalEntries } from "./compose/translate/loc
 const notedFiles = oncePerRun(() => new Set<string>());
 
 /**
+ * Returns a note for each local env file that was edited after its copy in `storedFiles`. Returns no notes in CI.
  * @param stack - A key of the configuration's `stacks`.
  * @param warnings - The stack's warnings, which may already say that production does not read a file.
  */
 export function editedEnvFileNotes(stack: string, merged: Merged, warnings: readonly string[]): string[] {
-  const config = stackFiles(path.resolve(pulumi.getRootDirectory())).get(pulumi.getStack());
-  if (!config || process.env.CI) return [];
+  const configFile = stackFiles(path.resolve(pulumi.getRootDirectory())).get(pulumi.getStack());
+  if (!configFile || process.env.CI) return [];
 
   const { disk } = merged;
   return [...disk.stored.keys].flatMap(([file, key]) => {
-    const shown = path.relative(".", file);
-    if (warnings.some(warning => warning.startsWith(`${shown}: ${NOT_READ}`))) notedFiles().add(file);
+    const displayPath = path.relative(".", file);
+    if (warnings.some(warning => warning.startsWith(`${displayPath}: ${NOT_READ}`))) notedFiles().add(file);
     if (notedFiles().has(file) || !disk.stored.used.has(file) || !disk.isEnvFile(file) || !isFile(file))
       return [];
     if (!differsFromCopy(file, merged) || isFromGit(file)) return [];
-    if (statSync(file).mtimeMs <= lastChangeOfCopy(config, stack, key)) return [];
+    if (statSync(file).mtimeMs <= lastChangeOfCopy(configFile, stack, key)) return [];
 
     notedFiles().add(file);
-    return `${shown} was edited after its stored copy, but ${NOT_READ}. To change a value in production, run \`digitalocean-swarm env set NAME\``;
+    return `${displayPath} was edited after its stored copy, but ${NOT_READ}. To change a value in production, run \`digitalocean-swarm env set NAME\``;
   });
 }
 
+/**
+ * Returns whether a local env file differs from its stored copy in a variable that production needs. A local value
+ * that equals the value in the stack's `variables` is not a difference.
+ */
 function differsFromCopy(file: string, { disk, file: compose }: Merged): boolean {
   const local = readLocalEntries(file);
   const stored = disk.storedEntries(file);
@@ -46,21 +51,27 @@ function differsFromCopy(file: string, { disk, file: compose }: Merged): boolean
   });
 }
 
-/** In a fresh clone, a committed file or a copy of a committed sample is new, although nobody has edited it. */
+/**
+ * Returns whether the Git repository has an object with exactly this file's contents. In a fresh clone, a committed
+ * file or a copy of a committed sample is new, although nobody has edited it.
+ */
 function isFromGit(file: string): boolean {
   const folder = path.dirname(file);
   const hash = git(folder, "hash-object", "--", file)?.trim();
   return hash !== undefined && git(folder, "cat-file", "-e", hash) !== undefined;
 }
 
-/** Returns the latest possible time, in milliseconds. Only Git can tell a change of the copy from a change of another key. */
-function lastChangeOfCopy(config: string, stack: string, key: string): number {
-  const folder = path.dirname(config);
-  const name = path.basename(config);
-  const savedAt = statSync(config).mtimeMs;
+/**
+ * Returns the latest time, in milliseconds, at which an entry of `storedFiles` can have changed. Uses Git's history
+ * if the entry is committed, and otherwise the modification time of the configuration file.
+ */
+function lastChangeOfCopy(configFile: string, stack: string, key: string): number {
+  const folder = path.dirname(configFile);
+  const name = path.basename(configFile);
+  const savedAt = statSync(configFile).mtimeMs;
 
   const committed = findCopy(git(folder, "show", `HEAD:./${name}`) ?? "", stack, key);
-  if (!committed || committed.json !== findCopy(readFileSync(config, "utf8"), stack, key)?.json)
+  if (!committed || committed.json !== findCopy(readFileSync(configFile, "utf8"), stack, key)?.json)
     return savedAt;
 
   const log = git(

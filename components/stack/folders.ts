@@ -16,12 +16,14 @@ export function describeFolders(
   { folders }: Pick<Compose, "folders">,
   former: readonly string[],
 ): { notes: string[]; warnings: string[] } {
-  const [notes, warnings]: [string[], string[]] = [[], []];
+  const notes: string[] = [];
+  const warnings: string[] = [];
   for (const [key, { at, path, absolutePath, hasFiles, isSource }] of Object.entries(folders)) {
     const line = `${at}: ${path} is the volume ${stack}_${key}`;
     const advice = former.includes(key)
       ? "If the service needs those files, move them to another folder, and mount that folder with `:ro`"
-      : `So \`pulumi up\` refuses this mount unless the swarm already has that volume. Add \`:ro\` to upload the files, or import them: ${importOf(stack, key, absolutePath)}`;
+      : `So \`pulumi up\` refuses this mount unless the swarm already has that volume. Add \`:ro\` to upload the files, or import them: ${importCommand(stack, key, absolutePath)}`;
+
     if (isSource)
       warnings.push(
         former.includes(key)
@@ -34,24 +36,27 @@ export function describeFolders(
   return { notes, warnings };
 }
 
-/** Returns the input for scripts/deploy/plan/folders.py. */
+/**
+ * Describes the stack's mounted local folders, as input for scripts/deploy/plan/folders.py. `filled` lists the
+ * folders that have local files, and `nested` lists the folders inside another mounted folder.
+ */
 export function foldersForManager(
   stack: string,
   { folders, uploaded }: Pick<Compose, "folders" | "uploaded">,
 ): object {
-  const all = Object.entries(folders);
+  const entries = Object.entries(folders);
   return {
     folders: Object.keys(folders),
-    filled: all
+    filled: entries
       .filter(([, { hasFiles }]) => hasFiles)
       .map(([key, { at, path, absolutePath, isSource }]) => ({
         key,
         at,
         path,
-        command: importOf(stack, key, absolutePath),
+        command: importCommand(stack, key, absolutePath),
         ...(isSource && { advice: REMOVE_SOURCE }),
       })),
-    nested: all.flatMap(([key, { at, path, inside }]) => inside.map(outer => ({ key, at, path, outer }))),
+    nested: entries.flatMap(([key, { at, path, inside }]) => inside.map(outer => ({ key, at, path, outer }))),
     uploaded,
   };
 }
@@ -60,5 +65,5 @@ export function foldersForManager(
  * Returns the shell command that imports a local folder into a volume. COPYFILE_DISABLE stops macOS's tar from adding `._`
  * files.
  */
-const importOf = (stack: string, key: string, folder: string): string =>
+const importCommand = (stack: string, key: string, folder: string): string =>
   `COPYFILE_DISABLE=1 tar -C ${quote(folder)} --numeric-owner -c . | digitalocean-swarm volumes import ${stack}_${key}`;

@@ -21,6 +21,7 @@ export function loginsIn(config: string, errorPrefix: string): Login[] {
   return logins;
 }
 
+/** Returns the `auths` of a Docker `config.json`, or `{}` if the text is not valid JSON. */
 function authsIn(config: string): Record<string, (Partial<Login> & { auth?: string }) | null> {
   try {
     return (JSON.parse(config) as { auths?: ReturnType<typeof authsIn> } | null)?.auths ?? {};

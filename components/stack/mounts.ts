@@ -1,5 +1,5 @@
 /**
- * Remembers in Pulumi's state which volumes and host paths a stack has mounted, because the swarm's own records are lost
+ * Remembers in Pulumi's state which volumes and host paths a stack has mounted, because the swarm's data labels are lost
  * with the swarm. The deployment script decides which of them are data: see scripts/deploy/plan/recovery.py.
  */
 import { local } from "@pulumi/command";
@@ -24,13 +24,14 @@ export function mountsOf(
   { savedMounts, isNew, deployedFor }: StackHistory,
 ): Mounts {
   const present = sourcesIn(stack, file);
-  // Older states have no record. Unless they show all mounts of the last deployment, every mount counts as an earlier one.
+  // Older states have no saved mounts. Unless they show all mounts of the last deployment, every mount counts as an earlier one.
   const deployed = deployedFor && sourcesIn(stack, deployedFor[0]);
   const assumed = deployed?.every(name => !name.includes(HIDDEN)) ? deployed : present;
   const earlier = savedMounts?.mounts ?? (isNew ? [] : assumed);
   return { earlier_mounts: [...earlier], new_mounts: present.filter(name => !earlier.includes(name)) };
 }
 
+/** Returns the names of the volumes, and the host paths, that the services of a translated compose file mount. */
 function sourcesIn(stack: string, file: unknown): string[] {
   const { services, volumes } = treeOf(file);
   const mounts = Object.values(treeOf(services)).flatMap(service => listOf(treeOf(service).volumes));
@@ -44,10 +45,10 @@ function sourcesIn(stack: string, file: unknown): string[] {
 }
 
 /**
- * Saves the mounts in a Command that runs nothing. It is updated in place before each deployment, so the record survives a
- * deployment that fails or is interrupted. For the same reason, it holds what the next preview compares with.
+ * Saves the mounts in a Command that runs nothing. It is updated in place before each deployment, so the list survives a
+ * deployment that fails or is interrupted. For the same reason, the Command stores what the next preview compares with.
  *
- * @param copied - The upload of the scripts. Waiting for it keeps a mount out of the record while the manager is unreachable.
+ * @param copied - The upload of the scripts. Waiting for it keeps a mount out of the list while the manager is unreachable.
  */
 export function saveMounts(
   { resourceName, name, parent, clusterId, history }: StackContext,
@@ -65,11 +66,12 @@ export function saveMounts(
         stack: name,
         mounts: [...earlier_mounts, ...new_mounts],
         clusterId: id,
-        // The record changes only together with the stack, so that an unchanged `pulumi up` changes nothing.
+        // The saved data changes only together with the stack, so that an unchanged `pulumi up` changes nothing.
         wasDeployed: deployedFor && !deployedFor.includes(next) ? true : savedMounts?.wasDeployed,
         attempts: deployedFor?.includes(next) ? savedMounts?.attempts : withAttempt(last, planned),
       } satisfies SavedMounts);
     });
+
   return new local.Command(
     `${resourceName}-stack-mounts`,
     { stdin: pulumi.secret(stdin) },

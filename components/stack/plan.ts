@@ -42,7 +42,7 @@ export function planOf(context: StackContext): Plan {
   const { errorPrefix, settingPrefix, name, args, cluster, history, openPorts, parent } = context;
   const sources = pulumi.output({
     name,
-    files: pulumi.all([args.compose, args.overrides ?? []]).apply(all => all.flat()),
+    files: pulumi.all([args.compose, args.overrides ?? []]).apply(values => values.flat()),
     settingPrefix,
     envFiles: args.envFiles,
     // The copies' values are masked in `redacted`, which must stay readable, and `real` is always secret.
@@ -51,13 +51,14 @@ export function planOf(context: StackContext): Plan {
     profiles: args.profiles ?? [],
     variables: pulumi
       .unsecret(pulumi.output(args.variables ?? {}))
-      .apply(all => variablesAsText(errorPrefix, all)),
+      .apply(values => variablesAsText(errorPrefix, values)),
     secret: secretNames(args.variables),
     repository: args.build?.repository,
     redeploy: args.build ? (args.redeploy ?? "") : "",
   });
+
   const [uploading, setUpload] = deferred<Upload | undefined>();
-  const both = sources.apply(async ({ secret, repository, redeploy, ...given }) => {
+  const variants = sources.apply(async ({ secret, repository, redeploy, ...given }) => {
     const last = await history;
     const deployed = JSON.stringify(last.deployedFor ?? []);
     const requested = { ...given, builds: repository !== undefined, folders: last.folders, deployed };
@@ -69,15 +70,18 @@ export function planOf(context: StackContext): Plan {
       throw withoutState(
         `whether the stack ${name} is an existing stack under a new name, and would start on empty volumes`,
       );
+
     const variables = mapValues(requested.variables, (value, key) => (secret.includes(key) ? HIDDEN : value));
     const redacted = readCompose({ ...requested, variables, secrets, hides: true });
     const folders = describeFolders(name, real, last.folders);
+
     // Each preview has the notes. After the first deployment, they stay out of the summary of `pulumi up`.
     const isEphemeral = !last.isNew && !pulumi.runtime.isDryRun();
     for (const note of [...real.notes, ...folders.notes]) void log.info(note, parent, undefined, isEphemeral);
     if (merged && settingPrefix && describesChanges())
       for (const note of editedEnvFileNotes(context.resourceName, merged, real.warnings))
         void log.info(note, parent);
+
     const unused = unusedVariables(requested.variables, merged?.used);
     for (const warning of [...real.warnings, ...folders.warnings, ...unused]) void log.warn(warning, parent);
     // `real` masks nothing, and `redacted` masks both secret variables and values from env files. `masked` is in between: it
@@ -97,10 +101,12 @@ export function planOf(context: StackContext): Plan {
       deployed,
       parent,
     };
+
     const { sources: imageSources, upload } =
       repository === undefined
         ? { sources: {} }
         : await provideImages(real, redacted, { ...building, repository });
+
     // If a preflight check refuses the update, a running build would delay its end.
     if (upload) known(context.connection).catch(() => upload.stopBuilds());
     setUpload(upload);
@@ -110,13 +116,15 @@ export function planOf(context: StackContext): Plan {
       Object.entries(file.services)
         .map(([key, { image }]) => `${name}_${key} ${String(image)}`)
         .join("\n");
-    const [shownNames, publicNames] = [namesIn(redacted), namesIn(masked)];
-    const hidden = [...real.hidden, ...secrets].filter(value => !shownNames.includes(value));
+    const redactedNames = namesIn(redacted);
+    const publicNames = namesIn(masked);
+    const hidden = [...real.hidden, ...secrets].filter(value => !redactedNames.includes(value));
     const inNames = real.hidden.filter(value => publicNames.includes(value) && !passwords.includes(value));
     const volumeNames = Object.keys(redacted.file.volumes).map(key => `${name}_${key}`);
     const inVolumes = real.hidden.filter(
       value => volumeNames.some(volume => volume.includes(value)) && !passwords.includes(value),
     );
+
     // Only `plain` may exempt further values: a change of `hidden` or `redacted` would redeploy existing stacks.
     const routed = real.hidden.filter(value => isRoutedUrl(value, masked.urls));
     const plain = [...real.plain, ...inNames, ...inVolumes, ...routed].filter(
@@ -124,20 +132,23 @@ export function planOf(context: StackContext): Plan {
     );
     return { real: { ...real, hidden, plain, imageSources, origin }, redacted, masked };
   });
-  pulumi.all([both.masked, openPorts]).apply(([compose, open]) => {
+
+  pulumi.all([variants.masked, openPorts]).apply(([compose, open]) => {
     for (const warning of open ? closedPorts(compose, open) : []) void log.warn(warning, parent);
   });
+
   // No service may publish the cluster's SSH port. If the cluster is in another project, check this in a separate `apply`:
   // the port may be unknown in a preview, and waiting for it would keep the preview from reporting other validation errors.
   const real = cluster
-    ? both.real
-    : pulumi.all([both.real, args.cluster]).apply(([compose, { port = 22 }]) => {
+    ? variants.real
+    : pulumi.all([variants.real, args.cluster]).apply(([compose, { port = 22 }]) => {
         raise(errorPrefix, reservedPorts(compose, { ssh: port }));
         return compose;
       });
+
   return {
     real: pulumi.secret(real),
-    redacted: both.redacted,
+    redacted: variants.redacted,
     sources: pulumi.secret(sources),
     upload: uploading,
   };

@@ -30,8 +30,9 @@ export function closedPorts({ file }: Compose, open: OpenPortsOutput): string[] 
       .map(({ published, protocol = "tcp" }) => `${published}/${protocol}`);
     // Skip the ingress's proxy service, because the ingress creates its own firewall.
     if (closed.length === 0 || INGRESS_LABEL in treeOf(treeOf(service.deploy).labels)) return [];
-    const named = closed.length > 5 ? `${closed[0]} and ${closed.length - 1} more` : closed.join(", ");
-    return `services.${name} publishes ${named}, which the cluster's firewall blocks. Open a port in \`firewall.publish\` or \`firewall.inbound\`. Other services can reach this service without \`ports\``;
+
+    const portList = closed.length > 5 ? `${closed[0]} and ${closed.length - 1} more` : closed.join(", ");
+    return `services.${name} publishes ${portList}, which the cluster's firewall blocks. Open a port in \`firewall.publish\` or \`firewall.inbound\`. Other services can reach this service without \`ports\``;
   });
 }
 
@@ -44,24 +45,26 @@ export function closedPorts({ file }: Compose, open: OpenPortsOutput): string[] 
  */
 export function reservedPorts({ file }: Compose, ports: Partial<SwarmPorts>): ValidationError[] {
   const { ssh, listen, dataPath, report, store } = ports;
-  const taken = new Map([
+  const purposeByPort = new Map([
     [`${DOCKER_API_PORT}/tcp`, "the Docker API"],
     [`${GOSSIP_PORT}/tcp`, "the swarm's gossip"],
     [`${GOSSIP_PORT}/udp`, "the swarm's gossip"],
   ]);
-  if (ssh) taken.set(`${ssh}/tcp`, "SSH");
-  if (listen) taken.set(`${listen}/tcp`, "the swarm's managers");
-  if (report) taken.set(`${report}/tcp`, "alerts");
-  if (store) taken.set(`${store}/tcp`, "the image store");
-  if (dataPath) taken.set(`${dataPath}/udp`, "the swarm's overlay networks");
+  if (ssh) purposeByPort.set(`${ssh}/tcp`, "SSH");
+  if (listen) purposeByPort.set(`${listen}/tcp`, "the swarm's managers");
+  if (report) purposeByPort.set(`${report}/tcp`, "alerts");
+  if (store) purposeByPort.set(`${store}/tcp`, "the image store");
+  if (dataPath) purposeByPort.set(`${dataPath}/udp`, "the swarm's overlay networks");
+
   return Object.entries(file.services).flatMap(([name, service]) =>
     portsOf(service).flatMap(({ published = 0, target, protocol = "tcp" }) => {
-      const use = taken.get(`${published}/${protocol}`);
-      if (!use) return [];
-      const other = `${20_000 + (published % 10_000)}:${target}${protocol === "tcp" ? "" : `/${protocol}`}`;
+      const purpose = purposeByPort.get(`${published}/${protocol}`);
+      if (!purpose) return [];
+
+      const suggestion = `${20_000 + (published % 10_000)}:${target}${protocol === "tcp" ? "" : `/${protocol}`}`;
       return {
         path: `services.${name}.ports`,
-        reason: `the nodes need ${published}/${protocol} for ${use}, so a service cannot publish it; publish another port, as in "${other}"`,
+        reason: `the nodes need ${published}/${protocol} for ${purpose}, so a service cannot publish it; publish another port, as in "${suggestion}"`,
       };
     }),
   );

@@ -48,6 +48,7 @@ export function removal(context: StackContext): pulumi.Resource {
       ignoreChanges: ["triggers"],
     },
   );
+
   if (!cluster) adviseIfUnreachable(context, remove);
   return remove;
 }
@@ -92,6 +93,7 @@ function adviseIfUnreachable(
       ADVICE: `stack ${name}: error: nobody answers SSH at ${host}:${port}, so the stack was not removed. If the cluster runs, add this machine to its firewall.sshFrom. If it is gone for good, run \`pulumi state delete --target-dependents ${quote(urn)}\`. Then try again`,
     };
   });
+
   new local.Command(
     `${resourceName}-stack-reachable`,
     {

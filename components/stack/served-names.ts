@@ -26,11 +26,12 @@ export async function unservedUrls(
   // or that uses `await`, may construct its `SwarmIngress` after its `SwarmStack`s.
   const mayComeLater = isPlugin() || (await hadIngress());
   const ingress = ingressOf(cluster);
-  const taken = owners().get(cluster) ?? new Map<string, string>();
-  owners().set(cluster, taken);
+  const stackByUrl = owners().get(cluster) ?? new Map<string, string>();
+  owners().set(cluster, stackByUrl);
+
   return Object.entries(urls).flatMap(([url, service]) => {
-    const owner = taken.get(url) ?? stack;
-    taken.set(url, owner);
+    const owner = stackByUrl.get(url) ?? stack;
+    stackByUrl.set(url, owner);
     const reasons = [
       owner !== stack &&
         `the stack ${owner} also uses ${url}; give each stack its own host name, using a variable`,
@@ -43,6 +44,7 @@ export async function unservedUrls(
   });
 }
 
+/** Returns why the ingress has no certificate for a host name, or `undefined` if no reason is known. */
 function whyNotServed(host: string, { hasBalancer, certificateNames }: ProgramIngress): string | undefined {
   if (host.startsWith("*") && !hasBalancer)
     return `${host} needs a wildcard certificate, which requires a load balancer; list each host name, or set \`loadBalancer: true\``;

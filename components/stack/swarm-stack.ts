@@ -52,14 +52,15 @@ export class SwarmStack extends pulumi.ComponentResource {
     const names = namesOf(name);
     const reader = new Reader(names.errorPrefix);
     const ignored: string[] = [];
-    const read = readArguments(reader, args, STACK, path => ignored.push(path));
-    const inSwarm = read.name ?? name;
-    if (!/^[a-z\d][\w-]{0,39}$/i.test(inSwarm))
+    const parsedArgs = readArguments(reader, args, STACK, path => ignored.push(path));
+    const nameInSwarm = parsedArgs.name ?? name;
+
+    if (!/^[a-z\d][\w-]{0,39}$/i.test(nameInSwarm))
       reader.addError(
         "name",
         'a stack\'s name may contain only letters, digits, "-" and "_", and at most 40 characters',
       );
-    integer(read.timeoutSeconds, [10, 86_400], reader.at("timeoutSeconds"));
+    integer(parsedArgs.timeoutSeconds, [10, 86_400], reader.at("timeoutSeconds"));
     if (!isUnitTest()) reader.errors.push(...machineErrors());
     reader.raise();
     completePlainMocks();
@@ -70,16 +71,17 @@ export class SwarmStack extends pulumi.ComponentResource {
     const common: StackContext = {
       ...names,
       resourceName: name,
-      name: inSwarm,
-      history: historyOf(name, inSwarm),
-      args: read,
+      name: nameInSwarm,
+      history: historyOf(name, nameInSwarm),
+      args: parsedArgs,
       parent: this,
       // Copy the URN into an Output without dependencies. An input that depends on a component depends on all of its
       // children, so passing `this.urn` directly would make each child wait for all the others.
       owner: pulumi.output(new Promise<string>(resolve => this.urn.apply(resolve))),
-      connection: connectionTo(read.cluster),
-      seconds: read.timeoutSeconds ?? 600,
+      connection: connectionTo(parsedArgs.cluster),
+      seconds: parsedArgs.timeoutSeconds ?? 600,
     };
+
     // Load the compose parser lazily, so that programs without a stack save the 0.1 s that it takes to load.
     // eslint-disable-next-line @typescript-eslint/no-require-imports
     const { planOf } = require("./plan") as typeof Plans;
@@ -93,7 +95,8 @@ export class SwarmStack extends pulumi.ComponentResource {
         openPorts: cluster?.openPorts,
         ...otherClusters.get(args.cluster),
       };
-      if (cluster) registerStack(cluster.resource, inSwarm, common.history);
+      if (cluster) registerStack(cluster.resource, nameInSwarm, common.history);
+
       const plan = planOf(context);
       return servicesOf(context, plan, deploy(context, plan, removal(context)));
     });
@@ -108,9 +111,9 @@ function servicesOf(
   { command, attempt }: Deployments.DeployCommand,
 ): pulumi.Output<ServiceOutput[]> {
   const printed = pulumi.all([resultOf(command, "list of services"), command.stdout]);
-  return pulumi.unsecret(printed).apply(async ([answer, stdout]) => {
+  return pulumi.unsecret(printed).apply(async ([servicesJson, stdout]) => {
     // States written by older versions of this package have no `urls`.
-    const listed = JSON.parse(answer) as Omit<ServiceOutput, "urls">[];
+    const listed = JSON.parse(servicesJson) as Omit<ServiceOutput, "urls">[];
     const services = listed.map(service => ({ urls: [], ...service }));
     const triggers = await known(command.triggers);
     const isSkipped = !triggers?.includes(await known(attempt));

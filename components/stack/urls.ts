@@ -50,25 +50,27 @@ export interface Deployed {
  */
 export async function checkUrls(context: StackContext, deployed: Deployed): Promise<void> {
   const { errorPrefix, cluster, parent } = context;
-  const recorded = routesOf(deployed);
+  const printed = routesOf(deployed);
   if (pulumi.runtime.isDryRun() || !hasEngine()) return;
-  const own = cluster && ingressOf(cluster.resource);
+
+  const ingress = cluster && ingressOf(cluster.resource);
   // The deployment script prints the ingress's address. Trust that address only if the script ran in this `pulumi up`,
   // because an ingress in another project may have changed its address since an earlier run.
-  const fresh = deployed.isNew && recorded.address ? recorded.address : undefined;
-  const address = own && recorded.routes.length > 0 ? await known(own.address) : fresh;
+  const printedAddress = deployed.isNew && printed.address ? printed.address : undefined;
+  const address = ingress && printed.routes.length > 0 ? await known(ingress.address) : printedAddress;
   const deadline = Date.now() + RETRY_TIMEOUT_MS;
   const required = new Set(
-    recorded.routes.filter(route => deployed.isNew && !route.mayFail).map(({ url }) => url),
+    printed.routes.filter(route => deployed.isNew && !route.mayFail).map(({ url }) => url),
   );
-  const all = await Promise.all(
-    recorded.routes.map(route =>
+  const statuses = await Promise.all(
+    printed.routes.map(route =>
       waitForResponse(route, address, required.has(route.url) ? deadline : 0, parent),
     ),
   );
-  if (!own && all.length === 0) all.push(...(await checkPorts(context, deployed)));
+
+  if (!ingress && statuses.length === 0) statuses.push(...(await checkPorts(context, deployed)));
   const errors: string[] = [];
-  for (const { url, service, problems } of all) {
+  for (const { url, service, problems } of statuses) {
     if (problems.length === 0) logMessage(parent, { kind: "url", text: url }, `${service} serves ${url}`);
     for (const { kind, what, todo } of unreported(problems, reported()))
       if (kind === "answer" && required.has(url)) errors.push(`${what}. ${todo}`);
@@ -87,6 +89,7 @@ async function checkPorts(
 ): Promise<UrlStatus[]> {
   const [open, login] = await Promise.all([cluster && known(cluster.openPorts), known(connection)]);
   if (!open || !login) return [];
+
   // The deployment script prints the ports whose label allows a 5xx status.
   const { ports: allowed = [] } = JSON.parse(/\{"ports".*\}$/m.exec(stdout)?.[0] ?? "{}") as {
     ports?: PortRoute[];
@@ -97,6 +100,7 @@ async function checkPorts(
     if (!status) return [];
     return status.status || Date.now() >= deadline ? [status] : sleep(PAUSE_MS).then(() => check(route));
   };
+
   const routes = services.flatMap(({ name, replicas, ports }) =>
     ports
       .filter(text => replicas > 0 && text.endsWith("/tcp") && hasUrl(parseInt(text), open))
@@ -119,6 +123,7 @@ function routesOf({ services, stdout }: Deployed): { routes: readonly Route[]; a
   return { routes: running.flatMap(({ name, urls }) => urls.map(url => ({ url, service: name, ids: [] }))) };
 }
 
+/** Requests a route's URL until its service responds or the deadline passes, and returns the last status. */
 async function waitForResponse(
   route: Route,
   address: string | undefined,

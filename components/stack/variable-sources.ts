@@ -42,13 +42,16 @@ export class VariableSources {
   private readonly linesByFile = new Map<string, ReadonlyMap<string, Setting>>();
   private readonly services: ReadonlyMap<string, unknown>;
 
-  /** Errors in the files are left for `readCompose` to report. */
+  /**
+   * Loads the stack's files without interpolating the services' variables. Errors in the files are left for
+   * `readCompose` to report.
+   */
   public constructor(private readonly sources: Sources) {
     this.loaded = loadSources(sources, new ErrorCollector(), { keepsReferences: true });
 
     const { services, jobs } = this.loaded.tree;
-    const all = Object.entries({ ...treeOf(services), ...treeOf(jobs) });
-    this.services = new Map(all.map(([key, service]) => [deployedName(key), service]));
+    const definitions = Object.entries({ ...treeOf(services), ...treeOf(jobs) });
+    this.services = new Map(definitions.map(([key, service]) => [deployedName(key), service]));
   }
 
   /** Returns the sources of a variable in a service's environment. */
@@ -58,7 +61,7 @@ export class VariableSources {
     return source === COMPOSE_FILE && referenced.length > 0 ? referenced : [source, ...referenced];
   }
 
-  /** Returns what gives a service an environment variable, without following references. */
+  /** Returns where a service's environment variable is defined, without following references to other variables. */
   public definitionOf(service: string, name: string): Definition {
     if (getOwnProperty(getOwnProperty(this.sources.environment, service), name) !== undefined)
       return {
@@ -89,7 +92,7 @@ export class VariableSources {
     const passedOn = settings
       .flatMap(({ build, pre_start }) => [
         treeOf(build).args,
-        ...listOf(pre_start).map(step => treeOf(step).environment),
+        ...listOf(pre_start).map(hook => treeOf(hook).environment),
       ])
       .flatMap(values =>
         Array.isArray(values)
@@ -113,6 +116,7 @@ export class VariableSources {
       .flatMap(({ value = "", isLiteral }) => (isLiteral ? [] : referencedNames(value)));
   }
 
+  /** Returns the `Source` that stands for a variable's line in an entry of `storedFiles`. */
   public ofStoredLine(file: string, name: string): Source {
     const { stored } = this.loaded.disk;
     return {
@@ -137,6 +141,7 @@ export class VariableSources {
       ];
       return [...(env_file ?? []).flatMap(entry => entry.path ?? []), ...mounted.filter(isEnvFile)];
     });
+
     const interpolated = finder.ofReferences([...merged.used]).flatMap(({ file }) => file ?? []);
     return [...files, ...interpolated].filter(file => !disk.stored.has(file)).map(file => path.resolve(file));
   }
@@ -145,6 +150,7 @@ export class VariableSources {
     return names.flatMap(name => this.ofVariable(name) ?? []);
   }
 
+  /** Returns the entries of an env file by name, ignoring errors. The result is cached. */
   private linesOf(file: Omit<EnvFile, "report">): ReadonlyMap<string, Setting> {
     const key = `${file.format} ${file.path}`;
     const lines =

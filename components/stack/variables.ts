@@ -18,11 +18,13 @@ export function variablesAsText(errorPrefix: string, given: Readonly<Record<stri
         path,
         reason: "is an Output without a value; check the name of the output that it comes from",
       };
+
     const isText = typeof value === "string" || typeof value === "boolean" || Number.isFinite(value);
     return isText
       ? []
       : { path, reason: "must be a string; pass one field of the object, or convert it to JSON" };
   });
+
   raise(errorPrefix, errors);
   return mapValues(given, String);
 }
@@ -31,15 +33,15 @@ export function variablesAsText(errorPrefix: string, given: Readonly<Record<stri
  * Returns the names of the secret variables. If the whole map is a single Output, either all variables are secret or none.
  */
 export function secretNames(variables: SwarmStackArgs["variables"] = {}): pulumi.Output<string[]> {
-  const all = pulumi.output(variables);
-  return pulumi.unsecret(all).apply(async values => {
-    const isLate = pulumi.Output.isInstance(variables) || variables instanceof Promise;
-    const each = variables as Record<string, pulumi.Input<string>>;
+  const wholeMap = pulumi.output(variables);
+  return pulumi.unsecret(wholeMap).apply(async values => {
+    const isSingleOutput = pulumi.Output.isInstance(variables) || variables instanceof Promise;
+    const inputs = variables as Record<string, pulumi.Input<string>>;
     const names = Object.keys(values);
-    const secret = await Promise.all(
-      names.map(key => (isLate ? pulumi.isSecret(all) : pulumi.isSecret(pulumi.output(each[key])))),
+    const isSecret = await Promise.all(
+      names.map(key => (isSingleOutput ? pulumi.isSecret(wholeMap) : pulumi.isSecret(pulumi.output(inputs[key])))),
     );
-    return names.filter((_, i) => secret[i]);
+    return names.filter((_, i) => isSecret[i]);
   });
 }
 

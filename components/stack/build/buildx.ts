@@ -32,6 +32,7 @@ interface DockerOptions {
 const running = new Set<ChildProcess>();
 process.once("exit", () => running.forEach(child => child.kill()));
 
+/** Runs `docker` with a time limit, and returns whether it succeeded, with the end of its output. Never rejects. */
 function docker(
   args: readonly string[],
   seconds: number,
@@ -47,10 +48,12 @@ function docker(
       const [, step] = /^#\d+ (\[.*|pushing layers)$/m.exec(part.toString()) ?? [];
       if (step) onLine?.(step);
     };
+
     child.stdout.on("data", onData);
     child.stderr.on("data", onData);
     child.stdin.on("error", () => undefined).end(stdin);
     child.on("error", error => (output = error.message));
+
     child.on("close", code => {
       running.delete(child);
       resolve({
@@ -70,7 +73,7 @@ export async function whyNoBuildx(): Promise<string | undefined> {
     : "this machine's `docker` lacks buildx; install it: https://github.com/docker/buildx#installing";
 }
 
-/** Returns whether the builder is known to be unable to build. */
+/** Returns whether `docker version` fails and no buildx builder is running. Returns false if Docker is not installed. */
 export function isDockerStopped(): boolean {
   const run = (...args: string[]) =>
     spawnSync("docker", args, { env: process.env, encoding: "utf8", timeout: QUERY_SECONDS * 1000 });
@@ -101,7 +104,7 @@ export interface BuildRun {
   readonly signal?: AbortSignal;
 }
 
-/** Its message ends with the last lines of the build's output. */
+/** A failed build. The message ends with the last lines of the build's output. */
 export class BuildError extends Error {
   public constructor(
     message: string,
@@ -112,7 +115,10 @@ export class BuildError extends Error {
   }
 }
 
-/** Calls `build` for all images at once. @throws UserError that lists those that have failed. */
+/**
+ * Calls `build` for all images in parallel.
+ * @throws UserError that lists the failed builds.
+ */
 export async function allBuilt(
   errorPrefix: string,
   runs: readonly BuildRun[],
@@ -137,6 +143,7 @@ export async function allBuilt(
 export const csvField = (key: string, value: string): string => `"${key}=${value.replaceAll('"', '""')}"`;
 
 /**
+ * Builds one image with `docker buildx build`.
  * @param destination - The options that say where the image goes.
  * @throws BuildError
  */
@@ -145,8 +152,9 @@ export async function runBuild(
   destination: readonly string[],
 ): Promise<void> {
   const { context, dockerfile, args, labels, target, platforms, options } = build;
-  const pairs = (flag: string, values: object) =>
+  const flagsFor = (flag: string, values: object) =>
     Object.entries(values).map(([key, value]) => `--${flag}=${key}=${value}`);
+
   // Pass secrets to buildx in environment variables, so that they do not appear in `ps`.
   const env: NodeJS.ProcessEnv = {};
   const secrets = Object.entries(build.secrets).map(([id, secret], i) => {
@@ -167,8 +175,8 @@ export async function runBuild(
       `--file=${"path" in dockerfile ? path.resolve(context, dockerfile.path) : "-"}`,
       ...(target ? [`--target=${target}`] : []),
       ...(pulls ? ["--pull"] : []),
-      ...pairs("build-arg", args),
-      ...pairs("label", labels),
+      ...flagsFor("build-arg", args),
+      ...flagsFor("label", labels),
       ...secrets,
       ...options,
       context,
@@ -184,13 +192,13 @@ export async function runBuild(
   if (succeeded) return;
 
   const [registry = ""] = image.split("/");
-  const why = /^#\d+ (pushing|.*ERROR: failed to push)/m.test(output)
+  const reason = /^#\d+ (pushing|.*ERROR: failed to push)/m.test(output)
     ? `the registry did not accept ${image}; check \`build.repository\`, and run \`docker login${/[.:]/.test(registry) ? ` ${registry}` : ""}\` with an account that can push${registry === "ghcr.io" ? GHCR_ADVICE : ""}`
     : /docker daemon|docker API/i.test(output.slice(0, 500))
       ? "this machine's Docker engine does not respond; start it"
       : "the build failed; fix the error in its output";
   throw new BuildError(
-    [`${why}:`, ...output.split("\n").slice(-LAST_LINES)].join("\n      | "),
+    [`${reason}:`, ...output.split("\n").slice(-LAST_LINES)].join("\n      | "),
     /OCI exporter .*not supported/i.test(output),
   );
 }

@@ -19,8 +19,8 @@ export interface Entry {
 
 /** Returns the path of a build's `.dockerignore`, which may not exist. A `<Dockerfile>.dockerignore` takes precedence. */
 export function ignoreFileOf({ context, dockerfile }: Pick<Build, "context" | "dockerfile">): string {
-  const own = "path" in dockerfile ? `${path.resolve(context, dockerfile.path)}.dockerignore` : "";
-  return existsSync(own) ? own : path.join(context, ".dockerignore");
+  const dockerfileIgnore = "path" in dockerfile ? `${path.resolve(context, dockerfile.path)}.dockerignore` : "";
+  return existsSync(dockerfileIgnore) ? dockerfileIgnore : path.join(context, ".dockerignore");
 }
 
 function rulesOf(build: Build): Dockerignore {
@@ -56,18 +56,19 @@ export function entriesOf(build: Build): Entry[] {
    */
   const walk = (folder: string, parent?: Match): boolean => {
     let hasEntries = false;
-    for (const type of list(path.join(build.context, folder), parent?.isIgnored ?? false)) {
+    for (const type of listFolder(path.join(build.context, folder), parent?.isIgnored ?? false)) {
       const name = folder + type.name;
       const match = rules.match(name, parent);
       const isListed = !LEFT_OUT.test(type.name);
       const isEntered = isListed && type.isDirectory() && (!match.isIgnored || rules.mayIncludeIn(name));
-      const isFilled = isEntered && walk(`${name}/`, match);
-      if (match.isIgnored && !isFilled) continue;
+      const hasIncludedChildren = isEntered && walk(`${name}/`, match);
+      if (match.isIgnored && !hasIncludedChildren) continue;
       hasEntries = true;
-      if (isListed) entries.push({ name, type, isEmptyFolder: type.isDirectory() && !isFilled });
+      if (isListed) entries.push({ name, type, isEmptyFolder: type.isDirectory() && !hasIncludedChildren });
     }
     return hasEntries;
   };
+
   walk("");
   return entries;
 }
@@ -76,7 +77,7 @@ export function entriesOf(build: Build): Entry[] {
  * Lists a folder's entries. If the folder is in `.dockerignore` and cannot be read, it is skipped without an error, as
  * in BuildKit. A typical case is the data folder of a local database.
  */
-function list(folder: string, isIgnored: boolean): Dirent[] {
+function listFolder(folder: string, isIgnored: boolean): Dirent[] {
   try {
     return readdirSync(folder, { withFileTypes: true }).sort((a, b) => (a.name < b.name ? -1 : 1));
   } catch (error) {

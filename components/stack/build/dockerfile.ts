@@ -68,12 +68,12 @@ export function stagesOf(build: Build): Stage[] {
   const stages: Stage[] = [];
   const preamble: Stage = { ...emptyStage(), args: platformArgs(build) };
   const used = new Set<Stage | undefined>();
-  const find = (name = "") => {
-    const found = stages.find((stage, i) =>
+  const useStage = (name = "") => {
+    const referenced = stages.find((stage, i) =>
       [stage.name || undefined, String(i)].includes(name.toLowerCase()),
     );
-    used.add(found);
-    return found;
+    used.add(referenced);
+    return referenced;
   };
 
   for (const line of instructionsOf(build)) {
@@ -85,11 +85,12 @@ export function stagesOf(build: Build): Stage[] {
       wordsOf(text).map(word => interpolate(word, lookUp).replaceAll("\0", ""));
     const words = expand(rest);
     const [first = ""] = words;
+
     switch (keyword.toUpperCase()) {
       case "FROM": {
         const [platform] = expand(/--platform=(\S+)/.exec(flags)?.[1] ?? "");
         stages.push({
-          ...structuredClone(find(first) ?? emptyStage(first, platform)),
+          ...structuredClone(useStage(first) ?? emptyStage(first, platform)),
           name: words[2]?.toLowerCase() ?? "",
         });
         break;
@@ -113,10 +114,10 @@ export function stagesOf(build: Build): Stage[] {
         stage.volumes.push(...words);
         break;
       case "RUN": {
-        const bound = /--mount=(?!\S*(type=(?!bind)|from=))/.test(flags)
+        const bindMounts = /--mount=(?!\S*(type=(?!bind)|from=))/.test(flags)
           ? [{ from: build.context, to: stage.workdir }]
           : [];
-        stage.runs.push({ words, copies: [...stage.copies, ...bound] });
+        stage.runs.push({ words, copies: [...stage.copies, ...bindMounts] });
         break;
       }
       case "HEALTHCHECK":
@@ -130,8 +131,8 @@ export function stagesOf(build: Build): Stage[] {
         break;
       case "ADD":
       case "COPY": {
-        const other = /--from=(\S+)/.exec(flags)?.[1];
-        if (other) copyFromStage(stage, words, find(other) ?? emptyStage());
+        const sourceStage = /--from=(\S+)/.exec(flags)?.[1];
+        if (sourceStage) copyFromStage(stage, words, useStage(sourceStage) ?? emptyStage());
         else copyFromContext(stage, words, build.context);
       }
     }
@@ -166,7 +167,10 @@ export function buildNames(file: string, { copies, inputs, runs }: Stage): boole
 export const buildMayRead = (file: string, stage: Stage): boolean =>
   buildNames(file, stage) || stage.runs.some(({ copies }) => copies.some(({ from }) => isInside(file, from)));
 
-/** https://docs.docker.com/reference/dockerfile/#automatic-platform-args-in-the-global-scope */
+/**
+ * Returns the platform arguments that BuildKit defines automatically:
+ * https://docs.docker.com/reference/dockerfile/#automatic-platform-args-in-the-global-scope
+ */
 function platformArgs({ platforms: [target = ""] }: Build): Record<string, string> {
   return {
     BUILDPLATFORM: `linux/${BUILDER_ARCHITECTURE}`,
@@ -176,11 +180,13 @@ function platformArgs({ platforms: [target = ""] }: Build): Record<string, strin
   };
 }
 
+/** Returns a Dockerfile's instructions, each on one line, without comments and here-documents. */
 function instructionsOf({ context, dockerfile }: Build): string[] {
   const text =
     "text" in dockerfile
       ? dockerfile.text
       : unlessUnreadable(() => readFileSync(path.resolve(context, dockerfile.path), "utf8"));
+
   return (text ?? "")
     .split("\n")
     .map(line => line.trim())
@@ -202,6 +208,10 @@ const pairsOf = (words: readonly string[]): object =>
     words.filter(word => word.includes("=")).map(word => word.split(/=(.*)/, 2) as [string, string]),
   );
 
+/**
+ * Adds the sources and the destination of a `COPY` or `ADD` to a stage.
+ * @param words - The instruction's arguments.
+ */
 function copyFromContext(stage: Stage, words: readonly string[], context: string): void {
   const destination = words.at(-1) ?? "";
   const to = path.resolve(stage.workdir, destination);
@@ -216,12 +226,17 @@ function copyFromContext(stage: Stage, words: readonly string[], context: string
   }
 }
 
-function copyFromStage(stage: Stage, words: readonly string[], other: Stage): void {
+/**
+ * Applies `COPY --from` to a stage: tracks where the local files of `sourceStage` end up, and inherits that stage's
+ * inputs and `RUN` instructions.
+ * @param words - The instruction's arguments.
+ */
+function copyFromStage(stage: Stage, words: readonly string[], sourceStage: Stage): void {
   const destination = path.resolve(stage.workdir, words.at(-1) ?? "");
-  stage.runs = distinct([...stage.runs, ...other.runs]);
-  stage.inputs = distinct([...stage.inputs, ...other.inputs, ...other.copies]);
+  stage.runs = distinct([...stage.runs, ...sourceStage.runs]);
+  stage.inputs = distinct([...stage.inputs, ...sourceStage.inputs, ...sourceStage.copies]);
   for (const source of words.slice(0, -1).map(word => path.resolve("/", word)))
-    for (const { from, to } of [...other.copies])
+    for (const { from, to } of [...sourceStage.copies])
       if (isInside(to, source))
         stage.copies.push({ from, to: path.join(destination, path.relative(source, to)) });
       else if (isInside(source, to))
@@ -229,7 +244,7 @@ function copyFromStage(stage: Stage, words: readonly string[], other: Stage): vo
   stage.copies = distinct(stage.copies);
 }
 
-/** Without this, each stage that copies from its own parent would double the lists. */
+/** Removes equal items. Otherwise each stage that copies from its parent would double the lists. */
 const distinct = <T>(items: readonly T[]): T[] => [
   ...new Map(items.map(item => [JSON.stringify(item), item])).values(),
 ];

@@ -43,6 +43,7 @@ export class Dockerignore {
   }
 
   /**
+   * Returns whether a path is ignored, and which patterns match the path. The last matching pattern wins.
    * @param name - A path relative to the build context.
    * @param parent - The match result of the path's parent folder.
    */
@@ -71,10 +72,15 @@ export class Dockerignore {
 /** Returns the `.dockerignore` line that matches exactly this path. */
 export const lineFor = (name: string): string => name.replaceAll(/^[!#]|[*?[\]\\^|{]/g, "\\$&");
 
+/**
+ * Parses one line of a `.dockerignore`.
+ * @throws SyntaxError if the pattern is invalid.
+ */
 function parse(line: string): Pattern {
   const isException = line.startsWith("!");
   const written = isException ? line.slice(1).trim() : line;
   if (written === "") throw new SyntaxError();
+
   const text = path.posix.normalize(written).replaceAll(/^\/(?=.)|(?<=.)\/$/g, "");
   if (isException && text === "/") throw new SyntaxError();
   const hasWildcard = /[*?[\]\\^]/.test(text);
@@ -82,7 +88,10 @@ function parse(line: string): Pattern {
   return { isException, prefix, hasWildcard, matches: matcherOf(text) };
 }
 
-/** @throws SyntaxError */
+/**
+ * Returns a function that tests a path against a `.dockerignore` pattern.
+ * @throws SyntaxError if the pattern is invalid.
+ */
 function matcherOf(text: string): (name: string) => boolean {
   const isPlain = (part: string) => !/[*?[\]\\]/.test(part);
   if (isPlain(text)) return name => name === text;
@@ -90,6 +99,7 @@ function matcherOf(text: string): (name: string) => boolean {
   if (text.startsWith("**") && isPlain(text.slice(2)))
     return name => name.endsWith(text.slice(2)) || `/${name}` === text.slice(2);
   if (text.endsWith("**") && isPlain(text.slice(0, -2))) return name => name.startsWith(text.slice(0, -2));
+
   let isInClass = false;
   // In a pattern with a wildcard, BuildKit does not escape `|` and `{2}`, so they act as regular expression syntax.
   const tokens = /\*\*\/?|\\\W|\{\d+,?\d*\}|[*?.+(){}$[\]]/gu;
@@ -98,10 +108,12 @@ function matcherOf(text: string): (name: string) => boolean {
     if (token.startsWith("**")) return at + token.length === text.length ? ".*" : "(.*/)?";
     if (token === "*") return "[^/]*";
     if (token === "?") return "[^/]";
+
     const isBracket = token === (isInClass ? "]" : "[");
     if (isBracket) isInClass = !isInClass;
     return isBracket ? token : `\\u{${token.codePointAt(token.length > 1 ? 1 : 0)?.toString(16)}}`;
   });
+
   const pattern = new RegExp(`^${source}$`, "u");
   return name => pattern.test(name);
 }

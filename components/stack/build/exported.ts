@@ -33,13 +33,17 @@ type Descriptor = Omit<LayerFile, "file">;
 /** Returns the folder that keeps the last image of one service. BuildKit then writes only the new layers. */
 export const cacheFolder = (...key: readonly string[]): string => cachePath("images", ...key);
 
-/** @throws BuildError, or the error of a file or a program. */
+/**
+ * Builds an image into a cache folder, and returns the image's config and layers.
+ * @throws BuildError, or the error of a file or a program.
+ */
 export async function buildAndExport(run: BuildRun, folder: string): Promise<ExportedImage> {
-  // These two do not yield, so no other build finds its folder half removed.
+  // These two calls are synchronous, so no other build finds its folder half removed.
   mkdirSync(path.dirname(folder), { recursive: true, mode: 0o700 });
   removeOld(path.dirname(folder));
   await mkdir(folder, { recursive: true });
   await removeExcept(folder, ["blobs"]);
+
   try {
     await runBuild(run, [
       `--output=type=oci,tar=false,compression=gzip,force-compression=true,${csvField("dest", folder)}`,
@@ -51,7 +55,10 @@ export async function buildAndExport(run: BuildRun, folder: string): Promise<Exp
   return readOciFolder(folder);
 }
 
-/** https://github.com/opencontainers/image-spec/blob/v1.1.0/image-layout.md */
+/**
+ * Reads the image in an OCI layout folder, and deletes the blobs that the image does not use:
+ * https://github.com/opencontainers/image-spec/blob/v1.1.0/image-layout.md
+ */
 async function readOciFolder(folder: string): Promise<ExportedImage> {
   const blobs = path.join(folder, "blobs", "sha256");
   const nameOf = ({ digest }: Descriptor) => digest.replace("sha256:", "");
@@ -68,7 +75,10 @@ async function readOciFolder(folder: string): Promise<ExportedImage> {
   );
 }
 
-/** Docker's classic image store can only export a whole image, uncompressed. */
+/**
+ * Builds an image, and unpacks the output of `docker save` into a folder. This is the fallback for Docker's classic
+ * image store, which can only export a whole image, uncompressed.
+ */
 async function buildAndSave(run: BuildRun, folder: string): Promise<ExportedImage> {
   const tag = `digitalocean-swarm-export:${path.basename(folder)}`;
   await runBuild(run, ["--load", `--tag=${tag}`]);
@@ -89,6 +99,7 @@ async function buildAndSave(run: BuildRun, folder: string): Promise<ExportedImag
   );
 }
 
+/** Writes a gzipped copy of a layer's file, and returns the copy's path, digest and size. */
 async function compress(plain: string): Promise<LayerFile> {
   const file = `${plain}.gz`;
   const hash = createHash("sha256");
@@ -97,6 +108,7 @@ async function compress(plain: string): Promise<LayerFile> {
   return { file, digest: `sha256:${hash.digest("hex")}`, size: (await stat(file)).size };
 }
 
+/** Reads an image's config file, and indexes the layers by the diff IDs in that config. */
 async function imageOf(
   configFile: string,
   layers: readonly (() => Promise<LayerFile>)[],

@@ -40,53 +40,58 @@ export class Hasher {
 
   /** Returns the hash of a build. @throws InvalidPattern, or a file system error if a file cannot be read. */
   public of(build: Build): string {
-    return this.withFiles(build, this.contextOf(build).hash, this.redeploy);
+    return this.hashBuild(build, this.contextOf(build).hash, this.redeploy);
   }
 
-  /** Returns a hash that stays the same if only the stack's compose files or the commit's hash change. Such an image ends no rollback. */
+  /**
+   * Returns a hash of a build that ignores the stack's compose files, and the commit's hash in arguments and labels. A
+   * deployment uses this hash to tell whether the code has changed since a rollback.
+   */
   public sourceOf(build: Build, commit: string): string {
     const withoutCommit = (value: string) =>
       value.replace(/\b[\da-f]{7,}\b/g, word => (commit.startsWith(word) ? "" : word));
     const args = mapValues(build.args, withoutCommit);
     const labels = mapValues(build.labels, withoutCommit);
-    const source = this.withFiles({ ...build, args, labels }, this.contextOf(build).sourceHash, "");
+    const source = this.hashBuild({ ...build, args, labels }, this.contextOf(build).sourceHash, "");
     return `${source}+${createHash("sha256").update(this.redeploy).digest("hex").slice(0, 8)}`;
   }
 
-  private withFiles(build: Build, files: string, redeploy: string): string {
+  /** Returns a hash of a build's Dockerfile and settings, combined with the hash of its files and with `redeploy`. */
+  private hashBuild(build: Build, filesHash: string, redeploy: string): string {
     const { context, dockerfile, args, labels, target, platforms } = build;
     const text =
       "text" in dockerfile ? dockerfile.text : readFileSync(path.resolve(context, dockerfile.path), "utf8");
     const sorted = (values: object) => Object.entries(values).sort(([a], [b]) => (a < b ? -1 : 1));
-    const all = [files, text, sorted(args), sorted(labels), target, platforms, redeploy];
-    return createHash("sha256").update(JSON.stringify(all)).digest("hex").slice(0, 16);
+    const inputs = [filesHash, text, sorted(args), sorted(labels), target, platforms, redeploy];
+    return createHash("sha256").update(JSON.stringify(inputs)).digest("hex").slice(0, 16);
   }
 
   /** Returns the entries of a build's context, and their hash. */
   public contextOf(build: Build): Context {
     const key = `${build.context} ${ignoreFileOf(build)}`;
-    const known = this.contexts.get(key);
-    if (known) return known;
+    const cached = this.contexts.get(key);
+    if (cached) return cached;
 
     const entries = entriesOf(build);
-    const all = createHash("sha256");
+    const fullHash = createHash("sha256");
     // Both hashes are equal up to the first compose file, so only one is computed until then.
     let sources: Hash | undefined;
     for (const entry of entries) {
       const file = path.resolve(build.context, entry.name);
       const isSource = !this.composeFiles.includes(file);
-      if (!isSource) sources ??= all.copy();
-      const hashes = isSource && sources ? [all, sources] : [all];
-      this.add(data => hashes.forEach(hash => hash.update(data)), entry, file);
+      if (!isSource) sources ??= fullHash.copy();
+      const hashes = isSource && sources ? [fullHash, sources] : [fullHash];
+      this.addEntry(data => hashes.forEach(hash => hash.update(data)), entry, file);
     }
 
-    const digest = all.digest("hex");
+    const digest = fullHash.digest("hex");
     const context = { entries, hash: digest, sourceHash: sources?.digest("hex") ?? digest };
     this.contexts.set(key, context);
     return context;
   }
 
-  private add(update: Update, { name, type, isEmptyFolder }: Entry, file: string): void {
+  /** Adds a file, a symbolic link or a folder of a build context to a hash, by calling `update`. */
+  private addEntry(update: Update, { name, type, isEmptyFolder }: Entry, file: string): void {
     if (type.isFile()) this.addFile(update, name, file);
     else if (type.isSymbolicLink()) update(`${name}\0link\0${readlinkSync(file)}\0`);
     else {
@@ -97,6 +102,7 @@ export class Hasher {
     }
   }
 
+  /** Adds a file's name, permissions, size and contents to a hash, by calling `update`. */
   private addFile(update: Update, name: string, file: string): void {
     const handle = openSync(file, "r");
     try {

@@ -60,21 +60,21 @@ export interface ProvidedImages {
 export async function provideImages(
   real: Compose,
   redacted: Compose,
-  building: BuildSettings,
+  settings: BuildSettings,
 ): Promise<ProvidedImages> {
-  const { errorPrefix, repository, deployed, parent } = building;
-  const { images, hasher } = nameImages(real, building);
+  const { errorPrefix, repository, deployed, parent } = settings;
+  const { images, hasher } = nameImages(real, settings);
   for (const compose of [real, redacted]) setImages(compose, images);
-  const runs = runsOf(real, images, building);
+  const runs = runsOf(real, images, settings);
   const sources = Object.fromEntries(
-    runs.map(({ image, build }) => [image, hasher.sourceOf(build, building.commit)]),
+    runs.map(({ image, build }) => [image, hasher.sourceOf(build, settings.commit)]),
   );
   if (isUnitTest()) return { sources };
 
   const changed = runs.filter(({ image }) => !deployed.includes(`"${image}"`));
   const usesStore = repository === CLUSTER_REPOSITORY;
-  if (hasEngine() && building.isNew && changed.length > 0) {
-    const check = requireDocker(changed, building);
+  if (hasEngine() && settings.isNew && changed.length > 0) {
+    const check = requireDocker(changed, settings);
     stackChecks().push(check);
     await check;
   }
@@ -94,7 +94,7 @@ export async function provideImages(
   // Unlike a registry, the store can lose a deployed image: with its only droplet.
   if (usesStore && runs.length > 0) {
     const upload = new Upload(runs, errorPrefix, parent);
-    if (building.isNew) upload.startBuilds();
+    if (settings.isNew) upload.startBuilds();
     else upload.startEarly(changed);
     return { sources, upload };
   }
@@ -105,18 +105,20 @@ export async function provideImages(
 }
 
 /** Returns the image name, tagged with its content hash, for each service that has a `build`. */
-function nameImages(real: Compose, building: BuildSettings): { images: Map<string, string>; hasher: Hasher } {
-  const { errorPrefix, stack, cluster, repository, redeploy, masked, parent } = building;
+function nameImages(real: Compose, settings: BuildSettings): { images: Map<string, string>; hasher: Hasher } {
+  const { errorPrefix, stack, cluster, repository, redeploy, masked, parent } = settings;
   const { tags, errors, hasher } = checkBuilds(real, masked, redeploy, text => void log.warn(text, parent));
   const usesStore = repository === CLUSTER_REPOSITORY;
   raise(errorPrefix, [
     ...(usesStore ? storeErrors(real.builds, cluster) : repositoryErrors(repository)),
     ...errors,
   ]);
+
   const prefix = usesStore ? storeRepository(stack) : repository;
   return { images: new Map([...tags].map(([name, tag]) => [name, `${prefix}:${tag}`])), hasher };
 }
 
+/** Returns a validation error unless `build.repository` is `cluster` or a valid repository name. */
 export function repositoryErrors(repository: string): ValidationError[] {
   if (repository === CLUSTER_REPOSITORY) return [];
   if (REPOSITORY.test(repository) && repository === repository.toLowerCase()) return [];
@@ -153,6 +155,7 @@ export function checkBuilds(
   return { tags, errors, hasher };
 }
 
+/** Returns the message for an error in reading a build's files. Rethrows any other kind of error. */
 function whyUnreadable(error: unknown, build: Build): string {
   if (error instanceof InvalidPattern) return `${ignoreFileOf(build)}, ${error.message}`;
   const { code, path: file } = error as NodeJS.ErrnoException;
@@ -163,31 +166,31 @@ function whyUnreadable(error: unknown, build: Build): string {
 }
 
 /**
- * Sets `image` to the built image's name for each service that has a `build`. Other services and `pre_start` steps that
+ * Sets `image` to the built image's name for each service that has a `build`. Other services and `pre_start` hooks that
  * referred to the same `image` get the new name too.
  */
 function setImages({ file: { services } }: Compose, images: ReadonlyMap<string, string>): void {
-  const built = new Map([...images].map(([name, image]) => [services[name]?.image, image]));
-  built.delete(undefined);
+  const newImageByOld = new Map([...images].map(([name, image]) => [services[name]?.image, image]));
+  newImageByOld.delete(undefined);
   for (const [name, service] of Object.entries(services)) {
-    for (const step of (service.pre_start ?? []) as Tree[])
-      if (built.has(step.image)) step.image = built.get(step.image);
-    service.image = images.get(name) ?? built.get(service.image) ?? service.image;
+    for (const hook of (service.pre_start ?? []) as Tree[])
+      if (newImageByOld.has(hook.image)) hook.image = newImageByOld.get(hook.image);
+    service.image = images.get(name) ?? newImageByOld.get(service.image) ?? service.image;
   }
 }
 
-/** Returns one run for each image, which several services may share. */
-function runsOf(real: Compose, images: ReadonlyMap<string, string>, building: BuildSettings): BuildRun[] {
-  const { redeploy, secrets, parent } = building;
+/** Returns one `BuildRun` for each distinct image. Several services may share an image. */
+function runsOf(real: Compose, images: ReadonlyMap<string, string>, settings: BuildSettings): BuildRun[] {
+  const { redeploy, secrets, parent } = settings;
   const runs = new Map<string, BuildRun>();
   for (const [service, build] of Object.entries(real.builds)) {
     const image = images.get(service) ?? "";
-    const values = Object.values(build.secrets).flatMap(secret => ("value" in secret ? secret.value : []));
+    const buildSecrets = Object.values(build.secrets).flatMap(secret => ("value" in secret ? secret.value : []));
     const hide = (text: string) =>
-      [...secrets, ...values]
+      [...secrets, ...buildSecrets]
         .flatMap(secret => secret.split("\n"))
         .filter(secret => secret.length >= 4)
-        .reduce((all, secret) => all.replaceAll(secret, HIDDEN), text);
+        .reduce((redacted, secret) => redacted.replaceAll(secret, HIDDEN), text);
     const onProgress = (step: string) => logActivity(parent, `building ${service}`, step);
     if (!runs.has(image))
       runs.set(image, { service, image, build, pulls: redeploy !== "", hide, onProgress });
@@ -195,8 +198,10 @@ function runsOf(real: Compose, images: ReadonlyMap<string, string>, building: Bu
   return [...runs.values()];
 }
 
+/** Builds and pushes an image, unless its registry already has the image. */
 async function push(run: BuildRun, parent: pulumi.Resource): Promise<void> {
   if (await isPushed(run.image)) return;
+
   await runBuild(run, ["--push", `--tag=${run.image}`]);
   logMessage(
     parent,
@@ -205,7 +210,10 @@ async function push(run: BuildRun, parent: pulumi.Resource): Promise<void> {
   );
 }
 
-/** @throws UserError if Docker is stopped, unless a registry has all the images. */
+/**
+ * Checks that this machine can build images.
+ * @throws UserError if Docker is stopped, unless a registry already has all the images.
+ */
 async function requireDocker(
   runs: readonly BuildRun[],
   { errorPrefix, repository }: BuildSettings,
@@ -216,6 +224,7 @@ async function requireDocker(
     (await Promise.all(runs.map(({ image }) => isPushed(image)))).every(Boolean)
   )
     return;
+
   raise(errorPrefix, [
     {
       path: "build",

@@ -38,6 +38,7 @@ export function secretsIn(
     ...Object.values(stack.contents.secrets).map(data => Buffer.from(data, "base64").toString()),
     ...Object.values(build.secrets).flatMap(secret => ("value" in secret ? secret.value : [])),
   ];
+
   return (["args", "labels", "dockerfile"] as const).flatMap(key => {
     const hasVariable = JSON.stringify(masked?.[key]) !== JSON.stringify(build[key]);
     const hasValue = Object.values(build[key]).some(text =>
@@ -57,6 +58,7 @@ export function likelyPasswordsIn(name: string, { args }: Build, { passwords }: 
         ([variable, value]) =>
           !PUBLIC_NAME.test(variable) && (containsSecret(text, value) || (variable === key && value !== "")),
       ) ?? [];
+
     return variable === undefined || PUBLIC_NAME.test(key)
       ? []
       : `services.${name}.build.args.${key}: contains the value of ${variable}, which ${IN_HISTORY}. If it is a secret, pass it with \`build.secrets\``;
@@ -71,27 +73,27 @@ export function privateFilesIn(
   stack: Compose,
 ): string[] {
   const inContext = (file: string) => path.relative(build.context, file).split(path.sep).join("/");
-  const local = (file: string) => path.join(build.context, file);
+  const absolutePathOf = (file: string) => path.join(build.context, file);
   const files = entries.filter(({ type }) => !type.isDirectory()).map(entry => entry.name);
   const stage = imageOf(build);
   // An earlier stage may copy a file into its output.
-  const inImage = (file: string) =>
-    destinationsOf(local(file), build, [
+  const pathInImage = (file: string) =>
+    destinationsOf(absolutePathOf(file), build, [
       ...stage.copies,
-      ...(hasPassword(local(file)) ? stage.inputs : []),
+      ...(hasPassword(absolutePathOf(file)) ? stage.inputs : []),
     ])[0];
 
-  const envFiles = files.filter(isEnvFile).filter(inImage);
+  const envFiles = files.filter(isEnvFile).filter(pathInImage);
   // An image that has the code reveals nothing more by having another file of the repository.
   const uncommitted = [...new Set([...stack.secretFiles.map(inContext), ...envFiles])].filter(
-    file => files.includes(file) && !isCommitted(local(file)),
+    file => files.includes(file) && !isCommitted(absolutePathOf(file)),
   );
   const stages = Object.values(stack.builds)
     .filter(other => ignoreFileOf(other) === ignoreFileOf(build))
     .map(imageOf);
-  const named = uncommitted.filter(file => stages.some(other => buildNames(local(file), other)));
-  const warnings = named
-    .filter(inImage)
+  const neededByBuild = uncommitted.filter(file => stages.some(other => buildNames(absolutePathOf(file), other)));
+  const warnings = neededByBuild
+    .filter(pathInImage)
     .map(
       file =>
         `services.${name}.build: the build needs ${file}, which is not committed, and which anybody who pulls the image may read. Commit it if it has no secret. Otherwise pass it with \`build.secrets\``,
@@ -101,32 +103,34 @@ export function privateFilesIn(
   const sources = [...stage.copies, ...stage.inputs];
   const mayBeCopied = (file: string) =>
     sources.length === 0 ||
-    buildMayRead(local(file), stage) ||
-    sources.some(({ from }) => local(file).startsWith(from.replace(/[*?[].*/, "")));
-  const secrets = uncommitted.filter(file => !named.includes(file) && mayBeCopied(file));
-  const data = Object.values(stack.folders)
+    buildMayRead(absolutePathOf(file), stage) ||
+    sources.some(({ from }) => absolutePathOf(file).startsWith(from.replace(/[*?[].*/, "")));
+  const secrets = uncommitted.filter(file => !neededByBuild.includes(file) && mayBeCopied(file));
+  const dataFolders = Object.values(stack.folders)
     .filter(({ hasFiles }) => hasFiles)
     .map(({ absolutePath }) => inContext(absolutePath))
     .filter(folder => files.some(file => file.startsWith(`${folder}/`)));
-  if (secrets.length + data.length === 0) return warnings;
+  if (secrets.length + dataFolders.length === 0) return warnings;
 
-  const kinds = [secrets.length > 0 && "secrets", data.length > 0 && "data"].filter(Boolean).join(" and ");
+  const kinds = [secrets.length > 0 && "secrets", dataFolders.length > 0 && "data"].filter(Boolean).join(" and ");
   const mounted = listOf(stack.file.services[name]?.secrets).map(secret => treeOf(secret).target);
-  const opened = secrets.filter(file => envFiles.includes(file) && !mounted.includes(inImage(file)));
+  const unmountedEnvFiles = secrets.filter(file => envFiles.includes(file) && !mounted.includes(pathInImage(file)));
   const advice = [
-    opened[0] &&
-      `If the application reads ${opened.join(" or ")} from its image, first add that file to the service's \`env_file\`, and mount it with \`:ro\` where it was, such as ${inImage(opened[0])}.`,
-    secrets.some(file => isEnvFile(file) && buildMayRead(local(file), stage)) &&
+    unmountedEnvFiles[0] &&
+      `If the application reads ${unmountedEnvFiles.join(" or ")} from its image, first add that file to the service's \`env_file\`, and mount it with \`:ro\` where it was, such as ${pathInImage(unmountedEnvFiles[0])}.`,
+    secrets.some(file => isEnvFile(file) && buildMayRead(absolutePathOf(file), stage)) &&
       "First move the values that the build needs to `build.args`.",
     `Add these lines at the end of ${ignoreFileOf(build)}:`,
   ];
-  const lines = [...new Set([...secrets, ...data])].map(file => `\n    ${lineFor(file)}`);
+
+  const lines = [...new Set([...secrets, ...dataFolders])].map(file => `\n    ${lineFor(file)}`);
   return [
     ...warnings,
     `services.${name}.build: the build context has files with ${kinds}, which \`COPY\` can put into the image. ${advice.filter(Boolean).join(" ")}${lines.join("")}`,
   ];
 }
 
+/** Returns whether an env file sets a variable whose name suggests a secret or a database connection. */
 function hasPassword(envFile: string): boolean {
   const settings = parseEnvFile(unlessUnreadable(() => readFileSync(envFile, "utf8")) ?? "", () => undefined);
   return settings.some(({ name, value }) => value && !isOptional(name) && !PUBLIC_NAME.test(name));

@@ -19,7 +19,10 @@ export function platformWarnings(service: string, build: Build): string[] {
     .slice(0, 1);
 }
 
-/** https://github.com/containerd/platforms#platform-specifiers */
+/**
+ * Returns the normalized architecture of a platform, such as `arm64` for `linux/aarch64`:
+ * https://github.com/containerd/platforms#platform-specifiers
+ */
 function architectureOf(platform: string): string | undefined {
   return platform
     .toLowerCase()

@@ -20,11 +20,15 @@ const nameOf = (image: string): string => image.slice(STORE_PREFIX.length);
 export class Store {
   private constructor(
     private readonly program: RemoteProgram,
-    /** The images that it did not have at the login. */
+    /** The images that the store did not have at the login. */
     public readonly missing: readonly string[],
   ) {}
 
-  /** Logs in, and asks for these images. @throws RemoteError */
+  /**
+   * Connects to the image store over SSH, and finds out which of the images the store lacks. A failed connection is
+   * retried for `CONNECT_SECONDS`.
+   * @throws RemoteError
+   */
   public static async open(login: Login, images: readonly string[]): Promise<Store> {
     const sudo = (login.user ?? "root") === "root" ? "" : "sudo -n";
     const command = `cd ${SCRIPTS} 2>/dev/null || { echo ${quote(NO_STORE)} >&2; exit 1; }; exec ${sudo} python3 -ES -m images.receive`;
@@ -77,6 +81,7 @@ export class Store {
         onProgress(resumed + sent, total);
       });
     }
+
     await request(this.program, {
       action: "image",
       name: nameOf(image),
@@ -89,14 +94,17 @@ export class Store {
     this.program.close();
   }
 
-  /** ssh ends a connection that is dead, and the manager one that is silent. */
+  /**
+   * Sends a layer's file from the offset `start`, and waits for the store's confirmation. The writes need no timeout:
+   * ssh closes a dead connection, and the manager closes an idle connection.
+   */
   private async sendBytes(
     { file }: LayerFile,
     start: number,
     onSent: (bytes: number) => void,
   ): Promise<void> {
     for await (const chunk of createReadStream(file, { start }) as AsyncIterable<Buffer>) {
-      // After a failed write, the missing response says why.
+      // After a failed write, the wait for the response below reports the cause.
       if (await new Promise(resolve => this.program.stdin.write(chunk, resolve))) break;
       onSent(chunk.length);
     }

@@ -34,15 +34,15 @@ export function uncommittedFilesIn(service: string, build: Build, entries: reado
   // Git lists an ignored folder or a submodule as one name. The loop also visits the folders that it adds.
   for (const file of copied) copied.add(path.dirname(file));
 
-  const others = (...flags: string[]) =>
+  const untrackedFiles = (...flags: string[]) =>
     gitFiles(context, "ls-files", "--others", "--exclude-standard", ...flags) ?? [];
-  const kinds = { uncommitted: [...edited, ...others()], "git-ignored": others("--ignored", "--directory") };
-  const found = Object.entries(kinds).flatMap(([kind, files]) => {
+  const kinds = { uncommitted: [...edited, ...untrackedFiles()], "git-ignored": untrackedFiles("--ignored", "--directory") };
+  const descriptions = Object.entries(kinds).flatMap(([kind, files]) => {
     const names = files.filter(file => copied.has(file)).map(file => path.relative(context, file) || ".");
     return names.length > 0 ? `${kind} files (${briefly(names, MAX_NAMES)})` : [];
   });
-  if (found.length === 0) return [];
+  if (descriptions.length === 0) return [];
   return [
-    `services.${service}.build: the image is built from ${found.join(" and ")}. Commit what belongs in it, and add the rest to ${path.relative(".", ignoreFileOf(build))}`,
+    `services.${service}.build: the image is built from ${descriptions.join(" and ")}. Commit what belongs in it, and add the rest to ${path.relative(".", ignoreFileOf(build))}`,
   ];
 }

@@ -73,7 +73,10 @@ export class Upload {
     this.stopper.abort();
   }
 
-  /** @throws UserError if an image cannot be built or sent. */
+  /**
+   * Builds the images that the cluster's image store lacks, and sends them to the store.
+   * @throws UserError if an image cannot be built or sent.
+   */
   public async send(login: Login): Promise<void> {
     this.isSending = true;
     let store: Store | undefined;
@@ -94,12 +97,13 @@ export class Upload {
       for (const run of runs) await this.sendImage(store, run);
     } catch (error) {
       if (error instanceof UserError) throw error;
-      const isCut = error instanceof RemoteError && [NO_CONNECTION, null].includes(error.code);
+
+      const isConnectionLost = error instanceof RemoteError && [NO_CONNECTION, null].includes(error.code);
       const advice = store
         ? ". The next `pulumi up` resumes the upload"
         : `. ${ALLOW_ACCESS}. Otherwise check that the manager is on. If its host key is unknown, set \`hostKey\``;
       throw new UserError(
-        `${this.errorPrefix}: the images could not be sent to ${login.host}, so the stack was not changed: ${reasonOf(error)}${isCut ? advice : ""}`,
+        `${this.errorPrefix}: the images could not be sent to ${login.host}, so the stack was not changed: ${reasonOf(error)}${isConnectionLost ? advice : ""}`,
       );
     } finally {
       store?.close();
@@ -107,6 +111,7 @@ export class Upload {
     }
   }
 
+  /** Starts an image's build unless the build has already started, and returns the exported image. */
   private build(run: BuildRun): Promise<ExportedImage> {
     const folder = cacheFolder(process.cwd(), pulumi.getStack(), this.errorPrefix, run.service);
     const onProgress = (step: string) => {
@@ -119,13 +124,15 @@ export class Upload {
     return building;
   }
 
+  /** Sends one built image to the store, and logs the progress. */
   private async sendImage(store: Store, run: BuildRun): Promise<void> {
-    let shownAt = 0;
+    let lastLoggedAt = 0;
     const bytes = await store.send(run.image, await this.build(run), (done, total) => {
-      if (Date.now() - shownAt < PROGRESS_MS) return;
-      shownAt = Date.now();
+      if (Date.now() - lastLoggedAt < PROGRESS_MS) return;
+      lastLoggedAt = Date.now();
       logActivity(this.parent, `sending ${run.service}`, `${megabytes(done)} of ${megabytes(total)}`);
     });
+
     logMessage(
       this.parent,
       { kind: "activity", text: `built ${run.service}, and sent ${megabytes(bytes)}` },

@@ -25,15 +25,16 @@ export function wordsOf(line: string, report: (reason: string) => void): string[
   let word: string | undefined;
   let closer = "";
   const add = (part: string) => (word = (word ?? "") + part);
-  const isKept = () => closer === "`" || closer === ")";
+  const keepsDelimiters = () => closer === "`" || closer === ")";
+
   for (let i = 0; i < line.length; i++) {
     const character = line.charAt(i);
     if (character === "\\" && closer !== "'") {
       const next = line.charAt(++i);
       if (next === "") closer = character;
-      add(isKept() ? character + next : next === "n" ? "\n" : next === "t" ? "\t" : next);
+      add(keepsDelimiters() ? character + next : next === "n" ? "\n" : next === "t" ? "\t" : next);
     } else if (closer) {
-      if (character !== closer || isKept()) add(character);
+      if (character !== closer || keepsDelimiters()) add(character);
       if (character === closer) closer = "";
     } else if (" \t\r\n".includes(character)) {
       if (word !== undefined) words.push(word);
@@ -45,7 +46,7 @@ export function wordsOf(line: string, report: (reason: string) => void): string[
       return undefined;
     } else {
       closer = character === "(" && line[i - 1] !== "$" ? "" : (CLOSERS[character] ?? "");
-      add(closer && !isKept() ? "" : character);
+      add(closer && !keepsDelimiters() ? "" : character);
     }
   }
   if (!closer) return word === undefined ? words : [...words, word];

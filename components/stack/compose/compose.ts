@@ -108,7 +108,7 @@ export const readCompose = (sources: Sources): Compose => inspectCompose(sources
 export function inspectCompose(sources: Sources): { compose: Compose; merged?: Merged } {
   const collector = new ErrorCollector();
   try {
-    const { merged, ...compose } = read(sources, collector);
+    const { merged, ...compose } = loadAndTranslate(sources, collector);
     const errors = collector.all.map(error =>
       sources.settingPrefix && error.variable
         ? { ...error, reason: error.reason.replace(ADD_VARIABLE, setValue(error.variable, sources)) }
@@ -121,7 +121,8 @@ export function inspectCompose(sources: Sources): { compose: Compose; merged?: M
   }
 }
 
-function read(sources: Sources, collector: ErrorCollector): Omit<Compose, "errors"> & { merged: Merged } {
+/** Loads, validates and translates a stack's compose files. Validation errors are added to `collector`. */
+function loadAndTranslate(sources: Sources, collector: ErrorCollector): Omit<Compose, "errors"> & { merged: Merged } {
   const { name: stack, variables, environment = {}, settingPrefix = "" } = sources;
   const { tree: loaded, project, disk, files, lookUp, used } = loadSources(sources, collector);
   const notes = new Set<string>();
@@ -143,12 +144,13 @@ function read(sources: Sources, collector: ErrorCollector): Omit<Compose, "error
 
   // `docker compose` loads compose.override.yaml automatically. It is skipped here, because it is usually meant for local
   // development.
-  for (const beside of overridesBeside(sources.files))
-    note(beside, "is not read unless you list it in `overrides`");
+  for (const overrideFile of overridesBeside(sources.files))
+    note(overrideFile, "is not read unless you list it in `overrides`");
 
   const { jobs, ...tree } = loaded;
   collector.jobs = Object.keys(treeOf(jobs));
   if (jobs) tree.services = withJobs(treeOf(tree.services), jobs, translation);
+
   // Parse the services of all profiles, and ignore errors for now. Only the services in active profiles are validated
   // later.
   const allServices = FILE({ services: tree.services }, "", () => undefined)?.services ?? {};
@@ -159,7 +161,8 @@ function read(sources: Sources, collector: ErrorCollector): Omit<Compose, "error
     warnOfExtensions(name, treeOf(service), translation);
   warnOfTopLevelExtensions(tree, translation);
   reportUnmatched(files.removals, collector, translation);
-  const file = withoutDots(checked(emptyOptionalVariables(tree, translation), translation), translation);
+
+  const file = withoutDots(validateFile(emptyOptionalVariables(tree, translation), translation), translation);
   if (Object.keys(file.services ?? {}).length === 0 && collector.all.length === 0)
     collector.addError(
       "services",
@@ -168,18 +171,21 @@ function read(sources: Sources, collector: ErrorCollector): Omit<Compose, "error
         kind: "no-service",
       },
     );
+
   const contents = {
     configs: readContents("configs", file, translation),
     secrets: readContents("secrets", file, translation),
   };
+
   // Skip short secrets when searching uploaded files, because they would match almost any file by chance.
   const secrets = (sources.secrets ?? []).filter(value => value.length >= 6);
   const uploads = new Uploads(contents, secrets, translation);
   const deployed = Object.values(file.services ?? {});
   const kinds = new FolderKinds(translation, deployed, Object.values(allServices), sources.folders ?? []);
-  const local = new LocalMounts(file, kinds, uploads, translation);
+  const localMounts = new LocalMounts(file, kinds, uploads, translation);
   const routes = new Routes(translation);
   const builds = sources.builds ? buildsOf(file, translation) : {};
+
   // From here on, `used` also gets the names that the lines of an `env_file` refer to.
   const referenced = new Set([...used, ...deployed.flatMap(inheritedNames)]);
   const awaited = awaitedIn(file);
@@ -194,27 +200,28 @@ function read(sources: Sources, collector: ErrorCollector): Omit<Compose, "error
     checkService(name, service, file, translation);
     checkLifecycle(name, service, awaited, translation);
     warnOfHostMounts(name, service, sources.deployed ?? "", translation);
+
     const sourceMounts = sourceMountsOf(service, buildFor(name, file, builds), project);
     warnOfFrozenCode(name, sourceMounts.keys(), file, translation);
     const reachable = routes.of(name, withLoopbackHostEntry(name, service, translation));
-    const mounted = local.of(name, reachable, sourceMounts);
+    const mounted = localMounts.of(name, reachable, sourceMounts);
     warnOfPrivateFiles(name, mounted, translation);
     return translate(name, mounted, awaited.completed.has(name), translation);
   });
 
-  const results = Object.entries(file.services ?? {}).map(([name, declared]) => ({
+  const deployedServices = Object.entries(file.services ?? {}).map(([name, declared]) => ({
     name,
     declared,
     environment: treeOf(services[name]?.environment),
     build: buildFor(name, file, builds),
     discarded: files.removals.discarded.filter(({ service }) => deployedName(service) === name),
   }));
-  for (const service of results) warnOfDiscarded(service, file, translation);
-  warnOfStoredFiles(results, file, translation);
+  for (const service of deployedServices) warnOfDiscarded(service, file, translation);
+  warnOfStoredFiles(deployedServices, file, translation);
   warnOfUnknownServices(Object.keys(written).map(deployedName), translation);
-  new LocalVariables(results, file, translation).report(referenced, files.variableFiles);
+  new LocalVariables(deployedServices, file, translation).report(referenced, files.variableFiles);
 
-  const folders = Object.fromEntries(local.folders);
+  const folders = Object.fromEntries(localMounts.folders);
   const forSwarm = {
     services,
     // A bridge network cannot span nodes, so it becomes an overlay network.
@@ -228,6 +235,7 @@ function read(sources: Sources, collector: ErrorCollector): Omit<Compose, "error
     configs: contents.configs.declared,
     secrets: contents.secrets.declared,
   };
+
   return {
     merged: {
       file,
@@ -237,7 +245,7 @@ function read(sources: Sources, collector: ErrorCollector): Omit<Compose, "error
       lookUp,
       disk,
       mountedCopies: Object.fromEntries(
-        results.map(service => [service.name, mountedCopies(service, file, translation)]),
+        deployedServices.map(service => [service.name, mountedCopies(service, file, translation)]),
       ),
     },
     file: forSwarm,
@@ -254,7 +262,7 @@ function read(sources: Sources, collector: ErrorCollector): Omit<Compose, "error
     release: releaseOf(file, awaited),
     builds,
     folders,
-    uploaded: local.uploaded,
+    uploaded: localMounts.uploaded,
     notes: [...notes],
     warnings: [...warnings],
     urls: routes.urls,
@@ -273,21 +281,23 @@ function inProfiles(
   requested: readonly string[],
   { lookUp, addError }: TranslationContext,
 ): Tree {
-  const of = (service: unknown) => listOf(treeOf(service).profiles).map(String);
-  const known = new Set(Object.values(services).flatMap(of));
+  const profilesOf = (service: unknown) => listOf(treeOf(service).profiles).map(String);
+  const declaredProfiles = new Set(Object.values(services).flatMap(profilesOf));
   // Reject unknown profiles. Otherwise a misspelled profile name would silently remove that profile's services from the
   // swarm.
   for (const profile of requested)
-    if (!known.has(profile) && profile !== "*")
+    if (!declaredProfiles.has(profile) && profile !== "*")
       addError("profiles", `no service has the profile "${profile}"`);
+
   const profiles =
     requested.length > 0
       ? requested
       : (lookUp("COMPOSE_PROFILES") ?? "").split(",").map(profile => profile.trim());
-  for (const profile of [...profiles, ...known]) reportMarkers(profile, "profiles", addError);
-  const isOn = (profile: string) => profiles.includes(profile) || profiles.includes("*");
+  for (const profile of [...profiles, ...declaredProfiles]) reportMarkers(profile, "profiles", addError);
+
+  const isActive = (profile: string) => profiles.includes(profile) || profiles.includes("*");
   return Object.fromEntries(
-    Object.entries(services).filter(([, service]) => of(service).length === 0 || of(service).some(isOn)),
+    Object.entries(services).filter(([, service]) => profilesOf(service).length === 0 || profilesOf(service).some(isActive)),
   );
 }
 
@@ -295,7 +305,7 @@ function inProfiles(
  * Validates the merged compose files. Errors in networks, volumes, configs and secrets that no deployed service uses are
  * ignored.
  */
-function checked(tree: Tree, { addError }: TranslationContext): ComposeFile {
+function validateFile(tree: Tree, { addError }: TranslationContext): ComposeFile {
   const { services = {} } = FILE({ services: tree.services }, "", addError) ?? {};
   const used = new Set(["networks.default"]);
   for (const service of Object.values(services)) {
@@ -303,8 +313,10 @@ function checked(tree: Tree, { addError }: TranslationContext): ComposeFile {
     for (const kind of ["volumes", "configs", "secrets"] as const)
       for (const { source } of service[kind] ?? []) used.add(`${kind}.${source}`);
   }
+
   const others = mapValues({ ...tree, services: null }, (objects, kind) => {
     if (!isTree(objects) || !["networks", "volumes", "configs", "secrets"].includes(kind)) return objects;
+
     const isKept = ([name, declaration]: [string, unknown]) => {
       const errors: string[] = [];
       FILE({ [kind]: { [name]: declaration } }, "", at => errors.push(at));

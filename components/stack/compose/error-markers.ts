@@ -29,9 +29,9 @@ export function reportMarkers(text: string, at: string, addError: AddError): voi
 
 /** If a string starts with the marker of an unset variable that is not required, returns its name and the rest. */
 export function leadingUnset(text: string): { variable?: string; rest: string } {
-  const [found] = text.matchAll(MARKER);
-  return found?.index === 0 && !found[3]
-    ? { variable: found[2], rest: text.slice(found[0].length) }
+  const [marker] = text.matchAll(MARKER);
+  return marker?.index === 0 && !marker[3]
+    ? { variable: marker[2], rest: text.slice(marker[0].length) }
     : { rest: text };
 }
 

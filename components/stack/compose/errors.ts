@@ -44,10 +44,10 @@ export class ErrorCollector {
     // A second error at the same path is usually caused by the first, so it is dropped. Errors about unset variables
     // and missing files are always kept, because one value can refer to several variables or files.
     const isIndependent = /variable|does not exist$/.test(reason);
-    const isKnown = this.all.some(
+    const isDuplicate = this.all.some(
       error => error.path === path && (error.reason === reason || !isIndependent),
     );
-    if (!isKnown && this.all.length < MAX_ERRORS) this.all.push({ path, reason, ...details });
+    if (!isDuplicate && this.all.length < MAX_ERRORS) this.all.push({ path, reason, ...details });
   }
 
   /**
@@ -69,8 +69,8 @@ export class ErrorCollector {
  * `web` exists but has no `image`. A key may itself contain a dot.
  */
 function depthOf(at: string, value: unknown): number {
-  const found = Object.entries(treeOf(value)).find(
+  const entry = Object.entries(treeOf(value)).find(
     ([key, child]) => child !== null && at.startsWith(key) && /^[.[]?$/.test(at.charAt(key.length)),
   );
-  return found ? 1 + depthOf(at.slice(found[0].length + 1), found[1]) : 0;
+  return entry ? 1 + depthOf(at.slice(entry[0].length + 1), entry[1]) : 0;
 }

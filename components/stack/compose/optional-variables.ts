@@ -14,8 +14,10 @@ import { isTree, mapValues, type Tree } from "./tree";
  */
 export function emptyOptionalVariables(tree: Tree, translation: TranslationContext): Tree {
   if (!isTree(tree.services)) return tree;
+
   const services = mapValues(tree.services, (service, name) => {
     if (!isTree(service)) return service;
+
     const changed = { ...service };
     const { environment, build } = service;
     if (isTree(environment))
@@ -27,6 +29,7 @@ export function emptyOptionalVariables(tree: Tree, translation: TranslationConte
   return { ...tree, services };
 }
 
+/** Replaces each value that consists of one unset, optional variable with "", and warns about those variables. */
 function emptied(settings: Tree, at: string, { settingPrefix, warn }: TranslationContext): Tree {
   const variables = new Set<string>();
   const values = mapValues(settings, (value, key) => {
@@ -36,6 +39,7 @@ function emptied(settings: Tree, at: string, { settingPrefix, warn }: Translatio
     return "";
   });
   const [first] = variables;
+
   if (first)
     warn(
       at,

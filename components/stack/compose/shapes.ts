@@ -24,12 +24,16 @@ export const refused =
 /** A validator that silently drops a key that means nothing to Swarm. */
 export const dropped: Shape<never> = () => undefined;
 
+/**
+ * Returns a validator for a string that must match `pattern`, and that `convert` then converts.
+ * @param expected - Completes the error message "must be ...".
+ */
 const scalar =
-  <T>(pattern: RegExp, what: string, read: (text: string) => T): Shape<T> =>
+  <T>(pattern: RegExp, expected: string, convert: (text: string) => T): Shape<T> =>
   (value, at, addError) => {
-    if (typeof value === "string" && !hasErrorMarker(value) && pattern.test(value)) return read(value);
+    if (typeof value === "string" && !hasErrorMarker(value) && pattern.test(value)) return convert(value);
     if (typeof value === "string" && hasErrorMarker(value)) reportMarkers(value, at, addError);
-    else addError(at, `must be ${what}`);
+    else addError(at, `must be ${expected}`);
     return undefined;
   };
 
@@ -81,6 +85,7 @@ export const restart = scalar(
 export const fileMode = scalar(/^(0o?)?[0-7]{1,4}$/, "a file mode, such as `0440`", written =>
   parseInt(written.replace("o", ""), 8),
 );
+/** Returns a validator that accepts one of the words in any case, and converts it to lower case. */
 export const oneOf = (...words: readonly string[]): Shape<string> =>
   scalar(
     new RegExp(`^(${words.join("|")})$`, "i"),
@@ -95,11 +100,12 @@ export const bytes: Shape<number> = (value, at, addError) => {
   return Math.round(parseFloat(written) * 1024 ** "bkmgt".indexOf(/[kmgt]/.exec(written)?.[0] ?? "b"));
 };
 
+/** Returns a validator for a list. Items that `validateItem` rejects are left out. */
 export const list =
-  <T>(each: Shape<T>): Shape<T[]> =>
+  <T>(validateItem: Shape<T>): Shape<T[]> =>
   (value, at, addError) =>
     Array.isArray(value)
-      ? value.map((item, i) => each(item, `${at}[${i}]`, addError)).filter(item => item !== undefined)
+      ? value.map((item, i) => validateItem(item, `${at}[${i}]`, addError)).filter(item => item !== undefined)
       : refused("must be a list")(value, at, addError);
 
 /**
@@ -121,22 +127,24 @@ export const either =
 /** Returns a validator for a mapping whose keys are chosen by the user. */
 export const named =
   <T>(
-    each: (value: unknown, at: string, addError: AddError, name: string) => T | undefined,
-    what = "a mapping of keys to values",
+    validateEntry: (value: unknown, at: string, addError: AddError, name: string) => T | undefined,
+    expected = "a mapping of keys to values",
   ): Shape<Record<string, T>> =>
   (value, at, addError) => {
     if (!isTree(value) && value !== null) {
-      refused(`must be ${what}`)(value, at, addError);
+      refused(`must be ${expected}`)(value, at, addError);
       return;
     }
-    const read = mapValues(treeOf(value), (entry, name) => {
+
+    const validated = mapValues(treeOf(value), (entry, name) => {
       if (name === "" || name === "__proto__")
         addError(name ? below(at, name) : at, `cannot have the key "${name}"`);
       else if (hasErrorMarker(name)) reportMarkers(name, at, addError);
-      else return each(entry, below(at, name), addError, name);
+      else return validateEntry(entry, below(at, name), addError, name);
       return undefined;
     });
-    return Object.fromEntries(Object.entries(read).filter(([, entry]) => entry !== undefined)) as Record<
+
+    return Object.fromEntries(Object.entries(validated).filter(([, entry]) => entry !== undefined)) as Record<
       string,
       T
     >;
@@ -145,17 +153,18 @@ export const named =
 /** Returns a validator for a mapping with the keys in `table`. Null values and unknown `x-` extensions are dropped. */
 export function keys<Table extends Record<string, Shape<unknown>>>(
   table: Table,
-  what?: string,
+  expected?: string,
 ): Shape<{ [Key in keyof Table]?: Shaped<Table[Key]> }> {
   return named((value, at, addError, key) => {
     if (value === null || value === undefined) return undefined;
+
     const shape = getOwnProperty(table, key);
     if (shape) return shape(value, at, addError);
     if (key.startsWith("x-")) return undefined;
-    const meant = Object.keys(table).find(known => isTypoOf(key, known));
-    addError(at, `is not a known key; ${meant ? `did you mean ${meant}?` : "remove it"}`);
+    const suggestion = Object.keys(table).find(validKey => isTypoOf(key, validKey));
+    addError(at, `is not a known key; ${suggestion ? `did you mean ${suggestion}?` : "remove it"}`);
     return undefined;
-  }, what) as Shape<{ [Key in keyof Table]?: Shaped<Table[Key]> }>;
+  }, expected) as Shape<{ [Key in keyof Table]?: Shaped<Table[Key]> }>;
 }
 
 /** Returns a table that assigns the same validator to each of the given keys. */

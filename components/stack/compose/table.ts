@@ -118,7 +118,7 @@ const privileged = refused(
   "Swarm cannot run privileged tasks; list the capabilities that the service needs in `cap_add`",
   ...NO,
 );
-/** A step of `pre_start`. */
+/** A hook of `pre_start`. */
 const preStartHook = keys({
   ...all(string, "image", "user", "working_dir"),
   command,

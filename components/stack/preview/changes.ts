@@ -15,6 +15,7 @@ export class Changes {
   /** The local files that the changed variables come from. */
   private readonly files = new Set<string>();
 
+  /** Compares the last successful deployment with the next deployment, and describes each difference in `lines`. */
   public constructor(
     { before, touched }: Attempts,
     after: Snapshot,
@@ -23,10 +24,10 @@ export class Changes {
     const names = changedKeys(before.services, after.services);
     const added = names.filter(name => !getOwnProperty(before.services, name));
     const removed = names.filter(name => after.prune && !getOwnProperty(after.services, name));
-    const changed = grouped(names, name => {
+    const changed = groupByDescription(names, name => {
       const old = getOwnProperty(before.services, name);
       const next = getOwnProperty(after.services, name);
-      return old && next && this.ofService(name, old, next);
+      return old && next && this.describeService(name, old, next);
     });
     const leftOver = touched.filter(
       name => !names.includes(name) && (getOwnProperty(after.services, name) ?? after.prune),
@@ -34,7 +35,7 @@ export class Changes {
 
     this.lines = [
       added.length > 0 && `adds ${added.join(", ")}`,
-      ...changed.map(([what, services]) => `changes ${services.join(", ")}: ${what}`),
+      ...changed.map(([summary, services]) => `changes ${services.join(", ")}: ${summary}`),
       removed.length > 0 && `removes ${removed.join(", ")}`,
       before.prune === false && after.prune && "removes any service that `prune: false` has kept",
       (before.redeploy ?? after.redeploy) !== after.redeploy &&
@@ -43,7 +44,7 @@ export class Changes {
     ].filter((line): line is string => typeof line === "string");
   }
 
-  /** Returns a warning if a changed value comes from a file of which each colleague has their own. */
+  /** Returns a warning if a changed value comes from an uncommitted file, which may differ between colleagues. */
   public warnings(settingPrefix: string): string[] {
     const files = [...this.files].filter(file => !isCommitted(file)).map(file => path.relative(".", file));
     if (files.length === 0) return [];
@@ -52,13 +53,14 @@ export class Changes {
     ];
   }
 
-  private ofService(service: string, before: ServiceSnapshot, after: ServiceSnapshot): string {
+  /** Returns the names of a service's changed settings and variables, with the source of each variable's new value. */
+  private describeService(service: string, before: ServiceSnapshot, after: ServiceSnapshot): string {
     const settings = changedKeys(before.settings, after.settings).map(key => {
       const inFile = changedKeys(getOwnProperty(before.envFiles, key), getOwnProperty(after.envFiles, key));
       return inFile.length > 0 ? `${key} (${briefly(inFile, MAX_NAMES)})` : key;
     });
 
-    const variables = grouped(changedKeys(before.variables, after.variables), variable => {
+    const variables = groupByDescription(changedKeys(before.variables, after.variables), variable => {
       if (!getOwnProperty(after.variables, variable)) return "removed";
       const sources = this.sources.of(service, variable);
       for (const { file } of sources) if (file) this.files.add(file);
@@ -70,7 +72,7 @@ export class Changes {
 }
 
 /** Groups names by their description, and drops those without one. */
-function grouped(
+function groupByDescription(
   names: readonly string[],
   describe: (name: string) => string | undefined,
 ): [string, string[]][] {

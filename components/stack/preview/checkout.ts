@@ -3,7 +3,10 @@ import { printable } from "../../common/advice";
 import { currentUser, git, type Origin } from "../../common/git";
 import type { LiveRelease } from "./live";
 
-/** Only warns, because a rebase or a squash merge also drops a commit. */
+/**
+ * Returns a warning if the Git checkout in `folder` may lack changes that are live. A missing commit is not an error,
+ * because a rebase or a squash merge also drops a commit.
+ */
 export function checkoutWarnings(folder: string, live?: Origin & Partial<LiveRelease>): string[] {
   if (!live || !/^[\da-f]{40,}$/.test(live.commit)) return [];
   if (git(folder, "merge-base", "--is-ancestor", live.commit, "HEAD") !== undefined)
@@ -25,16 +28,20 @@ export function checkoutWarnings(folder: string, live?: Origin & Partial<LiveRel
   ];
 }
 
-/** Those changes count as pulled once this checkout has a later commit of the same person. */
+/**
+ * Returns a warning if another person has released uncommitted changes. Those changes count as pulled once this
+ * checkout has a later commit by the same person.
+ */
 function uncommittedWarnings(
   folder: string,
-  { commit, dirty, who, restores }: Origin & Partial<LiveRelease>,
+  { commit, dirty, who: author, restores }: Origin & Partial<LiveRelease>,
 ): string[] {
-  if (!dirty || restores !== undefined || who === currentUser(folder)) return [];
-  if (git(folder, "log", "--format=%an", `${commit}..HEAD`)?.split("\n").includes(who)) return [];
+  if (!dirty || restores !== undefined || author === currentUser(folder)) return [];
+  if (git(folder, "log", "--format=%an", `${commit}..HEAD`)?.split("\n").includes(author)) return [];
+
   return [
     printable(
-      `${who} has released uncommitted changes, which this release may undo. Ask them to commit and push, and run \`git pull\` first`,
+      `${author} has released uncommitted changes, which this release may undo. Ask them to commit and push, and run \`git pull\` first`,
     ),
   ];
 }

@@ -16,7 +16,10 @@ const POLL_MS = 25;
 const described = oncePerRun(() => new Set<string>());
 const answer = oncePerRun(() => deferred<unknown>());
 
-/** If `deploy` asks during this update, waits until all stacks have described their release, and the user has agreed. */
+/**
+ * Waits until all stacks have described their changes, and the user has confirmed them. Returns at once unless the
+ * CLI's `deploy` prompts during this update.
+ */
 export async function confirmed({ resourceName, connection, history }: StackContext): Promise<void> {
   const file = process.env[ANSWER_VARIABLE];
   if (!file || !configuredStacks().has(resourceName)) return;
@@ -32,7 +35,10 @@ export async function confirmed({ resourceName, connection, history }: StackCont
   await agreed;
 }
 
-/** If `deploy` asks during this update, ends the update, and makes `deploy` run a preview. */
+/**
+ * Ends the update, and tells the CLI's `deploy` to run a separate preview. Does nothing unless `deploy` prompts
+ * during this update.
+ */
 export async function requirePreview(reason: string): Promise<void> {
   if (!promptsDuringUpdate()) return;
 
@@ -40,6 +46,10 @@ export async function requirePreview(reason: string): Promise<void> {
   endUpdate();
 }
 
+/**
+ * Tells the CLI's `deploy` to prompt the user, and waits until `deploy` creates `file` as the confirmation. Ends the
+ * update if the file's folder disappears, or after a timeout.
+ */
 async function promptUser(file: string): Promise<void> {
   await log.info(formatMessage({ kind: "question", text: "waiting for confirmation" }));
 
@@ -51,5 +61,8 @@ async function promptUser(file: string): Promise<void> {
   }
 }
 
-/** A thrown error would wait for running builds. After a failure, Pulumi keeps the resources that were not registered yet. */
+/**
+ * Exits the program at once. A thrown error would wait for running builds. After a failure, Pulumi keeps the
+ * resources that were not registered yet.
+ */
 const endUpdate = (): never => process.exit(1);

@@ -9,6 +9,10 @@ import { listOf, getOwnProperty, treeOf } from "../compose/tree";
 const INITIAL_PASSWORD = /^(POSTGRES|(MYSQL|MARIADB)(_ROOT)?|MONGO_INITDB_ROOT)_PASSWORD(_FILE)?$/;
 const DATA_FOLDER = /\/var\/lib\/(postgresql|mysql)|\/data\/db/;
 
+/**
+ * Returns a warning for each changed password variable that a database reads only when it initializes an empty
+ * volume.
+ */
 export function changedPasswords({ file }: Compose, before: Snapshot, after: Snapshot): string[] {
   const changed = Object.entries(file.services).flatMap(([name, { environment, volumes }]) => {
     const old = getOwnProperty(before.services, name);
@@ -23,22 +27,27 @@ export function changedPasswords({ file }: Compose, before: Snapshot, after: Sna
       return INITIAL_PASSWORD.test(variable) && variable in old.variables && hasChanged ? [variable] : [];
     });
   });
+
   return [...new Set(changed)].map(
     variable =>
       `${variable} changes, but a database reads it only when its volume is empty. Change the password in the database too: see "A database password" in docs/recipes.md`,
   );
 }
 
-/** @param isKept - Whether the stack is unchanged. Only then does an image without a tag count, as nothing else can be meant. */
+/**
+ * Returns a warning that lists the services whose tag `latest` this deployment does not pull again.
+ * @param isStackUnchanged - If true, images without a tag are listed too, because the user can only have meant to
+ * update an image.
+ */
 export function unpulledLatest(
   { file, release }: Compose,
   before: Snapshot,
   after: Snapshot,
-  isKept: boolean,
+  isStackUnchanged: boolean,
   settingPrefix: string,
 ): string[] {
   const names = Object.entries(file.services)
-    .filter(([, { image }]) => (isKept ? /(:latest|(^|\/)[\w.-]+)$/ : /:latest$/).test(String(image)))
+    .filter(([, { image }]) => (isStackUnchanged ? /(:latest|(^|\/)[\w.-]+)$/ : /:latest$/).test(String(image)))
     .map(([name]) => name)
     .filter(
       name =>
@@ -47,6 +56,7 @@ export function unpulledLatest(
     )
     .filter(name => !release[name]?.always_pull);
   if (names.length === 0 || (before.redeploy ?? "") !== after.redeploy) return [];
+
   return [
     `${names.map(name => `services.${name}`).join(", ")}: the tag \`latest\` is not pulled again. To deploy its newest image, change \`${settingPrefix}redeploy\`. A fixed version ends this warning`,
   ];

@@ -1,4 +1,4 @@
-/** Asks the managers which releases are live. Only they know of a rollback. */
+/** Queries the managers for the live releases. Only the managers know of a rollback. */
 import { ALLOW_ACCESS, printable } from "../../common/advice";
 import { reasonOf } from "../../common/errors";
 import type { Origin } from "../../common/git";
@@ -25,8 +25,8 @@ export interface LiveRelease extends Origin, Rollback {
 const waiting = oncePerRun(() => deferred<unknown>());
 
 /**
- * Returns a stack's live release; `undefined` if it has no record, or after a warning that its manager did not tell.
- * @param otherWork - What the stack's preview waits for anyway.
+ * Returns a stack's live release, or `undefined` if the stack has no release or its manager does not respond.
+ * @param otherWork - What the stack's preview waits for anyway. The manager's time limit starts after this work.
  */
 export async function liveRelease(
   stack: string,
@@ -49,13 +49,18 @@ export interface Planner {
   close(): void;
 }
 
-/** @param request - The input of the deployment script, unless a part of that input is not known yet. */
+/**
+ * Starts the script on a manager that plans a deployment without applying it. A failure to start is reported by
+ * `warnings()`.
+ * @param request - The input of the deployment script, unless a part of that input is not known yet.
+ */
 export function startPlanner(stack: string, login: Login, request: string | undefined): Planner {
   const script = `for folder in ${PLACE} swarm-stacks/${stack}; do
     [ ! -e $folder/preview-stack.py ] || exec timeout 60 python3 -ES $folder/preview-stack.py ${stack}
   done; echo "its scripts are of an earlier version" >&2`;
   try {
     if (!request) throw new Error("an input is not known yet");
+
     const program = new RemoteProgram(login, script);
     program.stdin.end(request);
     return {
@@ -69,13 +74,14 @@ export function startPlanner(stack: string, login: Login, request: string | unde
 
 const keyOf = ({ host, port = 22, proxy }: Login): string => `${host} ${port} ${proxy?.host ?? ""}`;
 
-/** Each manager is asked once, and all at the same time, so that the waits do not add up. */
+/** Queries each manager once for its live releases. The queries run in parallel, so that the waits do not add up. */
 const queries = oncePerRun(async () => {
   const logins = await lastLogins();
   const managers = new Map(logins.map(login => [keyOf(login), login]));
   return new Map([...managers].map(([key, login]) => [key, releasesOn(login)]));
 });
 
+/** Returns the newest release of each stack on a manager. If the query fails, logs the reason and returns `undefined`. */
 async function releasesOn(login: Login): Promise<ReadonlyMap<string, LiveRelease> | undefined> {
   let program: RemoteProgram | undefined;
   try {
@@ -86,9 +92,10 @@ async function releasesOn(login: Login): Promise<ReadonlyMap<string, LiveRelease
     const releases = records.map(([stack, label]) => [stack, JSON.parse(label) as LiveRelease] as const);
     return new Map(releases.sort(([, a], [, b]) => a.number - b.number));
   } catch (error) {
-    const isSilent = error instanceof RemoteError && (error.code ?? NO_CONNECTION) === NO_CONNECTION;
-    const advice = isSilent && !login.proxy ? `. ${ALLOW_ACCESS}` : "";
+    const isUnreachable = error instanceof RemoteError && (error.code ?? NO_CONNECTION) === NO_CONNECTION;
+    const advice = isUnreachable && !login.proxy ? `. ${ALLOW_ACCESS}` : "";
     const text = `could not ask the manager at ${login.host} what is live (${printable((error as Error).message)}), so this preview cannot tell whether a rollback holds`;
+
     // The job for a pull request has no access on purpose.
     void (process.env.GITHUB_EVENT_NAME?.startsWith("pull_request")
       ? log.info(text)

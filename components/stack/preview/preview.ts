@@ -19,6 +19,7 @@ import { type LiveRelease, liveRelease, type Planner, startPlanner } from "./liv
 import { baselineOf } from "./snapshot";
 
 /**
+ * Logs what a deployment will change, with its warnings. Does nothing for the ingress's proxy.
  * @param attempt - The trigger that changes with any input of the deployment.
  * @param request - The input of the deployment script, without the manager's address.
  */
@@ -39,7 +40,7 @@ export async function previewRelease(
   }
 }
 
-const isBeforeQuestion = (): boolean => pulumi.runtime.isDryRun() || promptsDuringUpdate();
+const isBeforeConfirmation = (): boolean => pulumi.runtime.isDryRun() || promptsDuringUpdate();
 
 /**
  * Starts the manager's planner for a changed stack. The planner uses the last deployment's login, so that it runs while
@@ -51,13 +52,17 @@ async function plannerFor(
   request: pulumi.Output<string>,
 ): Promise<Planner | undefined> {
   // Without a question, the deployment itself prints the planner's warnings.
-  if (!isBeforeQuestion() || !hasEngine()) return undefined;
+  if (!isBeforeConfirmation() || !hasEngine()) return undefined;
 
   const { login } = await context.history;
   if (!login || (await isUnchanged(context, attempt))) return undefined;
   return startPlanner(context.name, login, await known(request));
 }
 
+/**
+ * Logs the changes since the last successful deployment. Warns about an outdated checkout, a rollback that still
+ * holds, and whatever the manager's planner reports.
+ */
 async function describeRelease(
   context: StackContext,
   plan: Plan,
@@ -66,11 +71,11 @@ async function describeRelease(
   startedPlanner: Promise<Planner | undefined>,
 ): Promise<void> {
   const { name, parent, settingPrefix } = context;
-  const say = (text: string) => void log.info(text, parent);
+  const info = (text: string) => void log.info(text, parent);
   const warn = (text: string) => void log.warn(text, parent);
 
   const history = await context.history;
-  const [live, after, sources, redacted, isKept, planner] = await Promise.all([
+  const [live, after, sources, redacted, isStackUnchanged, planner] = await Promise.all([
     liveRelease(name, history.login, known(pulumi.all([attempt, context.connection]))),
     known(snapshot),
     known(plan.sources),
@@ -78,18 +83,19 @@ async function describeRelease(
     isUnchanged(context, attempt),
     startedPlanner,
   ]);
+
   const rollback = live && hasHold(live) ? live : undefined;
   const baseline = baselineOf(history);
   if (redacted && baseline && after)
-    unpulledLatest(redacted, baseline.before, after, isKept, settingPrefix).forEach(warn);
-  if (isKept) {
+    unpulledLatest(redacted, baseline.before, after, isStackUnchanged, settingPrefix).forEach(warn);
+  if (isStackUnchanged) {
     if (rollback) warn(`${name} stays ${describeHold(name, rollback)}`);
     return;
   }
 
-  if (!after || !sources) say("cannot tell what this release changes, because an input is not known yet");
+  if (!after || !sources) info("cannot tell what this release changes, because an input is not known yet");
   else if (!baseline)
-    say("cannot tell what this release changes, because Pulumi's state lacks the last successful one");
+    info("cannot tell what this release changes, because Pulumi's state lacks the last successful one");
   else {
     const changes = new Changes(baseline, after, new VariableSources(sources));
     const lines = changes.lines.length > 0 ? changes.lines : ["changes no service's settings"];
@@ -101,22 +107,23 @@ async function describeRelease(
 
   // A rollback leaves parts of the last deployed commit live, such as its databases.
   const origins = [live, live && !rollback ? undefined : baseline?.before.origin];
-  const [stale] = sources ? origins.flatMap(origin => checkoutWarnings(folderOf(sources.files), origin)) : [];
-  if (stale) warn(stale);
+  const [checkoutWarning] = sources ? origins.flatMap(origin => checkoutWarnings(folderOf(sources.files), origin)) : [];
+  if (checkoutWarning) warn(checkoutWarning);
 
   const hold = rollback && `${name} is ${describeHold(name, rollback)}`;
-  if (hold && !isBeforeQuestion()) say(hold);
+  if (hold && !isBeforeConfirmation()) info(hold);
   if (!live || !planner) return;
   try {
     (await planner.warnings()).map(printable).forEach(warn);
   } catch (error) {
-    say(
+    info(
       `the manager cannot tell whether this release interrupts a service: ${printable((error as Error).message)}`,
     );
     if (hold) warn(hold);
   }
 }
 
+/** Returns whether the last successful deployment had the same inputs, so that Pulumi will not deploy the stack again. */
 async function isUnchanged(context: StackContext, attempt: pulumi.Output<string>): Promise<boolean> {
   const { deployedFor, login } = await context.history;
   if (!deployedFor?.includes((await known(attempt)) ?? "")) return false;
@@ -124,6 +131,7 @@ async function isUnchanged(context: StackContext, attempt: pulumi.Output<string>
   return context.cluster !== undefined || (await known(context.connection))?.host === login?.host;
 }
 
+/** Returns the line above the list of changes, which says what the changes are compared with. */
 function headingOf(hasFailed: boolean, rollback?: LiveRelease): string {
   const baseline = rollback ? "the last `pulumi up` that succeeded" : "what ran before";
   if (hasFailed) return `the last release failed. Compared with ${baseline}, this release`;

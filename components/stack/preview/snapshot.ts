@@ -7,6 +7,7 @@ import { isTree, listOf, mapValues, getOwnProperty, type Tree, treeOf } from "..
 
 const NOTHING: Snapshot = { services: {} };
 
+/** Reduces a deployment to what a preview compares. The values of its services are replaced by hashes. */
 export function snapshotOf(deployment: Deployment): Snapshot {
   const { compose, redeploy, prune, origin } = deployment;
   const services = mapValues(treeOf(treeOf(compose).services), service =>
@@ -26,6 +27,7 @@ export function baselineOf({
   if (!isKnown) return undefined;
   if (isNew) return { before: NOTHING, touched: [] };
   if (!deployment) return savedMounts?.attempts;
+
   // After a failure, Pulumi may keep the deleted Command in the state until it is replaced.
   return {
     before: snapshotOf(deployment),
@@ -33,7 +35,10 @@ export function baselineOf({
   };
 }
 
-/** Returns the baseline that the next preview needs if this deployment fails. */
+/**
+ * Returns the last successful deployment, and the services that any later deployment changes, including `next`. The
+ * next preview needs both if `next` fails.
+ */
 export function withAttempt(history: StackHistory, next: Snapshot): Attempts | undefined {
   const baseline = baselineOf(history);
   if (!baseline) return undefined;
@@ -49,6 +54,10 @@ export function changedKeys(before: Readonly<Tree> = {}, after: Readonly<Tree> =
     .sort();
 }
 
+/**
+ * Returns a hash of each setting and variable of a service, including the configs, secrets, volumes and networks that
+ * it uses.
+ */
 function serviceSnapshot(service: Tree, { compose, contents }: Deployment): ServiceSnapshot {
   const { environment, deploy, configs, secrets, ...others } = service;
   const declared = (kind: string, key: unknown) => getOwnProperty(treeOf(treeOf(compose)[kind]), String(key));
@@ -79,7 +88,10 @@ function serviceSnapshot(service: Tree, { compose, contents }: Deployment): Serv
   };
 }
 
-/** Skips lines without a value, because the "name" of such a line may be part of an unquoted key in base64. */
+/**
+ * Returns the variables of a base64-encoded env file. Skips lines without a value, because the "name" of such a line
+ * may be part of an unquoted key in base64.
+ */
 function variablesIn(base64: string): Tree {
   const lines = parseEnvFile(Buffer.from(base64, "base64").toString(), () => undefined);
   return Object.fromEntries(

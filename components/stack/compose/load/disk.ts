@@ -66,7 +66,7 @@ export class Disk {
   ) {}
 
   /** Returns the contents of a local file. If the file cannot be read, reports an error and returns `undefined`. */
-  public read(file: string, report: Report, tooLarge: SizeLimit): Buffer | undefined {
+  public read(file: string, report: Report, limit: SizeLimit): Buffer | undefined {
     const refuse: Report = (reason, details) => report(`${path.resolve(file)} ${reason}`, details);
     let content: Buffer;
     try {
@@ -76,8 +76,8 @@ export class Disk {
         refuse("is not a regular file");
         return;
       }
-      if (stats.size >= tooLarge.bytes) {
-        refuse(exceeds(tooLarge));
+      if (stats.size >= limit.bytes) {
+        refuse(exceeds(limit));
         return;
       }
       content = readFileSync(file);
@@ -87,13 +87,14 @@ export class Disk {
       else refuse(`cannot be read (${code})`);
       return;
     }
+
     this.budget.spend(1, content.length);
     return content;
   }
 
   /** Returns the contents of a secret: the stored copy, whose values are then masked, or else the local file. */
-  public readSecret(file: string, report: Report, tooLarge: SizeLimit): Buffer | undefined {
-    const content = this.readCopyOrFile(file, report, tooLarge);
+  public readSecret(file: string, report: Report, limit: SizeLimit): Buffer | undefined {
+    const content = this.readCopyOrFile(file, report, limit);
     if (this.stored.has(file)) this.stored.mounted.add(path.resolve(file));
     if (content) for (const [name, value] of this.storedEntries(file)) this.addValue(name, value);
     return content;
@@ -115,14 +116,15 @@ export class Disk {
     return entries;
   }
 
-  private readCopyOrFile(file: string, report: Report, tooLarge: SizeLimit): Buffer | undefined {
+  /** Returns a file's copy from `storedFiles`, or else the local file. Returns `undefined` after reporting an error. */
+  private readCopyOrFile(file: string, report: Report, limit: SizeLimit): Buffer | undefined {
     const copy = this.stored.read(file);
-    if (copy === undefined) return this.read(file, report, tooLarge);
+    if (copy === undefined) return this.read(file, report, limit);
 
     const content = Buffer.from(copy);
     this.budget.spend(1, content.length);
-    if (content.length < tooLarge.bytes) return content;
-    report(`${this.stored.settingOf(file)} ${exceeds(tooLarge)}`);
+    if (content.length < limit.bytes) return content;
+    report(`${this.stored.settingOf(file)} ${exceeds(limit)}`);
     return undefined;
   }
 
@@ -131,15 +133,17 @@ export class Disk {
     return this.decode(file, this.read(file, report, TEXT_LIMIT));
   }
 
+  /** Decodes UTF-8 or UTF-16, and normalizes the line endings. Returns "" after reporting any other encoding. */
   private decode(file: string, bytes: Buffer = Buffer.alloc(0)): string {
-    const mark = bytes.toString("hex", 0, 2);
-    const encoding = mark === "fffe" ? "utf-16le" : mark === "feff" ? "utf-16be" : "utf-8";
+    const byteOrderMark = bytes.toString("hex", 0, 2);
+    const encoding = byteOrderMark === "fffe" ? "utf-16le" : byteOrderMark === "feff" ? "utf-16be" : "utf-8";
     const text = new TextDecoder(encoding).decode(bytes);
-    const wrong = encoding === "utf-8" && !isUtf8(bytes) ? text.indexOf("\ufffd") : text.indexOf("\0");
-    if (wrong < 0) return text.replaceAll(/\r\n?/g, "\n");
+    const invalidIndex = encoding === "utf-8" && !isUtf8(bytes) ? text.indexOf("\ufffd") : text.indexOf("\0");
+    if (invalidIndex < 0) return text.replaceAll(/\r\n?/g, "\n");
+
     this.errors.add(
       file,
-      `line ${text.slice(0, wrong).split("\n").length}`,
+      `line ${text.slice(0, invalidIndex).split("\n").length}`,
       "is not UTF-8; save the file as UTF-8",
     );
     return "";
@@ -150,24 +154,26 @@ export class Disk {
    * to.
    */
   public envFiles(files: readonly EnvFile[], lookUp: LookUp): Map<string, string> {
-    const all = new Map<string, string>();
+    const merged = new Map<string, string>();
     for (const file of files)
-      for (const [name, value] of valuesOf(this.settingsOf(file), this.nameOf(file.path), lookUp, all)) {
+      for (const [name, value] of valuesOf(this.settingsOf(file), this.nameOf(file.path), lookUp, merged)) {
         this.budget.spend(1, value.length);
-        all.set(name, value);
+        merged.set(name, value);
         if (this.replacementIn(file.path, name) === undefined) this.addValue(name, value);
       }
+
     // COMPOSE_PROFILES is never masked, because the masked stack in a preview must have the same services as the real one.
-    if (this.hides) for (const name of all.keys()) if (name !== "COMPOSE_PROFILES") all.set(name, HIDDEN);
-    return all;
+    if (this.hides) for (const name of merged.keys()) if (name !== "COMPOSE_PROFILES") merged.set(name, HIDDEN);
+    return merged;
   }
 
-  /** Treats further values like those of an env file. */
+  /** Registers values as secrets, like the values of an env file. Returns the values, masked if `hides` is set. */
   public asSecrets(values: Variables): Variables {
     for (const [name, value] of Object.entries(values)) this.addValue(name, value);
     return this.hides ? mapValues(values, () => HIDDEN) : values;
   }
 
+  /** Registers a variable for masking, unless it is already registered or its value has an error marker. */
   private addValue(name: string, value: string): void {
     const line = `${name}=${value}`;
     if (!hasErrorMarker(value) && !this.seenLines.has(line)) this.values.push([name, value]);
@@ -179,20 +185,25 @@ export class Disk {
     return this.stored.has(file) ? this.stored.settingOf(file) : file;
   }
 
+  /** Returns the value from the stack's `variables` that replaces a line of a stored env file. */
   private replacementIn(file: string, name: string): string | undefined {
     return this.stored.has(file) ? this.stored.replacementOf(name) : undefined;
   }
 
+  /** Reads and parses an env file, or its copy in `storedFiles`. */
   private parse({ path: file, report, format }: EnvFile): Setting[] {
-    const shown = this.nameOf(file);
-    const reportLine = (line: number, reason: string) => this.errors.add(shown, `line ${line}`, reason);
-    const text = this.decode(shown, this.readCopyOrFile(file, report, TEXT_LIMIT));
+    const displayName = this.nameOf(file);
+    const reportLine = (line: number, reason: string) => this.errors.add(displayName, `line ${line}`, reason);
+    const text = this.decode(displayName, this.readCopyOrFile(file, report, TEXT_LIMIT));
 
     const parse = format === "raw" ? parseRawFile : parseEnvFile;
     return parse(this.stored.has(file) ? expandJsonLines(text, reportLine) : text, reportLine);
   }
 
-  /** Returns the lines of an env file, before interpolation. */
+  /**
+   * Returns the entries of an env file, before interpolation. In a stored file, the stack's `variables` replace the
+   * entries of the same names.
+   */
   public settingsOf({ path: file, report, format }: EnvFile): readonly Setting[] {
     const key = `${format} ${file}`;
     const settings = this.settings.get(key) ?? this.parse({ path: file, report, format });

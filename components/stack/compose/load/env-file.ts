@@ -26,7 +26,7 @@ export const isEnvFile = (file: string): boolean =>
 /** Reports a syntax error at a line of the env file. */
 type Report = (line: number, reason: string) => void;
 
-const NOTHING = /\s+|#[^\n]*/y;
+const SPACE_OR_COMMENT = /\s+|#[^\n]*/y;
 const NAME = /(?:export[ \t]+)?([\p{L}\p{N}_.[\]-]+)[^\S\n]*(?:([=:])[^\S\n]*|(?=\n|$))/uy;
 /** Matches the text that is allowed after a closing quote: the end of the line, a comment, or another `NAME=` entry. */
 const AFTER_QUOTE = /[^\S\n]*(?:\n|#|$)|[ \t]+[\w.-]+=/y;
@@ -46,63 +46,70 @@ const ESCAPES: Readonly<Record<string, string>> = {
 /** Parses an env file. At the first syntax error, reports the line and returns an empty list. */
 export function parseEnvFile(text: string, report: Report): Setting[] {
   const settings: Setting[] = [];
-  let at = 0;
-  const take = (pattern: RegExp) => {
-    pattern.lastIndex = at;
+  let offset = 0;
+  const matchHere = (pattern: RegExp) => {
+    pattern.lastIndex = offset;
     return pattern.exec(text);
   };
   const fail = (reason: string): never[] => {
-    report(text.slice(0, at).split("\n").length, reason);
+    report(text.slice(0, offset).split("\n").length, reason);
     return [];
   };
-  while (at < text.length) {
-    const [taken, name, character] = take(NOTHING) ?? take(NAME) ?? [];
-    if (taken === undefined) return fail("is not in the form NAME=value; put multi-line values in quotes");
-    const first = at;
-    at += taken.length;
+
+  while (offset < text.length) {
+    const [matched, name, separator] = matchHere(SPACE_OR_COMMENT) ?? matchHere(NAME) ?? [];
+    if (matched === undefined) return fail("is not in the form NAME=value; put multi-line values in quotes");
+
+    const entryStart = offset;
+    offset += matched.length;
     if (name === undefined) continue;
-    const quote = text[at];
-    if (!character) settings.push({ name, span: [first, at] });
+
+    const quote = text[offset];
+    if (!separator) settings.push({ name, span: [entryStart, offset] });
     else if (quote === '"' || quote === "'") {
-      const [start, end] = [at, closingQuote(text, at)];
-      at = end + 1;
-      if (end < 0 || !take(AFTER_QUOTE)) {
-        at = start;
+      const start = offset;
+      const end = closingQuote(text, offset);
+      offset = end + 1;
+      if (end < 0 || !matchHere(AFTER_QUOTE)) {
+        offset = start;
         return fail(
           `has an unclosed quote, or text after the closing quote; write \\${quote} for a quote inside a value`,
         );
       }
+
       settings.push({
         name,
         value: unescaped(text.slice(start + 1, end), quote),
         isLiteral: quote === "'",
-        span: [first, at],
+        span: [entryStart, offset],
       });
     } else {
-      const [line = ""] = take(/[^\n]*/y) ?? [];
-      at += line.length;
-      settings.push({ name, value: line.split(" #", 1).join().trimEnd(), span: [first, at] });
+      const [line = ""] = matchHere(/[^\n]*/y) ?? [];
+      offset += line.length;
+      settings.push({ name, value: line.split(" #", 1).join().trimEnd(), span: [entryStart, offset] });
     }
   }
   return settings;
 }
 
+/** Returns the index of the unescaped quote that closes the quote at `start`, or -1. */
 function closingQuote(text: string, start: number): number {
   for (let i = start + 1; i < text.length; i += text[i] === "\\" ? 2 : 1)
     if (text[i] === text[start]) return i;
   return -1;
 }
 
+/** Expands the backslash escapes of a quoted value. In single quotes, only the quote itself can be escaped. */
 function unescaped(text: string, quote: string): string {
   const inner = text.replaceAll(/\\[^]/g, pair => (pair[1] === quote ? quote : pair));
   if (quote === "'") return inner;
-  return inner.replaceAll(/\\(?:0(\d{0,3})|([abfnrtv$"\\]))/g, (all, octal?: string, character?: string) => {
-    if (octal === undefined) return ESCAPES[character ?? ""] ?? all;
+  return inner.replaceAll(/\\(?:0(\d{0,3})|([abfnrtv$"\\]))/g, (sequence, octal?: string, character?: string) => {
+    if (octal === undefined) return ESCAPES[character ?? ""] ?? sequence;
     return /^[0-3][0-7]{2}$/.test(octal) ? String.fromCharCode(parseInt(octal, 8)) : `\\${octal}`;
   });
 }
 
-/** Returns a value as `parseEnvFile` reads it back exactly, on one line. */
+/** Quotes and escapes a value for one line of an env file, so that `parseEnvFile` reads the same value back. */
 export function escaped(value: string): string {
   if (/^(?!=)[\w@%+=:,./-]*$/.test(value)) return value;
   if (!/['\\\r\n]/.test(value)) return `'${value}'`;
@@ -138,12 +145,12 @@ export function* valuesOf(
   earlier: ReadonlyMap<string, string>,
 ): Generator<[name: string, value: string]> {
   const above = new Map<string, string>();
-  const known: LookUp = name => lookUp(name) ?? above.get(name) ?? earlier.get(name);
+  const lookUpAnywhere: LookUp = name => lookUp(name) ?? above.get(name) ?? earlier.get(name);
   for (const { name, value: written, isLiteral } of settings) {
     // The message does not name the unknown variable, because the text after a "$" may really be part of a password.
     const reason = `the value of ${name} in ${file} has a "$" that is not followed by a known variable; put the value in single quotes, or write \${NAME:-} for a variable that may be empty`;
     const value =
-      written === undefined ? lookUp(name) : isLiteral ? written : interpolate(written, known, reason);
+      written === undefined ? lookUp(name) : isLiteral ? written : interpolate(written, lookUpAnywhere, reason);
     if (value === undefined) continue;
     above.set(name, value);
     yield [name, value];

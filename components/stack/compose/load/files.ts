@@ -81,9 +81,9 @@ export class Files {
   public variables(given: LookUp, folder: string, files?: readonly EnvFile[]): LookUp {
     const dotEnv = path.join(folder, ".env");
     const exists = this.disk.stored.has(dotEnv) || isFile(dotEnv);
-    const usual = exists ? [{ path: dotEnv, report: this.reportAt("", "") }] : [];
-    this.variableFiles.push(...(files ?? usual).map(file => file.path));
-    const values = this.disk.envFiles(files ?? usual, given);
+    const defaultFiles = exists ? [{ path: dotEnv, report: this.reportAt("", "") }] : [];
+    this.variableFiles.push(...(files ?? defaultFiles).map(file => file.path));
+    const values = this.disk.envFiles(files ?? defaultFiles, given);
     return name => given(name) ?? values.get(name);
   }
 
@@ -100,70 +100,81 @@ export class Files {
   ): Tree {
     const chain = [...above.chain, ...sources.map(source => path.resolve(source))];
     const scope = { folder, lookUp, chain, bases: new Map<string, Extending>() };
-    let all: Tree = {};
-    for (const layer of sources.flatMap(source => this.layers(source, scope, above.report))) {
+    let merged: Tree = {};
+    for (const layer of sources.flatMap(source => this.readLayers(source, scope, above.report))) {
       const { include, ...written } = layer.tree;
       // A file overrides the files that it includes, and an earlier include overrides a later one.
       const included = listOf(include).map((entry, i) =>
-        this.included(entry, `include[${i}]`, layer.file, scope),
+        this.loadInclude(entry, `include[${i}]`, layer.file, scope),
       );
       const tree = merge(this.removals.apply(mergeAll(included.reverse()), layer), written);
       const extending = { ...layer, tree, folder, done: new Map<string, unknown>() };
       if (isTree(tree.services))
-        tree.services = mapValues(tree.services, (_, name) => this.extended(extending, name, scope, 0));
+        tree.services = mapValues(tree.services, (_, name) => this.resolveExtends(extending, name, scope, 0));
       this.errors.layers.push(layer);
-      all = merge(this.removals.apply(all, layer), tree);
+      merged = merge(this.removals.apply(merged, layer), tree);
     }
-    return all;
+    return merged;
   }
 
   private reportAt(file: string, at: string): Report {
     return (reason, details) => this.errors.add(file, at, reason, details);
   }
 
-  private layers(source: string, { folder, lookUp }: Scope, report: Report): Layer[] {
+  /** Parses a compose file, given as a path or as inline text, and returns a layer for each YAML document. */
+  private readLayers(source: string, { folder, lookUp }: Scope, report: Report): Layer[] {
     const { errors, disk, project, keepsReferences } = this;
     const file = isText(source) ? "compose" : source;
     if (!isText(source)) this.composeFiles.push(path.resolve(source));
+
     const documents = parseYaml(isText(source) ? source : disk.text(source, report), (line, reason) =>
       errors.add(file, line, reason),
     );
     if (documents.length > MAX_DEPTH) throw new TooLarge(`${file} has more than ${MAX_DEPTH} YAML documents`);
+
     if (documents.some(document => document !== null && !isTree(document)))
       errors.add(
         file,
         "",
         "is not a compose file: its top level must be a mapping with keys such as `services`",
       );
+
     const layerContext = { file, folder, project, lookUp, errors, keepsReferences, budget: disk.budget };
     return documents.filter(isTree).map(document => layerOf(document, layerContext));
   }
 
-  private included(entry: unknown, at: string, file: string, { folder, lookUp, chain }: Scope): Tree {
+  /**
+   * Loads and merges the files of one `include` entry. Returns an empty mapping after reporting an invalid entry.
+   * @param at - The entry's key path in `file`.
+   */
+  private loadInclude(entry: unknown, at: string, file: string, { folder, lookUp, chain }: Scope): Tree {
     const report = this.reportAt(file, at);
     const refuse = (reason: string): Tree => (report(reason), {});
-    const read = INCLUDE(entry, at, (...error) => this.errors.add(file, ...error));
+    const parsed = INCLUDE(entry, at, (...error) => this.errors.add(file, ...error));
     const {
-      path: named = [],
+      path: includedPaths = [],
       env_file,
       project_directory,
-    } = typeof read === "string" ? { path: read } : { ...read };
-    if ([named].flat().some(isRemote))
+    } = typeof parsed === "string" ? { path: parsed } : { ...parsed };
+    if ([includedPaths].flat().some(isRemote))
       return refuse("refers to a remote file; download it, and use its local path");
-    const sources = [named].flat().map(source => within(folder, source));
-    if (sources.length === 0) return read === undefined ? {} : refuse("needs a `path`");
+
+    const sources = [includedPaths].flat().map(source => within(folder, source));
+    if (sources.length === 0) return parsed === undefined ? {} : refuse("needs a `path`");
     if (sources.some(source => chain.includes(path.resolve(source))))
       return refuse("is circular: it leads back to this file");
     if (chain.length > MAX_DEPTH) return refuse(`is nested in more than ${MAX_DEPTH} other included files`);
+
     const baseFolder = project_directory ? within(folder, project_directory) : folderOf(sources);
     const envFiles = env_file?.length
       ? [env_file].flat().map(envFile => ({ path: within(folder, envFile), report }))
       : undefined;
     const variables = this.variables(lookUp, baseFolder, envFiles);
     const tree = this.load(sources, baseFolder, variables, { chain, report });
+
     // Resolve `environment` in the included file's configs and secrets now, using that file's own variables.
     for (const declaration of [tree.configs, tree.secrets]
-      .flatMap(all => Object.values(treeOf(all)))
+      .flatMap(section => Object.values(treeOf(section)))
       .filter(isTree)) {
       const content = typeof declaration.environment === "string" && variables(declaration.environment);
       if (content) Object.assign(declaration, { content, environment: null });
@@ -172,38 +183,42 @@ export class Files {
   }
 
   /** Returns a service merged with the base service that its `extends` names. */
-  private extended(among: Extending, name: string, scope: Scope, depth: number): unknown {
-    const service = getOwnProperty(treeOf(among.tree.services), name);
+  private resolveExtends(composeFile: Extending, name: string, scope: Scope, depth: number): unknown {
+    const service = getOwnProperty(treeOf(composeFile.tree.services), name);
     if (!isTree(service) || !service.extends) return service;
-    if (among.done.has(name)) return among.done.get(name);
+    if (composeFile.done.has(name)) return composeFile.done.get(name);
     if (depth > MAX_BASES) throw new TooLarge(`more than ${MAX_BASES} services extend each other in a chain`);
-    among.done.set(name, undefined);
+
+    composeFile.done.set(name, undefined);
     const { extends: written, ...rest } = service;
     const at = `services.${name}.extends`;
-    const read = EXTENDS(written, at, (...error) => this.errors.add(among.file, ...error));
-    const { file, service: baseName = "" } = typeof read === "string" ? { service: read } : { ...read };
-    const others = file
-      ? this.bases(within(among.folder, file), scope, this.reportAt(among.file, at))
-      : among;
-    const base = this.extended(others, baseName, scope, depth + 1);
+    const parsed = EXTENDS(written, at, (...error) => this.errors.add(composeFile.file, ...error));
+    const { file, service: baseName = "" } = typeof parsed === "string" ? { service: parsed } : { ...parsed };
+    const baseFile = file
+      ? this.loadBaseFile(within(composeFile.folder, file), scope, this.reportAt(composeFile.file, at))
+      : composeFile;
+    const base = this.resolveExtends(baseFile, baseName, scope, depth + 1);
     if (!isTree(base) && base !== null)
-      this.errors.add(among.file, at, "names a service that does not exist, or that extends this one");
-    this.errors.layers.push({ file: others.file, tree: { services: { [name]: base } } });
-    const resets = among.resets.get("services");
+      this.errors.add(composeFile.file, at, "names a service that does not exist, or that extends this one");
+    this.errors.layers.push({ file: baseFile.file, tree: { services: { [name]: base } } });
+
+    const resets = composeFile.resets.get("services");
     const kept = without(this.disk.budget.count(base), resets === true ? undefined : resets?.get(name));
-    const merged = mergeService(this.removals.fromService(name, kept, among), rest);
-    among.done.set(name, merged);
+    const merged = mergeService(this.removals.fromService(name, kept, composeFile), rest);
+    composeFile.done.set(name, merged);
     return merged;
   }
 
-  private bases(file: string, scope: Scope, report: Report): Extending {
-    const known = scope.bases.get(file);
-    if (known) return known;
+  /** Loads the compose file that an `extends.file` names. Each file is read only once in a scope. */
+  private loadBaseFile(file: string, scope: Scope, report: Report): Extending {
+    const cached = scope.bases.get(file);
+    if (cached) return cached;
+
     const folder = path.dirname(file);
-    const layers = this.layers(file, { ...scope, folder }, report);
-    const tree = layers.reduce((all, layer) => merge(treeOf(without(all, layer.resets)), layer.tree), {});
+    const layers = this.readLayers(file, { ...scope, folder }, report);
+    const tree = layers.reduce((merged, layer) => merge(treeOf(without(merged, layer.resets)), layer.tree), {});
     const removals = layers.flatMap(layer => layer.removals);
-    const read = {
+    const baseFile = {
       file,
       folder,
       tree,
@@ -211,8 +226,9 @@ export class Files {
       resets: layers.at(-1)?.resets ?? new Map(),
       done: new Map(),
     };
-    scope.bases.set(file, read);
-    return read;
+
+    scope.bases.set(file, baseFile);
+    return baseFile;
   }
 }
 

@@ -65,23 +65,25 @@ const REMOVE = shapes.keys(
   "a mapping with `volumes` or `ports`",
 );
 
+/** Prepares a YAML document for merging: interpolates its variables, expands its short syntax and resolves its paths. */
 export function layerOf(document: Tree, layerContext: LayerContext): Layer {
   const resets: Resets = new Map();
   const tree = treeOf(interpolated(document, [], [], resets, layerContext));
   const removals = ["services", "jobs"].flatMap(section => takeRemovals(tree, section, layerContext));
-  const each = (kind: string, change: (entry: Tree) => Tree) => {
+  const updateSection = (kind: string, change: (entry: Tree) => Tree) => {
     if (isTree(tree[kind]))
       tree[kind] = mapValues(tree[kind], entry => (isTree(entry) ? change(entry) : entry));
   };
+
   for (const kind of ["services", "jobs"])
-    each(kind, service =>
+    updateSection(kind, service =>
       withoutRepeats(
         withLongItems(inLongForms(withInheritedEnvironment(service, layerContext)), layerContext),
       ),
     );
-  for (const kind of ["networks", "volumes"]) each(kind, inLongForms);
+  for (const kind of ["networks", "volumes"]) updateSection(kind, inLongForms);
   for (const kind of ["configs", "secrets"])
-    each(kind, entry =>
+    updateSection(kind, entry =>
       typeof entry.file === "string" ? { ...entry, file: within(layerContext.folder, entry.file) } : entry,
     );
   return { file: layerContext.file, tree, resets, removals };
@@ -129,6 +131,7 @@ function interpolated(
     const isKept = layerContext.keepsReferences && isPassedOn(keys);
     return layerContext.budget.count(isKept ? value : interpolate(value, layerContext.lookUp));
   }
+
   layerContext.budget.spend(1);
   if (value === null || isUnread(keys)) return null;
   if (above.includes(value) || above.length > MAX_DEPTH) {
@@ -139,10 +142,11 @@ function interpolated(
     );
     return null;
   }
-  const part = (entry: unknown, key: string) =>
+
+  const interpolateChild = (entry: unknown, key: string) =>
     interpolated(entry, [...keys, key], [...above, value], resets, layerContext);
-  if (Array.isArray(value)) return value.map(item => part(item, "")).filter(item => item !== undefined);
-  const entries = Object.entries(treeOf(value)).map(([key, entry]) => [key, part(entry, key)]);
+  if (Array.isArray(value)) return value.map(item => interpolateChild(item, "")).filter(item => item !== undefined);
+  const entries = Object.entries(treeOf(value)).map(([key, entry]) => [key, interpolateChild(entry, key)]);
   return Object.fromEntries(entries.filter(([, entry]) => entry !== undefined));
 }
 
@@ -157,6 +161,7 @@ function isDecimalMode(mode: number, at: string): boolean {
   return /^(services|jobs)\..*\.(configs|secrets)\.\.mode$/.test(at);
 }
 
+/** Adds a key path to the tree of the paths that are tagged `!reset` or `!override`. */
 function addReset(resets: Resets, [first = "", ...rest]: readonly string[]): void {
   const inner = rest.length === 0 || (resets.get(first) ?? new Map<string, Resets>());
   resets.set(first, inner);
@@ -176,13 +181,19 @@ function withInheritedEnvironment(service: Tree, { lookUp, keepsReferences }: La
   return { ...service, environment };
 }
 
+/**
+ * Returns a service with its list items in the long syntax, and with its relative paths resolved. Registers each
+ * item's file and index for error messages.
+ */
 function withLongItems(service: Tree, layerContext: LayerContext): Tree {
   return mapValues(service, (value, key) => {
     if (key === "build" && isTree(value)) return withContext(value, layerContext.folder);
-    const long = getOwnProperty(ITEMS, key);
-    if (!long || value === null) return value;
+
+    const expand = getOwnProperty(ITEMS, key);
+    if (!expand || value === null) return value;
+
     return listOf(value).flatMap((written, index) => {
-      const items: unknown[] = typeof written === "string" ? long(written) : [written];
+      const items: unknown[] = typeof written === "string" ? expand(written) : [written];
       layerContext.budget.spend(items.length);
       const origin = { file: layerContext.file, index };
       for (const item of items.filter(isTree)) {

@@ -28,7 +28,10 @@ export function joinLines(lines: Readonly<Record<string, string>>): string {
 /** `pulumi config get` prints the map as JSON, and `pulumi config set` stores that JSON as text. */
 export const hasJsonLines = (text: string): boolean => ABOVE_JSON.test(text);
 
-/** Replaces that JSON with its lines, and keeps the lines around the JSON. Returns "" after reporting an error. */
+/**
+ * Replaces a JSON object of the form {"NAME":"NAME=value"} in an env file's text with the lines that it contains.
+ * Keeps the surrounding lines. Returns "" after reporting an error.
+ */
 export function expandJsonLines(text: string, report: (line: number, reason: string) => void): string {
   const above = ABOVE_JSON.exec(text)?.[0];
   if (above === undefined) return text;
@@ -46,9 +49,9 @@ export function expandJsonLines(text: string, report: (line: number, reason: str
     return fail('starts JSON that is not valid; write {"NAME":"NAME=value"}, or only NAME=value lines');
   }
 
-  const wrong = Object.entries(lines).findIndex(
+  const invalidIndex = Object.entries(lines).findIndex(
     ([name, line]) => typeof line !== "string" || !isLineOf(name, line),
   );
-  if (wrong >= 0) return fail(`starts JSON whose entry ${wrong + 1} is not in the form "NAME":"NAME=value"`);
+  if (invalidIndex >= 0) return fail(`starts JSON whose entry ${invalidIndex + 1} is not in the form "NAME":"NAME=value"`);
   return above + joinLines(lines as Record<string, string>) + text.slice(above.length + json.length);
 }

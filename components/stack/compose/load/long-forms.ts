@@ -5,6 +5,7 @@ import { isTree, listOf, mapValues, getOwnProperty, type Tree } from "../tree";
 /** Converts a list of `KEY=value` strings to a mapping. A key without a value maps to `null`. */
 export function pairs(value: unknown): unknown {
   if (!Array.isArray(value) || !value.every(item => typeof item === "string")) return value;
+
   return Object.fromEntries(
     value.map(item => {
       const [key, ...rest] = item.split("=");
@@ -43,11 +44,12 @@ const FORMS: Readonly<Record<string, (value: unknown) => unknown>> = {
   extra_hosts: value =>
     isTree(value)
       ? Object.entries(value).flatMap(([host, ips]) =>
-          listOf(ips).flatMap(ip => hosts(`${host}=${String(ip)}`)),
+          listOf(ips).flatMap(ip => parseExtraHosts(`${host}=${String(ip)}`)),
         )
-      : listOf(value).flatMap(line => (typeof line === "string" ? hosts(line) : line)),
+      : listOf(value).flatMap(line => (typeof line === "string" ? parseExtraHosts(line) : line)),
 };
 
+/** Converts the value of one key under `build` to the long syntax. */
 function buildPart(value: unknown, key: string): unknown {
   if (key === "args" || key === "labels") return pairs(value);
   return key === "secrets" && value
@@ -56,14 +58,15 @@ function buildPart(value: unknown, key: string): unknown {
 }
 
 /** Parses an `extra_hosts` entry: `HOST=ADDRESS[,ADDRESS]`, where a colon may replace the "=". */
-function hosts(line: string): string[] {
-  const cut = line.indexOf(line.includes("=") ? "=" : ":");
-  if (cut < 1)
+function parseExtraHosts(line: string): string[] {
+  const separatorIndex = line.indexOf(line.includes("=") ? "=" : ":");
+  if (separatorIndex < 1)
     return [
       hasErrorMarker(line) ? line : errorMarker("must be a host name and its address, such as `db=10.0.0.1`"),
     ];
-  const addresses = line.slice(cut + 1).split(",");
-  return addresses.map(address => `${line.slice(0, cut)}:${address.replace(/^\[(.+)\]$/, "$1")}`);
+
+  const addresses = line.slice(separatorIndex + 1).split(",");
+  return addresses.map(address => `${line.slice(0, separatorIndex)}:${address.replace(/^\[(.+)\]$/, "$1")}`);
 }
 
 /** For each service key whose list items have a short syntax, the function that expands one item to the long syntax. */
@@ -73,7 +76,7 @@ export const ITEMS: Readonly<Record<string, (short: string) => Tree[]>> = {
   configs: source => [{ source }],
   secrets: source => [{ source }],
   ports,
-  volumes: mount,
+  volumes: parseMount,
 };
 
 const unreadable = (short: string, reason: string): Tree[] => [
@@ -83,15 +86,17 @@ const unreadable = (short: string, reason: string): Tree[] => [
 /** Parses `[[ADDRESS:]PUBLISHED:]TARGET[/PROTOCOL]`. Port ranges of equal length are expanded to single ports. */
 function ports(short: string): Tree[] {
   const parts = short.split(":");
-  const [inner = "", protocol = "tcp", ...more] = (parts.pop() ?? "").split("/");
-  const outer = parts.pop();
+  const [targetText = "", protocol = "tcp", ...more] = (parts.pop() ?? "").split("/");
+  const publishedText = parts.pop();
   const host_ip = parts.join(":").replace(/^\[(.*)\]$/, "$1") || undefined;
-  const [targets, published] = [range(inner), outer ? range(outer) : undefined];
+  const targets = expandPortRange(targetText);
+  const published = publishedText ? expandPortRange(publishedText) : undefined;
   if (targets.length === 0 || more.length > 0 || (published && published.length !== targets.length))
     return unreadable(
       short,
       "must be a port mapping such as `8080:80` or `53:53/udp`; two ranges must have the same length",
     );
+
   return targets.map((target, i) => ({
     host_ip,
     published: published?.[i],
@@ -100,7 +105,8 @@ function ports(short: string): Tree[] {
   }));
 }
 
-function range(text: string): string[] {
+/** Returns each port of a range such as `80-82`, or of a single port. Returns an empty list for invalid text. */
+function expandPortRange(text: string): string[] {
   const [first = 0, last = first] = text.split("-").map(Number);
   const length = /^\d+(-\d+)?$/.test(text) && last <= 65_535 ? last - first + 1 : 0;
   return Array.from({ length }, (_, i) => String(first + i));
@@ -120,7 +126,7 @@ export function withShellFolder(source: string): string {
  * Parses the mount syntax `[SOURCE:]TARGET[:OPTIONS]`. Options for SELinux and Docker Desktop are dropped: a swarm has no
  * use for them.
  */
-function mount(short: string): Tree[] {
+function parseMount(short: string): Tree[] {
   const parts = withShellFolder(short).split(":");
   const [source = "", target, flags = ""] = parts;
   if (/^[a-z]:\\|^\\\\/i.test(short))
@@ -131,6 +137,7 @@ function mount(short: string): Tree[] {
   if (parts.includes("") || parts.length > 3)
     return unreadable(short, "must be SOURCE:TARGET or SOURCE:TARGET:OPTIONS, with no empty part");
   if (target === undefined) return [{ type: "volume", target: source }];
+
   const options = flags.split(",");
   const isPath = /^[./~]/.test(source);
   const propagation = options.findLast(option => /^r?(shared|slave|private)$/.test(option));

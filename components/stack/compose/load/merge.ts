@@ -17,6 +17,7 @@ const keys =
     if (Array.isArray(earlier) && Array.isArray(later))
       return lastOf([earlier, later].flat(), JSON.stringify);
     if (!isTree(earlier) || !isTree(later)) return later;
+
     const merged = mapValues(later, (value, key) =>
       (getOwnProperty(rules, key) ?? others ?? plain)(getOwnProperty(earlier, key), value),
     );
@@ -45,7 +46,7 @@ const SERVICE = keys({
   logging,
   // A job has only one schedule.
   triggers: keys({ schedule: replaced }),
-  // Concatenate the steps without removing duplicates: a step that is listed twice runs twice.
+  // Concatenate the hooks without removing duplicates: a hook that is listed twice runs twice.
   pre_start: (earlier, later) => [earlier ?? [], later ?? []].flat(),
 });
 const OBJECTS = keys(

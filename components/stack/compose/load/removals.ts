@@ -62,6 +62,10 @@ export class Removals {
     );
   }
 
+  /**
+   * Adds to `discarded` the items of each list that a service had before a layer's resets (`earlier`), and no longer
+   * has after them (`kept`).
+   */
   private collectRemoved(service: string, earlier: Tree, kept: Tree, { file }: Layer): void {
     for (const key of ["volumes", "ports", "env_file"] as const)
       if (kept[key] === undefined)
@@ -69,6 +73,7 @@ export class Removals {
           this.discarded.push({ file, service, key, item, earlier });
   }
 
+  /** Returns whether the layer's `x-remove` lists an item of a service, and flags the matching entries as used. */
   private isListed(
     { service, key, item }: { service: string; key: string; item: Tree },
     layer: Layer,

@@ -36,7 +36,7 @@ export interface Sources {
   readonly deployed?: string;
 }
 
-/** A compose file that uses it changes with every commit. */
+/** The variable that contains the hash of the current Git commit. */
 export const COMMIT_VARIABLE = "DIGITALOCEAN_SWARM_COMMIT";
 
 interface Loaded {
@@ -50,6 +50,10 @@ interface Loaded {
   readonly used: ReadonlySet<string>;
 }
 
+/**
+ * Reads a stack's variables and env files, and merges its compose files without validating them. With
+ * `keepsReferences`, the values that are passed to a service's processes or its build stay uninterpolated.
+ */
 export function loadSources(
   sources: Sources,
   errors: ErrorCollector,
@@ -58,7 +62,7 @@ export function loadSources(
   const variables = { COMPOSE_PROJECT_NAME: sources.name, ...sources.variables };
   const used = new Set<string>();
   let commit: string | undefined;
-  const given: LookUp = name => {
+  const lookUpStackVariable: LookUp = name => {
     used.add(name);
     if (name === COMMIT_VARIABLE && !getOwnProperty(variables, name))
       return (commit ??= git(folderOf(sources.files), "rev-parse", "HEAD")?.trim());
@@ -66,7 +70,7 @@ export function loadSources(
   };
 
   const stored = new StoredFiles(sources.storedFiles, name =>
-    Object.hasOwn(sources.variables, name) ? given(name) : undefined,
+    Object.hasOwn(sources.variables, name) ? lookUpStackVariable(name) : undefined,
   );
   for (const key of Object.keys(sources.storedFiles ?? {}))
     if (stored.keys.get(path.resolve(key)) !== key)
@@ -77,7 +81,7 @@ export function loadSources(
   const files = new Files(project, disk, errors, keepsReferences);
   const report: Report = (reason, details) => errors.add("", "envFiles", reason, details);
   const envFiles = sources.envFiles?.map(envFile => ({ path: envFile, report }));
-  const lookUp = files.variables(given, project, envFiles);
+  const lookUp = files.variables(lookUpStackVariable, project, envFiles);
 
   return { tree: files.load(sources.files, project, lookUp), project, disk, files, lookUp, used };
 }

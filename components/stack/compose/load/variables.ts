@@ -23,28 +23,32 @@ const TOO_LONG = errorMarker(
  * @param reason - Replaces the markers' default messages, which would reveal the variables' names.
  */
 export function interpolate(text: string, lookUp: LookUp, reason?: string, depth = 0): string {
-  const marker = (why: string, variable?: string, isRequired?: boolean) =>
-    reason === undefined ? errorMarker(why, variable, isRequired) : errorMarker(reason);
+  const marker = (message: string, variable?: string, isRequired?: boolean) =>
+    reason === undefined ? errorMarker(message, variable, isRequired) : errorMarker(reason);
   if (depth > MAX_DEPTH) return marker(`has variables nested more than ${MAX_DEPTH} levels deep`);
-  const start = /\$(?:\$|([a-z_]\w*)|\{(?:([a-z_]\w*)(?:\}|(:?)([-+?])))?)/gi;
-  let [done, from] = ["", 0];
-  for (let found; (found = start.exec(text)); start.lastIndex = from) {
-    const [all, plain, name = plain, colon, operator] = found;
-    const end = operator ? closingBrace(text, start.lastIndex) : start.lastIndex - 1;
-    if (end < 0 || all === "${")
+
+  const reference = /\$(?:\$|([a-z_]\w*)|\{(?:([a-z_]\w*)(?:\}|(:?)([-+?])))?)/gi;
+  let result = "";
+  let from = 0;
+  for (let match; (match = reference.exec(text)); reference.lastIndex = from) {
+    const [matchedText, bareName, name = bareName, colon, operator] = match;
+    const end = operator ? closingBrace(text, reference.lastIndex) : reference.lastIndex - 1;
+    if (end < 0 || matchedText === "${")
       return marker('has a "${" that does not start a valid variable; write "$$" for a dollar sign');
-    done += text.slice(from, found.index);
+
+    result += text.slice(from, match.index);
     from = end + 1;
-    const other = operator ? text.slice(start.lastIndex, end) : "";
-    const set = name === undefined ? "$" : lookUp(name);
-    const value = colon && set === "" ? undefined : set;
-    if (operator === "+") done += value === undefined ? "" : interpolate(other, lookUp, reason, depth + 1);
-    else if (operator === "-") done += value ?? interpolate(other, lookUp, reason, depth + 1);
-    else done += value ?? marker(unset(String(name), operator && other), name, operator === "?");
-    if (done.length > MAX_VALUE_BYTES) return TOO_LONG;
+    const operand = operator ? text.slice(reference.lastIndex, end) : "";
+    const rawValue = name === undefined ? "$" : lookUp(name);
+    const value = colon && rawValue === "" ? undefined : rawValue;
+    if (operator === "+") result += value === undefined ? "" : interpolate(operand, lookUp, reason, depth + 1);
+    else if (operator === "-") result += value ?? interpolate(operand, lookUp, reason, depth + 1);
+    else result += value ?? marker(unsetMessage(String(name), operator && operand), name, operator === "?");
+    if (result.length > MAX_VALUE_BYTES) return TOO_LONG;
   }
-  done += text.slice(from);
-  return done.length > MAX_VALUE_BYTES ? TOO_LONG : done;
+
+  result += text.slice(from);
+  return result.length > MAX_VALUE_BYTES ? TOO_LONG : result;
 }
 
 /** Returns the names of the variables that a text refers to. */
@@ -56,11 +60,11 @@ export const onlyVariable = (text: string): string | undefined =>
   /^\$(?:(\w+)|\{(\w+)(?::?[-?][^{}]*)?\})$/.exec(text)?.slice(1).join("");
 
 /** Returns the error message for an unset variable. @param customMessage - The custom message in `${NAME:?message}`. */
-function unset(name: string, customMessage?: string): string {
-  const lacks = `the variable ${name} has no value${customMessage ? ` (${customMessage.slice(0, 200)})` : ""}; ${ADD_VARIABLE}`;
+function unsetMessage(name: string, customMessage?: string): string {
+  const message = `the variable ${name} has no value${customMessage ? ` (${customMessage.slice(0, 200)})` : ""}; ${ADD_VARIABLE}`;
   return customMessage === undefined
-    ? `${lacks}, or write \${${name}:-} if it may be empty, or "$$" for a dollar sign`
-    : lacks;
+    ? `${message}, or write \${${name}:-} if it may be empty, or "$$" for a dollar sign`
+    : message;
 }
 
 /**
@@ -109,8 +113,8 @@ export function plainValues(entries: readonly (readonly [string, string])[]): st
   const secret = new Set(passwordsIn(entries).map(([, value]) => value));
   // As in `MAIL_PASSWORD=null`, these words stand for no password.
   for (const word of ["null", "true", "false"]) secret.delete(word);
-  const isMixed = (value: string) => /[a-z].*[A-Z]/.test(value);
+  const hasMixedCase = (value: string) => /[a-z].*[A-Z]/.test(value);
   return entries
     .map(([, value]) => value)
-    .filter(value => !secret.has(value) && value.length < 256 && PLAIN_VALUE.test(value) && !isMixed(value));
+    .filter(value => !secret.has(value) && value.length < 256 && PLAIN_VALUE.test(value) && !hasMixedCase(value));
 }

@@ -15,6 +15,7 @@ export class Replacing {
 }
 
 const KINDS = ["scalar", "sequence", "mapping"] as const;
+/** Defines a standard YAML scalar type that applies only to text that matches `pattern`. */
 const standard = (name: string, pattern: RegExp, construct: (text: string) => unknown) =>
   new Type(`tag:yaml.org,2002:${name}`, {
     kind: "scalar",

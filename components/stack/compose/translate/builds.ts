@@ -55,6 +55,7 @@ export function buildsOf(
   const builds = Object.entries(file.services ?? {}).flatMap(([name, service]): [string, Build][] => {
     const at = `services.${name}.build`;
     if (service.build === undefined) return [];
+
     const build = BUILD(service.build, at, addError) ?? {};
     const {
       context = build["x-folder"] ?? ".",
@@ -63,9 +64,11 @@ export function buildsOf(
       labels = {},
       target,
     } = build;
+
     if (isRemote(context)) addError(`${at}.context`, "is a remote URL; clone it, and use the local folder");
     const args = Object.entries(mapValues(build.args ?? {}, (value, key) => value ?? lookUp(key)));
     for (const [key, value = ""] of args) reportMarkers(value, `${at}.args.${key}`, addError);
+
     const secrets = (build.secrets ?? []).map(
       ({ source = "", target: id = source }, i): readonly [string, Build["secrets"][string]] => {
         const {
@@ -73,6 +76,7 @@ export function buildsOf(
           environment: variable = "",
           content = lookUp(variable),
         } = getOwnProperty(file.secrets, source) ?? {};
+
         if (!/^[\w.-]+$/.test(id) || (secretFile ?? content) === undefined)
           addError(
             `${at}.secrets[${i}]`,
@@ -91,6 +95,7 @@ export function buildsOf(
         return [id, secretFile ? { file: path.resolve(secretFile) } : { value: content ?? "" }];
       },
     );
+
     const flags = {
       "cache-from": build.cache_from,
       "cache-to": build.cache_to,
@@ -104,7 +109,8 @@ export function buildsOf(
       ...(build.pull ? ["--pull"] : []),
       ...(build.no_cache ? ["--no-cache"] : []),
     ];
-    const read: Build = {
+
+    const settings: Build = {
       context: path.resolve(context),
       dockerfile: dockerfile_inline === undefined ? { path: dockerfile } : { text: dockerfile_inline },
       args: Object.fromEntries(args.filter((entry): entry is [string, string] => entry[1] !== undefined)),
@@ -114,7 +120,7 @@ export function buildsOf(
       target,
       options,
     };
-    return [[name, read]];
+    return [[name, settings]];
   });
   return Object.fromEntries(builds);
 }

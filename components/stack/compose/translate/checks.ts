@@ -22,12 +22,13 @@ export function checkService(
     );
   checkNames(service, file, addError);
   checkMounts(service, file, addError);
-  for (const [other, { required = true }] of Object.entries(depends_on))
-    if (required && !getOwnProperty(file.services, other))
-      addError(`depends_on.${other}`, "refers to a service that is not deployed");
-  pre_start.forEach((step, i) => {
-    if (!step.command && !step.image) addError(`pre_start[${i}]`, "has nothing to run; give it a `command`");
+  for (const [dependency, { required = true }] of Object.entries(depends_on))
+    if (required && !getOwnProperty(file.services, dependency))
+      addError(`depends_on.${dependency}`, "refers to a service that is not deployed");
+  pre_start.forEach((hook, i) => {
+    if (!hook.command && !hook.image) addError(`pre_start[${i}]`, "has nothing to run; give it a `command`");
   });
+
   if (links.some(link => new Set(link.split(":")).size > 1))
     addError(
       "links",
@@ -36,6 +37,7 @@ export function checkService(
   for (const [key, limit] of Object.entries(ulimits))
     if (typeof limit === "object" && (limit.soft === undefined || limit.hard === undefined))
       addError(`ulimits.${key}`, "must be one number, or have both `soft` and `hard`");
+
   if (
     Array.isArray(healthcheck?.test) &&
     !["NONE", "CMD", "CMD-SHELL", undefined].includes(healthcheck.test[0])
@@ -43,6 +45,7 @@ export function checkService(
     addError("healthcheck.test", "must begin with CMD, CMD-SHELL or NONE when written as a list");
   if (deploy.mode?.startsWith("global") && (deploy.replicas ?? service.scale) !== undefined)
     addError("deploy.replicas", "a global service has one task on each node; remove `replicas` or `scale`");
+
   if (service.entrypoint?.length === 0 && !service.command?.length)
     addError(
       "entrypoint",
@@ -52,19 +55,20 @@ export function checkService(
 
 /** Reports an error if a service uses a network, volume, config or secret that the compose file does not declare. */
 function checkNames(service: Service, file: ComposeFile, addError: AddError): void {
-  const need = (kind: "networks" | "volumes" | "configs" | "secrets", name: string, at: string) => {
+  const requireDeclared = (kind: "networks" | "volumes" | "configs" | "secrets", name: string, at: string) => {
     if (!getOwnProperty<unknown>(file[kind], name))
       addError(at, `is not declared under \`${kind}\` at the top level of the file; add it there`);
   };
   for (const name of Object.keys(service.networks ?? {}))
-    if (name !== "default") need("networks", name, `networks.${name}`);
+    if (name !== "default") requireDeclared("networks", name, `networks.${name}`);
   for (const kind of ["configs", "secrets"] as const)
-    service[kind]?.forEach(({ source = "" }, i) => need(kind, source, `${kind}[${i}]`));
+    service[kind]?.forEach(({ source = "" }, i) => requireDeclared(kind, source, `${kind}[${i}]`));
   service.volumes?.forEach(({ type, source }, i) => {
-    if (type === "volume" && source) need("volumes", source, `volumes[${i}]`);
+    if (type === "volume" && source) requireDeclared("volumes", source, `volumes[${i}]`);
   });
 }
 
+/** Reports each mount of a service whose type, source, target or options cannot work on a swarm. */
 function checkMounts({ volumes = [] }: Service, file: ComposeFile, addError: AddError): void {
   volumes.forEach((mount, i) => {
     const { type, source, target } = mount;
@@ -79,6 +83,7 @@ function checkMounts({ volumes = [] }: Service, file: ComposeFile, addError: Add
       refuse(
         "has `create_host_path`, but Swarm does not create folders on nodes; use a volume, or create the folder in `cloudInit`",
       );
+
     const { o = "", device = "/" } =
       getOwnProperty(file.volumes, (type === "volume" ? source : undefined) ?? "")?.driver_opts ?? {};
     if (/\br?bind\b/.test(o) && !device.startsWith("/"))

@@ -29,6 +29,10 @@ export function withName(declaration: { readonly external?: boolean | object }):
     : declaration;
 }
 
+/**
+ * Returns the contents of a config's or a secret's file. A file in `storedFiles` is secret, so a config cannot use
+ * it.
+ */
 function readFile(kind: Kind, file: string, disk: Disk, report: Report): Buffer | undefined {
   if (kind === "secrets") return disk.readSecret(file, report, TOO_LARGE.secrets);
   if (!disk.stored.has(file)) return disk.read(file, report, TOO_LARGE.configs);
@@ -47,25 +51,31 @@ export function readContents(
 ): Contents {
   const mounts = Object.values(compose.services ?? {}).flatMap(service => service[kind] ?? []);
   const used = new Set(mounts.map(({ source }) => source));
-  const { declared, data }: Contents = { declared: {}, data: {} };
+  const declared: Tree = {};
+  const data: Record<string, string> = {};
   for (const [name, { file, content, environment, ...rest }] of Object.entries(compose[kind] ?? {})) {
     if (!used.has(name)) continue;
+
     declared[name] = withName(rest);
     const at = `${kind}.${name}`;
     if (rest.driver && kind === "configs")
       addError(`${at}.driver`, "only secrets can have a driver; remove this key");
+
     // A secret with a `driver` gets its value from that driver, so its data is left empty.
     if (rest.driver && !rest.external) data[name] = "";
     if ([rest.external, rest.driver].some(Boolean)) continue;
+
     if ([file, content, environment].filter(source => source !== undefined).length > 1)
       addError(
         at,
         "must have only one of `file`, `content` and `environment`; remove the others (in an override file, with `!reset`)",
       );
+
     const text = content ?? lookUp(environment ?? "") ?? "";
     reportMarkers(text, at, addError);
     const report: Report = (reason, details) => addError(`${at}.file`, reason, details);
     const bytes = file ? readFile(kind, file, disk, report) : Buffer.from(text);
+
     if (bytes?.length === 0 && environment)
       addError(at, `the variable ${environment} has no value; ${ADD_VARIABLE}`, {
         kind: "unset-variable",
@@ -73,6 +83,7 @@ export function readContents(
       });
     else if (bytes?.length === 0)
       addError(at, "is empty, which Swarm does not allow; give it a non-empty `file` or `environment`");
+
     if (bytes && bytes.length >= TOO_LARGE[kind].bytes)
       addError(
         at,

@@ -57,7 +57,10 @@ export function reportUnmatched(
   }
 }
 
-/** Warns about the items that are lost with a replaced list. They may have been added after the override was written. */
+/**
+ * Warns about the mounts and ports that a service loses because an override file replaces their whole list. They may
+ * have been added after the override file was written.
+ */
 export function warnOfDiscarded(
   service: DeployedService,
   file: ComposeFile,
@@ -65,6 +68,7 @@ export function warnOfDiscarded(
 ): void {
   const report = (list: string, items: readonly string[], effect: string) => {
     if (items.length === 0) return;
+
     const override = service.discarded.findLast(({ key }) => key === list)?.file;
     const quoted = [...new Set(items)].map(item => JSON.stringify(item.replaceAll("$", "$$$$"))).join(", ");
     warn(
@@ -81,6 +85,10 @@ export function warnOfDiscarded(
   report("ports", lostPorts(service, project).map(portText), "these ports are not published");
 }
 
+/**
+ * Returns the items that have no equivalent in `others`.
+ * @param list - The items' compose key: `volumes` or `ports`.
+ */
 function difference<Item extends Tree>(
   list: string,
   items: readonly Item[],
@@ -91,6 +99,7 @@ function difference<Item extends Tree>(
   return items.filter(item => !identities.has(identityOf(list, item, project)));
 }
 
+/** Returns the mounts that an override file discards, except those that another mount or the image replaces. */
 function lostMounts(service: DeployedService, file: ComposeFile, project: string): Mount[] {
   const { declared, build } = service;
   const { volumes = [], configs = [], secrets = [] } = declared;
@@ -125,6 +134,7 @@ function runsAnotherStage({ build, discarded }: DeployedService): boolean {
   return build !== undefined && build.target !== treeOf(earlier?.build).target;
 }
 
+/** Returns the public ports that an override file discards, except those that another port or a route replaces. */
 function lostPorts(service: DeployedService, project: string): Port[] {
   const { ports = [] } = service.declared;
   const discarded = SERVICE_KEYS.ports(itemsOf(service, "ports"), "", ignore) ?? [];

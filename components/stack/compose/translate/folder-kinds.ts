@@ -58,6 +58,7 @@ export class FolderKinds {
   private readonly mounts: ReadonlyMap<string, readonly Mount[]>;
 
   /**
+   * Classifies each local folder that the deployed services mount.
    * @param all - All services, including those whose profile is not active.
    * @param former - The keys of the volumes that the last deployment mounted in place of local folders.
    */
@@ -85,6 +86,7 @@ export class FolderKinds {
         if (signs === 2 || (signs === 1 && !hasFiles(absolutePath))) this.volumes.add(absolutePath);
       }
     }
+
     // If a folder becomes a volume, so does each empty subfolder that is mounted separately, because the service that
     // writes to the parent folder will put files in that subfolder.
     for (const absolutePath of this.mounts.keys())
@@ -106,6 +108,7 @@ export class FolderKinds {
     return [...this.volumes].filter(inner => inner.startsWith(path.join(absolutePath, "/"))).sort();
   }
 
+  /** Groups the services' mounts of local folders by absolute path. A missing or unreadable path counts as a folder. */
   private foldersOf(services: readonly Service[]): Map<string, Mount[]> {
     const folders = new Map<string, Mount[]>();
     for (const mount of services.flatMap(({ volumes = [] }) => volumes.filter(isLocal))) {
@@ -134,6 +137,7 @@ export class FolderKinds {
 
 const isWritable = (mount: Mount): boolean => !mount.read_only;
 
+/** Returns whether a folder's local name or its path in the container suggests that a service stores data there. */
 export function isNamedLikeData(absolutePath: string, target: string): boolean {
   const folder = path.posix.resolve("/", target);
   if (CONFIG_TARGET.test(folder)) return false;

@@ -77,6 +77,7 @@ export const CODE_FILE =
 /** Returns whether a path is a source file, or a folder that has one among its first files. */
 export function hasCode(local: string): boolean {
   if (!isFolder(local)) return CODE_FILE.test(local) && !/\.config\.\w+$|\/(setup\.py|mix\.exs)$/.test(local);
+
   const search = () => {
     let count = 0;
     for (const file of filesIn(local, new Set([path.join(local, ".git")]))) {

@@ -35,35 +35,39 @@ const TRIGGERS = keys({
   ),
 });
 
-/** Returns the services together with one for each job. */
+/** Validates the top-level `jobs`, and returns the services together with a one-off service for each job. */
 export function withJobs(services: Tree, jobs: unknown, translation: TranslationContext): Tree {
   const { addError, note } = translation;
   note("jobs", "Docker calls this key experimental, so its syntax may change");
-  const added = named((job, at, _, name) => {
+  const jobServices = named((job, at, _, name) => {
     const { triggers, ...service } = treeOf(job);
     if (getOwnProperty(services, name)) addError(at, "has the name of a service; rename one of them");
     for (const key of FOR_SERVICES)
       if (getOwnProperty(service, key)) addError(`${at}.${key}`, "is only for services; remove it");
+
     const labels = {
       [JOB_LABEL]: JSON.stringify(triggersOf(triggers, `${at}.triggers`, translation)),
       [LIFECYCLE_LABEL]: "one-off",
     };
+
     return {
       ...service,
       deploy: { replicas: "1", endpoint_mode: "dnsrr", restart_policy: { condition: "none" }, labels },
     };
   })(jobs, "jobs", addError);
-  const all = { ...services, ...added };
-  for (const [name, service] of Object.entries(all))
-    for (const needed of Object.keys(treeOf(treeOf(service).depends_on)))
-      if (getOwnProperty(added, needed))
+
+  const allServices = { ...services, ...jobServices };
+  for (const [name, service] of Object.entries(allServices))
+    for (const dependency of Object.keys(treeOf(treeOf(service).depends_on)))
+      if (getOwnProperty(jobServices, dependency))
         addError(
           `services.${name}.depends_on`,
-          `names the job ${needed}, which no deployment runs; make it a service`,
+          `names the job ${dependency}, which no deployment runs; make it a service`,
         );
-  return all;
+  return allServices;
 }
 
+/** Validates a job's `triggers`, and returns the normalized schedule. Returns `{}` for a job without a schedule. */
 function triggersOf(written: unknown, at: string, { addError }: TranslationContext): object {
   const { manual, schedule = [] } = TRIGGERS(written ?? {}, at, addError) ?? {};
   const [entry, ...more] = [schedule].flat();
@@ -71,6 +75,7 @@ function triggersOf(written: unknown, at: string, { addError }: TranslationConte
     if (!manual) addError(at, "needs a `schedule`, or `manual: true`");
     return {};
   }
+
   if (manual)
     addError(
       `${at}.manual`,
@@ -78,8 +83,10 @@ function triggersOf(written: unknown, at: string, { addError }: TranslationConte
     );
   if (more.length > 0)
     addError(`${at}.schedule`, "takes only one entry; use lists in its fields, or a second job");
+
   const { cron = "", timezone = "UTC", ...rest } = typeof entry === "string" ? { cron: entry } : entry;
-  const [error, zone] = [cronError(cron), zoneNamed(timezone.trim())];
+  const error = cronError(cron);
+  const zone = zoneNamed(timezone.trim());
   if (error && !cron.includes(HIDDEN)) addError(`${at}.schedule[0].cron`, error);
   if (!zone && !timezone.includes(HIDDEN))
     addError(`${at}.schedule[0].timezone`, `"${timezone}" is not a time zone such as Europe/Berlin`);

@@ -22,9 +22,9 @@ export interface Awaited {
 
 /** Returns the services that other services wait for, grouped by the `depends_on` condition. */
 export function awaitedIn({ services = {} }: ComposeFile): Awaited {
-  const needs = Object.values(services).flatMap(({ depends_on = {} }) => Object.entries(depends_on));
+  const dependencies = Object.values(services).flatMap(({ depends_on = {} }) => Object.entries(depends_on));
   const withCondition = (wanted: string) =>
-    new Set(needs.filter(([, { condition }]) => condition === wanted).map(([name]) => name));
+    new Set(dependencies.filter(([, { condition }]) => condition === wanted).map(([name]) => name));
   return {
     completed: withCondition("service_completed_successfully"),
     healthy: withCondition("service_healthy"),
@@ -37,6 +37,7 @@ export function awaitedIn({ services = {} }: ComposeFile): Awaited {
 export function lifecycleOf(name: string, service: Service, awaited: Awaited): Lifecycle | undefined {
   const { deploy = {}, ports = [], restart, "x-ports": routes = [] } = service;
   if (awaited.completed.has(name) || deploy.mode?.endsWith("-job")) return "one-off";
+
   const alwaysRestarts = deploy.restart_policy?.condition
     ? deploy.restart_policy.condition === "any"
     : restart === "always" || restart === "unless-stopped";
@@ -65,17 +66,21 @@ export function checkLifecycle(
       `services.${name}.deploy.labels.${LIFECYCLE_LABEL}`,
       "must be `server` or `one-off`",
     );
+
   if (![undefined, "application", "database"].includes(labelOf(service, ROLE_LABEL)))
     translation.addError(
       `services.${name}.${service.deploy?.labels?.[ROLE_LABEL] === undefined ? "" : "deploy."}labels.${ROLE_LABEL}`,
       "must be `application` or `database`",
     );
+
   const { restart = "always", healthcheck } = service;
   if (["always", "unless-stopped"].includes(restart) || hasRestartPolicy(service)) return;
+
   const lifecycle = lifecycleOf(name, service, awaited);
   const text =
     "does not apply to a server (a long-running service). A server is always restarted, so that a drain or a reboot cannot stop it";
   if (lifecycle === "server") translation.note(`services.${name}.restart`, text);
+
   if (lifecycle === undefined && healthcheck && !healthcheck.disable)
     translation.note(
       `services.${name}.restart`,

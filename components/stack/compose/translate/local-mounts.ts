@@ -70,7 +70,7 @@ export interface UploadedMount {
 }
 
 /** One bind mount of a local path in one service. */
-interface Use {
+interface BindMount {
   readonly service: string;
   readonly mount: Mount;
   /** `at` is the mount's key path, such as `services.db.volumes[0]`. `list` is that path without the index. */
@@ -78,7 +78,7 @@ interface Use {
   readonly list: string;
   readonly absolutePath: string;
   readonly isSource: boolean;
-  /** Returns whether a container path inside this mount is covered by another mount of the same service. */
+  /** Returns whether a container path inside this mount is shadowed by another mount of the same service. */
   readonly isHidden: (target: string) => boolean;
 }
 
@@ -105,13 +105,15 @@ export class LocalMounts {
   /** Returns the service with its mounts of local paths replaced by configs, secrets and volumes. */
   public of(name: string, service: Service, sourceMounts: ReadonlyMap<Mount, string>): Service {
     if (!service.volumes?.some(isLocal)) return service;
+
     const targets = [service.volumes, service.configs ?? []].flat().map(({ target = "" }) => target);
     const list = `services.${name}.volumes`;
     const translated = service.volumes.map((mount, i): Translated => {
       if (!isLocal(mount)) return { mounts: [mount] };
+
       const inner = targets.filter(target => target !== mount.target && isInside(target, mount.target));
       const isHidden = (target: string) => inner.some(other => isInside(target, other));
-      const use = {
+      const bind = {
         service: name,
         mount,
         at: `${list}[${i}]`,
@@ -120,190 +122,213 @@ export class LocalMounts {
         isSource: sourceMounts.has(mount),
         isHidden,
       };
+
       try {
-        return this.translate(use);
+        return this.translate(bind);
       } catch (error) {
         const { code } = error as NodeJS.ErrnoException;
         if (!code) throw error;
-        this.translation.addError(use.at, `${use.absolutePath} cannot be read (${code})`, detailsOf(use));
+        this.translation.addError(bind.at, `${bind.absolutePath} cannot be read (${code})`, errorDetailsOf(bind));
         return {};
       }
     });
+
     // Make the service's user the owner of the uploaded files. Otherwise the service could not read a file with mode
     // 600.
     const [, uid, gid] = /^(\d+)(?::(\d+))?$/.exec(service.user ?? "") ?? [];
-    const all = (wanted: Kind) => [
+    const entriesOfKind = (wanted: Kind) => [
       ...(service[wanted] ?? []),
       ...translated
         .flatMap(({ files = [] }) => files)
         .flatMap(({ kind, ...file }) => (kind === wanted ? { ...file, uid, gid } : [])),
     ];
     const volumes = translated.flatMap(({ mounts = [] }) => mounts);
-    return { ...service, volumes, configs: all("configs"), secrets: all("secrets") };
+    return { ...service, volumes, configs: entriesOfKind("configs"), secrets: entriesOfKind("secrets") };
   }
 
-  private translate(use: Use): Translated {
-    if (this.translation.disk.stored.has(use.absolutePath)) return this.uploadFile(use);
-    const stats = statsOf(use.absolutePath);
-    if (stats && !stats.isDirectory()) return this.uploadFile(use, stats.size);
-    if (!stats && FILE_NAME.test(use.absolutePath))
+  /** Converts one bind mount of a local path to uploaded files or to a volume, or reports why neither is possible. */
+  private translate(bind: BindMount): Translated {
+    if (this.translation.disk.stored.has(bind.absolutePath)) return this.uploadFile(bind);
+
+    const stats = statsOf(bind.absolutePath);
+    if (stats && !stats.isDirectory()) return this.uploadFile(bind, stats.size);
+    if (!stats && FILE_NAME.test(bind.absolutePath))
       return this.refuse(
-        use,
+        bind,
         "does not exist; if it is meant to be a data folder, create it. Otherwise create the file",
       );
-    if (!stats && DATABASE_FILE.test(use.absolutePath) && this.kinds.volumes.has(use.absolutePath))
+
+    if (!stats && DATABASE_FILE.test(bind.absolutePath) && this.kinds.volumes.has(bind.absolutePath))
       this.warnOnce(
-        use,
-        `${displayPathOf(use.mount)} does not exist, so ${use.mount.target} becomes a folder, which cannot be opened as a database file. Keep the database in a folder of its own, and mount that folder. If a folder is intended, create it`,
+        bind,
+        `${displayPathOf(bind.mount)} does not exist, so ${bind.mount.target} becomes a folder, which cannot be opened as a database file. Keep the database in a folder of its own, and mount that folder. If a folder is intended, create it`,
       );
-    if (this.kinds.volumes.has(use.absolutePath)) return this.mountVolume(use);
-    if (!stats) return this.refuse(use, "does not exist, and no service writes to it; create it");
-    return this.uploadFolder(use);
+    if (this.kinds.volumes.has(bind.absolutePath)) return this.mountVolume(bind);
+    if (!stats) return this.refuse(bind, "does not exist, and no service writes to it; create it");
+    return this.uploadFolder(bind);
   }
 
-  private warnOnce({ absolutePath, list }: Use, text: string): void {
+  private warnOnce({ absolutePath, list }: BindMount, text: string): void {
     if (!this.warned.has(absolutePath)) this.translation.warn(list, text);
     this.warned.add(absolutePath);
   }
 
-  private refuse(use: Use, reason: string): Translated {
-    const { at, mount, isSource } = use;
+  /**
+   * Reports an error for a mount, and returns an empty result. A mount of source code gets the advice to remove the
+   * mount instead of `reason`.
+   */
+  private refuse(bind: BindMount, reason: string): Translated {
+    const { at, mount, isSource } = bind;
     this.translation.addError(
       at,
       `${displayPathOf(mount)} ${isSource ? `cannot be mounted on a swarm. ${REMOVE_SOURCE}` : reason}`,
-      detailsOf(use),
+      errorDetailsOf(bind),
     );
     return {};
   }
 
-  private uploadFile(use: Use, size?: number): Translated {
-    const { mount, absolutePath, at, list } = use;
+  /** Uploads a mounted file as a config or a secret. Refuses a writable mount of an empty file or of a database. */
+  private uploadFile(bind: BindMount, size?: number): Translated {
+    const { mount, absolutePath, at, list } = bind;
     if (!mount.read_only && (size === 0 || DATABASE_FILE.test(absolutePath)))
       return this.refuse(
-        use,
+        bind,
         "looks like a file that the service writes to, but uploaded files are read-only; mount its folder instead, or add `:ro`",
       );
+
     const upload = this.uploads.add(absolutePath, at);
     if (!upload) return {};
+
     const text = `${displayPathOf(mount)} is uploaded as a ${upload.kind.slice(0, -1)}`;
     if (mount.read_only) this.translation.note(list, text);
     else if (isConfiguration(mount)) this.translation.note(list, `${text}, which is read-only`);
-    else this.warnOnce(use, `${text}, ${writesFail(use)}`);
+    else this.warnOnce(bind, `${text}, ${writesFail(bind)}`);
     return { files: [{ ...upload, target: mount.target ?? "" }] };
   }
 
-  private mountVolume(use: Use): Translated {
-    const shown = displayPathOf(use.mount);
-    const key = keyOf(shown);
+  /** Replaces the mount of a local folder with a named volume, and registers the folder in `folders`. */
+  private mountVolume(bind: BindMount): Translated {
+    const displayPath = displayPathOf(bind.mount);
+    const key = keyOf(displayPath);
     if (key === "")
       return this.refuse(
-        use,
+        bind,
         "contains the compose file, so it cannot become a volume; add `:ro`, or put the files into the image",
       );
-    const other = this.folders.get(key);
-    if (getOwnProperty(this.file.volumes, key) ?? (other && other.path !== shown))
+
+    const registered = this.folders.get(key);
+    if (getOwnProperty(this.file.volumes, key) ?? (registered && registered.path !== displayPath))
       return this.refuse(
-        use,
+        bind,
         `would become the volume ${key}, but the compose file already has a volume with that name; rename one of them`,
       );
+
     const { volumes, undecided } = this.kinds;
-    const outer = foldersAbove(use.absolutePath).filter(
+    const parentFolders = foldersAbove(bind.absolutePath).filter(
       absolutePath => volumes.has(absolutePath) || undecided.has(absolutePath),
     );
-    if (!other)
+
+    if (!registered)
       this.folders.set(key, {
-        at: use.list,
-        path: shown,
-        absolutePath: use.absolutePath,
-        hasFiles: hasFiles(use.absolutePath, volumes),
-        inside: outer.map(absolutePath => keyOf(this.kinds.displayPath(absolutePath))),
-        ...(use.isSource && { isSource: true }),
+        at: bind.list,
+        path: displayPath,
+        absolutePath: bind.absolutePath,
+        hasFiles: hasFiles(bind.absolutePath, volumes),
+        inside: parentFolders.map(absolutePath => keyOf(this.kinds.displayPath(absolutePath))),
+        ...(bind.isSource && { isSource: true }),
       });
-    return { mounts: this.volumesFor(use) };
+    return { mounts: this.volumesFor(bind) };
   }
 
   /**
    * Returns the volume mounts for a folder and for its subfolders that are separate volumes. The subfolders are
    * included because a bind mount in Docker Compose would show their files too.
    */
-  private volumesFor(use: Use): Mount[] {
-    const { read_only, target } = use.mount;
-    const inner = this.innerVolumes(use).map(({ path: shown, target: at }) => ({
-      source: keyOf(shown),
+  private volumesFor(bind: BindMount): Mount[] {
+    const { read_only, target } = bind.mount;
+    const inner = this.innerVolumes(bind).map(({ path: displayPath, target: at }) => ({
+      source: keyOf(displayPath),
       target: at,
     }));
-    const all = [{ source: keyOf(displayPathOf(use.mount)), target }, ...inner];
-    return all.map(volume => ({ type: "volume", ...volume, read_only }));
+    const volumes = [{ source: keyOf(displayPathOf(bind.mount)), target }, ...inner];
+    return volumes.map(volume => ({ type: "volume", ...volume, read_only }));
   }
 
   /**
    * Returns the subfolders of a mounted folder that are volumes. Skips a subfolder if another mount of the service
-   * covers it.
+   * shadows the subfolder.
    */
-  private innerVolumes({ mount, absolutePath, isHidden }: Use): { path: string; target: string }[] {
+  private innerVolumes({ mount, absolutePath, isHidden }: BindMount): { path: string; target: string }[] {
     return this.kinds
       .volumesIn(absolutePath)
       .map(inner => ({ path: this.kinds.displayPath(inner), target: targetOf(inner, absolutePath, mount) }))
       .filter(({ target }) => !isHidden(target));
   }
 
-  private uploadFolder(use: Use): Translated {
-    const { service, mount, absolutePath, at, list } = use;
-    const [shown, target = ""] = [displayPathOf(mount), mount.target];
+  /** Uploads the files of a mounted folder as configs and secrets, and mounts them on a tmpfs at the folder's target. */
+  private uploadFolder(bind: BindMount): Translated {
+    const { service, mount, absolutePath, at, list } = bind;
+    const displayPath = displayPathOf(mount);
+    const target = mount.target ?? "";
     const paths = filesToUpload(absolutePath, this.kinds.volumes);
     if (!paths)
       return this.refuse(
-        use,
+        bind,
         `has more than ${MAX_FILES} files or ${MAX_FOLDER_BYTES / MIB} MiB, which is too much to upload; put the files into the image, or into a volume`,
       );
+
     this.translation.disk.budget.spend(4 * paths.length);
     const stored = [...this.translation.disk.stored.keys.keys()].filter(
       file =>
         isInside(file, absolutePath) &&
         !this.kinds.volumesIn(absolutePath).some(inner => isInside(file, inner)),
     );
+
     // The order must not depend on whether this machine has a stored file too.
-    const all = [...paths.filter(file => !stored.includes(file)), ...stored].flatMap(file => {
+    const uploads = [...paths.filter(file => !stored.includes(file)), ...stored].flatMap(file => {
       const upload = this.uploads.add(file, at);
       return upload ? { ...upload, target: targetOf(file, absolutePath, mount) } : [];
     });
-    const files = all.filter(file => !use.isHidden(file.target));
-    const secrets = all.filter(({ kind }) => kind === "secrets").length;
-    const text = `${shown} is uploaded as ${describeCounts(all.length - secrets, secrets)}`;
-    if (use.isSource) this.translation.warn(list, `${text}. ${REMOVE_SOURCE}`);
-    for (const inner of this.innerVolumes(use))
+    const files = uploads.filter(file => !bind.isHidden(file.target));
+    const secretCount = uploads.filter(({ kind }) => kind === "secrets").length;
+    const text = `${displayPath} is uploaded as ${describeCounts(uploads.length - secretCount, secretCount)}`;
+    if (bind.isSource) this.translation.warn(list, `${text}. ${REMOVE_SOURCE}`);
+
+    for (const inner of this.innerVolumes(bind))
       this.translation.warn(
         list,
-        `${shown} is uploaded without ${inner.path}, which is a volume. If ${service} needs its files, add the mount \`${inner.path}:${inner.target}${mount.read_only ? ":ro" : ""}\``,
+        `${displayPath} is uploaded without ${inner.path}, which is a volume. If ${service} needs its files, add the mount \`${inner.path}:${inner.target}${mount.read_only ? ":ro" : ""}\``,
       );
     // Mount an empty tmpfs at the folder's path, and the uploaded files on top of it. The tmpfs hides the image's own
     // files in that folder, as a bind mount would.
     if (!this.kinds.undecided.has(absolutePath)) {
-      if (!use.isSource) this.translation.note(list, text);
+      if (!bind.isSource) this.translation.note(list, text);
       return { mounts: [{ type: "tmpfs", target }], files };
     }
-    const key = keyOf(shown);
+
+    const key = keyOf(displayPath);
     const volume = `${this.translation.stack}_${key}`;
-    if (!use.isSource)
+    if (!bind.isSource)
       this.warnOnce(
-        use,
-        `${text}, ${writesFail(use)}. If the swarm already has the volume ${volume}, that volume is mounted instead`,
+        bind,
+        `${text}, ${writesFail(bind)}. If the swarm already has the volume ${volume}, that volume is mounted instead`,
       );
+
     const targets = files.map(file => file.target);
     this.uploaded.push({
       key,
-      path: shown,
+      path: displayPath,
       service,
       target,
       files: targets,
-      volumes: this.volumesFor(use),
-      ...(use.isSource && { advice: `${REMOVE_SOURCE}. ${exportFirst(volume)}` }),
+      volumes: this.volumesFor(bind),
+      ...(bind.isSource && { advice: `${REMOVE_SOURCE}. ${exportFirst(volume)}` }),
     });
     return { mounts: [{ type: "tmpfs", target, read_only: true }], files };
   }
 }
 
-const detailsOf = ({ service, mount }: Use): ErrorDetails => ({
+const errorDetailsOf = ({ service, mount }: BindMount): ErrorDetails => ({
   kind: "local-mount",
   service,
   target: mount.target,
@@ -312,8 +337,11 @@ const detailsOf = ({ service, mount }: Use): ErrorDetails => ({
 const isConfiguration = ({ target = "" }: Mount): boolean =>
   CONFIG_TARGET.test(target.replace(/^\/usr\/local/, "")) || /\.(conf|cnf)$/.test(target);
 
-/** A named volume in place of code would hide the only copy of that code. */
-const writesFail = ({ absolutePath }: Use): string =>
+/**
+ * Returns the end of the warning about a writable mount that becomes read-only. For code, the warning does not
+ * suggest a named volume, which would hide the only copy of that code.
+ */
+const writesFail = ({ absolutePath }: BindMount): string =>
   hasCode(absolutePath)
     ? "so writes to it fail. Copy the code into the image, or add `:ro` if the service only reads it"
     : "so writes to it fail. If the service only reads it, add `:ro`; if it writes, use a named volume";
@@ -322,6 +350,7 @@ const writesFail = ({ absolutePath }: Use): string =>
 const targetOf = (inner: string, folder: string, { target = "" }: Mount): string =>
   path.posix.join(target, path.relative(folder, inner));
 
+/** Returns a phrase such as "2 configs and 1 secret". */
 function describeCounts(configs: number, secrets: number): string {
   const counted = (count: number, what: string) =>
     count === 0 ? [] : `${count} ${what}${count === 1 ? "" : "s"}`;

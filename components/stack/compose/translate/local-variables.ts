@@ -26,7 +26,10 @@ interface Missing {
 
 export const NOT_READ = "production does not read this local file";
 
-/** Production does not need the file, so the file may be missing or invalid. */
+/**
+ * Returns the entries of a local env file, ignoring errors. Production does not need the file, so the file may be
+ * missing or invalid.
+ */
 export const readLocalEntries = (file: string): Map<string, string> =>
   lenientEntries(new Disk(new ErrorCollector(), false).text(file, () => undefined));
 
@@ -43,6 +46,8 @@ export class LocalVariables {
   ) {}
 
   /**
+   * Warns about the variables that local env files have and production lacks, and about values that an override file
+   * hides.
    * @param used - The names of the variables that the compose files refer to.
    * @param variableFiles - The env files that those variables are read from.
    */
@@ -62,28 +67,33 @@ export class LocalVariables {
 
   /** Returns the entries of a local file, except those that are meant only for this machine. */
   private localEntries(file: string): Map<string, string> {
-    const known = this.entries.get(file);
-    if (known) return known;
+    const cached = this.entries.get(file);
+    if (cached) return cached;
 
     const entries = new Map([...readLocalEntries(file)].filter(([name]) => !isLocalOnly(name, this.compose)));
     this.entries.set(file, entries);
     return entries;
   }
 
+  /**
+   * Returns the variables that a service gets from local env files under Docker Compose, but does not get in
+   * production.
+   */
   private missingIn(service: DeployedService): Missing[] {
     const { disk, project } = this.translation;
     const mounted = mountedCopies(service, this.compose, this.translation).filter(file =>
       disk.isEnvFile(file),
     );
     const listed = (service.declared.env_file ?? []).map(entry => path.resolve(entry.path ?? ""));
-    const given = new Set([
+    const deployedNames = new Set([
       ...Object.keys(service.environment),
       ...Object.keys(service.declared.environment ?? {}),
       ...mounted.flatMap(file => [...disk.storedEntries(file).keys()]),
     ]);
+
     const missingFrom = (file: string): Missing[] =>
       [...this.localEntries(file).keys()]
-        .filter(name => !given.has(name))
+        .filter(name => !deployedNames.has(name))
         .map(name => ({ file, name, service: service.name }));
 
     const unread = [
@@ -91,25 +101,30 @@ export class LocalVariables {
       ...resetFiles(service).filter(file => !listed.includes(file)),
     ];
     // An application that loads the file itself keeps the values of its image's `ENV`.
-    const opened = [...mounted, ...emptiedFiles(service, project)]
+    const missingFromMounts = [...mounted, ...emptiedFiles(service, project)]
       .flatMap(missingFrom)
       .filter(({ name }) => !service.build || !Object.hasOwn(imageOf(service.build).environment, name));
-    return [...unread.flatMap(missingFrom), ...opened];
+    return [...unread.flatMap(missingFrom), ...missingFromMounts];
   }
 
+  /**
+   * Returns the variables that the compose files use, and that have a value only in a local file that production does
+   * not read.
+   */
   private missingVariables(used: ReadonlySet<string>, variableFiles: readonly string[]): Missing[] {
     const { disk, project, lookUp } = this.translation;
-    const read = variableFiles.map(file => path.resolve(file));
-    const leftOut = [path.resolve(project, ".env")].filter(file => !read.includes(file));
+    const filesInUse = variableFiles.map(file => path.resolve(file));
+    const leftOut = [path.resolve(project, ".env")].filter(file => !filesInUse.includes(file));
 
-    return [...read.filter(file => disk.stored.has(file)), ...leftOut].flatMap(file => {
-      const inCopy = read.includes(file) ? disk.storedEntries(file) : undefined;
+    return [...filesInUse.filter(file => disk.stored.has(file)), ...leftOut].flatMap(file => {
+      const inCopy = filesInUse.includes(file) ? disk.storedEntries(file) : undefined;
       return [...this.localEntries(file).keys()]
         .filter(name => used.has(name) && !inCopy?.has(name) && lookUp(name) === undefined)
         .map(name => ({ file, name }));
     });
   }
 
+  /** Logs one warning that lists the variables of a local file that production lacks. */
   private warnOfMissing(file: string, missing: readonly Missing[]): void {
     const names = [...new Set(missing.map(({ name }) => name))];
     const [first = ""] = names;
@@ -123,7 +138,10 @@ export class LocalVariables {
     );
   }
 
-  /** `environment` outranks an `env_file`, but not the `NAME: ${NAME}` with which an override file replaces that file. */
+  /**
+   * Warns if an override file replaces a service's `env_file` with `NAME: ${NAME}`, and so hides a value in an earlier
+   * file's `environment`. That value used to take precedence over the `env_file`.
+   */
   private warnOfHiddenEntries(service: DeployedService): void {
     const { variables, warn } = this.translation;
     const reset = service.discarded.find(({ key }) => key === "env_file");
@@ -146,12 +164,16 @@ export class LocalVariables {
   }
 }
 
+/** Returns the absolute paths of the env files that an override file has discarded from a service. */
 const resetFiles = ({ discarded }: DeployedService): string[] =>
   discarded.flatMap(({ key, item }) =>
     key === "env_file" && typeof item.path === "string" ? path.resolve(item.path) : [],
   );
 
-/** Returns the local file that a source mount or the build would have put where the empty config is mounted. */
+/**
+ * Returns the local `.env` that the config `EMPTY_ENV_FILE` replaces in a service's container, in a list of at most
+ * one path. A source mount or the build would have put that file at the config's target.
+ */
 function emptiedFiles(service: DeployedService, project: string): string[] {
   const target = service.declared.configs?.find(({ source }) => source === EMPTY_ENV_FILE)?.target;
   if (!target) return [];

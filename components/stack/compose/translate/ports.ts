@@ -19,13 +19,13 @@ export const LOOPBACK = /^(127(\.\d{1,3}){3}|::1|localhost)$/;
 export function publishedPorts(name: string, ports: Ports, { addError, note }: TranslationContext): Ports {
   const at = `services.${name}.ports`;
   const published = new Map<string, Port>();
-  const inside = new Set<number>();
+  const loopbackTargets = new Set<number>();
   ports.forEach(({ host_ip = "", ...port }, i) => {
     const { target, protocol = "tcp", mode = "ingress" } = port;
     if (port.published === 0) delete port.published;
     const key = port.published ? `${port.published}/${protocol} ${mode}` : `${protocol} ${mode} to ${target}`;
     if (!target) addError(`${at}[${i}]`, "needs a `target`: the port in the container");
-    else if (LOOPBACK.test(host_ip)) inside.add(target);
+    else if (LOOPBACK.test(host_ip)) loopbackTargets.add(target);
     else if (!ALL_ADDRESSES.includes(host_ip))
       addError(
         `${at}[${i}]`,
@@ -38,7 +38,8 @@ export function publishedPorts(name: string, ports: Ports, { addError, note }: T
       );
     else published.set(key, port);
   });
-  const [first, ...others] = inside;
+
+  const [first, ...others] = loopbackTargets;
   if (first !== undefined)
     note(
       at,

@@ -33,13 +33,14 @@ export function releaseOf(file: ComposeFile, awaited: Awaited): Record<string, R
   return mapValues(services, (service, name) => {
     const { depends_on, links = [], deploy, pull_policy, restart } = service;
     const linked: typeof depends_on = Object.fromEntries(links.map(link => [link.replace(/:.*/, ""), {}]));
-    const needs = Object.entries({ ...linked, ...depends_on })
-      .filter(([other]) => getOwnProperty(services, other))
-      .map(([other, { condition = "service_started" }]) => [other, condition] as const);
-    const isAllReady = needs.length > 0 && needs.every(([, condition]) => condition !== "service_started");
+    const dependencies = Object.entries({ ...linked, ...depends_on })
+      .filter(([dependency]) => getOwnProperty(services, dependency))
+      .map(([dependency, { condition = "service_started" }]) => [dependency, condition] as const);
+    const areDependenciesReady = dependencies.length > 0 && dependencies.every(([, condition]) => condition !== "service_started");
+
     return {
-      depends_on: Object.fromEntries(needs),
-      once: awaited.completed.has(name) && isAllReady && restart === undefined && !deploy?.restart_policy,
+      depends_on: Object.fromEntries(dependencies),
+      once: awaited.completed.has(name) && areDependenciesReady && restart === undefined && !deploy?.restart_policy,
       always_pull: pull_policy === "always",
       lifecycle: lifecycleOf(name, service, awaited),
       has_restart_policy: hasRestartPolicy(service),

@@ -34,12 +34,13 @@ export class Routes {
   /** Returns the service with its `x-ports` replaced by Traefik labels. */
   public of(name: string, { "x-ports": written = [], ...service }: Service): Service {
     const routes = [...new Set(written)].flatMap(
-      (text, i) => this.read(name, text, `services.${name}.x-ports[${i}]`) ?? [],
+      (text, i) => this.addRoute(name, text, `services.${name}.x-ports[${i}]`) ?? [],
     );
     const misplaced = this.misplacedLabels(name, service, routes);
     if (routes.length === 0) return service;
-    const own = { "traefik.enable": "true", [ROUTES_LABEL]: routes.map(urlOf).join(" ") };
-    const labels = { ...own, ...Object.fromEntries(routes.flatMap(labelsOf)), ...misplaced };
+
+    const commonLabels = { "traefik.enable": "true", [ROUTES_LABEL]: routes.map(urlOf).join(" ") };
+    const labels = { ...commonLabels, ...Object.fromEntries(routes.flatMap(labelsOf)), ...misplaced };
     const networks = Object.keys(service.networks ?? {}).length > 0 ? service.networks : { default: {} };
     return {
       ...service,
@@ -68,11 +69,13 @@ export class Routes {
     const used = written.filter(([key]) => applies(key) && service.deploy?.labels?.[key] === undefined);
     const [first, ...more] = written.filter(label => !used.includes(label)).map(([key]) => key);
     const at = `services.${name}.labels`;
+
     if (used.length > 0)
       this.translation.note(
         at,
         "the Traefik labels for this service's routers and middlewares are copied to `deploy.labels`, where Traefik reads them",
       );
+
     if (first)
       this.translation.warn(
         at,
@@ -81,20 +84,24 @@ export class Routes {
     return Object.fromEntries(used);
   }
 
-  private read(service: string, text: string, at: string): Route | undefined {
-    const route = parse(text);
+  /** Parses and registers one entry of `x-ports`. Returns `undefined` after reporting an invalid or duplicate route. */
+  private addRoute(service: string, text: string, at: string): Route | undefined {
+    const route = parseRoute(text);
     if (typeof route === "string") {
       this.translation.addError(at, route);
       return undefined;
     }
-    const [url, router] = [urlOf(route), routerOf(route).toLowerCase()];
-    const other = this.routers.get(router);
-    if (other !== undefined) {
-      const problem = other === url ? "a host name that" : `a path too similar to ${other}, which`;
-      const reason = `has ${problem} services.${this.urls[other]} already uses; give each name to only one service and one port`;
+
+    const url = urlOf(route);
+    const router = routerOf(route).toLowerCase();
+    const conflictingUrl = this.routers.get(router);
+    if (conflictingUrl !== undefined) {
+      const problem = conflictingUrl === url ? "a host name that" : `a path too similar to ${conflictingUrl}, which`;
+      const reason = `has ${problem} services.${this.urls[conflictingUrl]} already uses; give each name to only one service and one port`;
       this.translation.addError(at, reason);
       return undefined;
     }
+
     this.routers.set(router, url);
     this.urls[url] = service;
     return route;
@@ -104,7 +111,7 @@ export class Routes {
 /** Returns the container ports that a service's `x-ports` lead to. */
 export const routedPorts = (service: Service): number[] =>
   (service["x-ports"] ?? [])
-    .map(parse)
+    .map(parseRoute)
     .flatMap(route => (typeof route === "string" ? [] : Number(route.port)));
 
 /** Returns whether a value is one of the keys of `Routes.urls`, with at most a scheme and a final slash added. */
@@ -117,10 +124,11 @@ export function isRoutedUrl(value: string, urls: Routes["urls"]): boolean {
 }
 
 /** Parses one entry of `x-ports`. Returns an error message if the entry is invalid. */
-function parse(text: string): Route | string {
+function parseRoute(text: string): Route | string {
   const [, written = "", folder = "", port = "", protocol = "https"] =
     /^([^:/]*)(\/[^:]*)?:(\d{1,5})(?:\/(\w+))?$/.exec(text.trim()) ?? [];
-  const [host, path] = [written.toLowerCase().replace(/\.$/, ""), folder.replace(/\/$/, "")];
+  const host = written.toLowerCase().replace(/\.$/, "");
+  const path = folder.replace(/\/$/, "");
   if (!(Number(port) >= 1 && Number(port) <= 65_535))
     return "must be a host name and the container's port, such as `shop.example.com:8000/https` or `shop.example.com/api:8000`";
   if (!isHostName(host.replace(/^\*\./, "")))
@@ -142,9 +150,11 @@ const urlOf = ({ host, path }: Route): string => `${host}${path}`;
 const routerOf = (route: Route): string =>
   urlOf(route).replace("*", "").replaceAll(".", "_").replaceAll("/", "__");
 
+/** Returns the Traefik labels that define a route's router and service. */
 function labelsOf(route: Route): [string, string][] {
   const { host, path, port } = route;
-  const [name, isWildcard] = [routerOf(route), host.startsWith("*")];
+  const name = routerOf(route);
+  const isWildcard = host.startsWith("*");
   const rule = [
     isWildcard ? `HostRegexp(\`^[^.]+${host.slice(1).replaceAll(".", "\\.")}$\`)` : `Host(\`${host}\`)`,
     ...(path ? [`(Path(\`${path}\`) || PathPrefix(\`${path}/\`))`] : []),
@@ -154,6 +164,7 @@ function labelsOf(route: Route): [string, string][] {
     service: name,
     ...(isWildcard && { priority: String(WILDCARD_PRIORITY + 2 * path.length) }),
   };
+
   return [
     ...Object.entries(router).map(([key, value]): [string, string] => [
       `traefik.http.routers.${name}.${key}`,

@@ -15,6 +15,7 @@ export function withoutDots(file: ComposeFile, translation: TranslationContext):
     Object.fromEntries(Object.entries(values).map(([name, value]) => [deployedName(name), value]));
   const dotted = Object.keys(services).filter(name => name.includes("."));
   if (dotted.length === 0) return file;
+
   for (const name of dotted)
     if (Object.keys(services).some(other => other !== name && deployedName(other) === deployedName(name)))
       translation.addError(
@@ -22,6 +23,7 @@ export function withoutDots(file: ComposeFile, translation: TranslationContext):
         `would be deployed as ${deployedName(name)}, which collides with another service; rename one of them`,
       );
     else translation.note(`services.${name}`, `is deployed as ${deployedName(name)}, with the alias ${name}`);
+
   const withAlias = (name: string, { networks = {} }: Service) =>
     mapValues(Object.keys(networks).length > 0 ? networks : { default: {} }, (attachment, key) =>
       // Do not add the alias on an external network. Other stacks share that network, and a second stack deployed from the
@@ -30,6 +32,7 @@ export function withoutDots(file: ComposeFile, translation: TranslationContext):
         ? attachment
         : { ...attachment, aliases: [...(attachment.aliases ?? []), name] },
     );
+
   const changed = mapValues(services, (service, name) => ({
     ...service,
     ...(service.depends_on && { depends_on: rekeyed(service.depends_on) }),
@@ -55,6 +58,7 @@ export function withLoopbackHostEntry(
     host => host !== hostname && !extra_hosts.some(line => line.startsWith(`${host}:`)) && calls(check, host),
   );
   if (called.length === 0) return service;
+
   const text = `calls ${called.join(" and ")}, which is mapped to 127.0.0.1 in the service's own tasks`;
   translation.note(`services.${name}.healthcheck`, text);
   return { ...service, extra_hosts: [...extra_hosts, ...called.map(host => `${host}:127.0.0.1`)] };

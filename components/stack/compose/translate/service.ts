@@ -44,6 +44,7 @@ export function translate(
     environment = {},
     ...kept
   } = service;
+
   for (const key of ["pull_policy", "depends_on", "links", "oom_score_adj", "build"] as const)
     Reflect.deleteProperty(kept, key);
   if (service.oom_score_adj)
@@ -66,6 +67,7 @@ export function translate(
     );
     return Object.fromEntries(translation.disk.envFiles(files, lookUp));
   };
+
   const reportMarkedErrors = (key: string, values: Tree): Tree => {
     for (const [variable, value] of Object.entries(values))
       reportMarkers(String(value), `${key}.${variable}`, addError);
@@ -76,17 +78,18 @@ export function translate(
     env_file,
     key => translation.lookUp(key) ?? getOwnProperty(environment, key) ?? undefined,
   );
-  const ofStack = translation.disk.asSecrets(getOwnProperty(translation.environment, name) ?? {});
-  warnOfContradictions(name, fromFiles, { ...environment, ...ofStack }, translation);
+
+  const stackEnvironment = translation.disk.asSecrets(getOwnProperty(translation.environment, name) ?? {});
+  warnOfContradictions(name, fromFiles, { ...environment, ...stackEnvironment }, translation);
   const translated = {
     environment: reportMarkedErrors("environment", {
       ...fromFiles,
       ...withValues(environment),
-      ...ofStack,
+      ...stackEnvironment,
     }),
-    pre_start: pre_start.map(step => ({
-      ...step,
-      environment: reportMarkedErrors("pre_start", withValues(step.environment)),
+    pre_start: pre_start.map(hook => ({
+      ...hook,
+      environment: reportMarkedErrors("pre_start", withValues(hook.environment)),
     })),
     labels: reportMarkedErrors("labels", valuesOf("label_file", label_file, translation.lookUp)),
     networks:
@@ -109,6 +112,7 @@ export function translate(
   return mergeService(withoutEmpty(translated), kept) as Tree;
 }
 
+/** Converts Compose's `restart` to Swarm's `deploy.restart_policy`. */
 function restartPolicy(restart?: string): Tree {
   if (restart === undefined) return {};
   const [word, attempts] = restart.split(":");
@@ -116,18 +120,22 @@ function restartPolicy(restart?: string): Tree {
   return { condition: word === "no" || word === "false" ? "none" : "any" };
 }
 
+/** Converts an entry of `tmpfs`, such as `/tmp:size=64m,exec`, to a mount in the long syntax. */
 function tmpfsMount(short: string, addError: AddError): Tree {
   const [target, ...options] = short.split(/[:,]/);
   const valueOf = (key: string) =>
     options.findLast(option => option.startsWith(`${key}=`))?.slice(key.length + 1);
   const lastOf = (...words: readonly string[]) => options.findLast(option => words.includes(option));
+
   // `nosuid` and `nodev` are accepted because Docker applies them to every tmpfs anyway.
   if (options.some(option => !/^((size|mode)=.*|r[ow]|(no)?exec|nosuid|nodev)$/.test(option)))
     addError(
       "tmpfs",
       "Swarm supports only the tmpfs options `size`, `mode`, `exec` and `ro`; remove the others",
     );
-  const [size, mode] = [valueOf("size"), valueOf("mode")];
+
+  const size = valueOf("size");
+  const mode = valueOf("mode");
   const tmpfs = {
     size: size && bytes(size, "tmpfs", addError),
     mode: mode && tmpfsMode(mode, "tmpfs", addError),
@@ -136,12 +144,13 @@ function tmpfsMount(short: string, addError: AddError): Tree {
   return { type: "tmpfs", target, read_only: lastOf("ro", "rw") === "ro" || undefined, tmpfs };
 }
 
+/** Validates a service's `platform`, and returns the placement constraint for its architecture. */
 function constraintsFor(platform: string, addError: AddError): string[] {
   const [system, architecture] = platform.split("/");
-  const known = architecture && getOwnProperty(ARCHITECTURES, architecture);
-  if (system !== "linux" || (architecture && !known))
+  const nodeArchitecture = architecture && getOwnProperty(ARCHITECTURES, architecture);
+  if (system !== "linux" || (architecture && !nodeArchitecture))
     addError("platform", "nodes run linux/amd64 or linux/arm64; use an image for one of these platforms");
-  return known ? [`node.platform.arch == ${known}`] : [];
+  return nodeArchitecture ? [`node.platform.arch == ${nodeArchitecture}`] : [];
 }
 
 /** Returns a copy of the tree without undefined values, empty lists and empty mappings. */

@@ -1,4 +1,4 @@
-/** Finds mounts that cover the code in a service's own image. This changes only the advice, never the deployment. */
+/** Finds mounts that shadow the code in a service's image. This changes only the advice, never the deployment. */
 import * as path from "node:path";
 
 import { toFile } from "../../../common/advice";
@@ -31,49 +31,59 @@ export function buildFor(
   );
 }
 
-/** Maps each mount that covers the image's code to the local folder of that code. */
+/** Maps each mount that shadows code in the service's image to the local folder of that code. */
 export function sourceMountsOf(
   service: Service,
   build: Build | undefined,
   project: string,
 ): Map<Mount, string> {
-  const found = new Map<Mount, string>();
-  if (!build) return found;
+  const sourceFolders = new Map<Mount, string>();
+  if (!build) return sourceFolders;
+
   for (const mount of service.volumes ?? []) {
     const target = path.resolve("/", mount.target ?? "");
     if (isLocal(mount)) {
       const folder = path.resolve(within(project, mount.source ?? ""));
       if (isCode(folder, target, build) && isInImage(folder, target, service, build))
-        found.set(mount, folder);
+        sourceFolders.set(mount, folder);
     } else if (mount.type === "volume" && mount.source) {
       const { copies, workdir } = imageOf(build);
       const copy = copies.find(
         ({ from, to }) =>
           to === target && (from === build.context || to === workdir) && isCode(from, to, build),
       );
-      if (copy) found.set(mount, copy.from);
+      if (copy) sourceFolders.set(mount, copy.from);
     }
   }
-  return found;
+  return sourceFolders;
 }
 
-/** `COPY . .` also copies a data folder, which must keep its volume. */
+/**
+ * Returns whether a folder contains code rather than data. `COPY . .` also copies a data folder, which must keep its
+ * volume.
+ */
 const isCode = (folder: string, target: string, { context }: Build): boolean =>
   isFolder(folder) &&
   !isNamedLikeData(isInside(context, folder) ? "" : folder, target) &&
   (isInside(context, folder) || hasCode(folder));
 
+/**
+ * Returns whether a service's image already contains the code of a local folder, so that the folder's mount at
+ * `target` is unnecessary.
+ */
 function isInImage(folder: string, target: string, service: Service, build: Build): boolean {
   const { copies, inputs, command, entrypoint, workdir } = imageOf(build);
   const isProject = isInside(build.context, folder) || path.basename(folder) === "src";
-  const all = isProject ? [...copies, ...inputs] : copies;
-  const destinations = destinationsOf(folder, build, all);
+  const candidateCopies = isProject ? [...copies, ...inputs] : copies;
+  const destinations = destinationsOf(folder, build, candidateCopies);
   if (destinations.includes(target)) return true;
-  const parts = all.filter(
+
+  const partialCopies = candidateCopies.filter(
     ({ from, to }) => isInside(from, folder) && to === path.join(target, path.relative(folder, from)),
   );
-  if (parts.some(({ from }) => !isIgnored(build, from) && (from === build.context || hasCode(from))))
+  if (partialCopies.some(({ from }) => !isIgnored(build, from) && (from === build.context || hasCode(from))))
     return true;
+
   // The image has the code at another path, so the mount is needed only if the service starts from it.
   const start = [
     service.command ?? command,
@@ -97,6 +107,7 @@ export function warnOfFrozenCode(
 ): void {
   for (const { type, source = "", target } of mounts) {
     if (type !== "volume") continue;
+
     const declared = getOwnProperty(file.volumes, source);
     const volume = declared?.name ?? (declared?.external ? source : `${stack}_${source}`);
     warn(

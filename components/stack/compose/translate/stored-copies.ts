@@ -15,7 +15,11 @@ import { isInside } from "./folders";
 /** A shorter value may occur in another line by chance. */
 const MIN_REPEATED_LENGTH = 16;
 
-/** Returns the advice to give a name its value. @param services - Those that do not have the name yet. */
+/**
+ * Returns the advice on how to set a variable: a command for a stack in the configuration, or an argument for a stack
+ * in a program.
+ * @param services - The services that do not have the variable yet.
+ */
 export function setValue(
   name: string,
   { settingPrefix }: { readonly settingPrefix?: string },
@@ -41,6 +45,7 @@ export function mountedCopies(
   return [...disk.stored.used].filter(copy => mounted.some(source => isInside(copy, path.resolve(source))));
 }
 
+/** Reports the entries of `storedFiles` that are unused, are damaged, cannot be mounted, or contradict `variables`. */
 export function warnOfStoredFiles(
   services: readonly DeployedService[],
   file: ComposeFile,
@@ -56,9 +61,9 @@ export function warnOfStoredFiles(
 
   warnOfRepeatedValues(translation);
   for (const copy of stored.used) {
-    const mounting = services.filter(service => mountedCopies(service, file, translation).includes(copy));
-    warnOfMountedLines(copy, mounting, translation);
-    warnOfOutrankedLines(copy, mounting, translation);
+    const mountingServices = services.filter(service => mountedCopies(service, file, translation).includes(copy));
+    warnOfMountedLines(copy, mountingServices, translation);
+    warnOfOverriddenLines(copy, mountingServices, translation);
 
     if (
       stored.mounted.has(copy) &&
@@ -78,33 +83,36 @@ export function warnOfStoredFiles(
   }
 }
 
-/** The values of a renamed service would be lost without a word. */
+/** Warns about each key of the stack's `environment` that names no service, as happens after a service is renamed. */
 export function warnOfUnknownServices(
-  known: readonly string[],
+  serviceNames: readonly string[],
   { environment, warn }: TranslationContext,
 ): void {
-  for (const service of Object.keys(environment).filter(name => !known.includes(name)))
+  for (const service of Object.keys(environment).filter(name => !serviceNames.includes(name)))
     warn(
       `environment.${service}`,
       "the compose files have no such service. Rename or remove this key of the stack's settings",
     );
 }
 
-const isOutranked = (name: string, written: string, variables: Variables): boolean =>
+const isOverridden = (name: string, written: string, variables: Variables): boolean =>
   (getOwnProperty(variables, name) ?? written) !== written && written !== `\${${name}}`;
 
-/** A program may replace a line on purpose, as with another resource's output. */
-function warnOfOutrankedLines(
+/**
+ * Warns about the lines of a stored env file that the stack's `variables` override. A stack in a program gets no
+ * warning, because a program may override a line on purpose, for example with another resource's output.
+ */
+function warnOfOverriddenLines(
   copy: string,
-  mounting: readonly DeployedService[],
+  mountingServices: readonly DeployedService[],
   { disk, variables, settingPrefix, warn }: TranslationContext,
 ): void {
   if (!settingPrefix || !disk.formats.has(copy)) return;
 
   const names = [...disk.storedEntries(copy)]
-    .filter(([name, value]) => isOutranked(name, value, variables))
+    .filter(([name, value]) => isOverridden(name, value, variables))
     .map(([name]) => name)
-    .filter(name => mounting.every(service => Object.hasOwn(service.environment, name)));
+    .filter(name => mountingServices.every(service => Object.hasOwn(service.environment, name)));
   if (names.length > 0)
     warn(
       disk.stored.settingOf(copy),
@@ -112,7 +120,10 @@ function warnOfOutrankedLines(
     );
 }
 
-/** A password that is replaced in its own line, but not in a URL, would lock the application out. */
+/**
+ * Warns if `variables` overrides a stored value that another stored line still contains. For example, an old password
+ * that remains in a database URL would lock the application out.
+ */
 function warnOfRepeatedValues(translation: TranslationContext): void {
   const { disk, variables, warn } = translation;
   const lines = [...disk.stored.used].flatMap(copy =>
@@ -120,7 +131,8 @@ function warnOfRepeatedValues(translation: TranslationContext): void {
   );
 
   for (const { name, value } of lines) {
-    if (value.length < MIN_REPEATED_LENGTH || !isOutranked(name, value, variables)) continue;
+    if (value.length < MIN_REPEATED_LENGTH || !isOverridden(name, value, variables)) continue;
+
     for (const other of lines)
       if (other.value.includes(value) && !Object.hasOwn(variables, other.name))
         warn(
@@ -130,16 +142,17 @@ function warnOfRepeatedValues(translation: TranslationContext): void {
   }
 }
 
+/** Warns if `variables` overrides a line of a stored file, but a service that mounts the file sees only the old value. */
 function warnOfMountedLines(
   copy: string,
-  mounting: readonly DeployedService[],
+  mountingServices: readonly DeployedService[],
   translation: TranslationContext,
 ): void {
   const { disk, variables, warn } = translation;
   for (const [name, value] of disk.storedEntries(copy)) {
     if ((getOwnProperty(variables, name) ?? value) === value) continue;
 
-    const lacking = mounting
+    const lacking = mountingServices
       .filter(service => !Object.hasOwn(service.environment, name))
       .map(service => service.name);
     if (lacking.length > 0)

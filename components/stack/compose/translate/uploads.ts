@@ -41,6 +41,7 @@ export class Uploads {
    */
   public add(file: string, at: string): Omit<Upload, "target"> | undefined {
     if (this.byFile.has(file)) return this.byFile.get(file);
+
     const { disk, addError } = this.translation;
     const report: Report = (reason, details) => addError(at, reason, details);
     const isStored = disk.stored.has(file);
@@ -48,23 +49,25 @@ export class Uploads {
       ? disk.readSecret(file, report, TOO_LARGE.secrets)
       : disk.read(file, report, TOO_LARGE.configs);
     if (!bytes) return undefined;
+
     const name = path.relative(this.translation.project, file);
     const text = bytes.toString();
-    const [isKey, hasSecret] = [
-      KEY_NAME.test(`/${name}`),
-      isStored || this.secrets.some(secret => text.includes(secret)),
-    ];
+    const isKey = KEY_NAME.test(`/${name}`);
+    const hasSecret = isStored || this.secrets.some(secret => text.includes(secret));
+
     // An image needs source files such as token.js and password_reset.html.
     if (hasSecret || (isKey && !CODE_FILE.test(name) && !TEMPLATE.test(name))) this.secretFiles.push(file);
     const isSecret = isKey || hasSecret || SECRET_TEXT.test(text);
     const kind = isSecret && bytes.length < TOO_LARGE.secrets.bytes ? "secrets" : "configs";
-    const stem = path.basename(file).replaceAll(/[^\w.-]/g, "-");
-    const source = `${stem.slice(0, 30)}-${digest(name)}`;
+    const namePrefix = path.basename(file).replaceAll(/[^\w.-]/g, "-");
+    const source = `${namePrefix.slice(0, 30)}-${digest(name)}`;
+
     // Swarm rejects an empty config, so an empty file is sent as a template that renders to nothing.
     const [declared, data]: [Tree, Buffer] =
       bytes.length > 0 ? [{}, bytes] : [{ template_driver: "golang" }, Buffer.from('{{""}}')];
     this.contents[kind].declared[source] = declared;
     this.contents[kind].data[source] = data.toString("base64");
+
     // Clear the write permission for group and others. Those bits depend on the user's umask, so they would differ between
     // machines, and a config is read-only anyway.
     const upload = { kind, source, mode: isStored ? 0o444 : (statsOf(file)?.mode ?? 0) & 0o755 } as const;

@@ -31,12 +31,14 @@ export function warnOfHostMounts(
   const at = `services.${name}.volumes`;
   for (const { type, source = "" } of service.volumes ?? []) {
     if (type !== "bind" || !source.startsWith("/")) continue;
-    if (DOCKER_SOCKET.test(source) && !knowsTheSwarm(service))
+
+    if (DOCKER_SOCKET.test(source) && !isSwarmAware(service))
       warn(
         at,
         `through ${source} the service sees only the containers of its own node, but other services may run on other nodes. If the service is a proxy, use \`x-ports\` and the ingress instead. If it has work to do on each node, give it \`deploy.mode: global\``,
       );
     if (ON_EVERY_NODE.test(source) || deployed.includes(`"source":${JSON.stringify(source)}`)) continue;
+
     warn(
       at,
       source === "/etc/timezone"
@@ -46,7 +48,11 @@ export function warnOfHostMounts(
   }
 }
 
-function knowsTheSwarm({ deploy = {}, command, environment, image = "" }: Service): boolean {
+/**
+ * Returns whether a service that mounts the Docker socket seems designed for Swarm: it is global, mentions Swarm, or
+ * runs on managers and is not a proxy.
+ */
+function isSwarmAware({ deploy = {}, command, environment, image = "" }: Service): boolean {
   if (deploy.mode?.startsWith("global") || /swarm/i.test(JSON.stringify([command, environment, image])))
     return true;
   const isOnManagers = deploy.placement?.constraints?.some(text => /node\.role\s*==\s*manager/.test(text));
@@ -67,6 +73,7 @@ export function warnOfExtensions(name: string, service: Tree, { warn }: Translat
         `is ignored; \`${extension}\` belongs next to \`deploy\`, not under it`,
       );
   }
+
   for (const key of keysLike(LOCAL_VARIABLES, service))
     warn(
       `services.${name}.${key}`,
