@@ -85,7 +85,7 @@ export async function checkNameServers(zone: string, parent: pulumi.Resource): P
   }
 
   await log.warn(
-    `${zone} ${problem}. Its records and certificates work only with the name servers ns1.digitalocean.com, ns2 and ns3: enter these at your registrar, or set \`dns: elsewhere\``,
+    `${zone} ${problem}. The domain's records and certificates work only with the name servers ns1.digitalocean.com, ns2.digitalocean.com and ns3.digitalocean.com. Enter these name servers at your registrar, or set \`dns: elsewhere\``,
     parent,
   );
 }

@@ -51,6 +51,6 @@ export function unusedVariables(variables: Variables, used?: ReadonlySet<string>
     .filter(name => !used?.has(name))
     .map(
       name =>
-        `variables.${name}: no compose file uses it, so no service gets it. Add \`${name}: \${${name}}\` to a service's \`environment\`, or remove it`,
+        `variables.${name}: no compose file uses this variable, so no service gets its value. Add \`${name}: \${${name}}\` to a service's \`environment\`, or remove the variable`,
     );
 }

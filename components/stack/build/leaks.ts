@@ -96,7 +96,7 @@ export function privateFilesIn(
     .filter(pathInImage)
     .map(
       file =>
-        `services.${name}.build: the build needs ${file}, which is not committed, and which anybody who pulls the image may read. Commit it if it has no secret. Otherwise pass it with \`build.secrets\``,
+        `services.${name}.build: the build needs ${file}, which is not committed, and which anybody who pulls the image may read. If the file contains no secret, commit it. Otherwise pass the file with \`build.secrets\``,
     );
 
   // Without a known COPY, the Dockerfile may not have been understood. A wildcard counts as matching any rest.
@@ -117,7 +117,7 @@ export function privateFilesIn(
   const unmountedEnvFiles = secrets.filter(file => envFiles.includes(file) && !mounted.includes(pathInImage(file)));
   const advice = [
     unmountedEnvFiles[0] &&
-      `If the application reads ${unmountedEnvFiles.join(" or ")} from its image, first add that file to the service's \`env_file\`, and mount it with \`:ro\` where it was, such as ${pathInImage(unmountedEnvFiles[0])}.`,
+      `If the application reads ${unmountedEnvFiles.join(" or ")} from its image, first add that file to the service's \`env_file\`, and mount it with \`:ro\` at its former path in the image, such as ${pathInImage(unmountedEnvFiles[0])}.`,
     secrets.some(file => isEnvFile(file) && buildMayRead(absolutePathOf(file), stage)) &&
       "First move the values that the build needs to `build.args`.",
     `Add these lines at the end of ${ignoreFileOf(build)}:`,

@@ -43,6 +43,6 @@ export function uncommittedFilesIn(service: string, build: Build, entries: reado
   });
   if (descriptions.length === 0) return [];
   return [
-    `services.${service}.build: the image is built from ${descriptions.join(" and ")}. Commit what belongs in it, and add the rest to ${path.relative(".", ignoreFileOf(build))}`,
+    `services.${service}.build: the image is built from ${descriptions.join(" and ")}. Commit the files that belong in the image, and add the other files to ${path.relative(".", ignoreFileOf(build))}`,
   ];
 }

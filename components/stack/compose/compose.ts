@@ -287,7 +287,7 @@ function inProfiles(
   // swarm.
   for (const profile of requested)
     if (!declaredProfiles.has(profile) && profile !== "*")
-      addError("profiles", `no service has the profile "${profile}"`);
+      addError("profiles", `no service has the profile "${profile}"; correct or remove that name`);
 
   const profiles =
     requested.length > 0

@@ -124,7 +124,7 @@ const preStartHook = keys({
   command,
   environment,
   privileged,
-  per_replica: refused("a `pre_start` step runs once per service, not per replica; remove this key", ...NO),
+  per_replica: refused("a `pre_start` hook runs once per service, not per replica; remove this key", ...NO),
 });
 
 /** Service keys that Swarm supports unchanged. */

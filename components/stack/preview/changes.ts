@@ -40,7 +40,7 @@ export class Changes {
       before.prune === false && after.prune && "removes any service that `prune: false` has kept",
       (before.redeploy ?? after.redeploy) !== after.redeploy &&
         "looks up every image's tag again, because `redeploy` has changed",
-      leftOver.length > 0 && `undoes any change that the failed release has left in ${leftOver.join(", ")}`,
+      leftOver.length > 0 && `undoes any change that the failed deployment has left in ${leftOver.join(", ")}`,
     ].filter((line): line is string => typeof line === "string");
   }
 
@@ -49,7 +49,7 @@ export class Changes {
     const files = [...this.files].filter(file => !isCommitted(file)).map(file => path.relative(".", file));
     if (files.length === 0) return [];
     return [
-      `this release replaces deployed values with those in your uncommitted ${files.sort().join(", ")}. If you did not mean to change them, get the current values first. \`${settingPrefix}storedFiles\` gives everybody the same: see docs/variables.md`,
+      `this release replaces deployed values with those in your uncommitted ${files.sort().join(", ")}. If you did not mean to change them, get the current values first. \`${settingPrefix}storedFiles\` gives everybody the same values: see docs/variables.md`,
     ];
   }
 

@@ -27,7 +27,7 @@ export async function confirmed({ resourceName, connection, history }: StackCont
   // The connection resolves after the preflight checks.
   await known(connection);
   const { hasSucceeded } = await history;
-  if (!hasSucceeded) await requirePreview(`the last release of ${resourceName} has not succeeded`);
+  if (!hasSucceeded) await requirePreview(`the last deployment of ${resourceName} has not succeeded`);
 
   const [agreed, resolve] = answer();
   described().add(resourceName);

@@ -58,6 +58,6 @@ export function unpulledLatest(
   if (names.length === 0 || (before.redeploy ?? "") !== after.redeploy) return [];
 
   return [
-    `${names.map(name => `services.${name}`).join(", ")}: the tag \`latest\` is not pulled again. To deploy its newest image, change \`${settingPrefix}redeploy\`. A fixed version ends this warning`,
+    `${names.map(name => `services.${name}`).join(", ")}: the tag \`latest\` is not pulled again. To deploy its newest image, change \`${settingPrefix}redeploy\`. To avoid this warning, use a tag with a fixed version`,
   ];
 }

@@ -57,7 +57,7 @@ export interface Planner {
 export function startPlanner(stack: string, login: Login, request: string | undefined): Planner {
   const script = `for folder in ${PLACE} swarm-stacks/${stack}; do
     [ ! -e $folder/preview-stack.py ] || exec timeout 60 python3 -ES $folder/preview-stack.py ${stack}
-  done; echo "its scripts are of an earlier version" >&2`;
+  done; echo "its scripts are from an earlier version" >&2`;
   try {
     if (!request) throw new Error("an input is not known yet");
 

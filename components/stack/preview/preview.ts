@@ -95,7 +95,7 @@ async function describeRelease(
 
   if (!after || !sources) info("cannot tell what this release changes, because an input is not known yet");
   else if (!baseline)
-    info("cannot tell what this release changes, because Pulumi's state lacks the last successful one");
+    info("cannot tell what this release changes, because Pulumi's state lacks the last successful deployment");
   else {
     const changes = new Changes(baseline, after, new VariableSources(sources));
     const lines = changes.lines.length > 0 ? changes.lines : ["changes no service's settings"];
@@ -134,6 +134,6 @@ async function isUnchanged(context: StackContext, attempt: pulumi.Output<string>
 /** Returns the line above the list of changes, which says what the changes are compared with. */
 function headingOf(hasFailed: boolean, rollback?: LiveRelease): string {
   const baseline = rollback ? "the last `pulumi up` that succeeded" : "what ran before";
-  if (hasFailed) return `the last release failed. Compared with ${baseline}, this release`;
+  if (hasFailed) return `the last deployment failed. Compared with ${baseline}, this release`;
   return rollback ? `compared with ${baseline}, this release` : "this release";
 }

@@ -138,7 +138,7 @@ function interpolated(
     layerContext.errors.add(
       layerContext.file,
       keys.filter(Boolean).join("."),
-      `contains itself through a YAML alias, or is nested more than ${MAX_DEPTH} levels deep`,
+      `contains itself through a YAML alias, or is nested more than ${MAX_DEPTH} levels deep; remove the alias, or reduce the nesting`,
     );
     return null;
   }

@@ -13,7 +13,7 @@ export const HIDDEN = "[secret]";
 export const ADD_VARIABLE = "add it to `variables`";
 
 const TOO_LONG = errorMarker(
-  `is longer than ${MAX_VALUE_BYTES / MIB} MiB after its variables are substituted`,
+  `is longer than ${MAX_VALUE_BYTES / MIB} MiB after its variables are substituted; shorten the value`,
 );
 
 /**
@@ -25,7 +25,7 @@ const TOO_LONG = errorMarker(
 export function interpolate(text: string, lookUp: LookUp, reason?: string, depth = 0): string {
   const marker = (message: string, variable?: string, isRequired?: boolean) =>
     reason === undefined ? errorMarker(message, variable, isRequired) : errorMarker(reason);
-  if (depth > MAX_DEPTH) return marker(`has variables nested more than ${MAX_DEPTH} levels deep`);
+  if (depth > MAX_DEPTH) return marker(`has variables nested more than ${MAX_DEPTH} levels deep; reduce the nesting`);
 
   const reference = /\$(?:\$|([a-z_]\w*)|\{(?:([a-z_]\w*)(?:\}|(:?)([-+?])))?)/gi;
   let result = "";

@@ -24,7 +24,7 @@ export function checkService(
   checkMounts(service, file, addError);
   for (const [dependency, { required = true }] of Object.entries(depends_on))
     if (required && !getOwnProperty(file.services, dependency))
-      addError(`depends_on.${dependency}`, "refers to a service that is not deployed");
+      addError(`depends_on.${dependency}`, "refers to a service that is not deployed; check the service's name and its `profiles`");
   pre_start.forEach((hook, i) => {
     if (!hook.command && !hook.image) addError(`pre_start[${i}]`, "has nothing to run; give it a `command`");
   });

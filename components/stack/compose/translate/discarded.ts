@@ -73,7 +73,7 @@ export function warnOfDiscarded(
     const quoted = [...new Set(items)].map(item => JSON.stringify(item.replaceAll("$", "$$$$"))).join(", ");
     warn(
       `services.${service.name}.${list}`,
-      `${override} replaces this list, so ${effect}: ${quoted}. Add what production needs to that file's \`${list}: !override [...]\`, and list the rest beside it: \`x-remove: { ${list}: [${quoted}] }\``,
+      `${override} replaces this list, so ${effect}: ${quoted}. Add what production needs to that file's \`${list}: !override [...]\`, and list the other items under the same service: \`x-remove: { ${list}: [${quoted}] }\``,
     );
   };
 

@@ -62,7 +62,7 @@ export function withJobs(services: Tree, jobs: unknown, translation: Translation
       if (getOwnProperty(jobServices, dependency))
         addError(
           `services.${name}.depends_on`,
-          `names the job ${dependency}, which no deployment runs; make it a service`,
+          `names the job ${dependency}, which no deployment runs; make that job a service`,
         );
   return allServices;
 }
@@ -82,7 +82,7 @@ function triggersOf(written: unknown, at: string, { addError }: TranslationConte
       "cannot be true with a `schedule`; remove it, as a scheduled job can be run by hand too",
     );
   if (more.length > 0)
-    addError(`${at}.schedule`, "takes only one entry; use lists in its fields, or a second job");
+    addError(`${at}.schedule`, "takes only one entry; use lists such as `6,18` in the cron expression, or add a second job");
 
   const { cron = "", timezone = "UTC", ...rest } = typeof entry === "string" ? { cron: entry } : entry;
   const error = cronError(cron);

@@ -343,8 +343,8 @@ const isConfiguration = ({ target = "" }: Mount): boolean =>
  */
 const writesFail = ({ absolutePath }: BindMount): string =>
   hasCode(absolutePath)
-    ? "so writes to it fail. Copy the code into the image, or add `:ro` if the service only reads it"
-    : "so writes to it fail. If the service only reads it, add `:ro`; if it writes, use a named volume";
+    ? "so writes to it fail. Copy the code into the image, or add `:ro` if the service only reads the code"
+    : "so writes to it fail. If the service only reads from this mount, add `:ro`. If the service writes there, use a named volume";
 
 /** Returns the container path of a file or subfolder inside a mounted folder. */
 const targetOf = (inner: string, folder: string, { target = "" }: Mount): string =>

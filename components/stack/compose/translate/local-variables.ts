@@ -134,7 +134,7 @@ export class LocalVariables {
 
     this.translation.warn(
       path.relative(".", file),
-      `${NOT_READ}, and lacks ${names.join(", ")}. To give it a value, ${setValue(first, this.translation, services)}${names.length > 1 ? "; likewise for the other names" : ""}. List what production does not need at the top level of a compose file: \`x-local-variables: [${names.join(", ")}]\``,
+      `${NOT_READ}, and lacks ${names.join(", ")}. To give ${first} a value, ${setValue(first, this.translation, services)}${names.length > 1 ? ". Do the same for the other names" : ""}. If production does not need a variable, list its name at the top level of a compose file: \`x-local-variables: [${names.join(", ")}]\``,
     );
   }
 

@@ -43,7 +43,7 @@ export function publishedPorts(name: string, ports: Ports, { addError, note }: T
   if (first !== undefined)
     note(
       at,
-      `ports on 127.0.0.1 are not published. Other services reach this service as ${name}:${first}${others.length > 0 ? ` and ${others.length} more` : ""}. \`digitalocean-swarm forward ${name} ${first}\` connects your machine to it. To publish it, remove the address, and allow access in the firewall`,
+      `ports on 127.0.0.1 are not published. Other services reach this service as ${name}:${first}${others.length > 0 ? ` and ${others.length} more` : ""}. \`digitalocean-swarm forward ${name} ${first}\` connects your machine to the service. To publish the port, remove the address, and allow access in the firewall`,
     );
   return [...published.values()];
 }

@@ -116,7 +116,7 @@ function warnOfOverriddenLines(
   if (names.length > 0)
     warn(
       disk.stored.settingOf(copy),
-      `the lines of ${names.join(", ")} have no effect, because \`variables\` has other values. Run \`digitalocean-swarm env edit\`: it shows the values in effect, and stores each only once`,
+      `the lines of ${names.join(", ")} have no effect, because \`variables\` has different values. Run \`digitalocean-swarm env edit\`, which shows the values in effect, and stores each value only once`,
     );
 }
 
@@ -137,7 +137,7 @@ function warnOfRepeatedValues(translation: TranslationContext): void {
       if (other.value.includes(value) && !Object.hasOwn(variables, other.name))
         warn(
           `variables.${name}`,
-          `replaces a value that ${other.name} still has in ${disk.stored.settingOf(other.copy)}. To change it there too, ${setValue(other.name, translation)}`,
+          `has a new value, but ${other.name} in ${disk.stored.settingOf(other.copy)} still contains the old value. To update ${other.name}, ${setValue(other.name, translation)}`,
         );
   }
 }

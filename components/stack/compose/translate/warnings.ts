@@ -100,7 +100,7 @@ export function warnOfContradictions(
     if ((getOwnProperty(fromFiles, key) ?? value) !== value && !Object.hasOwn(environment, key))
       warn(
         `services.${name}.env_file`,
-        `the service gets ${key} from this file, and not the other value in \`variables\`. To use that value, add \`${key}: \${${key}}\` to the service's \`environment\``,
+        `the service gets ${key} from this file, although \`variables\` has a different value. To use the value in \`variables\`, add \`${key}: \${${key}}\` to the service's \`environment\``,
       );
 }
 
@@ -113,6 +113,6 @@ export function warnOfPrivateFiles(name: string, service: Service, { warn }: Tra
   if (first)
     warn(
       `services.${name}`,
-      `${first.target ?? first.source}${more.length > 0 ? ` (and ${more.length} more)` : ""} belongs to user ${first.uid ?? 0}, and its mode does not let others read it. Set \`user\` to the numeric ID of the process that reads it, which \`ps\` shows in the container. That user owns mounted files; an entry of \`secrets\` or \`configs\` needs the same \`uid\``,
+      `${first.target ?? first.source}${more.length > 0 ? ` (and ${more.length} more)` : ""} belongs to user ${first.uid ?? 0}, and its mode does not let others read it. Set \`user\` to the numeric ID of the user that reads the file, which \`ps\` shows in the container. That user then owns bind-mounted files. An entry of \`secrets\` or \`configs\` needs the same \`uid\``,
     );
 }
