@@ -200,7 +200,7 @@ test.each<[string, Contents, string]>([
   [
     "defaults without an end",
     lines(`    user: "${"${B:-".repeat(9000)}${"}".repeat(9000)}"`),
-    "compose.yaml: services.web.user: has variables nested more than 50 levels deep",
+    "compose.yaml: services.web.user: has variables nested more than 50 levels deep; reduce the nesting",
   ],
   [
     "anchors that double",

@@ -76,10 +76,10 @@ test.each([
   ["user: '${EMPTY:?name one}'", "user: the variable EMPTY has no value (name one)"],
   ["user: '${A'", 'user: has a "${" that does not start a valid variable'],
   ["env_file: none.env", "env_file: none.env does not exist"],
-  ["extends: web", "extends: names a service that does not exist, or that extends this one"],
-])("`%s` is refused, with its file and path", (given, fault) => {
+  ["extends: web", "extends: names a service that does not exist, or that extends this service"],
+])("`%s` is refused, with its file and path", (given, error) => {
   expect(read({ "compose.yaml": web(given) }).errors).toEqual([
-    expect.stringContaining(`compose.yaml: services.web.${fault}`),
+    expect.stringContaining(`compose.yaml: services.web.${error}`),
   ]);
 });
 
@@ -89,7 +89,7 @@ test("all errors come at once, each with the file that has it", () => {
     "compose.prod.yaml": "services: { web: { user: $U$G } }\ninclude: [bad.yaml, compose.prod.yaml]",
     "bad.yaml": "services:\n\tweb: hunter2",
   });
-  expect(errors.map(fault => fault.split(": ", 2).join(" "))).toEqual([
+  expect(errors.map(error => error.split(": ", 2).join(" "))).toEqual([
     "bad.yaml line 2",
     "compose.prod.yaml include[1]",
     "compose.yaml services.web.pid",

@@ -140,7 +140,7 @@ test.each([true, false])(
     compose({ web: { ...WEB, image: "web:2" }, db: DB });
     const third = failed(await up(second), second);
     expect((await preview(third)).summary).toMatch(
-      /^the last release failed.*\n {2}changes web: image\n.* left in db$/,
+      /^the last deployment failed.*\n {2}changes web: image\n.* left in db$/,
     );
 
     const fourth = await up(third);

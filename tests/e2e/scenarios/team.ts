@@ -226,7 +226,7 @@ async function failedRelease(world: World, bob: Checkout): Promise<void> {
   assert.match(preview, /keeps the rollback of shop to release 2/);
   assert.match(
     preview,
-    /the last release failed.*\s+changes web: PAYMENT_KEY from \S+\s+undoes .* in queue$/m,
+    /the last deployment failed.*\s+changes web: PAYMENT_KEY from \S+\s+undoes .* in queue$/m,
   );
 
   await bob.run("pulumi up --yes --skip-preview");
