@@ -30,14 +30,14 @@ export function joinsAgainFor(
  * Returns whether running nodes already have the desired `daemon` settings. Nodes created by commit 05cfbd2 got them at
  * their first boot, so upgrading this package must not update those nodes.
  *
- * @param first - The name of the first manager. If no scripts were ever uploaded to that manager, commit 05cfbd2
+ * @param firstManager - The name of the first manager. If no scripts were ever uploaded to that manager, commit 05cfbd2
  * created the cluster.
- * @param others - The Docker version and `maintenance` value that the program requests now, as one string.
+ * @param versionAndMaintenance - The Docker version and `maintenance` value that the program requests now, as one string.
  */
-export function cameWithDaemon(last: LastSwarm, first: string, others: string): boolean {
-  const { join, copiedTo } = last.node(first);
+export function cameWithDaemon(last: LastSwarm, firstManager: string, versionAndMaintenance: string): boolean {
+  const { join, copiedTo } = last.node(firstManager);
   return (
-    join !== undefined && copiedTo === undefined && (last.savedSettings("rollout")?.[0] ?? "any ") === others
+    join !== undefined && copiedTo === undefined && (last.savedSettings("rollout")?.[0] ?? "any ") === versionAndMaintenance
   );
 }
 
@@ -46,25 +46,26 @@ export function cameWithDaemon(last: LastSwarm, first: string, others: string): 
  * changed since. Reusing that stdin keeps the Command from running, so an upgrade of this package works even while a
  * node is down.
  *
- * @param sent - The old Command's stdin: a script with its parameters in the second-to-last line.
- * @param noted - The pool settings that commit 05cfbd2 saved in Pulumi's state before applying them. If applying them
+ * @param lastStdin - The old Command's stdin: a script with its parameters in the second-to-last line.
+ * @param savedSettings - The pool settings that commit 05cfbd2 saved in Pulumi's state before applying them. If applying them
  * failed, the nodes may have only some of them. Undefined after the first successful `pulumi up` with this version.
  */
 export function sentBefore(
-  sent: string | undefined,
-  noted: readonly unknown[] | undefined,
+  lastStdin: string | undefined,
+  savedSettings: readonly unknown[] | undefined,
   values: Inputs["reconcile-pool"],
 ): string | undefined {
-  const words = Object.entries<unknown>({ ...values }).map(([key, value]) => {
-    const word = typeof value === "object" ? JSON.stringify(value) : value;
-    return `${key.toLowerCase()}=${JSON.stringify(word)}`;
+  const keywordArguments = Object.entries<unknown>({ ...values }).map(([key, value]) => {
+    const argument = typeof value === "object" ? JSON.stringify(value) : value;
+    return `${key.toLowerCase()}=${JSON.stringify(argument)}`;
   });
+
   const nodes = values.ROSTER.map(({ name, labels, availability }) => [name, labels, availability]);
-  const call = sent?.slice(sent.lastIndexOf("\nrun(main")) ?? "";
+  const call = lastStdin?.slice(lastStdin.lastIndexOf("\nrun(main")) ?? "";
   const isSame =
-    (!noted || isDeepStrictEqual(noted.slice(2), nodes)) &&
-    words.every(word => call.includes(`, ${word}, `) || call.includes(`, ${word})\n`));
-  return isSame ? sent : undefined;
+    (!savedSettings || isDeepStrictEqual(savedSettings.slice(2), nodes)) &&
+    keywordArguments.every(argument => call.includes(`, ${argument}, `) || call.includes(`, ${argument})\n`));
+  return isSame ? lastStdin : undefined;
 }
 
 /**

@@ -49,45 +49,48 @@ export function resolveSwarm(
   timeouts: Timeouts = {},
   sshPort = 22,
 ): SwarmSettings {
-  const at = (key: string) => reader.at(`swarm.${key}`);
-  const number = (key: NumberKey, byDefault: number, range: readonly [number, number] = ANY_NUMBER) => {
-    integer(swarm[key], range, at(key));
+  const reportAt = (key: string) => reader.at(`swarm.${key}`);
+  const readInteger = (key: NumberKey, byDefault: number, range: readonly [number, number] = ANY_NUMBER) => {
+    integer(swarm[key], range, reportAt(key));
     return swarm[key] ?? byDefault;
   };
+
   for (const key of ["listenPort", "dataPathPort"] as const)
     if ([sshPort, DOCKER_API_PORT, GOSSIP_PORT].includes(swarm[key] ?? NaN))
-      at(key)(`is ${swarm[key]}, which is in use on every node`);
-  number("listenPort", 0, [1024, 65535]);
-  number("dataPathPort", 0, [1024, 49151]);
-  oneOf(swarm.advertise, Object.values(NodeAddress), at("advertise"));
-  oneOf(swarm.listen, Object.values(ListenAddress), at("listen"));
-  oneOf(swarm.dataPath, Object.values(NodeAddress), at("dataPath"));
-  const reconcile = swarm.reconcile === undefined ? "" : checkTrigger(swarm.reconcile, at("reconcile"));
+      reportAt(key)(`is ${swarm[key]}, which is in use on every node`);
+  readInteger("listenPort", 0, [1024, 65535]);
+  readInteger("dataPathPort", 0, [1024, 49151]);
+  oneOf(swarm.advertise, Object.values(NodeAddress), reportAt("advertise"));
+  oneOf(swarm.listen, Object.values(ListenAddress), reportAt("listen"));
+  oneOf(swarm.dataPath, Object.values(NodeAddress), reportAt("dataPath"));
+
+  const reconcile = swarm.reconcile === undefined ? "" : checkTrigger(swarm.reconcile, reportAt("reconcile"));
   if (swarm.unlockKeyRotation && !swarm.autolock)
-    at("unlockKeyRotation")("there is no unlock key without `autolock`");
-  const addressPoolSize = number("addressPoolSize", 24, [8, 29]);
-  integer(swarm.certificateDays, [1, 3650], at("certificateDays"));
+    reportAt("unlockKeyRotation")("there is no unlock key without `autolock`");
+
+  const addressPoolSize = readInteger("addressPoolSize", 24, [8, 29]);
+  integer(swarm.certificateDays, [1, 3650], reportAt("certificateDays"));
   return {
     ports: swarmPorts(swarm, sshPort),
     advertise: swarm.advertise ?? "private",
     listen: swarm.listen ?? "any",
     dataPath: swarm.dataPath,
     addressPoolSize,
-    ingressSize: number("ingressSize", 20, [8, 29]),
+    ingressSize: readInteger("ingressSize", 20, [8, 29]),
     addressPools: reader.read(
       "swarm.addressPools",
       swarm.addressPools ?? [...DEFAULT_POOLS],
       (pools, report) => parsePools(pools, addressPoolSize, report),
     ),
-    workerTokenRotation: number("workerTokenRotation", 0),
-    managerTokenRotation: number("managerTokenRotation", 0),
-    caRotation: number("caRotation", 0),
-    unlockKeyRotation: number("unlockKeyRotation", 0),
+    workerTokenRotation: readInteger("workerTokenRotation", 0),
+    managerTokenRotation: readInteger("managerTokenRotation", 0),
+    caRotation: readInteger("caRotation", 0),
+    unlockKeyRotation: readInteger("unlockKeyRotation", 0),
     certificateDays: swarm.certificateDays,
     externalCas: reader.read("swarm.externalCas", swarm.externalCas ?? [], parseCas),
     autolock: swarm.autolock,
     reconcile,
-    generation: number("generation", 0),
+    generation: readInteger("generation", 0),
     allowMissingReplicas: swarm.allowMissingReplicas ?? false,
     timeouts: resolveTimeouts(reader, timeouts),
   };
@@ -98,12 +101,14 @@ type NumberKey = {
   [Key in keyof SwarmOptions]-?: SwarmOptions[Key] extends number | undefined ? Key : never;
 }[keyof SwarmOptions];
 
+/** Validates `timeouts`, and fills in its defaults. */
 function resolveTimeouts(reader: Reader, timeouts: Timeouts): Required<Timeouts> {
   for (const key of ["ssh", "boot", "join", "drain"] as const)
     integer(timeouts[key], [1, 3600], reader.at(`timeouts.${key}`));
   return { ...DEFAULT_TIMEOUTS, ...timeouts };
 }
 
+/** Returns the URLs of external certificate authorities, and reports each entry that is not an https URL. */
 function parseCas(urls: readonly string[], report: Report): readonly string[] {
   urls.forEach((url, i) => {
     if (!/^https:\/\/[^\s,"]+$/.test(url))
@@ -118,22 +123,24 @@ function parseCas(urls: readonly string[], report: Report): readonly string[] {
  */
 export function resolveSwarmNodes(reader: Reader, nodes: readonly SwarmNode[]): readonly SwarmNode[] {
   const names = new Set<string>();
-  const roles = new Map<string, Role>();
+  const roleByPool = new Map<string, Role>();
   const checked = nodes.map((node, i) => {
     const path = `nodes[${i}]`;
     const { name, pool, role } = node;
-    for (const [key, word] of Object.entries({ name, pool }))
-      if (!/^[a-z0-9]([a-z0-9.-]{0,61}[a-z0-9])?$/i.test(word))
+    for (const [key, value] of Object.entries({ name, pool }))
+      if (!/^[a-z0-9]([a-z0-9.-]{0,61}[a-z0-9])?$/i.test(value))
         reader.addError(
           `${path}.${key}`,
-          `"${word}" is not a valid name; use at most 63 letters, digits, "." and "-"`,
+          `"${value}" is not a valid name; use at most 63 letters, digits, "." and "-"`,
         );
+
     if (names.has(name)) reader.addError(`${path}.name`, `another node is already named "${name}"`);
     names.add(name);
     oneOf(role, ["manager", "worker"], reader.at(`${path}.role`));
-    if ((roles.get(pool) ?? role) !== role)
+    if ((roleByPool.get(pool) ?? role) !== role)
       reader.addError(`${path}.pool`, `"${pool}" has both managers and workers: put them in separate pools`);
-    roles.set(pool, role);
+    roleByPool.set(pool, role);
+
     return {
       ...node,
       labels: reader.read(`${path}.labels`, node.labels, checkLabels),
@@ -144,6 +151,7 @@ export function resolveSwarmNodes(reader: Reader, nodes: readonly SwarmNode[]): 
       ),
     };
   });
+
   if (!nodes.some(({ role }) => role === "manager"))
     reader.addError("nodes", "has no manager: a swarm needs one");
   return checked;

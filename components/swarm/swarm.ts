@@ -15,7 +15,7 @@ import { resolveBackup } from "./backup/resolve";
 import { saveSettings, SwarmContext } from "./commands/context";
 import { DockerApi, type DockerApiOutput } from "./docker-api/docker-api";
 import { unlockKey } from "./membership/credentials";
-import { joinAll, settle } from "./membership/form";
+import { joinAll, reconcileNodes } from "./membership/form";
 import { nodeOutput } from "./membership/reconcile-pool";
 import { retireRotations } from "./released-states";
 import { resolveSwarm, resolveSwarmNodes } from "./resolve";
@@ -95,11 +95,11 @@ export class Swarm extends pulumi.ComponentResource {
     args: SwarmArgs | ResolvedSwarmArgs,
     opts?: pulumi.ComponentResourceOptions,
   ) {
-    const ignored: string[] = [];
-    const resolved = "settings" in args ? args : resolveArgs(name, args, ignored);
+    const unknownKeys: string[] = [];
+    const resolved = "settings" in args ? args : resolveArgs(name, args, unknownKeys);
     completePlainMocks();
     super("digitalocean-swarm:index:Swarm", name, {}, opts);
-    warnOfUnknownKeys(ignored, this);
+    warnOfUnknownKeys(unknownKeys, this);
     const { software, timers, copyOf } = planUpdates(name, resolved, this);
     const context = new SwarmContext(name, resolved, this, copyOf);
     const api = new DockerApi(
@@ -109,7 +109,7 @@ export class Swarm extends pulumi.ComponentResource {
     );
     const joined = joinAll(context, api, software);
     const { clusterId, members } = joined;
-    const { pools, recorded } = settle(context, joined);
+    const { pools, recorded } = reconcileNodes(context, joined);
     retireRotations(context);
     this.settled = pools.map(({ reconciled }) => reconciled);
     if (resolved.settings.autolock && pools[0])
@@ -118,7 +118,7 @@ export class Swarm extends pulumi.ComponentResource {
     // Changing the Docker API's settings restarts the engines, so such changes are applied only after all nodes have
     // joined and have their roles and labels.
     const change = saveSettings(`${name}-managers`, settingsOfManagers(resolved), this);
-    const served = api.reconcile(change, [...this.settled, recorded], this.unlockKey);
+    const apiCommands = api.reconcile(change, [...this.settled, recorded], this.unlockKey);
     this.scheduled = applySettings(context, members, timers);
     backUp(context, clusterId, change, this.settled);
     if (software)
@@ -127,7 +127,7 @@ export class Swarm extends pulumi.ComponentResource {
         change: software,
         parallel: resolved.rollout?.parallel,
         clusterId,
-        after: this.scheduled.apply(made => [...served, ...made, recorded]),
+        after: this.scheduled.apply(timerCommands => [...apiCommands, ...timerCommands, recorded]),
         unlockKey: this.unlockKey,
       });
 
@@ -144,7 +144,7 @@ export class Swarm extends pulumi.ComponentResource {
     this.managers = existingNodes(nodesOf("manager"), lastOutput("Swarm", name, "managers"));
     this.workers = existingNodes(nodesOf("worker"), lastOutput("Swarm", name, "workers"));
     this.recorded = recorded;
-    if (api.output) this.dockerApi = whenServed(api.output, served);
+    if (api.output) this.dockerApi = whenServed(api.output, apiCommands);
     this.registerOutputs({ clusterId: this.clusterId, managers: this.managers, workers: this.workers });
   }
 }
@@ -173,10 +173,10 @@ function settingsOfManagers({ backup, snapshots, dockerApi }: ResolvedSwarmArgs)
   ];
 }
 
-/** Validates the arguments of a standalone `Swarm`. @param ignored - Receives the paths of unknown keys. */
-function resolveArgs(name: string, given: SwarmArgs, ignored: string[]): ResolvedSwarmArgs {
+/** Validates the arguments of a standalone `Swarm`. @param unknownKeys - Receives the paths of unknown keys. */
+function resolveArgs(name: string, given: SwarmArgs, unknownKeys: string[]): ResolvedSwarmArgs {
   const reader = new Reader(`Swarm "${name}"`);
-  const args = readArguments(reader, given, SWARM, path => void ignored.push(path));
+  const args = readArguments(reader, given, SWARM, path => void unknownKeys.push(path));
   const ssh = resolveSsh(reader, args.ssh);
   const settings = resolveSwarm(reader, args.options, args.timeouts, ssh.port);
   const nodes = resolveSwarmNodes(reader, args.nodes);
@@ -190,8 +190,8 @@ function resolveArgs(name: string, given: SwarmArgs, ignored: string[]): Resolve
  * Returns the Docker API's address and credentials as Outputs that resolve once all managers serve the API. The Outputs
  * wait for the URNs of the managers' Commands rather than their results, so that the values stay known in a preview.
  */
-function whenServed(api: DockerApiOutput, served: readonly pulumi.Resource[]): DockerApiOutput {
-  const isServed = pulumi.all(served.map(({ urn }) => urn));
+function whenServed(api: DockerApiOutput, apiCommands: readonly pulumi.Resource[]): DockerApiOutput {
+  const isServed = pulumi.all(apiCommands.map(({ urn }) => urn));
   const wait = (value: pulumi.Output<string>) => isServed.apply(() => value);
   return {
     host: wait(api.host),

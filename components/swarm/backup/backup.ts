@@ -19,23 +19,23 @@ export function backUp(
   after: readonly pulumi.Resource[],
 ): void {
   const { backup, snapshots } = context.args;
-  const ofVolumes = snapshots ? snapshotValues(snapshots, clusterId) : {};
+  const snapshotInput = snapshots ? snapshotValues(snapshots, clusterId) : {};
   for (const node of context.managers) {
     const stdin = backup
       ? pulumi
-          .all([change, clusterId, backup.schedule, backup.recipient, backup.storage, ofVolumes])
-          .apply(([CHANGE, CLUSTER, SCHEDULE, RECIPIENT, STORAGE, more]) =>
+          .all([change, clusterId, backup.schedule, backup.recipient, backup.storage, snapshotInput])
+          .apply(([CHANGE, CLUSTER, SCHEDULE, RECIPIENT, STORAGE, snapshotParameters]) =>
             input({
               WANTED: "on",
               CHANGE,
               SCHEDULE,
               SETTINGS: input({ CLUSTER, RECIPIENT, STORAGE } satisfies Inputs["take-backup"]),
-              ...more,
+              ...snapshotParameters,
             } satisfies Inputs["backup"]),
           )
       : pulumi
-          .all([change, ofVolumes])
-          .apply(([CHANGE, more]) => input({ WANTED: "off", CHANGE, ...more } satisfies Inputs["backup"]));
+          .all([change, snapshotInput])
+          .apply(([CHANGE, snapshotParameters]) => input({ WANTED: "off", CHANGE, ...snapshotParameters } satisfies Inputs["backup"]));
     context.run(
       {
         name: `${node.name}-backup`,

@@ -30,7 +30,11 @@ export interface Endpoint {
   readonly region?: string;
 }
 
-function partsOf(written: string) {
+/**
+ * Splits an S3 address into its parts. `provider` has the named groups of the matching pattern in
+ * `PROVIDERS`.
+ */
+function parseAddress(written: string) {
   const address = written.toLowerCase().replace(".cdn.digitaloceanspaces.com", ".digitaloceanspaces.com");
   const [, host = "", port = "", path] = ADDRESS.exec(address) ?? [];
   return { host, port, path, provider: PROVIDERS.map(pattern => pattern.exec(host)?.groups).find(Boolean) };
@@ -38,27 +42,30 @@ function partsOf(written: string) {
 
 /** Returns the bucket in an address of a known provider: "" if it has none, and `undefined` for any other text. */
 export function bucketIn(address: string): string | undefined {
-  const { provider, path } = partsOf(address);
+  const { provider, path } = parseAddress(address);
   return provider && (provider.inHost ?? path ?? "");
 }
 
 /** Normalizes an endpoint, and derives its region unless one is given. */
 export function readEndpoint(given: Endpoint & { readonly bucket: string }, report: Report): Endpoint {
   const written = given.endpoint.trim();
-  const { host, port, path, provider } = partsOf(written);
+  const { host, port, path, provider } = parseAddress(written);
   if (!host) {
     report(`"${written}" is not the https URL of an S3 API, such as https://ams3.digitaloceanspaces.com`);
     return { endpoint: written };
   }
+
   const endpoint = `https://${provider?.api ?? host}${port}`;
-  const other = [provider?.inHost, path].find(name => name && name !== given.bucket);
-  if (other)
+  const otherBucket = [provider?.inHost, path].find(name => name && name !== given.bucket);
+  if (otherBucket)
     report(
-      `"${written}" contains "${other}", but the bucket is "${given.bucket}". Write ${endpoint}, and name the bucket in \`bucket\` and any folder in \`prefix\``,
+      `"${written}" contains "${otherBucket}", but the bucket is "${given.bucket}". Write ${endpoint}, and name the bucket in \`bucket\` and any folder in \`prefix\``,
     );
+
   const { region } = given;
   if (endpoint !== AWS_GLOBAL)
     return { endpoint, region: region ?? (provider && (provider.region ?? DEFAULT_REGION)) };
-  const isElsewhere = region !== undefined && region !== DEFAULT_REGION;
-  return { endpoint: isElsewhere ? `https://s3.${region}.amazonaws.com` : endpoint, region };
+
+  const isOtherRegion = region !== undefined && region !== DEFAULT_REGION;
+  return { endpoint: isOtherRegion ? `https://s3.${region}.amazonaws.com` : endpoint, region };
 }

@@ -17,5 +17,6 @@ export function isRecipient(text: string): boolean {
       if ((top >>> bit) & 1) checksum ^= generator;
     });
   }
+
   return data !== "" && checksum === 1;
 }

@@ -4,7 +4,7 @@ import type { Reader, Report } from "../../common/reader";
 import type { Inputs } from "../commands/script";
 import type { BackupOptions } from "./args";
 import { isRecipient } from "./recipient";
-import { KEY, like, resolveStorage, stringsOf } from "./storage";
+import { KEY, mustMatch, resolveStorage, stringReader } from "./storage";
 
 /** The validated backup settings, with their defaults filled in. */
 export interface BackupSettings {
@@ -28,30 +28,34 @@ export function resolveBackup(
   autolock: boolean,
 ): BackupSettings | undefined {
   if (!backup) return undefined;
+
   if (autolock)
     reader.addError(
       "backup",
       "cannot be combined with `swarm.autolock`: Docker cannot restore a locked swarm (https://github.com/moby/moby/issues/36852). Remove one of the two",
     );
-  const read = stringsOf(reader, "backup");
+
+  const read = stringReader(reader, "backup");
   const { restore } = backup;
   const { storage, schedule } = resolveStorage(reader, "backup", name, backup);
-  const wanted = { storage, schedule, recipient: read("recipient", backup.recipient, checkRecipient) };
-  if (!restore) return wanted;
+  const settings = { storage, schedule, recipient: read("recipient", backup.recipient, checkRecipient) };
+  if (!restore) return settings;
+
   return {
-    ...wanted,
+    ...settings,
     restore: pulumi
       .all([
         storage,
         pulumi.secret(read("restore.identity", restore.identity, checkIdentity)),
         restore.object
-          ? read("restore.object", restore.object, like(KEY, "the key of a backup in the bucket"))
+          ? read("restore.object", restore.object, mustMatch(KEY, "the key of a backup in the bucket"))
           : "",
       ])
       .apply(([STORAGE, IDENTITY, BACKUP]) => ({ STORAGE, IDENTITY, BACKUP })),
   };
 }
 
+/** Reports a validation error unless the text is a public key of the encryption tool age. */
 function checkRecipient(text: string, report: Report): void {
   if (text.includes("AGE-SECRET-KEY"))
     report("is the secret key: use the public key, `age1...`, and store the secret key elsewhere");

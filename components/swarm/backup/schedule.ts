@@ -19,7 +19,10 @@ const CRON = /^[\d*,/]+(\s|$)|^(\S+\s+){4}\S/;
 const ADVICE =
   "Write a cron expression such as `30 3 * * *`, or systemd's `OnCalendar` format, such as `daily` or `03:30 Europe/Berlin`";
 
-/** Returns a schedule in systemd's `OnCalendar` format. The nodes check one that is already in that format. */
+/**
+ * Returns a schedule in systemd's `OnCalendar` format. The nodes validate a schedule that already has that
+ * format.
+ */
 export function readSchedule(written: string, report: Report): string {
   const text = MACROS[written.trim().toLowerCase()] ?? written.trim();
   if (CRON.test(text)) return fromCron(text, report);
@@ -27,6 +30,7 @@ export function readSchedule(written: string, report: Report): string {
   return text;
 }
 
+/** Translates a cron expression to systemd's `OnCalendar` format, or reports why that is impossible. */
 function fromCron(text: string, report: Report): string {
   const fields = text.split(/\s+/).map(withNumbers);
   const error = cronError(fields.length === 5 ? fields.join(" ") : text);
@@ -34,30 +38,40 @@ function fromCron(text: string, report: Report): string {
     report(`${error}. ${ADVICE}`);
     return text;
   }
+
   const values = cronValues(fields);
   const [minute, hour, day, month, weekday] = values.map((numbers = [], i) => {
     const spelled = numbers.map(n => (i === 4 ? WEEKDAYS[n % 7] : String(n).padStart(2, "0")));
     return fields[i] === "*" ? "*" : [...new Set(spelled)].join(",");
   });
+
   const byDate = `*-${month}-${day} ${hour}:${minute}:00`;
   if (weekday === "*") return byDate;
+
   if (day !== "*")
     report(
       `"${text}" has both a day of the month and a day of the week, and a timer cannot run on either, as cron does. Set one of them to \`*\`, or write \`${weekday} ${byDate}\` for the days that match both`,
     );
+
   return `${weekday} ${byDate}`;
 }
 
-/** Replaces the names of months and weekdays in a field with their numbers. */
+/**
+ * Replaces the names of months and weekdays in a cron field with their numbers.
+ *
+ * @param position - The field's index in the expression: 3 is the month, and 4 is the day of the week.
+ */
 function withNumbers(field: string, position: number): string {
   if (field === "*/1") return "*";
   if (position < 3) return field;
+
   const names = position === 3 ? MONTHS : WEEKDAYS;
   const numbered = field.replaceAll(/\w+/g, word => {
     const index = names.findIndex(name => name.toLowerCase() === word.toLowerCase());
     return index < 0 ? word : String(index);
   });
   if (position === 3) return numbered;
+
   // Sunday is 7 at the end of a range. A step without an end stops on Saturday, as it does for a job.
   return numbered.replaceAll(/([1-6])-0\b/g, "$1-7").replaceAll(/(?<=^|,)([0-6])\//g, "$1-6/");
 }

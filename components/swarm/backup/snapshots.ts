@@ -19,17 +19,18 @@ const MAX_SNAPSHOTS = 24;
 
 /** Validates `volumeSnapshots`, and fills in its defaults. */
 export function resolveSnapshots(reader: Reader, options: VolumeSnapshotOptions): SnapshotSettings {
-  const given = { schedule: "daily", keep: 7, apiEndpoint: "https://api.digitalocean.com", ...options };
-  const read = (key: "token" | "apiEndpoint", form: RegExp, reason: string): pulumi.Input<string> =>
-    reader.read(`volumeSnapshots.${key}`, given[key], (text, report) => {
-      if (!form.test(text.trim())) report(reason);
+  const withDefaults = { schedule: "daily", keep: 7, apiEndpoint: "https://api.digitalocean.com", ...options };
+  const read = (key: "token" | "apiEndpoint", pattern: RegExp, reason: string): pulumi.Input<string> =>
+    reader.read(`volumeSnapshots.${key}`, withDefaults[key], (text, report) => {
+      if (!pattern.test(text.trim())) report(reason);
       return text.trim();
     });
-  integer(given.keep, [1, MAX_SNAPSHOTS], reader.at("volumeSnapshots.keep"));
+
+  integer(withDefaults.keep, [1, MAX_SNAPSHOTS], reader.at("volumeSnapshots.keep"));
   return {
-    keep: given.keep,
+    keep: withDefaults.keep,
     token: pulumi.secret(read("token", /^[\w-]+$/, "is not an API token such as `dop_v1_...`")),
-    schedule: reader.read("volumeSnapshots.schedule", given.schedule, readSchedule),
+    schedule: reader.read("volumeSnapshots.schedule", withDefaults.schedule, readSchedule),
     apiEndpoint: read(
       "apiEndpoint",
       /^https?:\/\/[^\s/]+$/,
@@ -44,14 +45,14 @@ export function snapshotValues(
   clusterId: pulumi.Output<string>,
 ): pulumi.Output<Pick<Inputs["backup"], "SNAPSHOT_SCHEDULE" | "SNAPSHOTS">> {
   const named = volumes.map(({ name, id }) => ({ name, id }));
-  return pulumi.output({ ...settings, named, clusterId }).apply(known => ({
-    SNAPSHOT_SCHEDULE: known.schedule,
+  return pulumi.output({ ...settings, named, clusterId }).apply(values => ({
+    SNAPSHOT_SCHEDULE: values.schedule,
     SNAPSHOTS: input({
-      CLUSTER: known.clusterId,
-      ENDPOINT: known.apiEndpoint,
-      TOKEN: known.token,
-      KEEP: known.keep,
-      VOLUMES: Object.fromEntries(known.named.map(({ name, id }) => [name, id])),
+      CLUSTER: values.clusterId,
+      ENDPOINT: values.apiEndpoint,
+      TOKEN: values.token,
+      KEEP: values.keep,
+      VOLUMES: Object.fromEntries(values.named.map(({ name, id }) => [name, id])),
     } satisfies Inputs["take-snapshots"]),
   }));
 }

@@ -12,7 +12,7 @@ type StorageOptions = Omit<BackupOptions, "recipient" | "restore">;
 export const KEY = /^[\w.-]+(\/[\w.-]+)*$/;
 
 /** Returns a function that validates a string below the argument `path`. */
-export const stringsOf =
+export const stringReader =
   (reader: Reader, path: string) =>
   (
     key: string,
@@ -34,38 +34,45 @@ export function resolveStorage(
   name: string,
   backup: StorageOptions,
 ): { storage: pulumi.Output<string>; schedule: pulumi.Input<string> } {
-  const own = `${pulumi.getProject()}/${pulumi.getStack()}/${name}`;
-  const read = stringsOf(reader, path);
+  const defaultPrefix = `${pulumi.getProject()}/${pulumi.getStack()}/${name}`;
+  const read = stringReader(reader, path);
   const { endpoint, bucket } = backup;
+
   const region =
     backup.region === undefined
       ? undefined
-      : read("region", backup.region, like(/^[\w-]+$/, "a region's name"));
+      : read("region", backup.region, mustMatch(/^[\w-]+$/, "a region's name"));
+
   const api = pulumi.output(reader.read(`${path}.endpoint`, { endpoint, bucket, region }, readEndpoint));
-  const words = pulumi.all({
+  const storageFields = pulumi.all({
     endpoint: api.endpoint,
-    region: api.apply(known => known.region ?? DEFAULT_REGION),
+    region: api.apply(resolved => resolved.region ?? DEFAULT_REGION),
     bucket: read("bucket", bucket, checkBucket),
     prefix: read(
       "prefix",
-      backup.prefix ?? own,
-      like(KEY, 'a path made of letters, digits, ".", "_", "-" and "/"'),
+      backup.prefix ?? defaultPrefix,
+      mustMatch(KEY, 'a path made of letters, digits, ".", "_", "-" and "/"'),
     ),
-    access_key_id: read("accessKeyId", backup.accessKeyId, needed),
-    secret_access_key: read("secretAccessKey", backup.secretAccessKey, needed),
+    access_key_id: read("accessKeyId", backup.accessKeyId, checkCredential),
+    secret_access_key: read("secretAccessKey", backup.secretAccessKey, checkCredential),
   });
-  const storage = pulumi.secret(words.apply(known => JSON.stringify(known)));
+
+  const storage = pulumi.secret(storageFields.apply(resolved => JSON.stringify(resolved)));
   return { storage, schedule: reader.read(`${path}.schedule`, backup.schedule ?? "daily", readSchedule) };
 }
 
-/** Backblaze B2 shows a name with the capitals that it was given, but ignores their case. */
+/**
+ * Reports a validation error unless the name is a valid S3 bucket name. Capital letters get a separate
+ * message, because Backblaze B2 displays names with capitals, but accepts them in lower case.
+ */
 function checkBucket(name: string, report: Report): void {
   const lowerCase = name.toLowerCase();
   if (!/^[a-z0-9][a-z0-9.-]{1,61}[a-z0-9]$/.test(lowerCase)) report(`"${name}" is not a bucket's name`);
   else if (name !== lowerCase) report(`"${name}" has capitals: write it in lower case, as "${lowerCase}"`);
 }
 
-export function like(pattern: RegExp, what: string) {
+/** Returns a validator that reports any text that does not match. `what` describes the expected value. */
+export function mustMatch(pattern: RegExp, what: string) {
   return (text: string, report: Report): void => {
     if (!pattern.test(text)) report(`"${text}" is not ${what}`);
   };
@@ -75,6 +82,6 @@ export function like(pattern: RegExp, what: string) {
  * Reports a validation error if the string is empty or contains spaces. The message does not quote the string, which
  * may be secret.
  */
-function needed(text: string, report: Report): void {
+function checkCredential(text: string, report: Report): void {
   if (!/^\S+$/.test(text)) report("is empty, or contains spaces");
 }

@@ -6,37 +6,45 @@ import * as pulumi from "@pulumi/pulumi";
 import { integer, map, type Reader } from "../../common/reader";
 import { input, type Inputs } from "../commands/script";
 import type { BackupOptions, VolumeBackupOptions } from "./args";
-import { resolveStorage, stringsOf } from "./storage";
+import { resolveStorage, stringReader } from "./storage";
 
 /** The validated settings, with their defaults filled in. Secret. */
 export type VolumeBackupSettings = pulumi.Output<
   Omit<Inputs["take-volume-backups"], "OWNER" | "GENERATION"> & { readonly SCHEDULE: string }
 >;
 
-/** @param name - The cluster's name. */
+/**
+ * Validates `volumeBackups`, and fills in its defaults.
+ *
+ * @param name - The cluster's name.
+ * @param swarmBackup - The `backup` argument, which must use a different bucket.
+ */
 export function resolveVolumeBackups(
   reader: Reader,
   name: string,
   options: VolumeBackupOptions,
-  ofSwarm?: BackupOptions,
+  swarmBackup?: BackupOptions,
 ): VolumeBackupSettings {
-  const read = stringsOf(reader, "volumeBackups");
+  const read = stringReader(reader, "volumeBackups");
   const { keepDays = 14, maxPauseSeconds = 30, takeOver = "" } = options;
   integer(keepDays, [1, 3650], reader.at("volumeBackups.keepDays"));
   integer(maxPauseSeconds, [1, 3600], reader.at("volumeBackups.maxPauseSeconds"));
+
   // Endpoints are not compared, because one storage can have several.
-  const bucket = map(ofSwarm?.bucket ?? "", other =>
+  const bucket = map(swarmBackup?.bucket ?? "", swarmBucket =>
     read("bucket", options.bucket, (text, report) => {
-      if (other && text === other)
+      if (swarmBucket && text === swarmBucket)
         report(
           "is also the bucket of `backup`, whose expiry rule would corrupt restic's files. Use a bucket with another name",
         );
     }),
   ) as pulumi.Input<string>;
+
   const { storage, schedule } = resolveStorage(reader, "volumeBackups", name, { ...options, bucket });
   const password = read("password", options.password, (text, report) => {
     if (!/^\S(.*\S)?$/.test(text)) report("must be one line, without spaces at its ends");
   });
+
   return pulumi.secret({
     SCHEDULE: schedule,
     STORAGE: storage,
@@ -56,8 +64,8 @@ export function volumeBackupInput(
   id: pulumi.Output<string>,
   GENERATION: number,
 ): pulumi.Output<string> {
-  return pulumi.all([settings, id]).apply(([{ SCHEDULE, ...values }, known]) => {
-    const OWNER = `cluster-${createHash("sha256").update(known).digest("hex").slice(0, 12)}`;
+  return pulumi.all([settings, id]).apply(([{ SCHEDULE, ...values }, resolvedId]) => {
+    const OWNER = `cluster-${createHash("sha256").update(resolvedId).digest("hex").slice(0, 12)}`;
     return input({
       SCHEDULE,
       SETTINGS: input({ ...values, OWNER, GENERATION }),

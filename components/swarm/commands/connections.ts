@@ -48,7 +48,8 @@ export class Connections {
     hostKey: SwarmNode["hostKey"],
     seconds: number | pulumi.Output<number> = this.seconds,
   ): pulumi.Output<Connection> {
-    if (typeof seconds !== "number") return seconds.apply(known => this.to(address, hostKey, known));
+    if (typeof seconds !== "number") return seconds.apply(resolved => this.to(address, hostKey, resolved));
+
     const dialLimits = dialLimitsFor(seconds);
     return pulumi.all([address, this.login(hostKey)]).apply(([host, { proxy, ...login }]) => ({
       host,
@@ -58,6 +59,7 @@ export class Connections {
     }));
   }
 
+  /** Returns the SSH settings that all hosts with this host key share, and caches them. */
   private login(hostKey: SwarmNode["hostKey"]): pulumi.Output<Login> {
     let login = this.logins.get(hostKey);
     if (!login) {
@@ -71,6 +73,7 @@ export class Connections {
       });
       this.logins.set(hostKey, login);
     }
+
     return login;
   }
 }

@@ -55,7 +55,7 @@ export interface Run {
 }
 
 /**
- * Creates the remote Commands of a swarm, and holds the settings, SSH connections and uploaded scripts that those
+ * Creates the remote Commands of a swarm, and keeps the settings, SSH connections and uploaded scripts that those
  * Commands share.
  */
 export class SwarmContext {
@@ -67,7 +67,7 @@ export class SwarmContext {
   public readonly controlAddress: pulumi.Input<string>;
   /** True if none of the swarm's hosts existed before this `pulumi up`. False if some did, or if that is unknown. */
   public readonly isNew: pulumi.Output<boolean>;
-  /** The swarm's Commands as recorded in the state by the last `pulumi up`. */
+  /** The swarm's Commands as saved in the state by the last `pulumi up`. */
   public readonly last: Promise<LastSwarm>;
   /** The address that SSH connects to first: the bastion if there is one, and otherwise each host's own SSH port. */
   private readonly sshAddress: pulumi.Output<Omit<SshAddress, "host"> & { readonly host?: string }>;
@@ -94,26 +94,30 @@ export class SwarmContext {
     this.isNew = args.cluster?.isNew ?? pulumi.output(false);
     this.last = lastSwarm(namePrefix);
     this.silence = new SilenceWatch(parent);
+
     const { port, proxy } = args.ssh;
     this.sshAddress = pulumi.output(
       proxy ? { host: proxy.host, port: proxy.port } : { port, sshFrom: args.cluster?.sshFrom },
     );
     this.managers = args.nodes.filter(({ role }) => role === "manager");
+
     const [first] = this.managers;
     if (!first) throw new pulumi.ResourceError("a swarm needs a manager", parent);
+
     this.firstManager = first;
     this.controlAddress = args.controlAddress;
     this.connections = new Connections(args.ssh, this.settings.timeouts.ssh);
     this.redial = proxy && redial(namePrefix, this.settings.timeouts.ssh);
     this.toControl = this.connections.to(this.controlAddress, first.hostKey);
-    const ofManagers = new Map(this.managers.map(node => [node, this.copyTo(node)]));
-    this.copiesOfManagers = pulumi.all([...ofManagers.values()]).apply(all => all.flat());
+
+    const managerUploads = new Map(this.managers.map(node => [node, this.copyTo(node)]));
+    this.copiesOfManagers = pulumi.all([...managerUploads.values()]).apply(uploads => uploads.flat());
     // Register the script uploads to workers only after the upload to the first manager has finished. Pulumi runs only a few
     // steps at a time, in registration order, so earlier uploads to workers would delay the swarm's initialisation.
     // Registered later, the uploads run while the swarm is being initialised.
-    const isFirstCopied = pulumi.output(ofManagers.get(first)).apply(([copy] = []) => copy?.urn);
+    const firstUploadUrn = pulumi.output(managerUploads.get(first)).apply(([copy] = []) => copy?.urn);
     this.copies = new Map(
-      args.nodes.map(node => [node, ofManagers.get(node) ?? isFirstCopied.apply(() => this.copyTo(node))]),
+      args.nodes.map(node => [node, managerUploads.get(node) ?? firstUploadUrn.apply(() => this.copyTo(node))]),
     );
   }
 
@@ -124,18 +128,19 @@ export class SwarmContext {
   public run(run: Run, opts: pulumi.CustomResourceOptions = {}): remote.Command {
     const { at = "create", on } = run;
     const copied = on === "control" ? this.copiesOfManagers : this.copies.get(on);
-    const lineOf = at === "delete" ? commandAtDeletion : command;
-    const line = map(this.args.ssh.user, user => lineOf(run.script, run.about, run.seconds, user));
-    const made = new remote.Command(
+    const buildCommandLine = at === "delete" ? commandAtDeletion : command;
+    const commandLine = map(this.args.ssh.user, user => buildCommandLine(run.script, run.about, run.seconds, user));
+
+    const resource = new remote.Command(
       `${this.namePrefix}-${run.name}`,
       {
         connection: this.to(on, at),
-        [at]: line,
+        [at]: commandLine,
         ...(run.alsoOnCreate
           ? {
               create: pulumi
-                .all([run.alsoOnCreate, line])
-                .apply(([wanted, text]) => (wanted ? text : undefined)) as pulumi.Output<string>,
+                .all([run.alsoOnCreate, commandLine])
+                .apply(([runsOnCreate, text]) => (runsOnCreate ? text : undefined)) as pulumi.Output<string>,
             }
           : {}),
         stdin: run.stdin,
@@ -155,10 +160,11 @@ export class SwarmContext {
         ...opts,
       },
     );
+
     // The `reconcile-pool` script runs on the first manager, which may have gone down since it joined. Warn if that host
     // does not respond.
-    if (run.script === "reconcile-pool") this.watch(this.firstManager, made);
-    return made;
+    if (run.script === "reconcile-pool") this.watch(this.firstManager, resource);
+    return resource;
   }
 
   /**
@@ -171,23 +177,24 @@ export class SwarmContext {
    * docs/architecture.md.
    */
   public apply(run: Omit<Run, "at">, opts: pulumi.CustomResourceOptions = {}): remote.Command {
-    const kept = ["connection", "create", "update"];
+    const ignoredInputs = ["connection", "create", "update"];
     return this.run(run, {
       deleteBeforeReplace: true,
       ...(run.triggers
-        ? { ignoreChanges: [...kept, "stdin"] }
-        : { ignoreChanges: kept, replaceOnChanges: ["stdin"] }),
+        ? { ignoreChanges: [...ignoredInputs, "stdin"] }
+        : { ignoreChanges: ignoredInputs, replaceOnChanges: ["stdin"] }),
       ...opts,
     });
   }
 
+  /** Uploads the scripts to a node's host if the host needs them, and returns the upload's resources. */
   private copyTo(node: SwarmNode): Copies {
     return this.copyOf(node, triggers => {
       const connection = this.to(node, "create");
       const opts = { parent: this.parent, ...this.redial?.options };
-      const made = copyScripts(`${this.namePrefix}-${node.name}-scripts`, { connection, triggers }, opts);
-      this.watch(node, made);
-      return made;
+      const upload = copyScripts(`${this.namePrefix}-${node.name}-scripts`, { connection, triggers }, opts);
+      this.watch(node, upload);
+      return upload;
     });
   }
 
@@ -196,8 +203,8 @@ export class SwarmContext {
     if (pulumi.runtime.isDryRun()) return;
     host.apply(facts =>
       this.sshAddress.apply(sshAddress => {
-        const end = this.silence.begin({ host: facts.publicAddress, ...sshAddress });
-        urn.apply(end);
+        const stopWatching = this.silence.begin({ host: facts.publicAddress, ...sshAddress });
+        urn.apply(stopWatching);
       }),
     );
   }
@@ -213,8 +220,8 @@ export class SwarmContext {
    * Otherwise changing that timeout would change their input and make them run.
    */
   private to(on: Run["on"], at: Run["at"]): pulumi.Output<Connection> {
-    const all = at === "update" ? DEFAULT_TIMEOUTS.ssh : this.settings.timeouts.ssh;
-    const seconds = this.redial && at !== "delete" ? this.redial.round(all) : all;
+    const totalSeconds = at === "update" ? DEFAULT_TIMEOUTS.ssh : this.settings.timeouts.ssh;
+    const seconds = this.redial && at !== "delete" ? this.redial.round(totalSeconds) : totalSeconds;
     if (on !== "control") return this.connections.toNode(on, seconds);
     if (seconds === this.settings.timeouts.ssh) return this.toControl;
     return this.connections.to(this.controlAddress, this.firstManager.hostKey, seconds);

@@ -63,14 +63,14 @@ export function resultIn(stdout: string | undefined, what: ResultKind, command: 
  * Repeats the `plan:`, `note:` and `warning:` lines of a Command's script as Pulumi log messages. Otherwise they would be lost,
  * because in a terminal each line of a script's progress overwrites the previous one.
  *
- * @param last - The Command's triggers in the last state. If they are unchanged, the script did not run and nothing is
+ * @param lastTriggers - The Command's triggers in the last state. If they are unchanged, the script did not run and nothing is
  * logged.
  */
-export function relayWarnings(command: remote.Command, last: Promise<readonly string[] | undefined>): void {
+export function relayWarnings(command: remote.Command, lastTriggers: Promise<readonly string[] | undefined>): void {
   // `stderr` may be missing from a stored state, although its type says otherwise.
   const stderrOutput: pulumi.Output<string | undefined> = command.stderr;
   pulumi.all([stderrOutput, command.triggers]).apply(async ([stderr = "", triggers]) => {
-    if (isDeepStrictEqual(await last, triggers)) return;
+    if (isDeepStrictEqual(await lastTriggers, triggers)) return;
 
     const messages = messagesIn(stderr);
     for (const { kind, text } of messages)

@@ -37,25 +37,25 @@ export function copyScripts(
   );
 }
 
-let written: pulumi.asset.FileAsset | undefined;
+let cachedArchive: pulumi.asset.FileAsset | undefined;
 
 /**
  * Returns the tar file as a `FileAsset`. With any other kind of asset, Pulumi would store the whole contents in its state.
  */
 export function scriptArchive(): pulumi.asset.FileAsset {
-  written ??= new pulumi.asset.FileAsset(write());
-  return written;
+  cachedArchive ??= new pulumi.asset.FileAsset(writeArchive());
+  return cachedArchive;
 }
 
 /**
  * Writes the tar file atomically, because another program may be reading it. An existing file is never reused: another user
  * may have planted it, and its contents run as root on the hosts.
  */
-function write(): string {
+function writeArchive(): string {
   const file = path.join(tmpdir(), `digitalocean-swarm-${process.getuid?.() ?? 0}-${SCRIPTS_VERSION}.tar`);
-  const fresh = `${file}.${randomUUID()}`;
+  const temporaryFile = `${file}.${randomUUID()}`;
   // `tar` recognizes the compression. Unlike zlib, fflate gives the same bytes on every machine.
-  writeFileSync(fresh, gzipSync(BYTES, { level: 1, mtime: 0 }), { flag: "wx", mode: 0o600 });
-  renameSync(fresh, file);
+  writeFileSync(temporaryFile, gzipSync(BYTES, { level: 1, mtime: 0 }), { flag: "wx", mode: 0o600 });
+  renameSync(temporaryFile, file);
   return file;
 }

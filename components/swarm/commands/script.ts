@@ -288,15 +288,15 @@ export function input(values: Inputs[ScriptName]): string {
  * Returns the shell command that runs a script on a host. It is split into three short lines, because a Pulumi preview shows
  * only three lines of a value, and 150 characters of each.
  *
- * @param about - The prefix of the script's log messages, such as the name of a node or a pool.
+ * @param logPrefix - The prefix of the script's log messages, such as the name of a node or a pool.
  * @param seconds - The time limit, after which the script is terminated.
  */
-export function command(name: ScriptName, about: string, seconds: number, user = "root"): string {
+export function command(name: ScriptName, logPrefix: string, seconds: number, user = "root"): string {
   const interpreter = INTERPRETERS[name];
   const run = interpreter === "bash" ? `bash ${name}.sh` : `python3 -ES ${name}.py`;
   // `timeout` itself must run as root to be able to kill a root process.
   const asRoot = user === "root" ? "" : "sudo -n ";
-  return `cd ${VERSION_FOLDER} &&\n${UNPACK} &&\n${asRoot}timeout ${seconds} ${run} ${quote(about)}`;
+  return `cd ${VERSION_FOLDER} &&\n${UNPACK} &&\n${asRoot}timeout ${seconds} ${run} ${quote(logPrefix)}`;
 }
 
 /**

@@ -39,6 +39,7 @@ export class Authority {
       },
       opts,
     );
+
     this.certificate = ifCreated(root, root.certPem);
   }
 
@@ -56,6 +57,7 @@ export class Authority {
     return this.issue(name, "client_auth", {});
   }
 
+  /** Creates a private key, and a certificate for that key that this authority signs. */
   private issue(
     name: string,
     use: "server_auth" | "client_auth",
@@ -67,6 +69,7 @@ export class Authority {
       { privateKeyPem: key.privateKeyPem, subject: { commonName: name }, ...subject },
       this.opts,
     );
+
     const signed = new tls.LocallySignedCert(
       `${this.prefix}-${name}`,
       {
@@ -79,12 +82,14 @@ export class Authority {
       },
       this.opts,
     );
+
     return {
       certificate: ifCreated(signed, signed.certPem),
       key: pulumi.secret(ifCreated(key, key.privateKeyPem)),
     };
   }
 
+  /** Creates an ECDSA key as a Pulumi resource. */
   private privateKey(name: string): tls.PrivateKey {
     return new tls.PrivateKey(
       `${this.prefix}-${name}`,

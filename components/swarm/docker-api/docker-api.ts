@@ -54,6 +54,7 @@ export class DockerApi extends pulumi.ComponentResource {
       // The certificates are replaced each year, so they must not inherit the cluster's `protect`.
       { ...opts, protect: false, aliases: [formerly("dockerApi", name, opts.parent)] },
     );
+
     const { context, managers, renewal } = args;
     if (renewal !== undefined) {
       const authority = new Authority(renewal === 0 ? name : `${name}-${renewal}`, { parent: this });
@@ -82,6 +83,7 @@ export class DockerApi extends pulumi.ComponentResource {
         key: orLast("key", client.key),
       };
     }
+
     this.registerOutputs({ output: this.output });
   }
 
@@ -104,15 +106,15 @@ export class DockerApi extends pulumi.ComponentResource {
     unlockKey?: pulumi.Input<string>,
   ): readonly pulumi.Resource[] {
     const { context, managers } = this.args;
-    let earlier = after;
+    let dependencies = after;
     for (const node of managers) {
       const files = this.files.get(node);
       const stdin = pulumi
         .all([change, unlockKey ?? "", files])
-        .apply(([CHANGE, UNLOCK_KEY, on]) =>
-          input({ WANTED: on ? "on" : "off", CHANGE, UNLOCK_KEY, ...on } satisfies Inputs["docker-api"]),
+        .apply(([CHANGE, UNLOCK_KEY, serverFiles]) =>
+          input({ WANTED: serverFiles ? "on" : "off", CHANGE, UNLOCK_KEY, ...serverFiles } satisfies Inputs["docker-api"]),
         );
-      const done = context.run(
+      const command = context.run(
         {
           name: `${node.name}-docker-api`,
           script: "docker-api",
@@ -123,10 +125,11 @@ export class DockerApi extends pulumi.ComponentResource {
           seconds: 600,
           triggers: [node.identity],
         },
-        { parent: this, dependsOn: [...earlier] },
+        { parent: this, dependsOn: [...dependencies] },
       );
-      earlier = [done];
+      dependencies = [command];
     }
-    return earlier;
+
+    return dependencies;
   }
 }

@@ -16,11 +16,12 @@ export function engineAddresses(
   swarm: Pick<SwarmSettings, "ports" | "advertise" | "listen" | "dataPath">,
 ): EngineAddresses {
   const { listen: port } = swarm.ports;
-  const of = (which: "private" | "public") =>
-    which === "private" ? node.privateAddress : node.publicAddress;
+  const addressOf = (kind: "private" | "public") =>
+    kind === "private" ? node.privateAddress : node.publicAddress;
+
   return {
-    advertise: `${of(swarm.advertise)}:${port}`,
-    listen: `${swarm.listen === "any" ? "0.0.0.0" : of(swarm.listen)}:${port}`,
-    dataPath: swarm.dataPath === undefined ? "" : of(swarm.dataPath),
+    advertise: `${addressOf(swarm.advertise)}:${port}`,
+    listen: `${swarm.listen === "any" ? "0.0.0.0" : addressOf(swarm.listen)}:${port}`,
+    dataPath: swarm.dataPath === undefined ? "" : addressOf(swarm.dataPath),
   };
 }

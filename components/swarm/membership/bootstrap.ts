@@ -49,26 +49,28 @@ export function bootstrap(context: SwarmContext, change?: SoftwareChange): Initi
   // Increasing `generation` recovers a broken swarm by initialising a new one. The script must first check that the old
   // swarm has stopped, because two swarms would conflict, so it gets the other managers' addresses. If all managers are
   // being replaced, only the control endpoint still leads to the old swarm.
-  const isLater = settings.generation > 0;
-  const others = isLater ? context.managers.filter(node => node !== firstManager) : [];
-  const hosts = pulumi.all([
+  const isRecovery = settings.generation > 0;
+  const others = isRecovery ? context.managers.filter(node => node !== firstManager) : [];
+
+  const peersToCheck = pulumi.all([
     ...others.map(({ name, host }) =>
       host.apply(facts => `${name} ${engineAddresses(facts, settings).advertise}`),
     ),
-    ...(isLater && settings.listen === "any"
+    ...(isRecovery && settings.listen === "any"
       ? [pulumi.interpolate`- ${context.controlAddress}:${settings.ports.listen}`]
       : []),
   ]);
+
   const stdin = pulumi
     .all([
       firstManager.host,
-      hosts,
+      peersToCheck,
       settings.addressPools,
       context.args.backup?.restore,
       change?.wanted ?? NO_SOFTWARE,
       pulumi.output(change?.pools ?? {}),
     ])
-    .apply(([facts, OTHERS, pools, backup, software, ofPools]) => {
+    .apply(([facts, OTHERS, pools, backup, software, softwareByPool]) => {
       const engine = engineAddresses(facts, settings);
       const report = input({
         HOST: facts.hostname,
@@ -78,9 +80,10 @@ export function bootstrap(context: SwarmContext, change?: SoftwareChange): Initi
         CA_ROTATION: settings.caRotation,
         UNLOCK_ROTATION: settings.unlockKeyRotation,
         DAEMON: digest(software.DAEMON),
-        ...poolDaemons(ofPools),
+        ...poolDaemons(softwareByPool),
         MAINTENANCE: software.MAINTENANCE,
       } satisfies Inputs["report-swarm"]);
+
       return input({
         ADVERTISE: engine.advertise,
         LISTEN: engine.listen,
@@ -103,6 +106,7 @@ export function bootstrap(context: SwarmContext, change?: SoftwareChange): Initi
         REPORT: report,
       } satisfies Inputs["bootstrap"]);
     });
+
   const command = context.run(
     {
       name: context.inGeneration("bootstrap"),
@@ -117,14 +121,17 @@ export function bootstrap(context: SwarmContext, change?: SoftwareChange): Initi
     },
     { ignoreChanges: ["*"], additionalSecretOutputs: ["stdout"] },
   );
+
   // The Command has no triggers, so it has run now unless it is in the last state.
   relayWarnings(
     command,
     context.last.then(last => (last.generations.includes(settings.generation) ? undefined : [])),
   );
+
   const report = resultOf(command, "report of the swarm").apply(
     text => JSON.parse(text) as Bootstrap & { readonly tokens?: JoinTokens },
   );
+
   return {
     bootstrapped: pulumi.unsecret(
       report.apply(({ tokens, ...others }) => ({ ...others, hasTokens: tokens !== undefined })),

@@ -11,20 +11,21 @@ import type { SwarmContext } from "../commands/context";
  * members. In a new cluster, the IP is assigned while the first host boots, because the provider needs at least 13 s for the
  * assignment.
  *
- * @param member - The first manager's host. Resolves once that host has joined the swarm.
+ * @param joinedHost - The first manager's host. Resolves once that host has joined the swarm.
  * @returns The control endpoint. Resolves once the swarm is reachable there.
  */
 export function assignToFirstManager(
   { namePrefix, args, parent, isNew, firstManager }: SwarmContext,
-  member: pulumi.Output<HostFacts>,
+  joinedHost: pulumi.Output<HostFacts>,
 ): pulumi.Output<string> {
   const { reservedIp } = args;
   if (!reservedIp) return pulumi.output(args.controlAddress);
+
   const name = `${namePrefix}-control`;
-  const holder = isNew.apply(isUnassigned => (isUnassigned ? firstManager.host : member));
+  const targetHost = isNew.apply(isUnassigned => (isUnassigned ? firstManager.host : joinedHost));
   const assignment = new digitalocean.ReservedIpAssignment(
     name,
-    { ipAddress: reservedIp.ipAddress, dropletId: holder.apply(({ dropletId }) => Number(dropletId)) },
+    { ipAddress: reservedIp.ipAddress, dropletId: targetHost.apply(({ dropletId }) => Number(dropletId)) },
     // Never delete the assignment explicitly. DigitalOcean removes it when the IP is reassigned or when the droplet or
     // IP is deleted, and a delete request would then fail.
     {
@@ -34,6 +35,7 @@ export function assignToFirstManager(
       aliases: [formerly("reservedIpAssignment", name, parent)],
     },
   );
+
   args.cluster?.onAssigned(assignment);
-  return pulumi.all([assignment.ipAddress, member]).apply(([address]) => address);
+  return pulumi.all([assignment.ipAddress, joinedHost]).apply(([address]) => address);
 }

@@ -24,12 +24,12 @@ export function joinTokens(
   { bootstrapped, firstTokens }: Initialised,
 ): Readonly<Record<Role, pulumi.Output<string>>> {
   const { caRotation, workerTokenRotation, managerTokenRotation } = context.settings;
-  const isFirst = pulumi.all([bootstrapped, context.last.then(last => last.hasRotated)]).apply(
-    ([found, hasRotated]) =>
-      found.hasTokens &&
-      found.caRotation === caRotation &&
-      found.workerRotation === workerTokenRotation &&
-      found.managerRotation === managerTokenRotation &&
+  const needsNoRotation = pulumi.all([bootstrapped, context.last.then(last => last.hasRotated)]).apply(
+    ([report, hasRotated]) =>
+      report.hasTokens &&
+      report.caRotation === caRotation &&
+      report.workerRotation === workerTokenRotation &&
+      report.managerRotation === managerTokenRotation &&
       // Once any token or the CA has been rotated, always run the `rotate` script. The original tokens are no longer valid,
       // so the script must report an error if the user resets an option such as `caRotation` to its original value.
       !hasRotated,
@@ -46,7 +46,7 @@ export function joinTokens(
   const rotation = context.apply({
     name: "rotation",
     script: "rotate",
-    alsoOnCreate: isFirst.apply(same => !same),
+    alsoOnCreate: needsNoRotation.apply(isUnchanged => !isUnchanged),
     about: "control endpoint",
     on: "control",
     stdin,
@@ -58,10 +58,10 @@ export function joinTokens(
   const keepsFirstTokens = async (): Promise<boolean> => {
     if ((await context.last).hasRotated) return false;
     // A preview does not know the report of a new swarm, which needs no rotation.
-    if ((await known(isFirst)) ?? true) return true;
+    if ((await known(needsNoRotation)) ?? true) return true;
     // A rotation that Pulumi has skipped still has its former input.
-    const applied = await known(rotation.stdin);
-    return applied !== undefined && applied !== (await known(stdin));
+    const appliedStdin = await known(rotation.stdin);
+    return appliedStdin !== undefined && appliedStdin !== (await known(stdin));
   };
   const tokens = pulumi
     .output(keepsFirstTokens())
@@ -84,7 +84,7 @@ export function unlockKey(
   managersReconciled: remote.Command,
 ): pulumi.Output<string> {
   const { unlockKeyRotation: ROTATION } = context.settings;
-  const read = context.apply({
+  const command = context.apply({
     name: "unlock-key",
     script: "unlock-key",
     about: "control endpoint",
@@ -94,5 +94,6 @@ export function unlockKey(
     seconds: BOUNDS.LOCK_SECONDS + 60,
     secret: true,
   });
-  return pulumi.secret(resultOf(read, "unlock key"));
+
+  return pulumi.secret(resultOf(command, "unlock key"));
 }

@@ -1,4 +1,4 @@
-/** The Commands that record in the swarm which data each node holds, and which data may be deleted. See docs/data.md. */
+/** The Commands that record in the swarm which data each node has, and which data may be deleted. See docs/data.md. */
 import type { remote } from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
 
@@ -45,7 +45,7 @@ export function permitDeletion(
 }
 
 /**
- * Creates the Command that records in the swarm which nodes hold data. It runs whenever a node has joined or is about
+ * Creates the Command that labels each node with the data that it stores. It runs whenever a node has joined or is about
  * to leave, and before any stack is deployed.
  */
 export function saveDataLabels(
@@ -57,24 +57,28 @@ export function saveDataLabels(
   const { settings, args } = context;
   const { deleteData = [], cluster } = args;
   const nodes = members.map(({ node }) => node);
-  const known = pulumi.all([
+
+  const nodeFacts = pulumi.all([
     clusterId,
     pulumi.all(members.map(({ joined }) => stdoutOf(joined))),
     pulumi.all(nodes.map(({ identity }) => identity)),
     pulumi.all(nodes.map(node => node.lastingPaths ?? (node.leavesFirst ? ["/mnt"] : []))),
   ]);
-  const values = known.apply(async ([CLUSTER, outputs, identities, paths]) => {
-    const disks = nodes.map((node, i) => diskOf(node, outputs[i] ?? "", paths[i] ?? []));
+
+  const values = nodeFacts.apply(async ([CLUSTER, outputs, identities, paths]) => {
+    const disks = nodes.map((node, i) => parseDiskReport(node, outputs[i] ?? "", paths[i] ?? []));
     for (const [i, { name }] of nodes.entries())
       if (cluster?.withPersistentVolumes.includes(name) && !disks[i]?.lasting.includes("volumes"))
         void log.warn(
           `${name} still stores Docker's volumes on its droplet's own disk. Change its \`revision\` to put them on the block volume`,
         );
-    const [last, found] = await Promise.all([context.last, cluster?.found]);
-    const stays = new Set(disks.map(({ id }, i) => `${identities[i]} ${id}`));
-    const former = last.leaves.filter(node => !stays.has(`${node.identity} ${node.nodeId}`));
+
+    const [last, existingCluster] = await Promise.all([context.last, cluster?.found]);
+    const currentMembers = new Set(disks.map(({ id }, i) => `${identities[i]} ${id}`));
+    const former = last.leaves.filter(node => !currentMembers.has(`${node.identity} ${node.nodeId}`));
     const leaving = former.filter(node => !identities.includes(node.identity));
-    const gone = leaving.filter(node => found?.isGone(node.identity)).map(node => node.nodeId);
+    const gone = leaving.filter(node => existingCluster?.isGone(node.identity)).map(node => node.nodeId);
+
     return {
       CLUSTER,
       MEMBERS: disks.map(({ id }) => id),
@@ -83,25 +87,26 @@ export function saveDataLabels(
       // `GONE` lists the removed nodes whose droplets no longer exist. If there are none this time, reuse the list from the
       // last `pulumi up`. Emptying the list would change the Command's input, and make it run again needlessly.
       GONE: gone.length > 0 ? gone : last.goneNodes,
-      FORMER: dropletsOf(former, leaving, found),
+      FORMER: dropletsToDelete(former, leaving, existingCluster),
       UNGUARDED: leaving.filter(node => node.isUnguarded).map(node => node.nodeId),
     };
   });
-  const made = context.apply(
+
+  const command = context.apply(
     {
       name: "data",
       script: "record-data",
       about: "swarm",
       on: context.firstManager,
-      stdin: pulumi.all([values, cluster?.unmatched ?? [...deleteData]]).apply(async ([most, names]) => {
-        const matched = [
-          ...Object.values(most.FORMER),
+      stdin: pulumi.all([values, cluster?.unmatched ?? [...deleteData]]).apply(async ([parameters, names]) => {
+        const validNames = [
+          ...Object.values(parameters.FORMER),
           ...nodes.map(({ name }) => name),
           ...(await lastMounts()),
         ];
         return input({
-          ...most,
-          UNMATCHED: names.filter(name => !matched.includes(name)),
+          ...parameters,
+          UNMATCHED: names.filter(name => !validNames.includes(name)),
           START_SECONDS: settings.timeouts.drain,
         } satisfies Inputs["record-data"]);
       }),
@@ -117,30 +122,32 @@ export function saveDataLabels(
     },
     { dependsOn: [...after] },
   );
+
   relayWarnings(
-    made,
+    command,
     context.last.then(last => last.triggersOf("data")),
   );
-  return made;
+
+  return command;
 }
 
 /**
  * Maps the node ID of each former member to the name of the droplet that is deleted with it, for scripts/data/former.py. The
  * name is empty if the host has joined again, is gone, or belongs to a standalone `Swarm`, which deletes no hosts.
  */
-function dropletsOf(
+function dropletsToDelete(
   former: readonly LastLeave[],
   leaving: readonly LastLeave[],
-  found?: ExistingCluster,
+  existingCluster?: ExistingCluster,
 ): Record<string, string> {
   const droplets = Object.fromEntries(former.map(({ nodeId }) => [nodeId, ""]));
   for (const { name, identity, nodeId } of leaving)
-    if (found && !found.isGone(identity)) droplets[nodeId] = found.droplet(identity)?.name ?? name;
+    if (existingCluster && !existingCluster.isGone(identity)) droplets[nodeId] = existingCluster.droplet(identity)?.name ?? name;
   return droplets;
 }
 
 /** Parses the `disk:` lines in the output of a node's join script. See scripts/shared/disk.sh. */
-function diskOf({ name, formerName = "" }: SwarmNode, stdout: string, paths: readonly string[]): DiskReport {
+function parseDiskReport({ name, formerName = "" }: SwarmNode, stdout: string, paths: readonly string[]): DiskReport {
   const lines = (word: string) =>
     [...stdout.matchAll(new RegExp(`\\bdisk: ${word} (.+)$`, "gm"))].map(([, text = ""]) => text);
   return {

@@ -35,40 +35,44 @@ export interface Joined {
 export interface Settled {
   /** The pools, starting with the managers. Each has the Command that applies its nodes' roles, labels and availability. */
   readonly pools: readonly (Pool & { readonly reconciled: remote.Command })[];
-  /** The Command that records in the swarm which nodes hold data. */
+  /** The Command that records in the swarm which nodes have data. */
   readonly recorded: remote.Command;
 }
 
 /** Initialises the swarm on the first manager, and joins all hosts. */
 export function joinAll(context: SwarmContext, api: DockerApi, software?: SoftwareChange): Joined {
-  const { firstManager: node, settings, args } = context;
+  const { firstManager, settings, args } = context;
   const initialised = bootstrap(context, software);
   const { bootstrapped } = initialised;
   const { clusterId } = bootstrapped;
   const tokens = joinTokens(context, initialised);
   const triggers = joinsAgainFor(settings, bootstrapped);
+
   // Before other hosts join, the managers may be queried for an existing swarm node of that host. Skip the query for the
   // first manager. Either it initialised the swarm and is a member already, or it is a replacement host.
-  const first = join(context, node, {
+  const first = join(context, firstManager, {
     admission: admission(context, bootstrapped, tokens.manager),
-    known: () => ({ KNOWN: "manager" }),
+    membershipOf: () => ({ KNOWN: "manager" }),
     triggers,
-    server: api.filesOf(node),
+    server: api.filesOf(firstManager),
   });
+
   const firstHost = hostOnceJoined(first, bootstrapped);
   const controlAddress = assignToFirstManager(context, firstHost);
   const membershipOf = knownMembers(context, clusterId, first.joined);
-  const asWorker = admission(context, bootstrapped, tokens.worker);
-  const members = args.nodes.map(other =>
-    other === node
+  const workerAdmission = admission(context, bootstrapped, tokens.worker);
+
+  const members = args.nodes.map(node =>
+    node === firstManager
       ? first
-      : join(context, other, {
-          admission: asWorker,
-          known: membershipOf,
+      : join(context, node, {
+          admission: workerAdmission,
+          membershipOf,
           triggers,
-          server: api.filesOf(other),
+          server: api.filesOf(node),
         }),
   );
+
   return { clusterId, tokens, first, firstHost, controlAddress, members };
 }
 
@@ -86,10 +90,10 @@ function hostOnceJoined(
 }
 
 /**
- * Applies each pool's roles and labels, records which nodes hold data, and creates the Commands that remove nodes from the
- * swarm.
+ * Applies each pool's roles and labels, labels the nodes that have data, and creates the Commands that
+ * remove nodes from the swarm.
  */
-export function settle(
+export function reconcileNodes(
   context: SwarmContext,
   { clusterId, first, controlAddress, members }: Joined,
 ): Settled {
@@ -97,18 +101,21 @@ export function settle(
     ...pool,
     reconciled: reconcilePool(context, pool, clusterId, first.joined),
   }));
+
   warnOfWrongRoles(context, pools);
   // Wait until the control endpoint points to the first manager, because `deleteData` is written and nodes are removed
   // through that endpoint. A new cluster skips this wait, because it removes no nodes.
   const afterAssignment = context.isNew
     .apply(isNew => (isNew ? pulumi.output("") : controlAddress))
     .apply(() => first.joined);
-  const permitted = permitDeletion(context, clusterId, [first.joined, afterAssignment]);
-  context.args.cluster?.onPermitted(permitted);
+  const deleteDataCommand = permitDeletion(context, clusterId, [first.joined, afterAssignment]);
+  context.args.cluster?.onPermitted(deleteDataCommand);
+
   const recorded = saveDataLabels(context, members, clusterId, [
     ...pools.map(pool => pool.reconciled),
-    permitted,
+    deleteDataCommand,
   ]);
+
   for (const member of members) leave(context, member, clusterId, recorded);
   return { pools, recorded };
 }
@@ -119,10 +126,11 @@ function poolsOf(members: readonly Member[]): Pool[] {
   for (const member of members) {
     const { role, pool } = member.node;
     const key = role === "manager" ? role : `worker ${pool}`;
-    const found = pools.get(key) ?? { name: pool, role, members: [] };
-    found.members.push(member);
-    pools.set(key, found);
+    const group = pools.get(key) ?? { name: pool, role, members: [] };
+    group.members.push(member);
+    pools.set(key, group);
   }
+
   return [...pools.values()].sort(
     (pool, other) => Number(other.role === "manager") - Number(pool.role === "manager"),
   );

@@ -30,7 +30,7 @@ export interface Admission {
 export interface JoinDetails {
   readonly admission: pulumi.Output<Admission>;
   /** Looks up whether the managers already list a host as a swarm node, and with which ID and role. */
-  readonly known: MembershipOf;
+  readonly membershipOf: MembershipOf;
   /** Triggers: changing these values makes the host join again. */
   readonly triggers: pulumi.Output<string[]>;
   /** Certificates and key for a manager's Docker API. The engine starts serving the API before the host joins. Secret. */
@@ -45,16 +45,17 @@ export function join(context: SwarmContext, node: SwarmNode, details: JoinDetail
   const { settings } = context;
   const { timeouts } = settings;
   const { imageCleanup } = context.args;
-  const { admission, known, triggers, server } = details;
+  const { admission, membershipOf, triggers, server } = details;
+
   const stdin = pulumi
-    .all([admission, node.host, known(node), server])
+    .all([admission, node.host, membershipOf(node), server])
     .apply(([{ clusterId, token, peers }, facts, membership, files]) => {
       const engine = engineAddresses(facts, settings);
-      const others = peers.filter(address => address !== engine.advertise);
+      const otherManagers = peers.filter(address => address !== engine.advertise);
       return input({
         CLUSTER: clusterId,
         ROLE: node.role,
-        MANAGERS: others.join(" "),
+        MANAGERS: otherManagers.join(" "),
         TOKEN: token,
         ADVERTISE: engine.advertise,
         LISTEN: engine.listen,
@@ -70,6 +71,7 @@ export function join(context: SwarmContext, node: SwarmNode, details: JoinDetail
         ...files,
       } satisfies Inputs["join"]);
     });
+
   const joined = context.run(
     {
       name: `${node.name}-join`,
@@ -86,10 +88,12 @@ export function join(context: SwarmContext, node: SwarmNode, details: JoinDetail
     // uses the current values.
     { ignoreChanges: ["connection", "create", "stdin"] },
   );
+
   relayWarnings(
     joined,
     context.last.then(last => last.triggersOf(`${node.name}-join`)),
   );
+
   return { node, joined, id: resultOf(joined, "node ID") };
 }
 
@@ -108,18 +112,19 @@ export function admission(
   token: pulumi.Output<string>,
 ): pulumi.Output<Admission> {
   const { controlAddress, managers, settings } = context;
-  const present = pulumi.all(
+  const managerAddresses = pulumi.all(
     managers.map(({ host }) => host.apply(facts => engineAddresses(facts, settings).advertise)),
   );
+
   // Add the control endpoint as a peer only if the managers listen on all addresses. Otherwise they would not accept
   // connections at the endpoint's address.
   const control =
     settings.listen === "any" ? [pulumi.interpolate`${controlAddress}:${settings.ports.listen}`] : [];
   return pulumi
-    .all([bootstrapped, token, present, pulumi.all(control)])
-    .apply(([{ clusterId, address }, secret, ...others]) => ({
+    .all([bootstrapped, token, managerAddresses, pulumi.all(control)])
+    .apply(([{ clusterId, address }, secret, ...otherPeers]) => ({
       clusterId,
       token: secret,
-      peers: [...new Set([address, ...others.flat()])],
+      peers: [...new Set([address, ...otherPeers.flat()])],
     }));
 }

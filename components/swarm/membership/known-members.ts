@@ -5,7 +5,7 @@ import type { SwarmContext } from "../commands/context";
 import { resultOf } from "../commands/result";
 import { input, type Inputs } from "../commands/script";
 
-/** The swarm's records about one host, as reported by the managers, in the format that `join.sh` expects. */
+/** What the managers know about a host, in the format that `join.sh` expects. */
 export interface Membership {
   /**
    * The swarm nodes that match the host, as a list of `ID:ROLE`. The value is the word `nothing` if no node matches,
@@ -16,7 +16,7 @@ export interface Membership {
   readonly PATHS?: string;
 }
 
-/** Returns the swarm's records about a node's host, as reported by the managers. */
+/** Returns what the managers know about a node's host. */
 export type MembershipOf = (node: SwarmNode) => Membership | pulumi.Output<Membership>;
 
 /** How long to wait for the first manager's replacement to boot and join the swarm. */
@@ -35,6 +35,7 @@ export function knownMembers(
 ): MembershipOf {
   const { generation, reconcile } = context.settings;
   if (generation === 0 && reconcile === "") return () => ({ KNOWN: "" });
+
   const query = context.apply(
     {
       name: "members",
@@ -52,6 +53,7 @@ export function knownMembers(
     },
     { dependsOn: joined },
   );
+
   const list = pulumi.all([resultOf(query, "list of nodes"), query.stdout.apply(pathsIn)]);
   return ({ name, host }) =>
     pulumi
@@ -59,13 +61,14 @@ export function knownMembers(
       .apply(([[text, paths], { hostname }]) => ({ KNOWN: knownOf(text, hostname, name), ...paths }));
 }
 
+/** Extracts the host paths in which services store data from the output of `members.py`. */
 function pathsIn(stdout: string): Pick<Membership, "PATHS"> {
   const [line] = /\{"paths".*\}$/m.exec(stdout) ?? [];
   return line ? { PATHS: (JSON.parse(line) as { paths: string[] }).paths.join("\n") } : {};
 }
 
 /** A node as `members.py` lists it. */
-interface Listed {
+interface ListedNode {
   readonly id: string;
   readonly role: "manager" | "worker";
   readonly hostname: string;
@@ -78,8 +81,8 @@ interface Listed {
  * or the string `nothing` if none match.
  */
 export function knownOf(list: string, hostname: string, name: string): string {
-  const own = (JSON.parse(list) as Listed[])
+  const matches = (JSON.parse(list) as ListedNode[])
     .filter(listed => listed.hostname === hostname || listed.name === name)
     .map(({ id, role }) => `${id}:${role}`);
-  return own.length === 0 ? "nothing" : own.join(" ");
+  return matches.length === 0 ? "nothing" : matches.join(" ");
 }

@@ -8,13 +8,13 @@ import type { Member } from "./join";
  * Creates the Command that removes a node from the swarm. Its script runs when Pulumi deletes the Command: when the node is
  * removed, or when its host was replaced and the new host is set up. It does not run if the whole cluster is deleted.
  *
- * @param recorded - The Command that records which nodes hold data.
+ * @param dataLabelsCommand - The Command that labels the nodes that have data.
  */
 export function leave(
   context: SwarmContext,
   { node, id }: Member,
   clusterId: pulumi.Output<string>,
-  recorded: pulumi.Resource,
+  dataLabelsCommand: pulumi.Resource,
 ): void {
   const { generation, timeouts } = context.settings;
   const { drain } = timeouts;
@@ -42,7 +42,7 @@ export function leave(
       // A leave Command created by an older version of this package does not check for data loss. The `record-data`
       // Command does that check instead, so it must run before the old leave Command is replaced in the state.
       dependsOn: context.last.then<pulumi.Resource[]>(last =>
-        last.isUnguarded(node.name) ? [recorded] : [],
+        last.isUnguarded(node.name) ? [dataLabelsCommand] : [],
       ),
       ...(node.formerName ? { aliases: [{ name: `${context.namePrefix}-${node.formerName}-leave` }] } : {}),
     },

@@ -27,12 +27,13 @@ export function reconcilePool(
   firstManagerJoined: pulumi.Resource,
 ): remote.Command {
   const { settings } = context;
-  const wide = role === "manager" ? map(settings.externalCas, urls => swarmWide(settings, urls)) : {};
+  const swarmSettings = role === "manager" ? map(settings.externalCas, urls => swarmWide(settings, urls)) : {};
   const roster = members.map(({ node: { name, labels, availability, formerName }, id }) =>
     pulumi.output({ name, labels, availability, id, former_name: formerName }),
   );
-  const wanted = pulumi.all([clusterId, pulumi.all(roster), wide]).apply(
-    ([CLUSTER, entries, wide]) =>
+
+  const parameters = pulumi.all([clusterId, pulumi.all(roster), swarmSettings]).apply(
+    ([CLUSTER, entries, swarmSettings]) =>
       ({
         CLUSTER,
         ROLE: role,
@@ -40,14 +41,16 @@ export function reconcilePool(
         LISTEN_PORT: settings.ports.listen,
         DATA_PATH_PORT: usesAdvertisedDataPath(settings) ? settings.ports.dataPath : 0,
         RECONCILE: settings.reconcile,
-        ...wide,
+        ...swarmSettings,
         ROSTER: rosterOf(entries),
       }) satisfies Inputs["reconcile-pool"],
   );
-  const stdin = wanted.apply(async values => {
+
+  const stdin = parameters.apply(async values => {
     const last = await context.last;
     return sentBefore(last.sentTo(name), last.savedSettings(`${name}-pool`), values) ?? input(values);
   });
+
   return context.apply(
     {
       name: `${name}-reconcile`,

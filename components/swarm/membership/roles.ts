@@ -49,10 +49,10 @@ export function roleWarnings(pools: readonly ReconciledPool[]): string[] {
   return pools.flatMap(({ stdin }, index) => {
     // Only a pool's own script changes the roles of the pool's nodes. If that script has not run, every report is current.
     const roles = reports[index] ?? anyReport;
-    const { role: wanted, roster = [] } = valuesIn(stdin) as { role?: Role; roster?: RosterEntry[] };
+    const { role: desired, roster = [] } = valuesIn(stdin) as { role?: Role; roster?: RosterEntry[] };
     return roster.flatMap(({ id, name }) => {
       const actual = roles[id];
-      return actual === undefined || actual === wanted ? [] : [wrongRole(name, actual)];
+      return actual === undefined || actual === desired ? [] : [wrongRoleWarning(name, actual)];
     });
   });
 }
@@ -63,10 +63,11 @@ function reportedRoles(stdout = ""): Roles | undefined {
   return report === undefined ? undefined : (JSON.parse(report) as { roles: Roles }).roles;
 }
 
-function wrongRole(node: string, actual: Role): string {
-  const [wanted, fix] = actual === "manager" ? ["worker", "demote"] : ["manager", "promote"];
+function wrongRoleWarning(node: string, actual: Role): string {
+  const desired = actual === "manager" ? "worker" : "manager";
+  const fix = actual === "manager" ? "demote" : "promote";
   return (
-    `${node} is a ${actual} in the swarm, but a ${wanted} in the configuration, and this update has not changed its role. ` +
+    `${node} is a ${actual} in the swarm, but a ${desired} in the configuration, and this update has not changed its role. ` +
     `To ${fix} the node, set \`swarm.reconcile\` to a new value, and run \`pulumi up\`. ` +
     "That also resets any node's availability that was changed by hand"
   );

@@ -20,7 +20,7 @@ export interface NodeSetting {
   readonly version: pulumi.Input<string>;
   /** Returns the version that a node got when it joined. `join` is missing for a node that joins in this `pulumi up`. */
   readonly initial: (join: LastNode["join"]) => string;
-  /** Returns why a node is left as it is, if it is. */
+  /** Returns the reason for leaving a node unchanged, or `undefined` if the setting applies to the node. */
   readonly exemption?: (join: LastNode["join"]) => string | undefined;
 }
 
@@ -45,36 +45,36 @@ export function planSetting(
   last: Promise<LastSwarm>,
   parent: pulumi.Resource,
 ): PlannedSetting {
-  const stepOf = async (node: SwarmNode): NeededCommand => {
+  const neededCommandOf = async (node: SwarmNode): NeededCommand => {
     const { join } = (await last).node(node.name);
-    const [appliedTo, applied] = (await last).triggersOf(`${node.name}-${setting.script}`) ?? [];
-    if (applied === undefined && setting.version === setting.initial(join)) return undefined;
+    const [appliedTo, appliedVersion] = (await last).triggersOf(`${node.name}-${setting.script}`) ?? [];
+    if (appliedVersion === undefined && setting.version === setting.initial(join)) return undefined;
 
     const [identity, host, version] = await Promise.all([
       known(node.identity),
       known(node.host),
       known(setting.version),
     ]);
-    const joined = identity === join?.identity ? join : undefined;
-    const kept =
-      identity === appliedTo && applied !== undefined ? { version: applied, runs: false } : undefined;
-    if (version === (kept?.version ?? setting.initial(joined))) return kept;
+    const currentJoin = identity === join?.identity ? join : undefined;
+    const existingCommand =
+      identity === appliedTo && appliedVersion !== undefined ? { version: appliedVersion, runs: false } : undefined;
+    if (version === (existingCommand?.version ?? setting.initial(currentJoin))) return existingCommand;
     // Behind a bastion, the program cannot check whether a node is down.
     const isDown =
-      joined &&
+      currentJoin &&
       host &&
       !ssh.proxy &&
       !pulumi.runtime.isDryRun() &&
       !(await isPortOpen(loginAddress(host), ssh.port));
-    const exemption = kept ? undefined : setting.exemption?.(joined);
+    const exemption = existingCommand ? undefined : setting.exemption?.(currentJoin);
     const warning = isDown
       ? `does not respond to SSH, so a later \`pulumi up\` will apply \`${setting.argument}\` to it`
       : exemption;
     if (warning === undefined) return { version: setting.version, runs: true };
     void log.warn(`${node.name} ${warning}`, parent);
-    return kept;
+    return existingCommand;
   };
-  return { ...setting, neededCommands: new Map(nodes.map(node => [node, stepOf(node)])) };
+  return { ...setting, neededCommands: new Map(nodes.map(node => [node, neededCommandOf(node)])) };
 }
 
 /** Creates the Commands of all settings. Each setting waits for the earlier ones. */
@@ -85,20 +85,23 @@ export function applySettings(
 ): pulumi.Output<pulumi.Resource[]> {
   return settings.reduce(
     (earlier, setting) =>
-      pulumi.all([earlier, applySetting(context, members, setting, earlier)]).apply(all => all.flat()),
+      pulumi.all([earlier, applySetting(context, members, setting, earlier)]).apply(commandLists => commandLists.flat()),
     pulumi.output<pulumi.Resource[]>([]),
   );
 }
 
-/** Creates a setting's Commands. The first manager's runs first, so that a bad setting fails once, and changes no node. */
+/**
+ * Creates the Commands that apply a setting to the nodes. The first manager's Command runs first, so that an
+ * invalid setting fails once, and changes no other node.
+ */
 function applySetting(
   context: SwarmContext,
   members: readonly Member[],
   { script, stdin, neededCommands }: PlannedSetting,
   earlier: pulumi.Output<pulumi.Resource[]>,
 ): pulumi.Output<pulumi.Resource[]> {
-  const commandsOf = (some: readonly Member[], after: pulumi.Input<unknown>) => {
-    const made = some.map(async ({ node, joined }) => {
+  const commandsOf = (group: readonly Member[], after: pulumi.Input<unknown>) => {
+    const commandsByNode = group.map(async ({ node, joined }) => {
       const create = ({ version }: SettingCommand) =>
         context.run(
           {
@@ -113,19 +116,23 @@ function applySetting(
           },
           { ignoreChanges: ["connection", "create", "stdin"] },
         );
-      const step = await neededCommands.get(node);
-      return step ? [create(step)] : [];
+
+      const neededCommand = await neededCommands.get(node);
+      return neededCommand ? [create(neededCommand)] : [];
     });
-    return pulumi.output(Promise.all(made)).apply(all => all.flat());
+    return pulumi.output(Promise.all(commandsByNode)).apply(commandLists => commandLists.flat());
   };
+
   const isFirst = ({ node }: Member) => node === context.firstManager;
   const first = commandsOf(
     members.filter(isFirst),
     earlier.apply(commands => pulumi.all(commands.map(({ urn }) => urn))),
   );
+
   const others = commandsOf(
     members.filter(member => !isFirst(member)),
     first.apply(([command]) => command?.urn),
   );
-  return pulumi.all([first, others]).apply(all => all.flat());
+
+  return pulumi.all([first, others]).apply(commandLists => commandLists.flat());
 }

@@ -34,22 +34,23 @@ export function planUpdates(
   const timers = timersOf(namePrefix, args, parent).map(timer => planSetting(timer, args, last, parent));
   const rejoinTrigger = `${args.settings.generation} ${args.settings.reconcile}`;
   // The scripts are stored in the SSH user's home folder, so a different user needs a new copy.
-  const home = args.ssh.user === "root" ? [] : [args.ssh.user];
+  const userTrigger = args.ssh.user === "root" ? [] : [args.ssh.user];
   const { id, isApplied = false } = software ?? {};
-  const change = id ? [id] : [];
+  const softwareTrigger = id ? [id] : [];
 
-  const ofWorker = async (node: SwarmNode, copy: () => pulumi.Resource[]): Promise<pulumi.Resource[]> => {
+  const copyToWorkerIfNeeded = async (node: SwarmNode, copy: () => pulumi.Resource[]): Promise<pulumi.Resource[]> => {
     const { join, copiedTo, updatedFor } = (await last).node(node.name);
     if (!join || copiedTo === COPY) return copy();
-    const needed = await Promise.all(timers.map(async ({ neededCommands }) => neededCommands.get(node)));
+
+    const timerCommands = await Promise.all(timers.map(async ({ neededCommands }) => neededCommands.get(node)));
     const isJoined = join.identity === (await known(node.identity)) && join.rejoinTrigger === rejoinTrigger;
     const isUpdated =
       !id || (await known(isApplied)) === true || updatedFor.includes((await known(id)) ?? "");
-    return isJoined && isUpdated && !needed.some(step => step?.runs) ? [] : copy();
+    return isJoined && isUpdated && !timerCommands.some(command => command?.runs) ? [] : copy();
   };
   const copyOf: CopyOf = (node, copy) =>
     node.role === "manager"
-      ? pulumi.output([copy([node.identity, rejoinTrigger, PLACE, ...home])])
-      : pulumi.output(ofWorker(node, () => [copy([node.identity, rejoinTrigger, ...change, ...home])]));
+      ? pulumi.output([copy([node.identity, rejoinTrigger, PLACE, ...userTrigger])])
+      : pulumi.output(copyToWorkerIfNeeded(node, () => [copy([node.identity, rejoinTrigger, ...softwareTrigger, ...userTrigger])]));
   return { software, timers, copyOf };
 }

@@ -41,15 +41,16 @@ export interface Rollout {
  */
 export function rollOut(context: SwarmContext, rollout: Rollout): void {
   const { pools, parallel, unlockKey } = rollout;
-  let earlier: readonly pulumi.Resource[] = [reactivateOnDelete(context, rollout)];
+  let dependencies: readonly pulumi.Resource[] = [reactivateOnDelete(context, rollout)];
   for (const batch of batches(pools, parallel)) {
-    const drained = drain(context, rollout, batch, earlier);
-    earlier = batch.map(member => update(context, rollout, member, drained));
+    const drained = drain(context, rollout, batch, dependencies);
+    dependencies = batch.map(member => updateHost(context, rollout, member, drained));
     const [manager] = batch;
     if (unlockKey && manager?.node.role === "manager")
-      earlier = [unlock(context, rollout, manager, unlockKey, earlier)];
+      dependencies = [unlockManager(context, rollout, manager, unlockKey, dependencies)];
   }
-  drain(context, rollout, [], earlier);
+
+  drain(context, rollout, [], dependencies);
 }
 
 /**
@@ -76,16 +77,18 @@ function drain(
 ): remote.Command {
   const [first] = batch;
   const name = first ? `${first.node.name}-rollout` : "rollout-end";
-  const made = updateCommand(context, rollout, after, {
+  const command = updateCommand(context, rollout, after, {
     name,
     ...rolloutScript(context, rollout.clusterId, batch, rollout.change),
     triggers: [batch.map(({ node }) => node.name).join(" ")],
   });
+
   relayWarnings(
-    made,
+    command,
     context.last.then(last => last.triggersOf(name)),
   );
-  return made;
+
+  return command;
 }
 
 /** Returns the settings of the Command that runs the `rollout` script on a manager for one batch of nodes. */
@@ -102,12 +105,12 @@ function rolloutScript(
     on: "control",
     stdin: pulumi
       .all([clusterId, wanted, pulumi.output(pools)])
-      .apply(([CLUSTER, { DOCKER_VERSION, DAEMON, MAINTENANCE }, own]) =>
+      .apply(([CLUSTER, { DOCKER_VERSION, DAEMON, MAINTENANCE }, softwareByPool]) =>
         input({
           CLUSTER,
           POOL: pool,
-          ...poolDaemons(own),
-          VERSION: own[pool]?.DOCKER_VERSION ?? DOCKER_VERSION,
+          ...poolDaemons(softwareByPool),
+          VERSION: softwareByPool[pool]?.DOCKER_VERSION ?? DOCKER_VERSION,
           DAEMON: digest(DAEMON),
           MAINTENANCE,
           NAMES: batch.map(({ node }) => node.name).join(" "),
@@ -123,14 +126,15 @@ function rolloutScript(
   };
 }
 
-function update(
+/** Creates the Command that updates a node's software once the node has been drained. */
+function updateHost(
   context: SwarmContext,
   rollout: Rollout,
   { node }: Member,
   drained: pulumi.Resource,
 ): remote.Command {
   const name = `${node.name}-update`;
-  const made = updateCommand(context, rollout, [drained], {
+  const command = updateCommand(context, rollout, [drained], {
     name,
     script: "update-host",
     about: node.name,
@@ -141,14 +145,17 @@ function update(
     seconds: UPDATE_SECONDS,
     triggers: [node.identity],
   });
+
   relayWarnings(
-    made,
+    command,
     context.last.then(last => last.triggersOf(name)),
   );
-  return made;
+
+  return command;
 }
 
-function unlock(
+/** Creates the Command that unlocks a manager of an autolocked swarm after an update has restarted its engine. */
+function unlockManager(
   context: SwarmContext,
   rollout: Rollout,
   { node }: Member,
@@ -165,6 +172,7 @@ function unlock(
         BOOT_SECONDS: boot,
       } satisfies Inputs["unlock"]),
     );
+
   return updateCommand(context, rollout, after, {
     name: `${node.name}-unlock`,
     script: "unlock",
@@ -190,7 +198,7 @@ function updateCommand(
     {
       ...run,
       triggers: [change.id, ...run.triggers],
-      alsoOnCreate: pulumi.all([context.isNew, change.isApplied]).apply(are => !are.includes(true)),
+      alsoOnCreate: pulumi.all([context.isNew, change.isApplied]).apply(reasonsToSkip => !reasonsToSkip.includes(true)),
     },
     { dependsOn: [...after] },
   );

@@ -33,7 +33,7 @@ export const NO_SOFTWARE: Software = {
 };
 
 /**
- * Returns the software change that the program requests, and records it in Pulumi's state. Returns `undefined` if none is
+ * Returns the software change that the program requests, and saves it in Pulumi's state. Returns `undefined` if none is
  * requested.
  */
 export function changeOf(
@@ -43,24 +43,27 @@ export function changeOf(
   parent: pulumi.Resource,
 ): SoftwareChange | undefined {
   if (!settings) return undefined;
+
   const wanted = softwareOf(settings);
   const pools = Object.entries(settings.pools).map(
     ([pool, { dockerVersion, daemon }]) =>
       [pool, softwareOf({ ...settings, dockerVersion, daemon })] as const,
   );
-  if (isNothing(wanted) && pools.every(([, own]) => isNothing(own))) return undefined;
-  const ofPools = pools.map(([pool, own]) => map(own, known => `${pool} ${softwareText(known)}`));
-  const first = nodes.find(({ role }) => role === "manager")?.name ?? "";
+  if (requestsNoChange(wanted) && pools.every(([, poolSoftware]) => requestsNoChange(poolSoftware))) return undefined;
+
+  const poolTriggers = pools.map(([pool, poolSoftware]) => map(poolSoftware, resolved => `${pool} ${softwareText(resolved)}`));
+  const firstManager = nodes.find(({ role }) => role === "manager")?.name ?? "";
   const isApplied = pulumi
     .output(wanted)
     .apply(
       async software =>
-        pools.length === 0 && cameWithDaemon(await last, first, softwareText({ ...software, DAEMON: "" })),
+        pools.length === 0 && cameWithDaemon(await last, firstManager, softwareText({ ...software, DAEMON: "" })),
     );
+
   return {
     wanted,
     pools: Object.fromEntries(pools),
-    id: saveSettings(`${namePrefix}-rollout`, [map(wanted, softwareText), ...ofPools], parent),
+    id: saveSettings(`${namePrefix}-rollout`, [map(wanted, softwareText), ...poolTriggers], parent),
     isApplied: pulumi.unsecret(isApplied),
   };
 }
@@ -68,15 +71,15 @@ export function changeOf(
 /** Returns the software that running hosts must have. */
 function softwareOf(settings: RolloutSettings): pulumi.Input<Software> {
   const { dockerVersion, dockerMirror, daemon, maintenance } = settings;
-  return map({ dockerVersion, dockerMirror, daemon }, known => ({
-    DOCKER_VERSION: /^\d/.test(known.dockerVersion) ? known.dockerVersion : NO_SOFTWARE.DOCKER_VERSION,
-    DOCKER_MIRROR: known.dockerMirror,
-    DAEMON: daemonText(known.daemon),
+  return map({ dockerVersion, dockerMirror, daemon }, resolved => ({
+    DOCKER_VERSION: /^\d/.test(resolved.dockerVersion) ? resolved.dockerVersion : NO_SOFTWARE.DOCKER_VERSION,
+    DOCKER_MIRROR: resolved.dockerMirror,
+    DAEMON: daemonText(resolved.daemon),
     MAINTENANCE: maintenance,
   }));
 }
 
-function isNothing(wanted: pulumi.Input<Software>): boolean {
+function requestsNoChange(wanted: pulumi.Input<Software>): boolean {
   return isPlain(wanted) && softwareText(wanted as Software) === softwareText(NO_SOFTWARE);
 }
 

@@ -12,7 +12,11 @@ import type { NodeSetting } from "./node-settings";
 
 const OFF = "off";
 
-/** Alerts come last, so that a new cluster reports no success while its bucket refuses it. */
+/**
+ * Returns the settings that install timers and services on the nodes, in the order in which they are
+ * applied. Alerts come last, so that a new cluster reports no success while it cannot access its backup
+ * bucket.
+ */
 export function timersOf(
   namePrefix: string,
   args: ResolvedSwarmArgs,
@@ -26,6 +30,7 @@ export function timersOf(
         settings.generation,
       )
     : input({ SCHEDULE: "", SETTINGS: "" } satisfies Inputs["volume-backups"]);
+
   return [
     ...imageCleanupOf(args),
     imageStoreOf(args),
@@ -41,23 +46,28 @@ export function timersOf(
   ];
 }
 
+/**
+ * Describes how `alerts` is applied to the nodes. Only managers get the ping URL, and only the first manager
+ * gets the addresses and stacks to monitor.
+ */
 function alertsOf(args: ResolvedSwarmArgs): NodeSetting {
   const { alertUrl, settings, nodes, cluster, controlAddress } = args;
-  const first = nodes.find(({ role }) => role === "manager");
+  const firstManager = nodes.find(({ role }) => role === "manager");
   const stdin = (URL = "", SET_UP = "") =>
     input({ PORT: settings.ports.report ?? 0, URL, SET_UP } satisfies Inputs["alerts"]);
-  const wanted = alertUrl && { url: alertUrl, address: controlAddress, ranges: cluster?.httpPorts ?? [] };
+  const alertSettings = alertUrl && { url: alertUrl, address: controlAddress, ranges: cluster?.httpPorts ?? [] };
+
   return {
     argument: "alerts",
     script: "alerts",
     stdin(node) {
-      if (!wanted || node.role !== "manager") return stdin();
-      return pulumi.output(wanted).apply(async known => {
+      if (!alertSettings || node.role !== "manager") return stdin();
+      return pulumi.output(alertSettings).apply(async resolved => {
         const { deployed: stacks = [], declared = [] } = (await cluster?.stacks()) ?? {};
-        return stdin(known.url, node === first ? JSON.stringify({ ...known, stacks, declared }) : "");
+        return stdin(resolved.url, node === firstManager ? JSON.stringify({ ...resolved, stacks, declared }) : "");
       });
     },
-    version: wanted ? versionOf(args, wanted) : OFF,
+    version: alertSettings ? versionOf(args, alertSettings) : OFF,
     initial: () => OFF,
   };
 }
@@ -71,10 +81,14 @@ function versionOf(
   return pulumi.unsecret(
     pulumi
       .all([ssh.privateKey, text])
-      .apply(([key, known]) => createHmac("sha256", key).update(known).digest("hex").slice(0, 12)),
+      .apply(([key, resolved]) => createHmac("sha256", key).update(resolved).digest("hex").slice(0, 12)),
   );
 }
 
+/**
+ * Describes how `imageStore` is applied to the nodes. While the store is on, each new version of the scripts
+ * applies the setting again.
+ */
 function imageStoreOf({ settings }: ResolvedSwarmArgs): NodeSetting {
   const { store: STORE_PORT = 0 } = settings.ports;
   return {
@@ -89,6 +103,7 @@ function imageStoreOf({ settings }: ResolvedSwarmArgs): NodeSetting {
   };
 }
 
+/** Describes how `logRetention` is applied to the nodes. The script runs again whenever `version` changes. */
 function logRetentionOf({ logDays = 0 }: ResolvedSwarmArgs): NodeSetting {
   return {
     argument: "logRetention",
@@ -99,8 +114,13 @@ function logRetentionOf({ logDays = 0 }: ResolvedSwarmArgs): NodeSetting {
   };
 }
 
+/**
+ * Describes how `imageCleanup` is applied to the nodes, or returns an empty list if the argument is not set.
+ * A node gets the current number of days when it joins, so the script runs only after that number changes.
+ */
 function imageCleanupOf({ imageCleanup, ssh }: ResolvedSwarmArgs): NodeSetting[] {
   if (!imageCleanup) return [];
+
   const { days, isDefault } = imageCleanup;
   return [
     {
