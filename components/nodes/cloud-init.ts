@@ -16,9 +16,9 @@ export interface Extra {
  */
 const YAML = {
   version: "1.1",
-  customTags: (tags: Yaml.Tags) => tags.filter(tag => typeof tag !== "object" || !OTHER.test(tag.tag)),
+  customTags: (tags: Yaml.Tags) => tags.filter(tag => typeof tag !== "object" || !NON_JSON_TAG.test(tag.tag)),
 } as const;
-const OTHER = /:(binary|omap|pairs|set|timestamp)$/;
+const NON_JSON_TAG = /:(binary|omap|pairs|set|timestamp)$/;
 /**
  * The size limit for `cloudInit`. DigitalOcean accepts 64 KiB of user data, and this package needs up to 16 KiB of
  * that.
@@ -71,15 +71,15 @@ export function cloudConfig(config: object): string {
  * @throws if both configs have the same key and its value is not a list. `parseCloudInit` has already refused such
  * keys.
  */
-export function withExtra(own: Readonly<Record<string, unknown>>, extra: Extra["config"]): Extra["config"] {
+export function withExtra(baseConfig: Readonly<Record<string, unknown>>, extra: Extra["config"]): Extra["config"] {
   const added = Object.entries(extra).map(([key, value]) => {
-    const ours = own[key];
-    if (ours === undefined) return [key, value];
-    if (Array.isArray(ours) && Array.isArray(value))
-      return [key, [...(ours as unknown[]), ...(value as unknown[])]];
+    const baseValue = baseConfig[key];
+    if (baseValue === undefined) return [key, value];
+    if (Array.isArray(baseValue) && Array.isArray(value))
+      return [key, [...(baseValue as unknown[]), ...(value as unknown[])]];
     throw new Error(`cloudInit.${key} is set by the program itself`);
   });
-  return { ...own, ...(Object.fromEntries(added) as object) };
+  return { ...baseConfig, ...(Object.fromEntries(added) as object) };
 }
 
 /** Parses `cloudInit`, which is cloud-config or a script. Errors never quote the text, because it may be secret. */
@@ -93,72 +93,89 @@ export function parseCloudInit(text: string, report: Report): Extra {
  * Merges a pool's `cloudInit` into the cluster's. The pool's lists are appended, and its other keys replace the
  * cluster's keys.
  */
-export function mergeExtras(common: Extra, own: Extra, report: Report): Extra {
-  const kept = Object.entries(common.config).filter(
-    ([key, value]) => !(key in own.config) || (Array.isArray(value) && Array.isArray(own.config[key])),
+export function mergeExtras(clusterExtra: Extra, poolExtra: Extra, report: Report): Extra {
+  const kept = Object.entries(clusterExtra.config).filter(
+    ([key, value]) => !(key in poolExtra.config) || (Array.isArray(value) && Array.isArray(poolExtra.config[key])),
   );
-  const config = withExtra(Object.fromEntries(kept), own.config);
-  if (!common.script || !own.script)
-    return checkSize({ config, script: common.script || own.script }, report);
+  const config = withExtra(Object.fromEntries(kept), poolExtra.config);
+  if (!clusterExtra.script || !poolExtra.script)
+    return checkSize({ config, script: clusterExtra.script || poolExtra.script }, report);
+
   // Write the cluster's and the pool's script to separate files, because their interpreters may differ.
-  const files = Object.entries({ cluster: common.script, pool: own.script }).map(([name, content]) => ({
+  const files = Object.entries({ cluster: clusterExtra.script, pool: poolExtra.script }).map(([name, content]) => ({
     path: `/usr/local/sbin/digitalocean-swarm-extra-${name}`,
     permissions: "0700",
     content,
   }));
+
   const script = scriptOf(
     files.map(({ path }) => path),
     report,
   );
+
   return checkSize({ config: withExtra(config, { write_files: files }), script }, report);
 }
 
+/**
+ * Returns the parsed `cloudInit`, and reports a validation error if it is too large for a droplet's user
+ * data.
+ */
 function checkSize(extra: Extra, report: Report): Extra {
   const bytes = Buffer.byteLength(cloudConfig(extra));
   if (bytes > MAX_BYTES) report(`needs ${bytes} bytes of user data, but the limit is ${MAX_BYTES}`);
   return extra;
 }
 
+/** Parses and validates the user's cloud-config, and turns its `runcmd` into a script. */
 function parseConfig(text: string, report: Report): Extra {
-  const none: Extra = { config: {}, script: "" };
-  if (text === "") return none;
+  const empty: Extra = { config: {}, script: "" };
+  if (text === "") return empty;
+
   if (!/^#cloud-config\s*(\n|$)/.test(text)) {
     report(
       "is neither cloud-config, whose first line is `#cloud-config`, nor a script, which starts with `#!`",
     );
-    return none;
+    return empty;
   }
+
   // Load the YAML parser lazily: most programs have no cloud-config, and start faster without the parser.
   // eslint-disable-next-line @typescript-eslint/no-require-imports
   const { isMap, parseDocument } = require("yaml") as typeof Yaml;
   const document = parseDocument(text, YAML);
   const [error] = [...document.errors, ...document.warnings];
+
   if (error) {
     const [{ line, col } = { line: 0, col: 0 }] = error.linePos ?? [];
     report(`is not valid YAML: line ${line}, column ${col}: ${error.code}`);
-    return none;
+    return empty;
   }
-  if (document.contents === null) return none;
+  if (document.contents === null) return empty;
+
   if (!isMap(document.contents)) {
     report("is not a cloud-config: it has no keys such as `write_files` or `runcmd`");
-    return none;
+    return empty;
   }
+
   const { runcmd, ...config } = document.toJS() as Record<string, unknown>;
   for (const key of Object.keys(config)) {
     const reason = REFUSED[key];
     if (reason !== undefined) report(reason, `.${key}`);
   }
+
   for (const file of listOf(config, "write_files", report)) checkFile(file, report);
   listOf(config, "bootcmd", report);
   const users = listOf(config, "users", report);
+
   if (users.length > 0 && !users.includes("default"))
     report(
       "leaves out `default`, the user that this program may log in as: make `default` the first entry",
       ".users",
     );
+
   return { config, script: scriptOf(listOf({ runcmd }, "runcmd", report), report) };
 }
 
+/** Returns the list under a key of a cloud-config. Reports a validation error if the value is not a list. */
 function listOf(config: Readonly<Record<string, unknown>>, key: string, report: Report): readonly unknown[] {
   const value = config[key] ?? [];
   if (Array.isArray(value)) return value as unknown[];
@@ -166,6 +183,7 @@ function listOf(config: Readonly<Record<string, unknown>>, key: string, report: 
   return [];
 }
 
+/** Reports a validation error if an entry of `write_files` has no path, or a path that this package uses. */
 function checkFile(file: unknown, report: Report): void {
   const path = (file as Record<string, unknown> | null)?.path;
   if (typeof path !== "string") report("has a file without a `path`", ".write_files");

@@ -52,6 +52,7 @@ export function parseDaemon(options: pulumi.Unwrap<DaemonOptions>, report: Repor
   const { logDriver, logOptions, registryMirrors, insecureRegistries, metricsAddress, labels, raw } = options;
   if (logDriver !== undefined && !LOG_DRIVER.test(logDriver))
     report(`"${logDriver}" is not a driver's name such as \`${DRIVER}\``, ".logDriver");
+
   registryMirrors?.forEach((mirror, i) => {
     if (!MIRROR.test(mirror))
       report(
@@ -59,6 +60,7 @@ export function parseDaemon(options: pulumi.Unwrap<DaemonOptions>, report: Repor
         `.registryMirrors[${i}]`,
       );
   });
+
   insecureRegistries?.forEach((registry, i) => {
     if (!REGISTRY.test(registry))
       report(
@@ -66,38 +68,43 @@ export function parseDaemon(options: pulumi.Unwrap<DaemonOptions>, report: Repor
         `.insecureRegistries[${i}]`,
       );
   });
+
   if (metricsAddress !== undefined && !ADDRESS.test(metricsAddress))
     report(
       `"${metricsAddress}" is not an address with a port, such as \`127.0.0.1:9323\``,
       ".metricsAddress",
     );
+
   for (const key of Object.keys(labels ?? {}))
     if (!/^[^\s=]+$/.test(key))
       report(`"${key}" is not a valid label key: it must not contain whitespace or "="`, ".labels");
   checkRaw(raw ?? {}, report);
-  const asksForLogs = logDriver !== undefined || logOptions !== undefined;
+
+  const configuresLogs = logDriver !== undefined || logOptions !== undefined;
   const logs = logKeys(logDriver, logOptions);
   const wanted = {
     ...raw,
-    ...(asksForLogs ? logs : {}),
+    ...(configuresLogs ? logs : {}),
     ...(registryMirrors ? { "registry-mirrors": registryMirrors } : {}),
     ...(insecureRegistries ? { "insecure-registries": insecureRegistries } : {}),
     ...(metricsAddress === undefined ? {} : { "metrics-addr": metricsAddress }),
     ...(labels ? { labels: Object.entries(labels).map(([key, value]) => `${key}=${value}`) } : {}),
   };
-  return { defaults: asksForLogs ? {} : logs, wanted };
+
+  return { defaults: configuresLogs ? {} : logs, wanted };
 }
 
 /** Merges a pool's engine settings over the cluster's settings. Labels are merged by key. */
-export function mergeDaemons(common: Daemon, own: Daemon): Daemon {
-  const labels = [common, own].flatMap(({ wanted }) => (wanted.labels ?? []) as string[]);
+export function mergeDaemons(clusterDaemon: Daemon, poolDaemon: Daemon): Daemon {
+  const labels = [clusterDaemon, poolDaemon].flatMap(({ wanted }) => (wanted.labels ?? []) as string[]);
   const byKey = new Map(labels.map(label => [label.split("=")[0], label]));
   const wanted = {
-    ...common.wanted,
-    ...own.wanted,
+    ...clusterDaemon.wanted,
+    ...poolDaemon.wanted,
     ...(byKey.size > 0 ? { labels: [...byKey.values()] } : {}),
   };
-  return { defaults: "log-driver" in wanted ? {} : common.defaults, wanted };
+
+  return { defaults: "log-driver" in wanted ? {} : clusterDaemon.defaults, wanted };
 }
 
 /**
@@ -124,19 +131,25 @@ function logKeys(driver = DRIVER, options: Readonly<Record<string, string>> = {}
   return { "log-driver": driver, "log-opts": { ...(ROTATES.includes(driver) ? ROTATION : {}), ...options } };
 }
 
+/**
+ * Reports each key of `daemon.raw` that has a dedicated argument, or that would break the engine or the
+ * swarm.
+ */
 function checkRaw(raw: Readonly<Record<string, unknown>>, report: Report): void {
   for (const key of Object.keys(raw)) {
-    const own = DEDICATED_ARGUMENTS[key];
-    if (own !== undefined) report(`has an option of its own: use \`${own}\``, `.raw.${key}`);
+    const dedicatedArgument = DEDICATED_ARGUMENTS[key];
+    if (dedicatedArgument !== undefined) report(`has an option of its own: use \`${dedicatedArgument}\``, `.raw.${key}`);
     const reason = REFUSED[key];
     if (reason !== undefined) report(reason, `.raw.${key}`);
   }
+
   // https://docs.docker.com/engine/daemon/live-restore/
   if (raw["live-restore"])
     report(
       "is incompatible with swarm mode, and would keep the Docker engine from starting: remove it",
       ".raw.live-restore",
     );
+
   // https://docs.docker.com/engine/network/firewall-nftables/
   if (raw["firewall-backend"] === "nftables" && !hasOverlays(raw.features))
     report(

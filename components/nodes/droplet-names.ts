@@ -17,11 +17,12 @@ interface Naming {
  * differ, because hosts in the swarm are identified by name.
  */
 export function warnOfSameNames(resource: pulumi.Resource): void {
-  const general = new pulumi.Config("pulumi").getObject<Naming>("autonaming");
-  const ofProvider = general?.providers?.digitalocean;
-  const { mode, pattern } = ofProvider?.resources?.[DROPLET] ?? ofProvider ?? general ?? {};
+  const globalNaming = new pulumi.Config("pulumi").getObject<Naming>("autonaming");
+  const providerNaming = globalNaming?.providers?.digitalocean;
+  const { mode, pattern } = providerNaming?.resources?.[DROPLET] ?? providerNaming ?? globalNaming ?? {};
   const isFixed =
     pattern === undefined ? mode === "verbatim" : !/\$\{(hex|alphanum|string|num|uuid)\b/.test(pattern);
+
   if (isFixed)
     void log.warn(
       `pulumi:autonaming gives a new droplet the name of the one that it replaces, and then no manager can be replaced. Exempt droplets from the setting: pulumi config set --path 'pulumi:autonaming.providers.digitalocean.resources["${DROPLET}"].mode' default`,

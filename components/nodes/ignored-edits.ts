@@ -28,24 +28,25 @@ export function warnOfIgnoredEdits(
     names &&
     pulumi
       .all([droplet.volumeIds, disks.map(({ id }) => id)])
-      .apply(([there, ids]) => there.map(id => names[ids.indexOf(id)] ?? "another").sort(byPlaceIn(names)));
-  const of = (settings: Partial<Record<(typeof KEPT)[number], pulumi.Input<string | boolean | undefined>>>) =>
+      .apply(([attachedIds, ids]) => attachedIds.map(id => names[ids.indexOf(id)] ?? "another").sort(byPlaceIn(names)));
+
+  const keptSettingsOf = (settings: Partial<Record<(typeof KEPT)[number], pulumi.Input<string | boolean | undefined>>>) =>
     Object.fromEntries(KEPT.map(key => [key, settings[key]]));
   pulumi
     .all([
       {
-        ...of(droplet),
+        ...keptSettingsOf(droplet),
         publicAddress: droplet.ipv4Address.apply(Boolean),
         ...(attached ? { volumes: attached } : {}),
       },
-      { ...of(wanted), publicAddress: wanted.publicNetworking ?? true, ...(names ? { volumes: names } : {}) },
+      { ...keptSettingsOf(wanted), publicAddress: wanted.publicNetworking ?? true, ...(names ? { volumes: names } : {}) },
       droplet.id,
     ])
-    .apply(async ([is, asked, id]) => {
+    .apply(async ([actual, desired, id]) => {
       const isReplacementPending = (await revisionOf(node, id, site)) !== node.revision;
       if (isReplacementPending) return;
 
-      const edits = ignoredEdits(name, is, asked);
+      const edits = ignoredEdits(name, actual, desired);
       // Skip the warning if the node's volume was detached or deleted: that case has its own error, with different
       // advice.
       if (edits && !(await site.missing).some(volume => volume.node.name === name))
@@ -59,8 +60,8 @@ export async function revisionOf(
   dropletId: string,
   { cluster, last }: VolumeSite,
 ): Promise<string> {
-  const recorded = ofNode((await last).savedNodes, cluster, node);
-  return (recorded?.dropletId === dropletId ? recorded.revision : undefined) ?? node.revision;
+  const savedNode = ofNode((await last).savedNodes, cluster, node);
+  return (savedNode?.dropletId === dropletId ? savedNode.revision : undefined) ?? node.revision;
 }
 
 /**
@@ -69,15 +70,17 @@ export async function revisionOf(
  */
 function ignoredEdits(node: string, running: Settings, wanted: Settings): string | undefined {
   const edits = [...KEPT, "publicAddress", "volumes"]
-    .map(key => ({ key, is: inWords(running[key]), asked: inWords(wanted[key]) }))
-    .filter(({ is, asked }) => is !== asked)
-    .map(({ key, is, asked }) => `${key} ${is}, not ${asked}`);
+    .map(key => ({ key, actual: formatSetting(running[key]), desired: formatSetting(wanted[key]) }))
+    .filter(({ actual, desired }) => actual !== desired)
+    .map(({ key, actual, desired }) => `${key} ${actual}, not ${desired}`);
   if (edits.length === 0) return undefined;
+
   // An edit of `volumes` goes with a new `revision`, so that the volumes and the droplet change in the same update.
   const advice =
-    inWords(running.volumes) === inWords(wanted.volumes)
+    formatSetting(running.volumes) === formatSetting(wanted.volumes)
       ? `Run \`digitalocean-swarm replace ${node}\`, which also moves its data`
       : "Change the node's `revision` to replace it; data on the droplet's own disk needs `digitalocean-swarm volumes move`";
+
   return `${node} keeps ${edits.join(" and ")}: running nodes are not replaced by an edit. ${advice}`;
 }
 
@@ -87,7 +90,7 @@ function byPlaceIn(names: readonly string[]): (a: string, b: string) => number {
   return (a, b) => place(a) - place(b);
 }
 
-function inWords(value: Settings[string]): string {
+function formatSetting(value: Settings[string]): string {
   if (typeof value === "string") return value;
   if (typeof value === "object") return value.join(", ") || "none";
   return value ? "on" : "off";

@@ -27,6 +27,7 @@ export function deletedVolume({ node, key, names: [name] }: MissingVolume): stri
           `  - Start with an empty volume: add "${name}" to \`deleteData\`, and remove the name afterwards.`,
         ]
       : [`  - Set \`${path}.existing\` to the id of another volume.`, "  - Remove the volume from the pool."];
+
   return [
     `the block volume ${name} of ${node.name} was deleted outside of Pulumi. Do one of these, give the node another \`revision\`, and run \`pulumi up --refresh\`:`,
     ...ways,

@@ -61,20 +61,22 @@ export class NodePool extends pulumi.ComponentResource {
 
   public constructor(name: string, args: NodePoolArgs, opts?: pulumi.ComponentResourceOptions) {
     super("digitalocean-swarm:index:NodePool", name, {}, opts);
-    const { volumes: wanted, formerPool } = args.nodes[0] ?? {};
+    const { volumes: poolVolumes, formerPool } = args.nodes[0] ?? {};
     // If the pool was renamed, give each child resource an explicit alias. An alias on the pool alone is not enough:
     // its children would not inherit that alias if an interrupted `pulumi up` has already saved the renamed pool in the
     // state.
-    const formerly = (end: string) => (formerPool ? [{ name: `${args.cluster}-${formerPool}-${end}` }] : []);
+    const aliasesFor = (suffix: string) => (formerPool ? [{ name: `${args.cluster}-${formerPool}-${suffix}` }] : []);
     const child = { parent: this };
+
     const key = new tls.PrivateKey(
       `${name}-host-key`,
       { algorithm: "ED25519" },
-      { ...child, aliases: formerly("host-key") },
+      { ...child, aliases: aliasesFor("host-key") },
     );
-    const dockerVolumes = Object.keys(wanted ?? {}).find(volume => wanted?.[volume]?.docker);
+
+    const dockerVolumes = Object.keys(poolVolumes ?? {}).find(volume => poolVolumes?.[volume]?.docker);
     this.hostKey = ifCreated(key, key.publicKeyOpenssh);
-    const dataWith = (disks: readonly Disk[]): pulumi.Output<string> => {
+    const userDataWith = (disks: readonly Disk[]): pulumi.Output<string> => {
       const mounts = pulumi.all(disks.map(disk => pulumi.interpolate`${disk.name}=${disk.volume.name}`));
       return pulumi.secret(
         pulumi
@@ -92,38 +94,46 @@ export class NodePool extends pulumi.ComponentResource {
           ),
       );
     };
-    const common = dataWith([]);
+
+    const sharedUserData = userDataWith([]);
     const droplets = args.nodes.map(node => {
       const disks = makeVolumes(node, args, child);
       const volumes = disks.map(({ volume }) => volume);
-      const droplet = this.droplet(node, args, disks.length > 0 ? dataWith(disks) : common, disks);
+      const droplet = this.droplet(node, args, disks.length > 0 ? userDataWith(disks) : sharedUserData, disks);
+
       const address = node.hasReservedIp
         ? reserveAddress(`${name}-${node.index}`, args.region, droplet, {
             parent: this,
-            aliases: formerly(String(node.index)),
+            aliases: aliasesFor(String(node.index)),
           })
         : undefined;
+
       return { node, disks, volumes, droplet, address };
     });
+
     this.nodes = droplets.map(({ node, droplet, disks, address }) =>
-      withAddress(this.onDroplet(node, droplet, disks), address),
+      withAddress(this.swarmNodeOf(node, droplet, disks), address),
     );
     this.volumes = droplets.flatMap(({ volumes }) => volumes);
     this.addresses = droplets.flatMap(({ address }) => address ?? []);
+
     this.urns = droplets.flatMap(({ droplet, disks }) => [
       droplet.dropletUrn,
       ...disks.filter(({ isManaged }) => isManaged).map(({ volume }) => volume.volumeUrn),
     ]);
+
     const first = droplets[0]?.droplet;
     this.vpcId = first && ifCreated(first, first.vpcUuid);
-    const notes = droplets.map(({ node, droplet, disks }) => [
+    const savedNodes = droplets.map(({ node, droplet, disks }) => [
       `${args.cluster}-${node.name}`,
-      wanted && nodeToSave(node, droplet, disks, args),
+      poolVolumes && nodeToSave(node, droplet, disks, args),
     ]);
-    this.registerOutputs({ hostKey: this.hostKey, notes: wanted && (Object.fromEntries(notes) as object) });
+
+    this.registerOutputs({ hostKey: this.hostKey, notes: poolVolumes && (Object.fromEntries(savedNodes) as object) });
   }
 
-  private onDroplet(node: WantedNode, droplet: digitalocean.Droplet, disks: readonly Disk[]): SwarmNode {
+  /** Combines a node's settings with its droplet's ID and addresses, in the form that `Swarm` takes. */
+  private swarmNodeOf(node: WantedNode, droplet: digitalocean.Droplet, disks: readonly Disk[]): SwarmNode {
     const { name, formerName, role, pool, labels, availability, volumes } = node;
     return {
       name,
@@ -132,7 +142,7 @@ export class NodePool extends pulumi.ComponentResource {
       labels,
       availability,
       ...(formerName ? { formerName } : {}),
-      ...(volumes ? { leavesFirst: true, lastingPaths: foldersOf(node, droplet, disks) } : {}),
+      ...(volumes ? { leavesFirst: true, lastingPaths: mountPointsOf(node, droplet, disks) } : {}),
       hostKey: this.hostKey,
       identity: droplet.id,
       host: droplet.id.apply(dropletId =>
@@ -192,12 +202,14 @@ export class NodePool extends pulumi.ComponentResource {
         ...(hasVolumes ? { deleteBeforeReplace: true } : {}),
       },
     );
+
     warnOfIgnoredEdits(
       node,
       droplet,
       disks.map(({ volume }) => volume),
       args,
     );
+
     return droplet;
   }
 }
@@ -228,10 +240,11 @@ function nodeToSave(
     if (lacking.length > 0) throw new UserError(lacking.map(withoutVolume).join("\n"));
     return id;
   });
-  return pulumi.all([dropletId, droplet.volumeIds, volumes]).apply(async ([id, attached, all]) => ({
+
+  return pulumi.all([dropletId, droplet.volumeIds, volumes]).apply(async ([id, attached, nodeVolumes]) => ({
     dropletId: id,
     revision: await revisionOf(node, id, site),
-    volumes: all.filter(volume => attached.includes(volume.id)),
+    volumes: nodeVolumes.filter(volume => attached.includes(volume.id)),
   }));
 }
 
@@ -239,7 +252,7 @@ function nodeToSave(
  * Returns the mount points of a droplet's attached volumes. A renamed volume keeps its old mount point until the
  * droplet is replaced.
  */
-function foldersOf(
+function mountPointsOf(
   { volumes = {} }: WantedNode,
   droplet: digitalocean.Droplet,
   disks: readonly Disk[],

@@ -47,19 +47,20 @@ export function resolveNodes(
   checkManagers(reader, args.managers);
   const nodes = resolvePool(reader, "managers", MANAGERS, "manager", args.managers);
   checkHostnames(reader, "managers", cluster, nodes);
+
   const pools = [MANAGERS, ...Object.keys(args.workers ?? {})];
   for (const [pool, poolArgs] of Object.entries(args.workers ?? {})) {
     const path = `workers.${pool}`;
     checkName(pool, "be part of", reader.at(path));
     if (pool === MANAGERS)
       reader.addError(path, `"${MANAGERS}" is the managers' own pool; choose another name`);
-    const other = pools.find(
+    const confusablePool = pools.find(
       candidate => pool.startsWith(`${candidate}-`) && /^\d+-[a-z]/.test(pool.slice(candidate.length + 1)),
     );
-    if (other !== undefined)
+    if (confusablePool !== undefined)
       reader.addError(
         path,
-        `its node names could be mistaken for those of the pool "${other}"; choose another name`,
+        `its node names could be mistaken for those of the pool "${confusablePool}"; choose another name`,
       );
     checkFormerName(reader, path, pool, args.workers ?? {}, [MANAGERS]);
     const workers = resolvePool(reader, path, pool, "worker", poolArgs);
@@ -67,6 +68,7 @@ export function resolveNodes(
     checkLengths(reader, `${path}.volumes`, cluster, workers.at(-1));
     nodes.push(...workers);
   }
+
   return nodes;
 }
 
@@ -80,6 +82,7 @@ function checkHostnames(reader: Reader, path: string, cluster: string, nodes: re
     );
 }
 
+/** Reports a validation error if the number of managers is zero, too large, or even without `allowEvenCount`. */
 function checkManagers(reader: Reader, { count, allowEvenCount }: ManagerPoolOptions): void {
   const report = reader.at("managers.count");
   if (count === 0) report("is 0; a swarm needs a manager: 1, 3, 5 or 7");
@@ -101,31 +104,36 @@ export function resolvePool(
   role: Role,
   args: WorkerPoolOptions,
 ): WantedNode[] {
-  const isCount = Number.isInteger(args.count) && args.count >= 0;
-  if (!isCount) reader.addError(`${path}.count`, `is ${args.count}; expected a whole number from 0 up`);
+  const isValidCount = Number.isInteger(args.count) && args.count >= 0;
+  if (!isValidCount) reader.addError(`${path}.count`, `is ${args.count}; expected a whole number from 0 up`);
   else if (args.count >= MAX_NODES)
     reader.addError(`${path}.count`, `is ${args.count}; a pool has fewer than ${MAX_NODES} nodes`);
+
   args.skip?.forEach((index, i) => {
     if (!Number.isInteger(index) || index < 0)
       reader.addError(`${path}.skip[${i}]`, `is ${index}; expected a node's number, from 0 up`);
   });
-  const numbers = isCount && args.count < MAX_NODES ? indices(args.count, args.skip) : [];
-  const common = resolveNode(reader, path, args);
-  const own = new Map<number, NodeOrPoolSettings>();
+
+  const numbers = isValidCount && args.count < MAX_NODES ? indices(args.count, args.skip) : [];
+  const poolSettings = resolveNode(reader, path, args);
+  const settingsByNode = new Map<number, NodeOrPoolSettings>();
+
   for (const [key, node] of Object.entries(args.nodes ?? {})) {
     const at = `${path}.nodes.${key}`;
-    own.set(Number(key), resolveNode(reader, at, node));
+    settingsByNode.set(Number(key), resolveNode(reader, at, node));
     if (!/^\d+$/.test(key)) reader.addError(at, `"${key}" is not a node's number; use "0" for the first`);
-    else if (isCount && !numbers.includes(Number(key)))
+    else if (isValidCount && !numbers.includes(Number(key)))
       reader.addError(at, "there is no such node in the pool");
   }
+
   const volumes = args.volumes && resolveVolumes(reader, `${path}.volumes`, args.volumes, args.count);
   return numbers.map(index => {
-    const { droplet, labels, availability, revision = common.revision } = own.get(index) ?? {};
+    const { droplet, labels, availability, revision = poolSettings.revision } = settingsByNode.get(index) ?? {};
     // The name of a node with volumes omits the revision. A new name would make Pulumi create the new droplet first,
     // while the volumes are still attached to the old droplet.
     const nameIn = (poolName: string) =>
       [poolName, index, ...(revision === undefined || volumes ? [] : [revision])].join("-");
+
     return {
       name: nameIn(pool),
       ...(args.formerName ? { formerName: nameIn(args.formerName), formerPool: args.formerName } : {}),
@@ -135,13 +143,13 @@ export function resolvePool(
       droplet: {
         size: DEFAULT_SIZE,
         image: DEFAULT_IMAGE,
-        ...common.droplet,
+        ...poolSettings.droplet,
         ...droplet,
         ...(args.publicAddress === false ? { publicNetworking: false } : {}),
       },
       ...(args.reservedIps ? { hasReservedIp: true } : {}),
-      labels: merge(common.labels, labels),
-      availability: availability ?? common.availability ?? "active",
+      labels: mergeLabels(poolSettings.labels, labels),
+      availability: availability ?? poolSettings.availability ?? "active",
       ...(volumes ? { volumes } : {}),
       revision: revision ?? "",
     };
@@ -151,9 +159,9 @@ export function resolvePool(
 /** Returns the numbers of a pool's nodes: the first `count` numbers from 0 up that are not in `skip`. */
 export function indices(count: number, skip: readonly number[] = []): number[] {
   const skipped = new Set(skip);
-  const found: number[] = [];
-  for (let index = 0; found.length < count; index++) if (!skipped.has(index)) found.push(index);
-  return found;
+  const numbers: number[] = [];
+  for (let index = 0; numbers.length < count; index++) if (!skipped.has(index)) numbers.push(index);
+  return numbers;
 }
 
 type Labels = pulumi.Input<Record<string, string>>;
@@ -163,6 +171,7 @@ type NodeOrPoolSettings = Partial<Pick<WantedNode, "labels" | "availability" | "
   readonly droplet: Partial<DropletSettings>;
 };
 
+/** Validates the settings that can be given for a whole pool or for a single node. */
 function resolveNode(reader: Reader, path: string, args: NodeOptions): NodeOrPoolSettings {
   const { labels, availability } = args;
   const revision = args.revision as string | undefined;
@@ -171,6 +180,7 @@ function resolveNode(reader: Reader, path: string, args: NodeOptions): NodeOrPoo
       `${path}.revision`,
       `"${revision}" cannot be part of a hostname: use at most 12 lower case letters, digits and hyphens`,
     );
+
   return {
     droplet: Object.fromEntries(Object.entries(args).filter(([key]) => key in DROPLET)),
     labels: labels === undefined ? undefined : reader.read(`${path}.labels`, labels, checkLabels),
@@ -197,7 +207,7 @@ export function checkLabels(
   return labels;
 }
 
-function merge(common: Labels | undefined, own: Labels | undefined): Labels {
-  if (!common || !own) return common ?? own ?? {};
-  return map([common, own], ([pool, node]) => ({ ...pool, ...node }));
+function mergeLabels(poolLabels: Labels | undefined, nodeLabels: Labels | undefined): Labels {
+  if (!poolLabels || !nodeLabels) return poolLabels ?? nodeLabels ?? {};
+  return map([poolLabels, nodeLabels], ([pool, node]) => ({ ...pool, ...node }));
 }

@@ -47,22 +47,26 @@ export function resolvePoolSoftware(
   const software = { ...cluster };
   if (dockerVersion !== undefined)
     software.dockerVersion = reader.read(`${path}.dockerVersion`, dockerVersion, parseVersion);
+
   if (daemon !== undefined) {
-    const both = { common: cluster.daemon, own: reader.read(`${path}.daemon`, daemon, parseDaemon) };
-    software.daemon = map(both, ({ common, own }) => mergeDaemons(common, own));
+    const both = { common: cluster.daemon, pool: reader.read(`${path}.daemon`, daemon, parseDaemon) };
+    software.daemon = map(both, ({ common, pool }) => mergeDaemons(common, pool));
   }
+
   if (cloudInit !== undefined) {
     const both = {
       common: cluster.cloudInit,
-      own: reader.read(`${path}.cloudInit`, cloudInit, parseCloudInit),
+      pool: reader.read(`${path}.cloudInit`, cloudInit, parseCloudInit),
     };
-    software.cloudInit = reader.read(`${path}.cloudInit`, both, ({ common, own }, report) =>
-      mergeExtras(common, own, report),
+    software.cloudInit = reader.read(`${path}.cloudInit`, both, ({ common, pool }, report) =>
+      mergeExtras(common, pool, report),
     );
   }
+
   return software;
 }
 
+/** Returns the `dockerVersion` argument, and reports a validation error if its format is invalid. */
 function parseVersion(version: string, report: Report): string {
   if (!/^(any|distribution|\d+\.\d+\.\d+)$/.test(version))
     report(`"${version}" is not one of \`any\`, \`distribution\` or a version such as \`28.5.1\``);

@@ -41,9 +41,9 @@ export function sshdConfig({ user }: HostLogin): string {
  * images' defaults.
  */
 export function loginSetup({ port, user }: HostLogin): LoginSetup {
-  const own = user !== "root";
+  const isNonRoot = user !== "root";
   return {
-    config: own
+    config: isNonRoot
       ? {
           disable_root: true,
           // This user replaces the image's default user, and gets the SSH keys that the droplet was created with.
@@ -58,7 +58,7 @@ export function loginSetup({ port, user }: HostLogin): LoginSetup {
       : {},
     bootcmd: [
       // /run/nologin blocks all users except root until the boot completes, so remove the file.
-      ...(own ? [["rm", "-f", "/run/nologin"]] : []),
+      ...(isNonRoot ? [["rm", "-f", "/run/nologin"]] : []),
       ...(port === 22
         ? []
         : [["cloud-init-per", "instance", "digitalocean-swarm-port", "sh", "-c", listenAt(port)]]),

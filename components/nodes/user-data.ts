@@ -48,19 +48,19 @@ export interface UserData extends Omit<pulumi.Unwrap<HostSoftware>, "daemon" | "
  * Reads a script and compresses it, because user data is limited in size; cloud-init decompresses it. fflate gives the
  * same bytes on every machine, whereas the output of Node.js' own gzip depends on the CPU.
  */
-function read(script: string): string {
+function readCompressed(script: string): string {
   const text = readFileSync(path.join(__dirname, "..", "scripts", script), "utf8");
   return Buffer.from(gzipSync(strToU8(text), { level: 9, mtime: 0 })).toString("base64");
 }
 /** The boot scripts, each with the suffix of its file name on the host. */
 const SCRIPTS = [
-  ["prepare", read("boot/prepare-host.sh")],
-  ["apt", read("shared/apt.sh")],
-  ["engine", read("shared/engine.sh")],
-  ["guard", read("boot/guard.sh")],
-  ["daemon", read("boot/daemon.py")],
+  ["prepare", readCompressed("boot/prepare-host.sh")],
+  ["apt", readCompressed("shared/apt.sh")],
+  ["engine", readCompressed("shared/engine.sh")],
+  ["guard", readCompressed("boot/guard.sh")],
+  ["daemon", readCompressed("boot/daemon.py")],
 ] as const;
-const VOLUMES = ["volumes", read("boot/volumes.sh")] as const;
+const VOLUMES = ["volumes", readCompressed("boot/volumes.sh")] as const;
 const SBIN = "/usr/local/sbin/digitalocean-swarm-";
 /** File on the host from which prepare-host.sh reads the keys for Docker's daemon.json. */
 const DAEMON = "/var/lib/digitalocean-swarm/daemon.json";
@@ -101,6 +101,7 @@ export function userData(args: UserData): string {
   const { config: account, bootcmd } = loginSetup(login);
   const { config: extra, script } = args.cloudInit;
   const { volumes = [] } = args;
+
   const config = {
     ssh_pwauth: false,
     ...account,
@@ -152,6 +153,7 @@ export function userData(args: UserData): string {
     ],
     runcmd: [["systemctl", "start", "--no-block", UNIT]],
   };
+
   return cloudConfig(withExtra(config, extra));
 }
 

@@ -36,6 +36,7 @@ export function resolveVolumes(
     reader.addError(path, `has ${entries.length} volumes; a droplet can have at most ${MAX_VOLUMES}`);
   if (entries.filter(([, { docker }]) => docker).length > 1)
     reader.addError(path, "sets `docker` on more than one volume; Docker keeps all its volumes in one place");
+
   return Object.fromEntries(
     entries.map(([name, volume]) => {
       checkFormerName(reader, `${path}.${name}`, name, volumes);
@@ -44,6 +45,7 @@ export function resolveVolumes(
           `${path}.${name}`,
           `"${name}" cannot be a volume's name: use at most 16 lower case letters, digits and hyphens, starting with a letter`,
         );
+
       return [name, { ...volume, ...resolveVolume(reader, `${path}.${name}`, volume, count) }];
     }),
   );
@@ -54,13 +56,14 @@ export function checkFormerName(
   reader: Reader,
   path: string,
   name: string,
-  all: Readonly<Record<string, { readonly formerName?: string }>>,
+  optionsByName: Readonly<Record<string, { readonly formerName?: string }>>,
   reserved: readonly string[] = [],
 ): void {
-  const former = all[name]?.formerName;
-  const others = Object.entries(all).flatMap(([key, options]) =>
+  const former = optionsByName[name]?.formerName;
+  const others = Object.entries(optionsByName).flatMap(([key, options]) =>
     key === name ? [key] : [key, options.formerName],
   );
+
   if (former !== undefined && [...others, ...reserved].includes(former))
     reader.addError(
       `${path}.formerName`,
@@ -68,6 +71,10 @@ export function checkFormerName(
     );
 }
 
+/**
+ * Validates where a block volume comes from: an `existing` volume, a `snapshot`, or an empty volume with a
+ * `size`.
+ */
 function resolveVolume(
   reader: Reader,
   path: string,
@@ -85,11 +92,13 @@ function resolveVolume(
       );
     return { existing: reader.read(`${path}.existing`, existing, idFrom("volume list")) };
   }
+
   if ((size ?? snapshot) === undefined) report("is missing; set the volume's size in GiB", ".size");
   const parseSize = (gib: number, reportSize: Report): number => {
     integer(gib, [1, LARGEST], reportSize);
     return gib;
   };
+
   return {
     size: size === undefined ? undefined : reader.read(`${path}.size`, size, parseSize),
     snapshot:
@@ -167,14 +176,16 @@ export type VolumesOfNode = Pick<
 export function volumeNames(cluster: string, node: VolumesOfNode, name: string): [string, ...string[]] {
   const { pool, formerPool = pool, index, volumes = {} } = node;
   const { formerName = name } = volumes[name] ?? {};
-  const nameOf = (inPool: string, own: string) => `${cluster}-${inPool}-${index}-${own}`;
-  const own = nameOf(pool, name);
+  const nameOf = (inPool: string, volume: string) => `${cluster}-${inPool}-${index}-${volume}`;
+  const currentName = nameOf(pool, name);
+
   const former = new Set([
     nameOf(pool, formerName),
     nameOf(formerPool, name),
     nameOf(formerPool, formerName),
   ]);
-  return [own, ...[...former].filter(candidate => candidate !== own)];
+
+  return [currentName, ...[...former].filter(candidate => candidate !== currentName)];
 }
 
 /**
@@ -202,21 +213,25 @@ export function makeVolumes(node: WantedNode, site: VolumeSite, opts: pulumi.Cus
       existing === undefined
         ? createVolume(node, name, site, opts)
         : digitalocean.Volume.get(resource, existing, {}, opts);
-    const id = pulumi.all([volume.id, volume.region, site.region]).apply(async ([id, region, wanted]) => {
-      if (existing !== undefined && region && region !== wanted)
-        throw new UserError(`${pathOf(node, name)}.existing is a volume of ${region}, not of ${wanted}`);
+
+    const id = pulumi.all([volume.id, volume.region, site.region]).apply(async ([id, region, clusterRegion]) => {
+      if (existing !== undefined && region && region !== clusterRegion)
+        throw new UserError(`${pathOf(node, name)}.existing is a volume of ${region}, not of ${clusterRegion}`);
+
       // Fail if the volume was deleted outside of Pulumi. Until a `pulumi refresh`, the state still lists its ID as
       // valid.
       const gone = (await site.missing).find(lost => lost.isDeleted && lost.id === id);
       if (gone) throw new UserError(deletedVolume(gone));
       return id;
     });
+
     return { name, resource, volume, id, isManaged: existing === undefined };
   });
 }
 
 const pathOf = ({ pool }: WantedNode, name: string): string => `workers.${pool}.volumes.${name}`;
 
+/** Creates a node's block volume, either from a snapshot or with an empty ext4 file system. */
 function createVolume(
   node: WantedNode,
   name: string,
@@ -226,18 +241,21 @@ function createVolume(
   const { size, snapshot } = node.volumes?.[name] ?? {};
   const names = volumeNames(cluster, node, name);
   const [resource, ...former] = names;
+
   const sizeFrom = async (id: string): Promise<pulumi.Input<number>> => {
     const { volumes } = await last;
-    const had = names.map(candidate => volumes.get(candidate)).find(Boolean);
+    const savedVolume = names.map(candidate => volumes.get(candidate)).find(Boolean);
     // If the volume already exists, take its size from the Pulumi state instead of looking up the snapshot's size,
     // because the snapshot may have been deleted since the volume was created.
-    const kept = (await missing).some(lost => lost.isDeleted && lost.id === had?.id) ? undefined : had?.size;
-    return size ?? kept ?? digitalocean.VolumeSnapshot.get(resource, id, {}, opts).minDiskSize;
+    const savedSize = (await missing).some(lost => lost.isDeleted && lost.id === savedVolume?.id) ? undefined : savedVolume?.size;
+    return size ?? savedSize ?? digitalocean.VolumeSnapshot.get(resource, id, {}, opts).minDiskSize;
   };
+
   const content =
     snapshot === undefined
       ? { size: size ?? 0, initialFilesystemType: "ext4", initialFilesystemLabel: name }
       : { snapshotId: snapshot, size: pulumi.output(snapshot).apply(id => pulumi.output(sizeFrom(id))) };
+
   const volume = new digitalocean.Volume(
     resource,
     { region, ...content },
@@ -248,6 +266,7 @@ function createVolume(
       aliases: former.map(formerName => ({ name: formerName })),
     },
   );
+
   if (snapshot !== undefined && size !== undefined) warnIfSmaller(pathOf(node, name), volume, size);
   return volume;
 }
@@ -257,10 +276,10 @@ function createVolume(
  * snapshot, and only the next `pulumi up` resizes it.
  */
 function warnIfSmaller(path: string, volume: digitalocean.Volume, size: pulumi.Input<number>): void {
-  pulumi.all([volume.size, size]).apply(([has, wanted]) => {
-    if (has < wanted)
+  pulumi.all([volume.size, size]).apply(([actualSize, desiredSize]) => {
+    if (actualSize < desiredSize)
       void log.warn(
-        `${path} has the ${has} GiB of its snapshot. Run \`pulumi up\` again to give it ${wanted} GiB; its file system grows with the next \`revision\``,
+        `${path} has the ${actualSize} GiB of its snapshot. Run \`pulumi up\` again to give it ${desiredSize} GiB; its file system grows with the next \`revision\``,
         volume,
       );
   });
