@@ -18,15 +18,18 @@ export function parsePools(pools: readonly string[], poolSize: number, report: R
     const reportPool = (reason: string) => {
       report(reason, `[${i}]`);
     };
+
     if (range?.address.kind() !== "ipv4") {
       reportPool(`"${text}" is not an IPv4 CIDR range such as \`${DEFAULT_POOLS[0]}\``);
       return;
     }
+
     if (!isNetworkAddress(range)) reportPool(`${text} has host bits set; use the network address`);
     if (range.prefix > poolSize) reportPool(`${text} is smaller than one overlay network (/${poolSize})`);
     for (const other of parsed.slice(0, i))
       if (other.range && overlap(other.range, range)) reportPool(`${text} overlaps ${other.text}`);
   });
+
   return pools;
 }
 

@@ -16,7 +16,7 @@ interface ControlArgs {
 /** Creates the reserved IP that points to the first manager, or reads the existing IP given in `reservedIp`. */
 export function controlAddress(
   name: string,
-  { errorPrefix, region, reservedIp, found }: ControlArgs,
+  { errorPrefix, region, reservedIp, found: existingCluster }: ControlArgs,
   parent: pulumi.Resource,
 ): digitalocean.ReservedIp {
   if (reservedIp === undefined)
@@ -27,15 +27,17 @@ export function controlAddress(
       // undoing that.
       { parent, ignoreChanges: ["dropletId"], aliases: [formerly("reservedIp", name, parent)] },
     );
-  const checked = pulumi.all([reservedIp, region]).apply(async ([ipAddress, wanted]) => {
-    if (!isUnitTest() && (await (await found).account.regionOf(ipAddress)) !== wanted)
+
+  const validatedIp = pulumi.all([reservedIp, region]).apply(async ([ipAddress, clusterRegion]) => {
+    if (!isUnitTest() && (await (await existingCluster).account.regionOf(ipAddress)) !== clusterRegion)
       raise(errorPrefix, [
         {
           path: "reservedIp",
-          reason: `the account has no reserved IP ${ipAddress} in ${wanted}: \`doctl compute reserved-ip list\` lists your reserved IPs`,
+          reason: `the account has no reserved IP ${ipAddress} in ${clusterRegion}: \`doctl compute reserved-ip list\` lists your reserved IPs`,
         },
       ]);
     return ipAddress;
   });
-  return digitalocean.ReservedIp.get(name, checked, {}, { parent });
+
+  return digitalocean.ReservedIp.get(name, validatedIp, {}, { parent });
 }

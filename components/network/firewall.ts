@@ -114,6 +114,7 @@ export function parsePublished(texts: readonly string[], ports: SwarmPorts, repo
       report(`"${text}" is not a port such as \`80/tcp\`, \`443\` or \`8000-8100/udp\``, `[${i}]`);
       return [];
     }
+
     for (const guarded of guardedPorts(ports))
       if (portsOverlap(published, guarded)) report(`"${text}" opens ${guarded.what} to the world`, `[${i}]`);
     return [published];
@@ -134,10 +135,12 @@ export function parseRule(
   const range = text === "icmp" ? undefined : parsePorts(text);
   if (!range && text !== "icmp")
     report(`"${text}" is not a port such as \`80/tcp\` or \`8000-8100/udp\`, nor \`icmp\``, ".ports");
+
   const { addresses = [], tags = [], loadBalancers = [] } = rule;
-  parseRanges(addresses, (reason, below = "") => report(reason, `.addresses${below}`));
+  parseRanges(addresses, (reason, subpath = "") => report(reason, `.addresses${subpath}`));
   if (addresses.length + tags.length + loadBalancers.length === 0)
     report("has no source or destination: set `addresses`, `tags` or `loadBalancers`");
+
   if (range && direction === "inbound")
     for (const guarded of guardedPorts(ports)) {
       if (!portsOverlap(range, guarded)) continue;
@@ -148,6 +151,7 @@ export function parseRule(
         );
       else if (addresses.some(isWorld)) report(`"${text}" opens ${guarded.what} to the world`, ".ports");
     }
+
   return { ...(range ? { ports: range } : {}), peers: { addresses, tags, loadBalancers } };
 }
 
@@ -183,11 +187,12 @@ export function outboundRules(
   ports: SwarmPorts,
   control?: pulumi.Input<string>,
 ): Rule[] {
-  const all: PortRange[] = [
+  const allPorts: PortRange[] = [
     { first: 1, last: 65535, protocol: "tcp" },
     { first: 1, last: 65535, protocol: "udp" },
   ];
-  if (!firewall.outbound) return [...all, undefined].map(range => ruleOf(range, { addresses: WORLD }));
+  if (!firewall.outbound) return [...allPorts, undefined].map(range => ruleOf(range, { addresses: WORLD }));
+
   return [
     ...memberPorts(ports).map(port => ruleOf(port, "members")),
     ...(control === undefined ? [] : [ruleOf(tcp(ports.listen), { addresses: [control] })]),
@@ -212,10 +217,11 @@ export function countRules(rules: readonly Rule[], report: Report): void {
     );
 }
 
+/** Returns a rule that allows traffic with `peers` on a range of ports. Without a range, the rule is for ICMP. */
 function ruleOf(range: ConfiguredRule["ports"], peers: Rule["peers"]): Rule {
   return {
-    protocol: map(range, known => known?.protocol ?? "icmp"),
-    portRange: map(range, known => known && portText(known)),
+    protocol: map(range, resolved => resolved?.protocol ?? "icmp"),
+    portRange: map(range, resolved => resolved && portText(resolved)),
     peers,
   };
 }

@@ -8,11 +8,11 @@
  * container's networks in alphabetical order, so the `zz-` prefix gives the stack's own networks precedence.
  */
 export const INGRESS_NETWORK = "zz-ingress";
-/** Label on the proxy's service that holds the ingress mode: `loadBalancer` or `direct`. */
+/** Label on the proxy's service that contains the ingress mode: `loadBalancer` or `direct`. */
 export const INGRESS_LABEL = "digitalocean-swarm.ingress";
-/** Label on the proxy's service that holds the public address of the ingress. */
+/** Label on the proxy's service that contains the public address of the ingress. */
 export const ADDRESS_LABEL = `${INGRESS_LABEL}.address`;
-/** The service label that holds the service's URLs, without the scheme and separated by spaces. */
+/** The service label that contains the service's URLs, without the scheme and separated by spaces. */
 export const ROUTES_LABEL = "digitalocean-swarm.routes";
 
 /**

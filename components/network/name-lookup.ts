@@ -5,7 +5,7 @@ const TIMEOUT_MS = 2000;
 
 /**
  * Returns the records of a name. The list is empty if there are none.
- * @throws If no name server answers.
+ * @throws If no name server responds.
  */
 export async function lookUp(name: string, type: "A" | "AAAA" | "NS"): Promise<string[]> {
   const resolver = new dns.promises.Resolver({ timeout: TIMEOUT_MS, tries: 2 });

@@ -47,27 +47,31 @@ export class Network extends pulumi.ComponentResource {
   public constructor(name: string, args: NetworkArgs, opts?: pulumi.ComponentResourceOptions) {
     super("digitalocean-swarm:index:Network", name, {}, opts);
     const child = { parent: this };
-    const { found, vpc } = args;
+    const { found: existingCluster, vpc } = args;
+
     // If the tag was deleted outside of Pulumi, recreate it under the same name: load balancers and databases may refer
     // to it.
-    const tagName = found.then(({ last }) => last.tag) as Promise<string>;
+    const tagName = existingCluster.then(({ last }) => last.tag) as Promise<string>;
     this.tag = new digitalocean.Tag(name, { name: tagName }, { ...child, ignoreChanges: ["name"] });
     // A preview may not know the name of a new tag, but must still know whether the cluster is new.
-    const first = pulumi.output(known(this.tag.name).then(async tag => (await found).droplets(tag)[0]));
-    this.isNew = first.apply(async droplet => !droplet && (await found).isComplete);
+    const firstDroplet = pulumi.output(known(this.tag.name).then(async tag => (await existingCluster).droplets(tag)[0]));
+    this.isNew = firstDroplet.apply(async droplet => !droplet && (await existingCluster).isComplete);
     if (vpc) this.vpc = vpcFor({ ...args, ...vpc }, this);
-    const kept = vpc && vpc.id === undefined ? [] : found.then(all => keepManagedVpc(all, this));
-    const currentVpc = this.vpc?.id ?? first.apply(droplet => droplet?.vpcId);
+
+    const keptVpcs = vpc && vpc.id === undefined ? [] : existingCluster.then(cluster => keepManagedVpc(cluster, this));
+    const currentVpc = this.vpc?.id ?? firstDroplet.apply(droplet => droplet?.vpcId);
     // The ID may resolve to `undefined`, which a droplet treats as an omitted property. The cast is needed because
     // Pulumi's types do not allow `undefined` here.
     this.vpcId = pulumi
-      .all([currentVpc, pulumi.output(kept).apply(all => all[0]?.id)])
+      .all([currentVpc, pulumi.output(keptVpcs).apply(vpcs => vpcs[0]?.id)])
       .apply(([id]) => id) as pulumi.Output<string>;
     if (args.controlEndpoint === ControlEndpoint.ReservedIp)
       this.reservedIp = controlAddress(`${name}-control`, args, this);
+
     const { firewall, ports } = args;
     const control = this.reservedIp && pulumi.interpolate`${this.reservedIp.ipAddress}/32`;
     requireTags(args.errorPrefix, firewall, child);
+
     this.firewall = new digitalocean.Firewall(
       name,
       {
@@ -79,6 +83,7 @@ export class Network extends pulumi.ComponentResource {
       },
       child,
     );
+
     this.registerOutputs({
       vpc: this.vpc,
       tag: this.tag.name,
@@ -90,13 +95,13 @@ export class Network extends pulumi.ComponentResource {
   /** Returns a rule in the provider's form, with keys such as `sourceTags` and `destinationAddresses`. */
   private rule({ peers, ...rule }: Rule, side: "source" | "destination") {
     const { addresses, tags, loadBalancers }: Peers = peers === "members" ? { tags: [this.tag.name] } : peers;
-    const named = Object.entries({ Addresses: addresses, Tags: tags, LoadBalancerUids: loadBalancers });
+    const peersByKind = Object.entries({ Addresses: addresses, Tags: tags, LoadBalancerUids: loadBalancers });
     return {
       ...rule,
       ...Object.fromEntries(
-        named
-          .filter(([, given]) => given !== undefined && !(Array.isArray(given) && given.length === 0))
-          .map(([kind, given]) => [`${side}${kind}`, given]),
+        peersByKind
+          .filter(([, values]) => values !== undefined && !(Array.isArray(values) && values.length === 0))
+          .map(([kind, values]) => [`${side}${kind}`, values]),
       ),
     };
   }
@@ -115,8 +120,8 @@ function requireTags(
     rules.forEach(({ peers: { tags = [] } }, i) => {
       if (!isPlain(tags)) return;
       for (const name of tags as readonly string[])
-        pulumi.output(digitalocean.getTag({ name }, opts).then(undefined, String)).apply(found => {
-          if (typeof found === "string" && /not found|404/i.test(found))
+        pulumi.output(digitalocean.getTag({ name }, opts).then(undefined, String)).apply(tagOrError => {
+          if (typeof tagOrError === "string" && /not found|404/i.test(tagOrError))
             raise(errorPrefix, [
               {
                 path: `firewall.${direction}[${i}].tags`,

@@ -52,11 +52,11 @@ export function portText({ first, last }: PortRange): string {
 
 /** Returns whether the firewall opens a port to everyone, to some sources, or to nobody. */
 export function accessTo(port: number, protocol: string, open: OpenPortsOutput): "all" | "some" | "nobody" {
-  const has = (texts: readonly string[]) =>
+  const includesPort = (texts: readonly string[]) =>
     texts
       .map(parsePorts)
       .some(range => range?.protocol === protocol && range.first <= port && port <= range.last);
-  return has(open.toAll) ? "all" : has(open.toSome) ? "some" : "nobody";
+  return includesPort(open.toAll) ? "all" : includesPort(open.toSome) ? "some" : "nobody";
 }
 
 /** Returns the ports configured in a swarm's options. The defaults are Docker's own: 2377/tcp and 4789/udp. */
@@ -74,14 +74,18 @@ const NOT_HTTP = [
 
 export const mayBeHttp = (port: number): boolean => !NOT_HTTP.includes(port);
 
-/** Returns the first and the last port of each range that is open to everyone, and that may have a web server. */
+/**
+ * Returns the TCP port ranges that are open to everyone, as `[first, last]` pairs. A range is split around
+ * the ports that usually have no web server.
+ */
 export function httpRanges({ toAll }: OpenPortsOutput): number[][] {
   return toAll.flatMap(text => {
     const range = parsePorts(text);
     if (range?.protocol !== "tcp") return [];
-    const gaps = NOT_HTTP.filter(port => range.first <= port && port <= range.last);
-    return [range.first - 1, ...gaps].flatMap((before, i) => {
-      const last = (gaps[i] ?? range.last + 1) - 1;
+
+    const excludedPorts = NOT_HTTP.filter(port => range.first <= port && port <= range.last);
+    return [range.first - 1, ...excludedPorts].flatMap((before, i) => {
+      const last = (excludedPorts[i] ?? range.last + 1) - 1;
       return before < last ? [[before + 1, last]] : [];
     });
   });

@@ -51,6 +51,7 @@ export function resolveNetwork(
   oneOf(controlEndpoint, Object.values(ControlEndpoint), reader.at("controlEndpoint"));
   if (reservedIp !== undefined && controlEndpoint === ControlEndpoint.FirstManager)
     reader.addError("reservedIp", "is not used with `controlEndpoint: firstManager`: remove one of the two");
+
   return {
     controlEndpoint,
     ...(reservedIp === undefined ? {} : { reservedIp: reader.read("reservedIp", reservedIp, parseAddress) }),
@@ -60,27 +61,31 @@ export function resolveNetwork(
   };
 }
 
+/** Returns the `reservedIp` argument, and reports a validation error unless it is an IPv4 address. */
 function parseAddress(address: string, report: Report): string {
   if (!isIPv4(address))
     report(`"${address}" is not an IPv4 address: \`doctl compute reserved-ip list\` lists your reserved IPs`);
   return address;
 }
 
+/** Validates the range of a new VPC, which must not overlap the overlay networks' address pools. */
 function resolveVpc(
   reader: Reader,
   { id, range }: VpcOptions,
   addressPools: pulumi.Input<readonly string[]>,
 ): VpcOptions {
   if (id !== undefined || range === undefined) return { id };
+
   const given = { range: reader.read("vpc.range", range, parseVpcRange), addressPools };
   return {
-    range: reader.read("swarm.addressPools", given, (known, report) => {
-      keepOutOfVpc(known.addressPools, known.range, report);
-      return known.range;
+    range: reader.read("swarm.addressPools", given, (resolved, report) => {
+      keepOutOfVpc(resolved.addressPools, resolved.range, report);
+      return resolved.range;
     }),
   };
 }
 
+/** Validates and parses the `firewall` argument, and checks that its rules fit within DigitalOcean's limit. */
 function resolveFirewall(
   reader: Reader,
   args: FirewallOptions,
@@ -90,35 +95,37 @@ function resolveFirewall(
   const { dockerApiFrom = [], publish = [] } = args;
   const rules = (direction: "inbound" | "outbound") =>
     args[direction]?.map((rule, i) =>
-      resolveRule(reader, `firewall.${direction}[${i}]`, rule, (known, report) =>
-        parseRule(known, direction, ports, report),
+      resolveRule(reader, `firewall.${direction}[${i}]`, rule, (resolved, report) =>
+        parseRule(resolved, direction, ports, report),
       ),
     );
+
   const parts = {
-    sshFrom: reader.read("firewall.sshFrom", args.sshFrom, (given, report) => {
-      if (given.length === 0)
+    sshFrom: reader.read("firewall.sshFrom", args.sshFrom, (ranges, report) => {
+      if (ranges.length === 0)
         report(
           "is empty: this program reaches the nodes by SSH; allow your own address, e.g. `203.0.113.7/32`",
         );
-      else if (given.every(range => range.includes(":")))
+      else if (ranges.every(range => range.includes(":")))
         report(
           "allows only IPv6 addresses, but this program reaches the nodes over IPv4: add your own IPv4 address",
         );
-      return parseRanges(given, report);
+      return parseRanges(ranges, report);
     }),
     dockerApiFrom:
       dockerApiFrom.length === 0
         ? undefined
-        : reader.read("firewall.dockerApiFrom", dockerApiFrom, (given, report) => {
-            if (given.some(isWorld) && !args.allowWorldDockerApi)
+        : reader.read("firewall.dockerApiFrom", dockerApiFrom, (ranges, report) => {
+            if (ranges.some(isWorld) && !args.allowWorldDockerApi)
               report(
                 "opens the Docker API (2376) to the world: anyone who gains access is root on every node. List only the addresses that need the API",
               );
-            return parseRanges(given, report);
+            return parseRanges(ranges, report);
           }),
     inbound: rules("inbound") ?? [],
     outbound: rules("outbound"),
   };
+
   return {
     ...parts,
     publish: reader.read("firewall.publish", publish, (texts, report) => {
@@ -141,11 +148,12 @@ function resolveRule(
   rule: FirewallRule,
   parse: (rule: pulumi.Unwrap<FirewallRule>, report: Report) => pulumi.Unwrap<ConfiguredRule>,
 ): ConfiguredRule {
-  const read = reader.read(path, rule, parse);
-  if (!pulumi.Output.isInstance(read)) return read as ConfiguredRule;
+  const parsed = reader.read(path, rule, parse);
+  if (!pulumi.Output.isInstance(parsed)) return parsed as ConfiguredRule;
+
   const peers = (["addresses", "tags", "loadBalancers"] as const).filter(kind => rule[kind] !== undefined);
   return {
     ports: map(rule.ports, parsePorts),
-    peers: Object.fromEntries(peers.map(kind => [kind, read.apply(known => known.peers[kind] ?? [])])),
+    peers: Object.fromEntries(peers.map(kind => [kind, parsed.apply(resolved => resolved.peers[kind] ?? [])])),
   };
 }

@@ -18,7 +18,7 @@ const DAY_MS = 86_400_000;
  * certificates 30 days before expiry, so its renewal must be failing.
  */
 const RENEWED_DAYS = 14;
-const OF_HOST: readonly UrlProblem["kind"][] = ["dns", "trust", "expiry"];
+const HOST_WIDE_KINDS: readonly UrlProblem["kind"][] = ["dns", "trust", "expiry"];
 
 /** A URL, and the service that must respond to it. */
 export interface Route {
@@ -94,24 +94,27 @@ export async function checkUrl(
   const { url, service } = route;
   const start = new URL(url.replace("*", "ingress-check"));
   const { hostname } = start;
-  const [result, records] = await Promise.all([
+
+  const [result, recordProblems] = await Promise.all([
     sample(start, requests, (path, headers) => get(hostname, path, address, headers)).catch(
       (error: unknown) => reasonOf(error),
     ),
     address ? dnsProblems(hostname, address.replace(/:\d+$/, "")) : [],
   ]);
+
   if (typeof result === "string") {
     const what = `${url} does not respond to this machine${address ? ` at ${address}` : ""} (${result})`;
     const todo = "Check that this machine may connect to port 443, and that the proxy of the ingress runs";
-    return { url, service, problems: [{ kind: "connection", what, todo }, ...records] };
+    return { url, service, problems: [{ kind: "connection", what, todo }, ...recordProblems] };
   }
+
   return {
     url,
     service,
     status: result.response.statusCode,
     responseMs: result.responseMs,
     ...(result.isForHost && { certificateExpires: result.expires.toISOString() }),
-    problems: [...responseProblems(route, result), ...records, ...certificateProblems(hostname, result, now)],
+    problems: [...responseProblems(route, result), ...recordProblems, ...certificateProblems(hostname, result, now)],
   };
 }
 
@@ -124,6 +127,7 @@ export async function checkPort(
   const { port, service } = route;
   const url = urlAt(address, port);
   let { isHttp } = route;
+
   const send = (path: string, headers: OutgoingHttpHeaders) => {
     const signal = AbortSignal.timeout(isHttp ? TIMEOUT_MS : SHORT_MS);
     // Browsers accept headers that Node.js refuses by default, such as those of a CGI script that ends its lines with LF.
@@ -135,11 +139,13 @@ export async function checkPort(
       agent: false,
       signal,
     };
+
     return exchange((url.startsWith("https") ? request : plainRequest)(url, options), () => {
       isHttp = true;
       return {};
     });
   };
+
   try {
     const { response, responseMs, page } = await sample(new URL(url), requests, send);
     return {
@@ -161,13 +167,16 @@ export async function checkPort(
 }
 
 /**
- * Leaves out the problems that were already reported, as all paths of a host share its DNS records and certificate.
- * @param reported - The descriptions of those problems. The new ones are added.
+ * Returns the problems without the DNS and certificate problems that were already reported for another URL
+ * of the same host.
+ *
+ * @param reported - The descriptions of the reported problems. This function adds the problems that it
+ * returns.
  */
 export function unreported(problems: readonly UrlProblem[], reported: Set<string>): UrlProblem[] {
-  const fresh = problems.filter(({ kind, what }) => !OF_HOST.includes(kind) || !reported.has(what));
-  for (const { what } of fresh) reported.add(what);
-  return fresh;
+  const newProblems = problems.filter(({ kind, what }) => !HOST_WIDE_KINDS.includes(kind) || !reported.has(what));
+  for (const { what } of newProblems) reported.add(what);
+  return newProblems;
 }
 
 /** Returns whether an HTTPS request gets the status 200, whatever the server's certificate. */
@@ -183,9 +192,9 @@ function get(
   host: string,
   path: string,
   address = host,
-  more: OutgoingHttpHeaders = {},
+  extraHeaders: OutgoingHttpHeaders = {},
 ): Promise<HttpResult> {
-  const options = { servername: host, headers: { ...more, host }, rejectUnauthorized: false, agent: false };
+  const options = { servername: host, headers: { ...extraHeaders, host }, rejectUnauthorized: false, agent: false };
   const signal = AbortSignal.timeout(TIMEOUT_MS);
   return exchange(request(`https://${address}${path}`, { ...options, signal }), ({ socket }) => {
     assert.ok(socket instanceof TLSSocket);
@@ -217,6 +226,7 @@ function responseProblems(route: Route, { response, page }: Visit<HttpResult>): 
         ? "The proxy has no route for this URL. Check that the service has a task; the proxy's log names invalid labels"
         : "Check that the proxy of the ingress runs, and that the load balancer finds it healthy",
     );
+
   const id = headers["x-route-id"];
   if (id === "unavailable")
     return problem(
@@ -228,32 +238,43 @@ function responseProblems(route: Route, { response, page }: Visit<HttpResult>): 
       `reaches another service than ${service}`,
       `Check with \`digitalocean-swarm status\` that ${service} has a task: while it is scaled to 0, the next matching route gets its requests. If it has one, narrow the rule of the other service's router`,
     );
+
   // Traefik's own 502 and 504 have only the status text.
-  const length = { 502: "11", 504: "15" }[statusCode];
-  if (length && !headers.server && (headers["content-length"] ?? length) === length)
+  const gatewayErrorLength = { 502: "11", 504: "15" }[statusCode];
+  if (gatewayErrorLength && !headers.server && (headers["content-length"] ?? gatewayErrorLength) === gatewayErrorLength)
     return problem(
       `responds with ${statusCode}, because ${service} does not respond to the proxy`,
       "Check the port in the service's `x-ports`, and the service's log",
     );
-  if (length && !allows5xx)
+  if (gatewayErrorLength && !allows5xx)
     return problem(
       `responds with ${statusCode}, which usually means that ${service} does not reach its backend`,
       "`digitalocean-swarm logs` with the backend's name may show why",
     );
+
   if (isProxyError(page) && !allows5xx) {
     const todo =
       "The response looks like an error of the proxy itself: `digitalocean-swarm logs traefik` may show why";
     return [{ kind: "status", what: `${url} ${page.symptom}`, todo }];
   }
+
   return statusProblems(route, page, url.replace("https://", ""));
 }
 
-/** Traefik's own 500 has only the status text. Frameworks send the same text, but with a content type. */
+/**
+ * Returns whether a 500 response comes from Traefik, which sends only the status text, without a content
+ * type.
+ */
 function isProxyError({ status, headers }: Page): boolean {
   return status === 500 && headers["content-length"] === "21" && !headers.server && !headers["content-type"];
 }
 
-/** @param name - What stands for the URL in the labels that allow a status. */
+/**
+ * Returns the problem that a page's final HTTP status or a redirect loop indicates, unless the service's
+ * labels allow that status.
+ *
+ * @param name - How the labels `allow-4xx` and `allow-5xx` refer to this URL.
+ */
 function statusProblems(
   { url, service, allows5xx, allows4xx, needsPage }: Omit<Route, "ids">,
   { status, isLoop, symptom }: Page,
@@ -285,6 +306,7 @@ function statusProblems(
   return [{ kind: "status", what, todo }];
 }
 
+/** Returns a problem unless the hostname's DNS records point to `address`, and to no other address. */
 async function dnsProblems(host: string, address: string): Promise<UrlProblem[]> {
   const problem = (what: string, todo: string): UrlProblem[] => [{ kind: "dns", what, todo }];
   let records: string[];
@@ -293,12 +315,14 @@ async function dnsProblems(host: string, address: string): Promise<UrlProblem[]>
   } catch (error) {
     return problem(`${host} could not be looked up (${reasonOf(error)})`, "Check the domain's name servers");
   }
+
   const others = records.filter(record => record !== address);
   const todo = `Set its A record to ${address}${others.length > 0 ? ", and delete its other records" : ""}. A change can take some minutes`;
   if (others.length > 0) return problem(`${host} points to ${others.join(", ")}, not to the ingress`, todo);
   return records.length === 0 ? problem(`${host} has no DNS record yet`, todo) : [];
 }
 
+/** Returns a problem if the server's certificate is for another host, expires soon, or is not trusted. */
 function certificateProblems(host: string, result: HttpResult, now: Date): UrlProblem[] {
   const { expires, isForHost, distrust } = result;
   if (!isForHost) {
@@ -306,12 +330,14 @@ function certificateProblems(host: string, result: HttpResult, now: Date): UrlPr
       "Without a load balancer, the proxy obtains a certificate once the hostname points to the proxy; if it does, `digitalocean-swarm logs traefik` shows why that fails. With a load balancer, add the domain to the `domains` of the ingress, or to your own certificate";
     return [{ kind: "trust", what: `${host} has no certificate yet`, todo }];
   }
+
   if (expires.getTime() - now.getTime() < RENEWED_DAYS * DAY_MS) {
     const what = `the certificate of ${host} ${expires < now ? "has expired" : "expires"} on ${expires.toISOString().slice(0, 10)}`;
     const todo =
       "If you uploaded the certificate, renew it. Otherwise its automatic renewal is failing: check the domain's records and name servers, and run `pulumi up`";
     return [{ kind: "expiry", what, todo }];
   }
+
   const todo =
     "If a private certificate authority issued the certificate, set NODE_EXTRA_CA_CERTS to that authority's certificate file";
   const what = `this machine does not trust the certificate of ${host} (${distrust})`;

@@ -2,7 +2,7 @@
 import type { ClientRequest, IncomingHttpHeaders, IncomingMessage, OutgoingHttpHeaders } from "node:http";
 
 const REDIRECTS = [301, 302, 303, 307, 308];
-const MOST_REDIRECTS = 20;
+const MAX_REDIRECTS = 20;
 /** What an application responds if it has lost a page, or does not know its host name. */
 export const NO_PAGE = [400, 403, 404];
 /** No further sample begins after this long. A port that is not known to speak HTTP gets no longer to respond. */
@@ -28,7 +28,10 @@ export interface Page {
 /** The first exchange of a visit, its time, and the page. */
 export type Visit<Result> = Result & { readonly responseMs: number; readonly page: Page };
 
-/** Repeats a visit until it fails. Returns the last one, with the median time of all. */
+/**
+ * Requests a URL up to `count` times, following redirects. Stops early after a server error, a redirect loop
+ * or `SHORT_MS`. Returns the last result, with the median response time of all requests.
+ */
 export async function sample<Result extends Exchange>(
   url: URL,
   count: number,
@@ -44,15 +47,19 @@ export async function sample<Result extends Exchange>(
   }
 }
 
-/** Sends a request, and closes its connection after the response's headers. @param read - Gets it while it is open. */
+/**
+ * Sends a request, and closes its connection once the response's headers have arrived.
+ *
+ * @param read - Extracts additional fields for the result while the connection is still open.
+ */
 export function exchange<More>(
   request: ClientRequest,
   read: (response: IncomingMessage) => More,
 ): Promise<Exchange & More> {
   return new Promise((resolve, reject) => {
     let connectedAt = performance.now();
-    const note = () => (connectedAt = performance.now());
-    request.on("socket", socket => socket.once("connect", note).once("secureConnect", note));
+    const markConnected = () => (connectedAt = performance.now());
+    request.on("socket", socket => socket.once("connect", markConnected).once("secureConnect", markConnected));
     request.on("response", response =>
       resolve({ ...read(response), response: response.destroy(), connectedAt }),
     );
@@ -60,25 +67,28 @@ export function exchange<More>(
   });
 }
 
-/** Follows the redirects on the URL's own host, with their cookies. */
+/**
+ * Requests a URL, and follows its redirects on the same host, with cookies. Returns the first response and
+ * the final page.
+ */
 async function visit<Result extends Exchange>(start: URL, send: Send<Result>): Promise<Visit<Result>> {
-  const answer = await send(start.pathname, {});
-  const first = { ...answer, responseMs: Math.round(performance.now() - answer.connectedAt) };
+  const firstExchange = await send(start.pathname, {});
+  const first = { ...firstExchange, responseMs: Math.round(performance.now() - firstExchange.connectedAt) };
 
   const cookies = new Map<string, string>();
   let response: IncomingMessage = first.response;
   let url = start;
   for (let redirects = 0; ; redirects++) {
     const { statusCode: status = 0, headers } = response;
-    if (redirects === MOST_REDIRECTS)
+    if (redirects === MAX_REDIRECTS)
       return { ...first, page: { status, headers, isLoop: true, symptom: "redirects in a loop" } };
 
     const target = REDIRECTS.includes(status) && headers.location && onSameHost(url, headers.location);
     if (!target) {
       // The query may have a token.
-      const way =
+      const redirectClause =
         redirects > 0 ? `redirects to ${url.pathname.replace(/;.*/, "").slice(0, 100)}, which ` : "";
-      return { ...first, page: { status, headers, isLoop: false, symptom: `${way}responds with ${status}` } };
+      return { ...first, page: { status, headers, isLoop: false, symptom: `${redirectClause}responds with ${status}` } };
     }
 
     for (const cookie of headers["set-cookie"] ?? []) {
@@ -92,11 +102,15 @@ async function visit<Result extends Exchange>(start: URL, send: Send<Result>): P
   }
 }
 
+/**
+ * Returns the URL in a redirect's `Location` header, or `undefined` if that URL is invalid or has another
+ * origin.
+ */
 function onSameHost(url: URL, header: string): URL | undefined {
   const location = Buffer.from(header, "latin1").toString();
   if (!URL.canParse(location, url.href)) return undefined;
   const target = new URL(location, url);
-  // The proxy redirects HTTP.
+  // Keep the current protocol, because the proxy would redirect plain HTTP back to HTTPS.
   if (target.protocol === "http:" && !target.port) target.protocol = url.protocol;
   return target.origin === url.origin ? target : undefined;
 }

@@ -13,6 +13,7 @@ export function parseVpcRange(text: string, report: Report): string {
     report(`"${text}" is not an IPv4 CIDR range such as \`10.110.0.0/20\``);
     return text;
   }
+
   if (range.prefix < 16 || range.prefix > 28)
     report(`is a /${range.prefix}; DigitalOcean accepts /16 to /28`);
   if (!RFC1918.some(net => contains(net, range)))

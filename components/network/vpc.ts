@@ -30,11 +30,11 @@ export interface WantedVpc extends VpcOptions {
  * address pools, so the droplets that depend on the VPC are not created.
  */
 export function vpcFor(wanted: WantedVpc, parent: pulumi.Resource): pulumi.Output<FoundVpc> {
-  const found = wanted.id === undefined ? pulumi.output(makeVpc(wanted, parent)) : existingVpc(wanted);
-  return pulumi.all([found, wanted.addressPools]).apply(([vpc, pools]) => {
+  const configuredVpc = wanted.id === undefined ? pulumi.output(createVpc(wanted, parent)) : existingVpc(wanted);
+  return pulumi.all([configuredVpc, wanted.addressPools]).apply(([vpc, pools]) => {
     const errors: ValidationError[] = [];
-    keepOutOfVpc(pools, vpc.range, (reason, below = "") => {
-      errors.push({ path: `swarm.addressPools${below}`, reason });
+    keepOutOfVpc(pools, vpc.range, (reason, subpath = "") => {
+      errors.push({ path: `swarm.addressPools${subpath}`, reason });
     });
     raise(wanted.errorPrefix, errors);
     return vpc;
@@ -44,10 +44,10 @@ export function vpcFor(wanted: WantedVpc, parent: pulumi.Resource): pulumi.Outpu
 /** Looks up a VPC by its id. */
 export function vpcOf(
   id: pulumi.Input<string> | undefined,
-  found: Promise<ExistingCluster>,
+  existingCluster: Promise<ExistingCluster>,
 ): pulumi.Output<FoundVpc & { readonly region: string }> {
-  return pulumi.output(id).apply(async wanted => {
-    const { id, ipRange, region } = await (await found).account.vpc(wanted);
+  return pulumi.output(id).apply(async vpcId => {
+    const { id, ipRange, region } = await (await existingCluster).account.vpc(vpcId);
     return { id, range: ipRange, region };
   });
 }
@@ -59,38 +59,42 @@ export function vpcOf(
  * @returns A list with the VPC, or an empty list.
  */
 export async function keepManagedVpc(
-  found: ExistingCluster,
+  existingCluster: ExistingCluster,
   parent: pulumi.Resource,
 ): Promise<digitalocean.Vpc[]> {
-  const id = found.last.managedVpc?.id;
-  if (!found.droplets().some(({ vpcId }) => vpcId === id)) return [];
-  const { region, ipRange, default: isDefault } = await found.account.vpc(id);
-  return [managedVpc(found.cluster, { region, ipRange }, isDefault, parent)];
+  const id = existingCluster.last.managedVpc?.id;
+  if (!existingCluster.droplets().some(({ vpcId }) => vpcId === id)) return [];
+  const { region, ipRange, default: isDefault } = await existingCluster.account.vpc(id);
+  return [managedVpc(existingCluster.cluster, { region, ipRange }, isDefault, parent)];
 }
 
-function existingVpc({ errorPrefix, id, region, found }: WantedVpc): pulumi.Output<FoundVpc> {
-  return pulumi.all([vpcOf(id, found), region]).apply(([vpc, wantedRegion]) => {
+/** Looks up the VPC that `vpc.id` names. The Output fails if that VPC is in another region. */
+function existingVpc({ errorPrefix, id, region, found: existingCluster }: WantedVpc): pulumi.Output<FoundVpc> {
+  return pulumi.all([vpcOf(id, existingCluster), region]).apply(([vpc, wantedRegion]) => {
     if (!isUnitTest() && vpc.region !== wantedRegion)
       raise(errorPrefix, [{ path: "vpc.id", reason: `is a VPC of ${vpc.region}, not of ${wantedRegion}` }]);
     return vpc;
   });
 }
 
-async function makeVpc(
-  { errorPrefix, region, range, found }: WantedVpc,
+/** Creates the cluster's VPC. Refuses to create a region's first VPC, which DigitalOcean would never delete. */
+async function createVpc(
+  { errorPrefix, region, range, found: existingCluster }: WantedVpc,
   parent: pulumi.Resource,
 ): Promise<Record<keyof FoundVpc, pulumi.Output<string>>> {
-  const [{ cluster, account, last }, where] = await Promise.all([found, known(region)]);
-  const standard = where === undefined ? {} : await account.defaultVpc(where);
-  if (!standard) raise(errorPrefix, [{ path: "vpc", reason: wouldBeDefault(String(where)) }]);
-  const isDefault = last.managedVpc !== undefined && last.managedVpc.id === standard?.id;
-  const made = managedVpc(
+  const [{ cluster, account, last }, regionSlug] = await Promise.all([existingCluster, known(region)]);
+  const defaultVpc = regionSlug === undefined ? {} : await account.defaultVpc(regionSlug);
+  if (!defaultVpc) raise(errorPrefix, [{ path: "vpc", reason: wouldBeDefault(String(regionSlug)) }]);
+
+  const isDefault = last.managedVpc !== undefined && last.managedVpc.id === defaultVpc?.id;
+  const vpc = managedVpc(
     cluster,
     { region, ...(range === undefined ? {} : { ipRange: range }) },
     isDefault,
     parent,
   );
-  return { id: made.id, range: made.ipRange };
+
+  return { id: vpc.id, range: vpc.ipRange };
 }
 
 /**
@@ -103,8 +107,8 @@ function managedVpc(
   isDefault: boolean,
   parent: pulumi.Resource,
 ): digitalocean.Vpc {
-  const stays = isDefault ? { deletedWith: parent } : {};
-  const vpc = new digitalocean.Vpc(name, args, { parent, customTimeouts: SLOW_DELETES, ...stays });
+  const skipDeletion = isDefault ? { deletedWith: parent } : {};
+  const vpc = new digitalocean.Vpc(name, args, { parent, customTimeouts: SLOW_DELETES, ...skipDeletion });
   if (isDefault)
     vpc.region.apply(region =>
       log.warn(
@@ -112,6 +116,7 @@ function managedVpc(
         vpc,
       ),
     );
+
   return vpc;
 }
 
