@@ -14,13 +14,14 @@ import { namesInDeleteData, volumeNames } from "../nodes/volumes";
 import type { Wanted } from "./wanted";
 
 /** Warns of droplets that have lost the cluster's tag, or that are in another VPC than the first manager. */
-export function warnOfDroplets(found: ExistingCluster): void {
-  const ids = new Set([...found.last.droplets.values()].map(({ id }) => id));
-  const droplets = found.droplets().filter(({ id }) => ids.has(id));
-  const { tag } = found.last;
+export function warnOfDroplets(existingCluster: ExistingCluster): void {
+  const ids = new Set([...existingCluster.last.droplets.values()].map(({ id }) => id));
+  const droplets = existingCluster.droplets().filter(({ id }) => ids.has(id));
+  const { tag } = existingCluster.last;
   const untagged = droplets.filter(({ tags }) => tag && !tags.includes(tag)).map(({ name }) => name);
   if (untagged.length > 0)
     void log.warn(`${withoutTag(String(tag), untagged)}. \`pulumi up --refresh\` restores the tag`);
+
   for (const { name } of droplets.filter(({ vpcId }) => vpcId !== droplets[0]?.vpcId)) {
     const { what, todo } = inOtherVpc(name);
     void log.warn(`${what}. ${todo}`);
@@ -35,10 +36,10 @@ export function warnOfDroplets(found: ExistingCluster): void {
  */
 export async function missingVolumes(
   { nodes, args }: Wanted,
-  found: ExistingCluster,
+  existingCluster: ExistingCluster,
 ): Promise<MissingVolume[]> {
   const keys = nodes.flatMap(node => Object.keys(node.volumes ?? {}).map(key => ({ node, key })));
-  const missing = (await Promise.all(keys.map(({ node, key }) => missingVolume(node, key, found)))).flat();
+  const missing = (await Promise.all(keys.map(({ node, key }) => missingVolume(node, key, existingCluster)))).flat();
   const unhandled = missing.filter(
     ({ node, key, isDeleted, names }) =>
       isDeleted &&
@@ -49,19 +50,25 @@ export async function missingVolumes(
   return missing;
 }
 
+/**
+ * Returns a list with the node's block volume `key` if that volume was detached or deleted outside of
+ * Pulumi. Otherwise returns an empty list.
+ */
 async function missingVolume(
   node: WantedNode,
   key: string,
-  found: ExistingCluster,
+  existingCluster: ExistingCluster,
 ): Promise<MissingVolume[]> {
-  const { cluster, last, all, account } = found;
+  const { cluster, last, all: accountDroplets, account } = existingCluster;
   const { dropletId = "", volumes = [] } = ofNode(last.savedNodes, cluster, node) ?? {};
   const resources = volumeNames(cluster, node, key);
   const volume = volumes.find(({ resource }) => resources.includes(resource));
-  const droplet = all?.find(({ id }) => id === dropletId);
-  if (!all || !volume || droplet?.volumeIds.includes(volume.id)) return [];
+  const droplet = accountDroplets?.find(({ id }) => id === dropletId);
+  if (!accountDroplets || !volume || droplet?.volumeIds.includes(volume.id)) return [];
+
   const { existing = volume.id } = node.volumes?.[key] ?? {};
   if ((await known(existing)) !== volume.id) return [];
+
   const isDeleted = (await account.hasVolume(volume)) === false;
   const names = namesInDeleteData(cluster, resources[0], volume);
   return isDeleted || droplet ? [{ node, key, id: volume.id, names, dropletId, isDeleted }] : [];
@@ -73,6 +80,7 @@ export async function warnOfFirewall(
   last: Promise<LastCluster>,
 ): Promise<void> {
   if (await wasSkipped(firewall)) return;
+
   const [{ firewallId }, id] = await Promise.all([last, known(firewall.id)]);
   if (firewallId !== undefined && id !== firewallId)
     void log.warn(
@@ -87,18 +95,21 @@ export async function warnOfAddress(
   last: Promise<LastCluster>,
 ): Promise<void> {
   if (await wasSkipped(assignment)) return;
+
   const [{ addresses }, ip, dropletId, id] = await Promise.all([
     last,
     known(assignment.ipAddress),
     known(assignment.dropletId),
     known(assignment.id),
   ]);
-  const was = addresses.find(address => address.dropletId === String(dropletId));
-  if (!was || (id !== undefined && id === was.assignmentId)) return;
+
+  const savedAddress = addresses.find(address => address.dropletId === String(dropletId));
+  if (!savedAddress || (id !== undefined && id === savedAddress.assignmentId)) return;
+
   void log.warn(
-    ip === was.ip
-      ? `the reserved IP ${ip} was unassigned from ${was.node} outside of Pulumi. This \`up\` assigns it to the node again`
-      : `the reserved IP ${was.ip} of ${was.node} was deleted outside of Pulumi, and the node gets a new one. Point your DNS records to the new IP, and run \`pulumi up\` in the stacks that use this cluster`,
+    ip === savedAddress.ip
+      ? `the reserved IP ${ip} was unassigned from ${savedAddress.node} outside of Pulumi. This \`up\` assigns it to the node again`
+      : `the reserved IP ${savedAddress.ip} of ${savedAddress.node} was deleted outside of Pulumi, and the node gets a new one. Point your DNS records to the new IP, and run \`pulumi up\` in the stacks that use this cluster`,
     assignment,
   );
 }

@@ -11,12 +11,15 @@ import { protectedMarkers, unguardedRemovals } from "../last-state/protection";
 import type { Wanted } from "./wanted";
 
 /**
- * remove-stack.sh refuses to delete protected volumes. But Pulumi removes a stack with the script that is in the state.
- * @throws UserError if that is the script of an earlier version, which would delete them.
+ * Refuses an update that would remove a stack without checking `deletionProtection`. Pulumi removes a stack
+ * with the script that is saved in its state, and the scripts of earlier versions lack that check.
+ *
+ * @throws UserError if such a script would delete volumes.
  */
 export async function refuseUnguardedRemovals(cluster: string, { errorPrefix, args }: Wanted): Promise<void> {
   const names = args.deletionProtection ? (await unguardedRemovals(cluster)).join(", ") : "";
   if (!names) return;
+
   throw new UserError(
     [
       `${errorPrefix} has \`deletionProtection\`, but an earlier version of this package deployed ${names} with \`removeVolumes\`, so a removal would delete the volumes unchecked. Nothing was changed.`,
@@ -59,8 +62,8 @@ export class DeletionProtection {
 type Resources = pulumi.Input<pulumi.Resource[]>;
 
 /**
- * Registers a marker that protects `resources`. Without them, lifts the protection of an existing marker: Pulumi cannot
- * delete it until an update has registered it with `protect: false`.
+ * Registers an empty, protected resource that depends on `resources`, so that Pulumi cannot destroy them. If
+ * `resources` is omitted, unprotects an existing marker, which Pulumi can then delete in the next update.
  */
 async function setProtectionMarker(
   namePrefix: string,
@@ -72,7 +75,10 @@ async function setProtectionMarker(
   if (resources ?? wasOn) new Marker(name, { parent, protect: Boolean(resources), dependsOn: resources });
 }
 
-/** It must be a component: stacks wait for all custom resources of their cluster, and the marker waits for the stacks. */
+/**
+ * The empty resource that has Pulumi's `protect` option. A custom resource would cause a deadlock: stacks
+ * wait for all custom resources of their cluster, and the marker waits for the stacks.
+ */
 class Marker extends pulumi.ComponentResource {
   public constructor(name: string, opts: pulumi.ComponentResourceOptions) {
     super("digitalocean-swarm:index:DeletionProtection", name, {}, opts);

@@ -23,41 +23,45 @@ export async function refuseOtherName(name: string): Promise<void> {
 }
 
 /**
- * @throws InvalidArgsError if fixed settings were changed. The error lists each such setting with its value in the
- * running cluster.
+ * Refuses changes to the settings that a running cluster cannot change, such as its region.
+ *
+ * @throws InvalidArgsError that lists each changed setting with its value in the running cluster.
  */
-export async function refuseFixedSettings(wanted: Wanted, found: ExistingCluster): Promise<void> {
+export async function refuseFixedSettings(wanted: Wanted, existingCluster: ExistingCluster): Promise<void> {
   const { swarm, ssh, network, args } = wanted;
-  const { last } = found;
+  const { last } = existingCluster;
   const running: RunningSettings = { ...last.settings, region: last.region ? [last.region] : [] };
+
   const compare = (
     path: string,
     value: string | number | undefined,
     advice = NEW_CLUSTER,
   ): ValidationError[] => {
-    const had = running[path] ?? [];
-    return value === undefined || had[0] === undefined || had.includes(String(value))
+    const runningValues = running[path] ?? [];
+    return value === undefined || runningValues[0] === undefined || runningValues.includes(String(value))
       ? []
       : [
           {
             path,
-            reason: `is ${value}, and the running cluster has ${had[0]}. Set it back to ${had[0]}. ${advice}`,
+            reason: `is ${value}, and the running cluster has ${runningValues[0]}. Set it back to ${runningValues[0]}. ${advice}`,
           },
         ];
   };
-  const byHand = (
+
+  const compareSshSetting = (
     key: "port" | "user",
-    former: string,
+    formerKey: string,
     value?: string | number,
     declaredFormer?: string | number,
   ) => {
-    const had = last.settings[`ssh.${key}`] ?? [];
-    const advice = `To change it, give every node the new ${key} by hand, then set \`ssh.${former}\` to ${had[0]}: see "Another SSH port or user" in docs/networking.md`;
-    return had.includes(String(declaredFormer)) ? [] : compare(`ssh.${key}`, value, advice);
+    const runningValues = last.settings[`ssh.${key}`] ?? [];
+    const advice = `To change it, give every node the new ${key} by hand, then set \`ssh.${formerKey}\` to ${runningValues[0]}: see "Another SSH port or user" in docs/networking.md`;
+    return runningValues.includes(String(declaredFormer)) ? [] : compare(`ssh.${key}`, value, advice);
   };
+
   raise(wanted.errorPrefix, [
     ...compare("region", await known(wanted.region)),
-    ...(await vpcErrors(wanted, found)),
+    ...(await vpcErrors(wanted, existingCluster)),
     ...compare("controlEndpoint", network.controlEndpoint),
     ...compare("swarm.advertise", swarm.advertise),
     ...compare("swarm.listen", swarm.listen),
@@ -73,45 +77,55 @@ export async function refuseFixedSettings(wanted: Wanted, found: ExistingCluster
       swarm.ingressSize,
       'To make the network larger, replace it by hand: see "VPC and overlay networks" in docs/networking.md',
     ),
-    ...byHand("port", "formerPort", ssh.port, args.ssh?.formerPort),
-    ...byHand("user", "formerUser", await known(ssh.user), args.ssh?.formerUser),
+    ...compareSshSetting("port", "formerPort", ssh.port, args.ssh?.formerPort),
+    ...compareSshSetting("user", "formerUser", await known(ssh.user), args.ssh?.formerUser),
   ]);
-  await refuseOtherAddress(wanted, found);
+
+  await refuseOtherAddress(wanted, existingCluster);
 }
 
-async function vpcErrors({ network: { vpc } }: Wanted, found: ExistingCluster): Promise<ValidationError[]> {
-  const { managedVpc, configuredVpc } = found.last;
-  const currentVpc = found.droplets()[0]?.vpcId;
+/**
+ * Returns a validation error if the `vpc` argument describes a different VPC from the VPC that the droplets
+ * are in.
+ */
+async function vpcErrors({ network: { vpc } }: Wanted, existingCluster: ExistingCluster): Promise<ValidationError[]> {
+  const { managedVpc, configuredVpc } = existingCluster.last;
+  const currentVpc = existingCluster.droplets()[0]?.vpcId;
   if (!currentVpc) return [];
+
   const isManaged = managedVpc?.id === currentVpc;
-  const error = (path: string, is: string, back: string): ValidationError[] => [
+  const error = (path: string, problem: string, howToRevert: string): ValidationError[] => [
     {
       path,
-      reason: `${is}, and the cluster runs in the VPC ${currentVpc}, which its droplets cannot leave. ${back}. ${NEW_CLUSTER}`,
+      reason: `${problem}, and the cluster runs in the VPC ${currentVpc}, which its droplets cannot leave. ${howToRevert}. ${NEW_CLUSTER}`,
     },
   ];
-  const back = `Set \`vpc\` to \`${isManaged ? `{ range: ${managedVpc.ipRange} }` : `{ id: ${currentVpc} }`}\``;
+
+  const howToRevert = `Set \`vpc\` to \`${isManaged ? `{ range: ${managedVpc.ipRange} }` : `{ id: ${currentVpc} }`}\``;
   if (!vpc) {
-    const isLeft =
-      configuredVpc === currentVpc && (isManaged || !(await found.account.vpc(currentVpc)).default);
-    return isLeft ? error("vpc", "is not set", back) : [];
+    const wouldLeaveVpc =
+      configuredVpc === currentVpc && (isManaged || !(await existingCluster.account.vpc(currentVpc)).default);
+    return wouldLeaveVpc ? error("vpc", "is not set", howToRevert) : [];
   }
+
   if (vpc.id !== undefined) {
     const id = (await known(vpc.id)) ?? currentVpc;
-    return id.toLowerCase() === currentVpc ? [] : error("vpc.id", `is ${id}`, back);
+    return id.toLowerCase() === currentVpc ? [] : error("vpc.id", `is ${id}`, howToRevert);
   }
+
   if (!isManaged) {
-    const begun = managedVpc
+    const takeBackAdvice = managedVpc
       ? `. If you changed \`vpc.range\` with an earlier version of this package, run ${TAKE_BACK} instead`
       : "";
     return error(
       "vpc",
       "asks for a new VPC",
-      `Remove \`vpc\`, or set it to \`{ id: ${currentVpc} }\`${begun}`,
+      `Remove \`vpc\`, or set it to \`{ id: ${currentVpc} }\`${takeBackAdvice}`,
     );
   }
+
   const range = (await known(vpc.range)) ?? managedVpc.ipRange;
-  return range === managedVpc.ipRange ? [] : error("vpc.range", `is ${range}`, back);
+  return range === managedVpc.ipRange ? [] : error("vpc.range", `is ${range}`, howToRevert);
 }
 
 /**
@@ -122,20 +136,22 @@ async function refuseOtherAddress(
   { errorPrefix, network }: Wanted,
   { last, account }: ExistingCluster,
 ): Promise<void> {
-  const { reserved, assigned, named: former } = last.control;
+  const { reserved, assigned, named: lastConfiguredIp } = last.control;
   if (assigned === undefined) return;
-  const isLeftOut = former !== undefined && network.reservedIp === undefined;
-  const named = isLeftOut ? "not set" : ((await known(network.reservedIp)) ?? assigned);
+
+  const isLeftOut = lastConfiguredIp !== undefined && network.reservedIp === undefined;
+  const configuredIp = isLeftOut ? "not set" : ((await known(network.reservedIp)) ?? assigned);
   const isReplaced = (reserved ?? assigned) !== assigned;
-  if ((!isReplaced && named === assigned) || (await account.regionOf(assigned)) === undefined) return;
+  if ((!isReplaced && configuredIp === assigned) || (await account.regionOf(assigned)) === undefined) return;
   if (isReplaced)
     throw new UserError(
       `an earlier \`pulumi up\` has begun to replace the control endpoint, ${assigned}, and this update would delete that address. Nothing was changed. Run ${TAKE_BACK}, then \`pulumi up\` again`,
     );
+
   raise(errorPrefix, [
     {
       path: "reservedIp",
-      reason: `is ${named}, but a running cluster cannot change its control endpoint: set it to ${assigned}`,
+      reason: `is ${configuredIp}, but a running cluster cannot change its control endpoint: set it to ${assigned}`,
     },
   ]);
 }

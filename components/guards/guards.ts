@@ -48,20 +48,22 @@ export async function runPreflightChecks(
     account.droplets(),
     refuseNewerState(),
   ]);
-  const found = new ExistingCluster(name, account, last, droplets);
-  await previewIfClusterChanged(found);
-  await refuseFixedSettings(wanted, found);
+
+  const existingCluster = new ExistingCluster(name, account, last, droplets);
+  await previewIfClusterChanged(existingCluster);
+  await refuseFixedSettings(wanted, existingCluster);
   await refuseUnguardedRemovals(name, wanted);
   await refuseToDropImages(name, wanted);
-  checkManagers(wanted, found, swarm);
-  const missing = await missingVolumes(wanted, found);
+  checkManagers(wanted, existingCluster, swarm);
+
+  const missing = await missingVolumes(wanted, existingCluster);
   if (missing.length > 0) await requirePreview("a volume is missing");
-  const volumes = await checkVolumes(wanted, found, missing);
-  await checkNewDroplets(wanted, found);
+  const volumes = await checkVolumes(wanted, existingCluster, missing);
+  await checkNewDroplets(wanted, existingCluster);
   if (last.droplets.size === 0) await Promise.all(stackChecks());
-  warnOfDroplets(found);
+  warnOfDroplets(existingCluster);
   if (last.isKnown && last.droplets.size === 0)
     for (const { what, todo = "" } of checkSameName(name, droplets ?? [], last.tag))
       void log.warn(`${what}. ${todo}`);
-  return { ...volumes, found, missing };
+  return { ...volumes, found: existingCluster, missing };
 }

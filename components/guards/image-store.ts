@@ -2,7 +2,10 @@ import { UserError } from "../common/errors";
 import { hadImageStore, stacksOnImageStore } from "../last-state/image-store";
 import type { Wanted } from "./wanted";
 
-/** scripts/image-store.sh also sees other projects' stacks, but runs after the firewall has closed the store's port. */
+/**
+ * Refuses to turn off the image store while a stack still uses its images. scripts/image-store.sh repeats
+ * the check for other projects' stacks, but only after the firewall has closed the store's port.
+ */
 export async function refuseToDropImages(name: string, { errorPrefix, swarm }: Wanted): Promise<void> {
   if (swarm.ports.store !== undefined || !(await hadImageStore(name))) return;
   const stacks = await stacksOnImageStore();

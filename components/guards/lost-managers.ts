@@ -13,36 +13,40 @@ import type { Wanted } from "./wanted";
  * Warns of managers that are deleted or powered off.
  *
  * @throws UserError if no manager runs, unless `swarm.generation` was raised and all of them are deleted or in `deleteData`.
- * Also if `swarm.generation` was lowered.
+ * @throws UserError if `swarm.generation` was lowered.
  */
-export function checkManagers({ swarm, args }: Wanted, found: ExistingCluster, last: LastSwarm): void {
-  const latest = Math.max(0, ...last.generations);
+export function checkManagers({ swarm, args }: Wanted, existingCluster: ExistingCluster, last: LastSwarm): void {
+  const latestGeneration = Math.max(0, ...last.generations);
   // The scripts rely on the generation to tell that services may have lost their data.
-  if (swarm.generation < latest)
+  if (swarm.generation < latestGeneration)
     throw new UserError(
-      `swarm.generation is ${swarm.generation}, and a recovery cannot be undone, so nothing was changed. Set it to ${latest} again`,
+      `swarm.generation is ${swarm.generation}, and a recovery cannot be undone, so nothing was changed. Set it to ${latestGeneration} again`,
     );
-  if (!found.all || last.generations.length === 0) return;
-  const isRecovery = swarm.generation > latest;
+  if (!existingCluster.all || last.generations.length === 0) return;
+
+  const isRecovery = swarm.generation > latestGeneration;
   const managers = last
-    .managersOf(latest)
-    .map(({ name, dropletId }) => ({ name, droplet: found.droplet(dropletId) }));
-  const needed = managers.filter(
+    .managersOf(latestGeneration)
+    .map(({ name, dropletId }) => ({ name, droplet: existingCluster.droplet(dropletId) }));
+  const requiredManagers = managers.filter(
     ({ droplet }) => !isRecovery || (droplet && !args.deleteData?.includes(droplet.name)),
   );
+
   // While a manager is being replaced, only its newest droplet, which is listed first, counts for the quorum.
   const voters = managers.filter((node, i) => managers.findIndex(({ name }) => name === node.name) === i);
-  const lines = outagesOf(needed, voters).map(({ what, todo }) => `${what}. ${todo}`);
+  const lines = outagesOf(requiredManagers, voters).map(({ what, todo }) => `${what}. ${todo}`);
   if (lines.length > 0 && !managers.some(({ droplet }) => droplet && droplet.status !== "off"))
     throw new UserError(
       ["no manager of the swarm is running, so nothing was changed", ...lines].join("\n  - "),
     );
+
   for (const line of lines) void log.warn(line);
 }
 
 /**
- * Returns the first manager with an identity that fails if a recovery is about to log in to a droplet that does not run.
- * A preflight check cannot decide that, because it sees neither `--replace` nor, in a preview, `--refresh`.
+ * Returns a copy of the first manager whose `identity` Output fails if the swarm is about to be recovered on
+ * a droplet that is deleted or powered off. A preflight check cannot detect that case, because it sees
+ * neither `--replace` nor, in a preview, `--refresh`.
  */
 export function requireRunning(
   node: SwarmNode,
@@ -50,17 +54,18 @@ export function requireRunning(
   facts: Promise<[ExistingCluster, LastSwarm]>,
 ): SwarmNode {
   const identity = pulumi.output(node.identity).apply(async id => {
-    const [found, last] = await facts;
-    const isOld = [...found.last.droplets.values()].some(droplet => droplet.id === id);
-    if (!isOld || last.generations.includes(generation)) return id;
-    if (found.isGone(id))
+    const [existingCluster, last] = await facts;
+    const isExistingDroplet = [...existingCluster.last.droplets.values()].some(droplet => droplet.id === id);
+    if (!isExistingDroplet || last.generations.includes(generation)) return id;
+    if (existingCluster.isGone(id))
       throw new UserError(
         `the droplet of ${node.name} was deleted, but is still in Pulumi's state. Run \`pulumi up --refresh\``,
       );
-    if (found.droplet(id)?.status === "off")
+    if (existingCluster.droplet(id)?.status === "off")
       throw new UserError(
         `the swarm cannot be recovered on ${node.name}, whose droplet is powered off. Power it on, or see docs/recovery.md`,
       );
+
     return id;
   });
   return { ...node, identity };

@@ -26,22 +26,23 @@ export interface CheckedVolumes {
 /** Compares the configured block volumes with those in the last state. @throws UserError if a volume would be lost. */
 export async function checkVolumes(
   wanted: Wanted,
-  found: ExistingCluster,
+  existingCluster: ExistingCluster,
   missing: readonly MissingVolume[],
 ): Promise<CheckedVolumes> {
-  const { cluster, last } = found;
+  const { cluster, last } = existingCluster;
   const { deleteData = [] } = wanted.args;
-  const existing = await Promise.all(wanted.existingVolumes.map(known));
-  const kept = new Set<string | undefined>();
+  const existingIds = await Promise.all(wanted.existingVolumes.map(known));
+  const keptNames = new Set<string | undefined>();
+
   for (const node of wanted.nodes)
     for (const [key, volume] of Object.entries(node.volumes ?? {})) {
-      refuseAttached(node, key, await known(volume.existing), found);
+      refuseAttached(node, key, await known(volume.existing), existingCluster);
       // Find the volume in the state as Pulumi does: by its current name first, then by its former names (aliases).
       // Pulumi ignores aliases for an `existing` volume, which it only reads, so only the current name is tried in that
       // case.
       const names = volumeNames(cluster, node, key).slice(0, volume.existing === undefined ? undefined : 1);
       const name = names.find(candidate => last.volumes.has(candidate));
-      kept.add(name);
+      keptNames.add(name);
       // Setting `snapshot` is normally refused, because it would replace a volume. But it is also how the user restores one
       // node's deleted volume, and it can only be set for the whole pool. In that case the volumes of the pool's other nodes
       // are not replaced, so skip the check.
@@ -50,7 +51,8 @@ export async function checkVolumes(
       );
       if (!isRestored) await refuseReplacement(node, key, last.volumes.get(name ?? ""));
     }
-  const own = [...last.volumes]
+
+  const managedVolumes = [...last.volumes]
     .filter(([, volume]) => isManaged(volume))
     .map(([name, volume]) => {
       const names = namesInDeleteData(cluster, name, volume);
@@ -58,18 +60,20 @@ export async function checkVolumes(
         name,
         id: volume.id ?? "",
         short: names[0],
-        mayGo: deleteData.filter(entry => names.includes(entry)),
+        deleteDataEntries: deleteData.filter(entry => names.includes(entry)),
       };
     });
-  const dropped = own.filter(({ name }) => !kept.has(name));
-  const lost = dropped.filter(({ id, mayGo }) => !existing.includes(id) && mayGo.length === 0);
+
+  const dropped = managedVolumes.filter(({ name }) => !keptNames.has(name));
+  const lost = dropped.filter(({ id, deleteDataEntries }) => !existingIds.includes(id) && deleteDataEntries.length === 0);
   // In a preview, the ID in `existing` may still be unknown. It could refer to a volume that seems to be lost, so the
   // preview does not fail. The real update repeats the check with the known ID.
-  const isUndecided = pulumi.runtime.isDryRun() && existing.includes(undefined);
+  const isUndecided = pulumi.runtime.isDryRun() && existingIds.includes(undefined);
   if (lost.length > 0 && !isUndecided) refuseLoss(lost.map(({ short }) => short));
+
   return {
-    unmatched: deleteData.filter(name => !own.some(({ mayGo }) => mayGo.includes(name))),
-    released: dropped.filter(({ id }) => existing.includes(id)).map(({ name, id }) => ({ name, id })),
+    unmatched: deleteData.filter(name => !managedVolumes.some(({ deleteDataEntries }) => deleteDataEntries.includes(name))),
+    released: dropped.filter(({ id }) => existingIds.includes(id)).map(({ name, id }) => ({ name, id })),
   };
 }
 
@@ -78,14 +82,15 @@ export async function checkVolumes(
  *
  * @throws UserError if the cluster has a block volume, or a droplet that this update would delete.
  */
-export function refuseUncheckedDataLoss({ nodes }: Wanted, found: ExistingCluster, tag: string): void {
-  if (found.last.isKnown) return;
-  if (!found.all) throw withoutState("whether it would delete data");
+export function refuseUncheckedDataLoss({ nodes }: Wanted, existingCluster: ExistingCluster, tag: string): void {
+  if (existingCluster.last.isKnown) return;
+  if (!existingCluster.all) throw withoutState("whether it would delete data");
+
   // Pulumi appends a hyphen and seven random characters to a droplet's name.
-  const wanted = new Set(nodes.map(({ name }) => `${found.cluster}-${name}`));
-  const risky = found
+  const desiredNames = new Set(nodes.map(({ name }) => `${existingCluster.cluster}-${name}`));
+  const risky = existingCluster
     .droplets(tag)
-    .filter(droplet => droplet.volumeIds.length > 0 || !wanted.has(droplet.name.slice(0, -8)));
+    .filter(droplet => droplet.volumeIds.length > 0 || !desiredNames.has(droplet.name.slice(0, -8)));
   if (risky.length > 0)
     throw withoutState(`whether it would delete data of ${risky.map(({ name }) => name).join(", ")}`);
 }
@@ -109,19 +114,20 @@ function isManaged({ initialFilesystemType, snapshotId }: Partial<VolumeOutputs>
 }
 
 /** Refuses an edit of `snapshot` or `existing` that would replace an existing volume and lose its data. */
-async function refuseReplacement(node: WantedNode, key: string, had?: Partial<VolumeOutputs>): Promise<void> {
-  if (!had) return;
+async function refuseReplacement(node: WantedNode, key: string, savedVolume?: Partial<VolumeOutputs>): Promise<void> {
+  if (!savedVolume) return;
+
   const { snapshot, existing } = node.volumes?.[key] ?? {};
-  const isCopied = ((await known(snapshot)) ?? had.snapshotId) !== had.snapshotId;
-  if (isCopied || (isManaged(had) && ((await known(existing)) ?? had.id) !== had.id))
+  const hasOtherSnapshot = ((await known(snapshot)) ?? savedVolume.snapshotId) !== savedVolume.snapshotId;
+  if (hasOtherSnapshot || (isManaged(savedVolume) && ((await known(existing)) ?? savedVolume.id) !== savedVolume.id))
     throw new UserError(
-      `workers.${node.pool}.volumes.${key}.${isCopied ? "snapshot" : "existing"} would replace a volume that exists, and its data would be lost. Add a volume with another name instead: see docs/backups.md`,
+      `workers.${node.pool}.volumes.${key}.${hasOtherSnapshot ? "snapshot" : "existing"} would replace a volume that exists, and its data would be lost. Add a volume with another name instead: see docs/backups.md`,
     );
 }
 
 /**
  * Refuses an `existing` volume that is attached to another node. Attaching the volume to the new droplet would fail,
- * because the old droplet would still hold it.
+ * because the volume would still be attached to the old droplet.
  */
 function refuseAttached(
   node: WantedNode,
@@ -129,13 +135,14 @@ function refuseAttached(
   id: string | undefined,
   { cluster, last }: ExistingCluster,
 ): void {
-  const [holder] = [...last.allDroplets].find(([, { volumeIds }]) => volumeIds?.includes(id ?? "")) ?? [];
-  if (!holder || [node.name, node.formerName].some(name => holder === `${cluster}-${name}`)) return;
+  const [attachedTo] = [...last.allDroplets].find(([, { volumeIds }]) => volumeIds?.includes(id ?? "")) ?? [];
+  if (!attachedTo || [node.name, node.formerName].some(name => attachedTo === `${cluster}-${name}`)) return;
   throw new UserError(
-    `workers.${node.pool}.volumes.${key}.existing is attached to the droplet ${holder}. Nothing was changed. If you renamed that droplet's pool, give the pool its old name as \`formerName\`. Otherwise remove that node first, in a \`pulumi up\` in which this pool has \`count: 0\``,
+    `workers.${node.pool}.volumes.${key}.existing is attached to the droplet ${attachedTo}. Nothing was changed. If you renamed that droplet's pool, give the pool its old name as \`formerName\`. Otherwise remove that node first, in a \`pulumi up\` in which this pool has \`count: 0\``,
   );
 }
 
+/** Throws the error for an edit that would delete these block volumes. */
 function refuseLoss(names: readonly string[]): never {
   throw new UserError(
     [

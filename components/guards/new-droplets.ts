@@ -27,17 +27,20 @@ interface NewDroplet {
 type DropletCheck = Check & { readonly of?: readonly NewDroplet[] };
 
 /** @throws UserError that lists every reason why DigitalOcean would refuse to create the new droplets. */
-export async function checkNewDroplets(wanted: Wanted, found: ExistingCluster): Promise<void> {
-  if (!found.last.isKnown || isUnitTest()) return;
-  const droplets = (await Promise.all(wanted.nodes.map(node => newDroplet(node, found)))).flat();
+export async function checkNewDroplets(wanted: Wanted, existingCluster: ExistingCluster): Promise<void> {
+  if (!existingCluster.last.isKnown || isUnitTest()) return;
+
+  const droplets = (await Promise.all(wanted.nodes.map(node => newDroplet(node, existingCluster)))).flat();
   if (droplets.length === 0) return;
-  const findings = await Promise.all([
-    checkSizesAndImages(droplets, await known(wanted.region), found),
-    checkLimits(droplets, wanted.nodes.length, found),
-    checkAdditionalKeys(wanted, found),
-    ...droplets.map(droplet => checkAttachedVolumes(droplet, found)),
+
+  const results = await Promise.all([
+    checkSizesAndImages(droplets, await known(wanted.region), existingCluster),
+    checkLimits(droplets, wanted.nodes.length, existingCluster),
+    checkAdditionalKeys(wanted, existingCluster),
+    ...droplets.map(droplet => checkAttachedVolumes(droplet, existingCluster)),
   ]);
-  const lines = findings.flat().flatMap(({ what, todo, of = [] }) => {
+
+  const lines = results.flat().flatMap(({ what, todo, of = [] }) => {
     const nodes = of.map(({ node }) => node.name).join(", ");
     return todo === undefined ? [] : `  - ${nodes && `${nodes}: `}${what}. ${todo}`;
   });
@@ -56,15 +59,20 @@ export async function checkNewDroplets(wanted: Wanted, found: ExistingCluster): 
  * which deletes such a node's old droplet before it creates the new one.
  */
 async function newDroplet(node: WantedNode, { cluster, last }: ExistingCluster): Promise<NewDroplet[]> {
-  const had = ofNode(last.droplets, cluster, node);
-  const isNamed = process.env[REPLACED_DROPLETS]?.split(" ").includes(had?.id ?? "none");
-  if (had && !isNamed && !node.volumes) return [];
+  const savedDroplet = ofNode(last.droplets, cluster, node);
+  const isReplacementRequested = process.env[REPLACED_DROPLETS]?.split(" ").includes(savedDroplet?.id ?? "none");
+  if (savedDroplet && !isReplacementRequested && !node.volumes) return [];
+
   const [size, image] = await Promise.all([known(node.droplet.size), known(node.droplet.image)]);
   const { revision = "" } = ofNode(last.savedNodes, cluster, node) ?? {};
-  const isSame = had && !isNamed && revision === node.revision && size === had.size && image === had.image;
-  return isSame ? [] : [{ node, size, image, replaces: had?.id }];
+  const isSame = savedDroplet && !isReplacementRequested && revision === node.revision && size === savedDroplet.size && image === savedDroplet.image;
+  return isSame ? [] : [{ node, size, image, replaces: savedDroplet?.id }];
 }
 
+/**
+ * Checks that the region offers each new droplet's size and image. Droplets with the same result share one
+ * entry.
+ */
 async function checkSizesAndImages(
   droplets: readonly NewDroplet[],
   region: string | undefined,
@@ -75,53 +83,64 @@ async function checkSizesAndImages(
     account.sizes(),
     Promise.all(names.map(name => account.image(name))),
   ]);
-  const findings = new Map<string, Check & { of: NewDroplet[] }>();
+
+  const results = new Map<string, Check & { of: NewDroplet[] }>();
   for (const droplet of droplets) {
     const { size, image } = droplet;
     const matches = image === undefined ? undefined : images[names.indexOf(image)];
-    const disk = sizes?.find(({ slug }) => slug === size);
+    const offeredSize = sizes?.find(({ slug }) => slug === size);
     const checks = [
       ...(sizes && size ? checkSizes(sizes, region, [size]) : []),
-      ...(matches && image ? [checkImage(image, matches[0], region, disk)] : []),
+      ...(matches && image ? [checkImage(image, matches[0], region, offeredSize)] : []),
     ];
     for (const check of checks) {
-      if (!findings.has(check.what)) findings.set(check.what, { ...check, of: [] });
-      findings.get(check.what)?.of.push(droplet);
+      if (!results.has(check.what)) results.set(check.what, { ...check, of: [] });
+      results.get(check.what)?.of.push(droplet);
     }
   }
-  return [...findings.values()];
+
+  return [...results.values()];
 }
 
-/** @param nodes - The number of nodes that the cluster will have after the update. */
+/**
+ * Checks that the account is not locked, and that its droplet limit allows the new droplets.
+ *
+ * @param nodeCount - The number of nodes that the cluster will have after the update.
+ */
 async function checkLimits(
   droplets: readonly NewDroplet[],
-  nodes: number,
-  { account, all, last }: ExistingCluster,
+  nodeCount: number,
+  { account, all: accountDroplets, last }: ExistingCluster,
 ): Promise<DropletCheck[]> {
   const limits = await account.limits();
   if (!limits) return [];
+
   // A replacement needs a spare droplet, except for a node with volumes, whose old droplet is deleted first.
-  const more = droplets.filter(({ node, replaces }) => !(node.volumes && replaces)).length;
+  const additionalDroplets = droplets.filter(({ node, replaces }) => !(node.volumes && replaces)).length;
   const status = limits.status === "locked" ? checkStatus(limits.status, limits.statusMessage) : [];
-  if (!all || more === 0 || !limits.dropletLimit) return status;
+  if (!accountDroplets || additionalDroplets === 0 || !limits.dropletLimit) return status;
+
   if (last.droplets.size === 0) {
     const managers = droplets.filter(({ node }) => node.role === "manager").length;
-    return [...status, checkFirstDroplets({ managers, droplets: more }, all.length, limits.dropletLimit)];
+    return [...status, checkFirstDroplets({ managers, droplets: additionalDroplets }, accountDroplets.length, limits.dropletLimit)];
   }
-  const { what, todo } = checkRoom("droplets", more, all.length, limits.dropletLimit);
+
+  const { what, todo } = checkRoom("droplets", additionalDroplets, accountDroplets.length, limits.dropletLimit);
   if (todo === undefined) return status;
-  const batches =
+
+  const replaceAdvice =
     "New droplets are created before old ones are deleted, so use `digitalocean-swarm replace`, which replaces one node at a time";
-  const free = limits.dropletLimit - all.length;
-  const fewer = free > 0 ? `, or add only ${free}` : "";
-  const isReplacing = last.droplets.size + more > nodes || droplets.some(({ replaces }) => replaces);
-  return [...status, { what: `${what} more`, todo: isReplacing ? `${todo}. ${batches}` : todo + fewer }];
+  const free = limits.dropletLimit - accountDroplets.length;
+  const scaleAdvice = free > 0 ? `, or add only ${free}` : "";
+  const isReplacing = last.droplets.size + additionalDroplets > nodeCount || droplets.some(({ replaces }) => replaces);
+  return [...status, { what: `${what} more`, todo: isReplacing ? `${todo}. ${replaceAdvice}` : todo + scaleAdvice }];
 }
 
+/** Returns a failed check for each entry of `ssh.additionalKeys` that is not an SSH key of the account. */
 async function checkAdditionalKeys({ args }: Wanted, { account }: ExistingCluster): Promise<DropletCheck[]> {
-  const named = (await known(args.ssh?.additionalKeys)) ?? [];
-  const keys = named.length > 0 ? await account.keys() : undefined;
-  return named
+  const configuredKeys = (await known(args.ssh?.additionalKeys)) ?? [];
+  const keys = configuredKeys.length > 0 ? await account.keys() : undefined;
+  return configuredKeys
     .filter(key => keys?.includes(key.toLowerCase()) === false)
     .map(key => ({
       what: `the account has no key ${key}, which \`ssh.additionalKeys\` names`,
@@ -129,21 +148,23 @@ async function checkAdditionalKeys({ args }: Wanted, { account }: ExistingCluste
     }));
 }
 
+/** Returns a failed check for each block volume of a new droplet that is attached to an unrelated droplet. */
 async function checkAttachedVolumes(
   droplet: NewDroplet,
-  { cluster, last, all = [] }: ExistingCluster,
+  { cluster, last, all: accountDroplets = [] }: ExistingCluster,
 ): Promise<DropletCheck[]> {
   const { node, replaces } = droplet;
-  const findings = Object.entries(node.volumes ?? {}).map(async ([key, { existing }]) => {
-    const own = volumeNames(cluster, node, key).map(name => last.volumes.get(name)?.id);
-    const id = (existing === undefined ? own.find(Boolean) : await known(existing)) ?? "";
-    return all
-      .filter(holder => holder.id !== replaces && holder.volumeIds.includes(id))
-      .map(holder => ({
+  const results = Object.entries(node.volumes ?? {}).map(async ([key, { existing }]) => {
+    const savedIds = volumeNames(cluster, node, key).map(name => last.volumes.get(name)?.id);
+    const id = (existing === undefined ? savedIds.find(Boolean) : await known(existing)) ?? "";
+    return accountDroplets
+      .filter(otherDroplet => otherDroplet.id !== replaces && otherDroplet.volumeIds.includes(id))
+      .map(otherDroplet => ({
         of: [droplet],
-        what: `its volume \`${key}\` is attached to the droplet ${holder.name}`,
-        todo: `Unmount the volume on that droplet, then detach it: \`doctl compute volume-action detach ${id} ${holder.id}\`. If a killed \`pulumi up\` left that droplet behind, \`digitalocean-swarm orphans\` lists it`,
+        what: `its volume \`${key}\` is attached to the droplet ${otherDroplet.name}`,
+        todo: `Unmount the volume on that droplet, then detach it: \`doctl compute volume-action detach ${id} ${otherDroplet.id}\`. If a killed \`pulumi up\` left that droplet behind, \`digitalocean-swarm orphans\` lists it`,
       }));
   });
-  return (await Promise.all(findings)).flat();
+
+  return (await Promise.all(results)).flat();
 }
