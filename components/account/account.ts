@@ -20,6 +20,7 @@ export class Account {
   /** @param opts - Invoke options whose `parent` is the cluster, which selects the cluster's provider. */
   public constructor(private readonly opts: pulumi.InvokeOptions) {}
 
+  /** Lists all droplets of the account, or returns `undefined` if the request fails. */
   public droplets(): Promise<AccountDroplet[] | undefined> {
     return optionalQuery("the account's droplets", "droplet:read", async () =>
       (await digitalocean.getDroplets({}, this.opts)).droplets.map(droplet => ({
@@ -30,6 +31,7 @@ export class Account {
     );
   }
 
+  /** Lists the droplet sizes that DigitalOcean offers, or returns `undefined` if the request fails. */
   public sizes(): Promise<Size[] | undefined> {
     return optionalQuery("the sizes", "sizes:read", async () => [
       ...(await digitalocean.getSizes({}, this.opts)).sizes,
@@ -52,9 +54,9 @@ export class Account {
 
   /** Looks up an image by its slug or ID. Returns an empty list if the image does not exist. */
   public image(name: string): Promise<Image[] | undefined> {
-    const which = /^\d+$/.test(name) ? { id: Number(name) } : { slug: name };
+    const selector = /^\d+$/.test(name) ? { id: Number(name) } : { slug: name };
     return optionalQuery(`the image ${name}`, "image:read", async () =>
-      (await orNone(digitalocean.getImage(which, this.opts), /image (ID \d+ )?not found/)).map(
+      (await orEmptyList(digitalocean.getImage(selector, this.opts), /image (ID \d+ )?not found/)).map(
         ({ regions, minDiskSize }) => ({ regions: [...regions], minDiskSize }),
       ),
     );
@@ -69,7 +71,7 @@ export class Account {
     readonly name: string;
   }): Promise<boolean | undefined> {
     return optionalQuery(`the volume ${name}`, "block_storage:read", async () =>
-      (await orNone(digitalocean.getVolume({ name }, this.opts), /no volumes found/)).some(
+      (await orEmptyList(digitalocean.getVolume({ name }, this.opts), /no volumes found/)).some(
         volume => volume.id === id,
       ),
     );
@@ -88,7 +90,7 @@ export class Account {
   /** Returns a region's default VPC, if it has one. @throws UserError */
   public async defaultVpc(region: string): Promise<Partial<digitalocean.GetVpcResult> | undefined> {
     return (
-      await requiredQuery(orNone(digitalocean.getVpc({ region }, this.opts), /unable to find default VPC/))
+      await requiredQuery(orEmptyList(digitalocean.getVpc({ region }, this.opts), /unable to find default VPC/))
     )[0];
   }
 }
@@ -102,6 +104,12 @@ export async function requiredQuery<Result>(response: Promise<Result>): Promise<
   }
 }
 
+/**
+ * Returns the result of an API request. If the request fails, logs a warning and returns `undefined`.
+ *
+ * @param what - Names the requested information in the warning.
+ * @param scope - The scope that the API token needs for the request.
+ */
 async function optionalQuery<Result>(
   what: string,
   scope: string,
@@ -117,11 +125,15 @@ async function optionalQuery<Result>(
   }
 }
 
-async function orNone<Result>(response: Promise<Result>, none: RegExp): Promise<Result[]> {
+/**
+ * Returns a list with the request's result, or an empty list if the request fails with an error that matches
+ * `notFound`.
+ */
+async function orEmptyList<Result>(response: Promise<Result>, notFound: RegExp): Promise<Result[]> {
   try {
     return [await response];
   } catch (error) {
-    if (none.test(String(error))) return [];
+    if (notFound.test(String(error))) return [];
     throw error;
   }
 }

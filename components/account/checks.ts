@@ -40,12 +40,12 @@ export interface AccountDroplet {
 
 /** Checks that a region offers these droplet sizes. Without a region, only checks that the sizes exist. */
 export function checkSizes(
-  all: readonly Size[],
+  offeredSizes: readonly Size[],
   region: string | undefined,
   sizes: readonly string[],
 ): Check[] {
   const regionsOf = (size: string) =>
-    all.find(({ slug, available }) => slug === size && available)?.regions ?? [];
+    offeredSizes.find(({ slug, available }) => slug === size && available)?.regions ?? [];
   if (region === undefined)
     return sizes
       .filter(size => regionsOf(size).length === 0)
@@ -53,16 +53,18 @@ export function checkSizes(
         what: `there is no size "${size}"`,
         todo: "`doctl compute size list` lists the valid sizes",
       }));
-  if (!all.some(({ regions }) => regions.includes(region)))
+  if (!offeredSizes.some(({ regions }) => regions.includes(region)))
     return [
       {
         what: `there is no region "${region}" that offers droplets`,
         todo: "`doctl compute region list` lists the valid regions",
       },
     ];
+
   return sizes.map(size => {
     const regions = regionsOf(size);
     if (regions.includes(region)) return { what: `${region} has droplets of the size ${size}` };
+
     return {
       what: `${region} has no droplets of the size ${size}`,
       todo:
@@ -94,15 +96,16 @@ export function checkImage(name: string, image: Image | undefined, region?: stri
       what: `the image ${name} needs a disk of ${image.minDiskSize} GB, and the size ${size.slug} has ${size.disk} GB`,
       todo: "Choose a larger size",
     };
+
   return { what: `the image ${name} exists` };
 }
 
 /** Checks that the account's limit on droplets or reserved IPs allows `wanted` more of them. */
 export function checkRoom(what: string, wanted: number, used: number, limit: number): Check {
-  const state = `${used} of ${limit} ${what} are in use, and the cluster needs ${wanted}`;
+  const usage = `${used} of ${limit} ${what} are in use, and the cluster needs ${wanted}`;
   return used + wanted <= limit
-    ? { what: state }
-    : { what: state, todo: "Ask for a higher limit in the control panel" };
+    ? { what: usage }
+    : { what: usage, todo: "Ask for a higher limit in the control panel" };
 }
 
 /** Checks that a new cluster fits within the account's droplet limit, and otherwise suggests node counts that would fit. */
@@ -114,11 +117,13 @@ export function checkFirstDroplets(
   const check = checkRoom("droplets", wanted.droplets, used, limit);
   const free = limit - used;
   if (check.todo === undefined || free < 1) return check;
+
   // Keep one droplet spare, because replacing a node creates the new droplet before it deletes the old one.
   const nodes = Math.max(free - 1, 1);
   const managers = Math.max(1, Math.min(wanted.managers, nodes % 2 === 0 ? nodes - 1 : nodes));
   const workers = Math.min(nodes - managers, wanted.droplets - wanted.managers);
   const spare = free > 1 ? "leaves room" : "leaves no room";
+
   return {
     ...check,
     todo: `${check.todo}, or start with a smaller cluster: a \`count\` of ${managers} for the managers and ${workers} for all workers fits, and ${spare} to replace a node`,
@@ -141,22 +146,23 @@ export function checkStatus(status: string, message: string): Check[] {
  * Before a cluster's first droplets are created, warns if the account already has droplets of another cluster with the
  * same name.
  *
- * @param ownTag - The cluster's tag, if an interrupted `pulumi up` has already created it.
+ * @param clusterTag - The cluster's tag, if an interrupted `pulumi up` has already created it.
  */
 export function checkSameName(
   cluster: string,
   droplets: readonly AccountDroplet[],
-  ownTag?: string,
+  clusterTag?: string,
 ): Check[] {
   // Pulumi appends a hyphen and seven random hex digits to the names of the tag and the droplets.
-  const isOfName = (tag: string) => tag !== ownTag && tag.replace(/-[\da-f]{7}$/, " ") === `${cluster} `;
-  const found = droplets.filter(({ name, tags }) => name.startsWith(`${cluster}-`) && tags.some(isOfName));
-  if (found.length === 0) return [];
-  const names = found.map(({ name }) => name).sort();
-  const some = [...names.slice(0, 5), ...(names.length > 5 ? [`${names.length - 5} more`] : [])].join(", ");
+  const isTagOfNamesake = (tag: string) => tag !== clusterTag && tag.replace(/-[\da-f]{7}$/, " ") === `${cluster} `;
+  const otherDroplets = droplets.filter(({ name, tags }) => name.startsWith(`${cluster}-`) && tags.some(isTagOfNamesake));
+  if (otherDroplets.length === 0) return [];
+
+  const names = otherDroplets.map(({ name }) => name).sort();
+  const nameList = [...names.slice(0, 5), ...(names.length > 5 ? [`${names.length - 5} more`] : [])].join(", ");
   return [
     {
-      what: `the account has droplets of a cluster named "${cluster}" that this stack does not know: ${some}. \`pulumi up\` will create a second cluster next to them`,
+      what: `the account has droplets of a cluster named "${cluster}" that this stack does not know: ${nameList}. \`pulumi up\` will create a second cluster next to them`,
       todo: 'If the droplets belong to another stack, give this cluster another name to tell them apart. If this stack has lost its state, see "The state is lost" in docs/recovery.md',
       isWarning: true,
     },

@@ -3,7 +3,7 @@ import type { Account } from "./account";
 import type { AccountDroplet } from "./checks";
 
 /**
- * Holds a cluster's last Pulumi state and the list of droplets in its DigitalOcean account. Both are read before the
+ * A cluster's last Pulumi state and the list of droplets in its DigitalOcean account. Both are read before the
  * cluster registers any resource.
  */
 export class ExistingCluster {
@@ -22,13 +22,14 @@ export class ExistingCluster {
    * @param tag - The cluster's tag, which also identifies droplets that are missing from the Pulumi state.
    */
   public droplets(tag = this.last.tag): AccountDroplet[] {
-    const recorded = [...this.last.droplets.values()].map(
+    const savedDroplets = [...this.last.droplets.values()].map(
       ({ id = "", name = "", vpcUuid = "", tags = [], volumeIds = [] }) =>
         ({ id, name, vpcId: vpcUuid, tags, volumeIds }) satisfies AccountDroplet,
     );
-    const ids = new Set(recorded.map(({ id }) => id));
+
+    const ids = new Set(savedDroplets.map(({ id }) => id));
     const isManager = ({ name }: AccountDroplet) => Number(name.startsWith(`${this.cluster}-manager-`));
-    return (this.all?.filter(({ id, tags }) => ids.has(id) || tags.includes(tag ?? "")) ?? recorded).sort(
+    return (this.all?.filter(({ id, tags }) => ids.has(id) || tags.includes(tag ?? "")) ?? savedDroplets).sort(
       (a, b) => isManager(b) - isManager(a) || Number(a.id) - Number(b.id),
     );
   }

@@ -13,8 +13,9 @@ export interface NodeInAccount {
 export function outagesOf(nodes: readonly NodeInAccount[], managers: readonly NodeInAccount[]): Problem[] {
   return nodes.flatMap(({ name, droplet }) => {
     if (!droplet)
-      return { about: name, what: `the droplet of ${name} was deleted`, todo: afterDeletion(managers) };
+      return { about: name, what: `the droplet of ${name} was deleted`, todo: adviceAfterDeletion(managers) };
     if (droplet.status !== "off") return [];
+
     return {
       about: name,
       what: `the droplet of ${name}, ${droplet.name}, is powered off`,
@@ -23,11 +24,12 @@ export function outagesOf(nodes: readonly NodeInAccount[], managers: readonly No
   });
 }
 
-function afterDeletion(managers: readonly NodeInAccount[]): string {
-  const left = managers.filter(({ droplet }) => droplet).length;
-  if (2 * left > managers.length) return "Run `pulumi up --refresh` to create a new droplet";
+/** Returns the advice for a deleted droplet, which depends on whether enough managers are left for a quorum. */
+function adviceAfterDeletion(managers: readonly NodeInAccount[]): string {
+  const remainingManagers = managers.filter(({ droplet }) => droplet).length;
+  if (2 * remainingManagers > managers.length) return "Run `pulumi up --refresh` to create a new droplet";
   const recover = "raise swarm.generation by one, and run `pulumi up --refresh`";
-  return left > 0
+  return remainingManagers > 0
     ? `Too few managers are left for a quorum. To recover, ${recover}; see docs/recovery.md`
     : `No manager is left, unless the API token belongs to another account. To form a new swarm, ${recover}. ${REVERT_FIRST}. Services wait until you have imported their data; see docs/recovery.md`;
 }
