@@ -38,9 +38,11 @@ export class MockCloud {
       "digitalocean:index/getRecords:getRecords": { records: [] },
       "digitalocean:index/getVpc:getVpc": { id, ipRange: this.rangeOf(id) },
     };
+
     return { ...(inputs as Values), ...results[token] };
   }
 
+  /** Returns made-up values for the outputs that the resource's real provider would compute. */
   private outputsOf({ type, name, inputs, id: existingId }: MockResource, id: string): Values {
     switch (type) {
       case "pulumi:pulumi:StackReference":
@@ -84,6 +86,7 @@ export class MockCloud {
     }
   }
 
+  /** Returns a made-up name and addresses for the droplet that was just created. */
   private droplet(name: string, id: string, inputs: Values): Values {
     const { vpcUuid = DEFAULT_VPC.id, ipv6, publicNetworking } = inputs;
     const hostNumber = 9 + this.droplets;

@@ -50,6 +50,7 @@ export function swarmMocks(other: OtherMocks = {}): pulumi.runtime.Mocks {
       return { ...cloud.call(args), ...((await other.call?.(args)) ?? {}) };
     },
   };
+
   completeMocks.add(mocks);
   return mocks;
 }

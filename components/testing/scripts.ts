@@ -38,6 +38,7 @@ export function scriptOutput({ create, stdin }: Values): string | undefined {
   }
 }
 
+/** Returns what `report-swarm.py` would print for these parameters. */
 function swarmReport(report: Values): Values {
   const clusterId = digitsOf(String(report.host), 25);
   return {
@@ -56,6 +57,7 @@ export function joinTokens(seed: string): Values {
   return { worker: tokenOf("worker"), manager: tokenOf("manager") };
 }
 
+/** Returns the list of services that `deploy-stack.py` would print for a compose file. */
 function servicesOf(stack: string, { services }: { services: Record<string, Service> }): Values[] {
   return Object.entries(services)
     .sort(([key], [otherKey]) => (key < otherKey ? -1 : 1))
