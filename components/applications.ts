@@ -19,35 +19,40 @@ import type { SwarmCluster } from "./swarm-cluster";
  */
 export function applicationsOn(
   cluster: SwarmCluster,
-  { ingress: wanted, stacks = {} }: Pick<ClusterConfig, "ingress" | "stacks">,
+  { ingress: ingressArgs, stacks = {} }: Pick<ClusterConfig, "ingress" | "stacks">,
 ): Record<string, unknown> {
-  const ingress = wanted && new SwarmIngress("ingress", { ...wanted, cluster: cluster.access });
+  const ingress = ingressArgs && new SwarmIngress("ingress", { ...ingressArgs, cluster: cluster.access });
   const entries = Object.entries(stacks);
   if (entries.length === 0) return ingress ? { ingressAddress: ingress.address } : {};
+
   if (describesChanges()) warnOfSharedEnvFiles();
-  const asSaved = secrecy();
-  const made = entries.map(([name, { compose, variables = {}, ...args }]) => {
+  const secretUnlessPlain = secretMarker();
+  const servicesByStack = entries.map(([name, { compose, variables = {}, ...args }]) => {
     configuredStacks().add(name);
     const values = Object.entries(variables).map(
-      ([key, value]) => [key, asSaved(value, name, "variables", key)] as const,
+      ([key, value]) => [key, secretUnlessPlain(value, name, "variables", key)] as const,
     );
-    const own = { compose: asSaved(compose, name, "compose"), variables: Object.fromEntries(values) };
-    const { services } = new SwarmStack(name, { ...args, ...own, cluster: (ingress ?? cluster).access });
+    const secretArgs = { compose: secretUnlessPlain(compose, name, "compose"), variables: Object.fromEntries(values) };
+    const { services } = new SwarmStack(name, { ...args, ...secretArgs, cluster: (ingress ?? cluster).access });
+
     // A new stack that Pulumi skips has no services, and must not hide the URLs of the other stacks.
     const lastServices = lastOutput("SwarmStack", name, "services").then(last => last ?? []);
     return [name, orLastValue(services, lastServices)] as const;
   });
-  const all = pulumi.all(made.map(([, services]) => services)).apply(lists => lists.flat());
+
+  const allServices = pulumi.all(servicesByStack.map(([, services]) => services)).apply(lists => lists.flat());
   const urls = ingress
-    ? all.apply(services => services.flatMap(service => service.urls))
-    : urlsOfPorts(cluster, all);
+    ? allServices.apply(services => services.flatMap(service => service.urls))
+    : urlsOfPorts(cluster, allServices);
+
   return {
-    services: Object.fromEntries(made),
+    services: Object.fromEntries(servicesByStack),
     ...(ingress && { ingressAddress: ingress.address }),
     urls,
   };
 }
 
+/** Warns if another Pulumi stack of this project reads the same uncommitted env file. */
 function warnOfSharedEnvFiles(): void {
   // Like `SwarmStack`, load the compose parser only if there is a stack.
   // eslint-disable-next-line @typescript-eslint/no-require-imports
@@ -56,8 +61,8 @@ function warnOfSharedEnvFiles(): void {
 }
 
 /** Returns a URL at the control endpoint for each published port that is open to everyone. */
-function urlsOfPorts(cluster: SwarmCluster, all: pulumi.Output<ServiceOutput[]>): pulumi.Output<string[]> {
-  return pulumi.all([all, cluster.controlEndpoint, cluster.openPorts]).apply(([services, address, open]) =>
+function urlsOfPorts(cluster: SwarmCluster, allServices: pulumi.Output<ServiceOutput[]>): pulumi.Output<string[]> {
+  return pulumi.all([allServices, cluster.controlEndpoint, cluster.openPorts]).apply(([services, address, open]) =>
     services
       .flatMap(({ ports }) => ports.filter(port => port.endsWith("/tcp")).map(port => parseInt(port)))
       .filter(port => hasUrl(port, open))
@@ -70,7 +75,7 @@ function urlsOfPorts(cluster: SwarmCluster, all: pulumi.Output<ServiceOutput[]>)
  * Pulumi.STACK.yaml is not marked. The file must be read because Pulumi does not tell a program which parts of a
  * structured config value are secret.
  */
-function secrecy(): (value: string, ...keys: string[]) => pulumi.Input<string> {
+function secretMarker(): (value: string, ...keys: string[]) => pulumi.Input<string> {
   const saved = savedValues();
   return (value, ...keys) =>
     saved.get(["stacks", ...keys].join("."))?.text === value ? value : pulumi.secret(value);

@@ -31,7 +31,7 @@ export interface ClusterOutputs extends Omit<
  * The names of a cluster's outputs. The type annotation makes compilation fail if a key of {@link ClusterOutputs} is
  * missing.
  */
-const EVERY: Readonly<Record<Exclude<keyof ClusterOutputs, "access">, Presence>> = OUTPUTS;
+const PRESENCE_BY_OUTPUT: Readonly<Record<Exclude<keyof ClusterOutputs, "access">, Presence>> = OUTPUTS;
 
 /**
  * Returns the outputs of a cluster in another stack, with their types. Secrets stay secret.
@@ -48,11 +48,12 @@ const EVERY: Readonly<Record<Exclude<keyof ClusterOutputs, "access">, Presence>>
 export function clusterFromStack(reference: pulumi.StackReference): ClusterOutputs {
   completePlainMocks();
   const outputs = {};
-  for (const [name, presence] of Object.entries(EVERY))
+  for (const [name, presence] of Object.entries(PRESENCE_BY_OUTPUT))
     Object.defineProperty(outputs, name, {
       enumerable: true,
       get: () => outputOf(reference, name, presence),
     });
+
   const get = () => {
     const access = accessOf(reference);
     otherClusters.set(access, {
@@ -61,6 +62,7 @@ export function clusterFromStack(reference: pulumi.StackReference): ClusterOutpu
     });
     return access;
   };
+
   return Object.defineProperty(outputs, "access", { get }) as ClusterOutputs;
 }
 
@@ -70,28 +72,34 @@ export function clusterFromStack(reference: pulumi.StackReference): ClusterOutpu
  */
 function accessOf(reference: pulumi.StackReference): pulumi.Output<unknown> {
   return pulumi.secret({ stack: reference.name, outputs: reference.outputs }).apply(({ stack, outputs }) => {
-    const all = outputs as Readonly<Record<string, unknown>>;
-    if (Object.keys(all).length === 0)
+    const exported = outputs as Readonly<Record<string, unknown>>;
+    if (Object.keys(exported).length === 0)
       throw new UserError(
         `stack "${stack}" has no cluster: it was destroyed, or no update has succeeded there. Create the cluster first, or remove this stack with \`pulumi destroy\``,
       );
-    const missing = ["controlEndpoint", "sshPrivateKey", "sshHostKey"].filter(name => !(name in all));
+
+    const missing = ["controlEndpoint", "sshPrivateKey", "sshHostKey"].filter(name => !(name in exported));
     if (missing.length > 0)
       throw new UserError(
         `stack "${stack}" does not export ${missing.join(", ")}: export these outputs of its \`SwarmCluster\`, and deploy that stack`,
       );
-    const [, user = "root", port = 22] = /^ssh:\/\/(.+)@[^:]+(?::(\d+))?$/.exec(String(all.dockerHost)) ?? [];
+
+    const [, user = "root", port = 22] = /^ssh:\/\/(.+)@[^:]+(?::(\d+))?$/.exec(String(exported.dockerHost)) ?? [];
     return {
-      host: all.controlEndpoint,
-      port: all.sshPort ?? Number(port),
-      user: all.sshUser ?? user,
-      privateKey: all.sshPrivateKey,
-      hostKey: all.sshHostKey,
-      ...(all.sshProxy ? { proxy: all.sshProxy } : {}),
+      host: exported.controlEndpoint,
+      port: exported.sshPort ?? Number(port),
+      user: exported.sshUser ?? user,
+      privateKey: exported.sshPrivateKey,
+      hostKey: exported.sshHostKey,
+      ...(exported.sshProxy ? { proxy: exported.sshProxy } : {}),
     };
   });
 }
 
+/**
+ * Returns an output of the referenced stack. The Output fails if the stack lacks an output that every
+ * cluster has.
+ */
 function outputOf(
   reference: pulumi.StackReference,
   name: string,
@@ -99,6 +107,7 @@ function outputOf(
 ): pulumi.Output<unknown> {
   const output: pulumi.Output<unknown> = reference.getOutput(name);
   if (presence === "sometimes") return output;
+
   return output.apply(value => {
     if (value !== undefined) return value;
     return reference.name.apply((stack): never => {

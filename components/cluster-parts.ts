@@ -44,6 +44,7 @@ export function createNetwork({ name, settings, gates, child }: ClusterContext):
     { ...settings.network, errorPrefix, region, ports, addressPools, found: gates.found },
     child,
   );
+
   void warnOfFirewall(network.firewall, gates.last);
   return network;
 }
@@ -51,17 +52,18 @@ export function createNetwork({ name, settings, gates, child }: ClusterContext):
 /** Creates the droplets and volumes of all pools. */
 export function createPools(context: ClusterContext, network: Network, key: LoginKey): Pools {
   const { name, settings, gates, child } = context;
-  const clusterTags = pulumi.all([network.tag.name, settings.tags]).apply(async ([own, others]) => {
-    refuseUncheckedDataLoss(settings, await gates.found, own);
-    return [own, ...others];
+  const clusterTags = pulumi.all([network.tag.name, settings.tags]).apply(async ([clusterTag, userTags]) => {
+    refuseUncheckedDataLoss(settings, await gates.found, clusterTag);
+    return [clusterTag, ...userTags];
   });
+
   const shared = {
     cluster: name,
     region: settings.region,
     vpcId: network.vpcId,
     sshKeys: pulumi
       .all([key.fingerprint, settings.args.ssh?.additionalKeys ?? []])
-      .apply(([own, others]) => [own, ...others.map(String)]),
+      .apply(([fingerprint, additionalKeys]) => [fingerprint, ...additionalKeys.map(String)]),
     ports: settings.swarm.ports,
     user: settings.ssh.user,
     firewall: network.firewall,
@@ -69,6 +71,7 @@ export function createPools(context: ClusterContext, network: Network, key: Logi
     missing: gates.preflight.then(({ missing }) => missing),
     deletionPermitted: gates.deleteDataSaved,
   };
+
   // The first entry is always the manager pool: `resolve` lists that pool first, and rejects a cluster without
   // managers.
   const [managers, ...workers] = Object.entries(settings.software).map(([pool, software]) => {
@@ -76,6 +79,7 @@ export function createPools(context: ClusterContext, network: Network, key: Logi
     const tags = pulumi.all([clusterTags, settings.poolTags[pool] ?? []]).apply(lists => lists.flat());
     return new NodePool(`${name}-${pool}`, { ...shared, nodes, software, tags }, child);
   }) as [NodePool, ...NodePool[]];
+
   const [firstManager] = managers.nodes as [SwarmNode];
   releaseVolumes(gates.preflight, managers);
   if (settings.project !== undefined) assignToProject(name, settings.project, [managers, ...workers], child);
@@ -87,10 +91,12 @@ export function createSwarm(context: ClusterContext, network: Network, key: Logi
   const { name, settings, gates, child } = context;
   const { managers, workers, firstManager } = pools;
   const { generation } = settings.swarm;
+
   const first =
     generation > 0
       ? requireRunning(firstManager, generation, Promise.all([gates.found, lastSwarm(name)]))
       : firstManager;
+
   return new Swarm(
     name,
     {

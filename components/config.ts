@@ -12,9 +12,9 @@ import { isTree, mapValues } from "./stack/compose/tree";
 import { fromStoredByName } from "./stack/stored-by-name";
 import { CLUSTER } from "./table";
 
-const IN_MANUAL = "digitalocean-swarm";
+const PROJECT_IN_MANUAL = "digitalocean-swarm";
 
-const onTheCluster = (table: Table): Table =>
+const withoutClusterKey = (table: Table): Table =>
   Object.fromEntries(Object.entries(table).filter(([key]) => key !== "cluster"));
 
 /**
@@ -25,9 +25,9 @@ const KEYS: Table = {
   name: { kind: "string", acceptsOutput: false },
   ...CLUSTER,
   swarm: { ...CLUSTER.swarm, keys: { ...CLUSTER.swarm.keys, ...FORMER_SWARM } },
-  ingress: keys(onTheCluster(INGRESS)),
+  ingress: keys(withoutClusterKey(INGRESS)),
   stacks: {
-    ...names(keys({ ...onTheCluster(STACK), variables: names({ ...string, isExact: true }) })),
+    ...names(keys({ ...withoutClusterKey(STACK), variables: names({ ...string, isExact: true }) })),
     hint: "name the stack: `stacks: { shop: { compose: compose.yaml } }`",
   },
 };
@@ -51,10 +51,10 @@ type StackConfig = Omit<SwarmStackArgs, "cluster" | "compose" | "variables"> & {
  */
 export function readConfig(): ClusterConfig {
   const config = new pulumi.Config();
-  const given = Object.keys(pulumi.runtime.allConfig())
+  const configuredKeys = Object.keys(pulumi.runtime.allConfig())
     .filter(key => key.startsWith(`${config.name}:`))
     .map(key => key.slice(config.name.length + 1));
-  const values = Object.fromEntries(given.map(key => [key, parse(config.get(key) ?? "", KEYS[key])]));
+  const values = Object.fromEntries(configuredKeys.map(key => [key, parse(config.get(key) ?? "", KEYS[key])]));
   const reader = new ConfigReader("Stack configuration");
   if (isTree(values.stacks))
     values.stacks = mapValues(values.stacks, (stack, key) =>
@@ -68,17 +68,17 @@ export function readConfig(): ClusterConfig {
     ingress,
     stacks,
     ...args
-  } = readArguments<Partial<Omit<ClusterConfig, "args">>>(reader, values, KEYS, (path, known) => {
-    const meant = SYNONYMS.get(path);
-    const advice = meant ? `did you mean ${meant}?` : `the valid keys are ${known.join(", ")}`;
+  } = readArguments<Partial<Omit<ClusterConfig, "args">>>(reader, values, KEYS, (path, validKeys) => {
+    const suggestion = SYNONYMS.get(path);
+    const advice = suggestion ? `did you mean ${suggestion}?` : `the valid keys are ${validKeys.join(", ")}`;
     reader.addError(path, `is not a key of this program; ${advice}`);
   });
   // Pulumi ignores the keys of other projects, so a line that was copied from the manual would have no effect.
   for (const key of Object.keys(pulumi.runtime.allConfig()))
-    if (key.startsWith(`${IN_MANUAL}:`) && config.name !== IN_MANUAL)
+    if (key.startsWith(`${PROJECT_IN_MANUAL}:`) && config.name !== PROJECT_IN_MANUAL)
       reader.addError(
         key,
-        `must begin with this project's name: write ${key.replace(IN_MANUAL, config.name)}`,
+        `must begin with this project's name: write ${key.replace(PROJECT_IN_MANUAL, config.name)}`,
       );
   if (ingress && stacks?.ingress)
     reader.addError("stacks.ingress", "is the name of the ingress's own stack; choose another name");

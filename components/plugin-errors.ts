@@ -32,6 +32,7 @@ export function reportRefusalsOnce(): void {
         for (const listener of listeners) listener(error);
         return;
       }
+
       listeners.at(-1)?.(error);
       // If no gRPC call was pending, the engine has not received the error yet, so log it.
       if (!reported.has(error)) void pulumi.log.error(error.message);

@@ -49,23 +49,30 @@ export async function swarmFromConfig(options: ProgramOptions = {}): Promise<Rec
   await refuseNewerState();
   // The preflight checks need this, and it takes a child process, which can run while the resources are constructed.
   void pendingCommands();
+
   const config = readConfig();
   await refuseOtherName(config.name);
   const cluster = new SwarmCluster(config.name, {
     ...((await needsImageStore(config)) && { imageStore: true }),
     ...config.args,
   });
+
   const outputs = { ...outputsOf(cluster), ...applicationsOn(cluster, config), stateFormat: STATE_FORMAT };
   return options.briefOutputs ? brief(outputs) : outputs;
 }
 
-/** The store stays on when its last stack moves to a registry, because that release may fail and be rolled back. */
+/**
+ * Returns whether a stack keeps its built images on the cluster, or the image store was already on. The
+ * store stays on when its last stack moves to a registry, because that deployment may fail and be rolled
+ * back.
+ */
 async function needsImageStore({ name, stacks = {} }: ClusterConfig): Promise<boolean> {
   return (
     Object.values(stacks).some(({ build }) => build?.repository === CLUSTER_REPOSITORY) || hadImageStore(name)
   );
 }
 
+/** Implements `briefOutputs`: omits the outputs that nothing needs, and shortens the long outputs. */
 function brief(outputs: Readonly<Record<string, unknown>>): Record<string, unknown> {
   return Object.fromEntries(
     Object.entries(outputs)
@@ -74,6 +81,7 @@ function brief(outputs: Readonly<Record<string, unknown>>): Record<string, unkno
   );
 }
 
+/** Marks an output as secret, so that Pulumi prints it in one line. */
 function collapsed(output: unknown): pulumi.Output<unknown> {
   // Pulumi does not print an empty list at all.
   return pulumi

@@ -88,6 +88,7 @@ function applyOf(values: pulumi.Output<DockerApiValues>): pulumi.Output<DockerAp
   return values.apply.bind(values);
 }
 
+/** Converts a cluster's arguments, which may have deprecated keys in `swarm`, to the current arguments. */
 function clusterArgs(name: string, { swarm, ...args }: Lenient<SwarmClusterArgs>): Args {
   return {
     ...args,
@@ -95,6 +96,7 @@ function clusterArgs(name: string, { swarm, ...args }: Lenient<SwarmClusterArgs>
   } as Args;
 }
 
+/** Converts deprecated swarm options: renames `rejoin` to `reconcile`, and refuses `encryptedOverlays`. */
 function swarmOptions(
   errorPrefix: string,
   path: string,
@@ -148,7 +150,7 @@ export class Swarm extends TodaysSwarm {
   public constructor(name: string, args: SwarmArgs, opts?: pulumi.ComponentResourceOptions) {
     const options = args.options && swarmOptions(`Swarm "${name}"`, "options", args.options);
     const deletedWith = "lifetime" in args ? args.lifetime : args.deletedWith;
-    const todays = { ...("nodes" in args ? args : flat(args)), options, deletedWith, lifetime: undefined };
+    const todays = { ...("nodes" in args ? args : flattenPools(args)), options, deletedWith, lifetime: undefined };
     super(name, todays as TodaysSwarmArgs, opts);
   }
 
@@ -159,7 +161,7 @@ export class Swarm extends TodaysSwarm {
 }
 
 /** Converts arguments with `managers` and `workers` pools to arguments with a single `nodes` list. */
-function flat({
+function flattenPools({
   managers,
   workers,
   ...args

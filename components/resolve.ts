@@ -67,31 +67,37 @@ export function resolve(name: string, given: SwarmClusterArgs): ClusterSettings 
   const errorPrefix = `SwarmCluster "${name}"`;
   const reader = new Reader(errorPrefix);
   checkName(name, "start", reader.at("name"));
+
   const ignored: string[] = [];
   const args = readArguments(reader, given, CLUSTER, path => void ignored.push(path));
   const region = reader.read("region", args.region, (slug, report) => {
     if (!slug) report("is missing; name a region such as `fra1`");
     return slug;
   });
+
   const nodes = resolveNodes(reader, name, args);
   const ssh = resolveSsh(reader, args.ssh);
   const { autolock = false, certificateDays = 90 } = args.swarm ?? {};
   const options = { ...args.swarm, autolock, certificateDays };
-  const plain = resolveSwarm(reader, options, args.timeouts, ssh.port);
-  const optional = {
+  const baseSwarm = resolveSwarm(reader, options, args.timeouts, ssh.port);
+
+  const optionalPorts = {
     ...(args.alerts && { report: REPORT_PORT }),
     ...(args.imageStore && { store: STORE_PORT }),
   };
-  const swarm = { ...plain, ports: { ...plain.ports, ...optional } };
-  if (args.imageStore && plain.advertise === "public")
+
+  const swarm = { ...baseSwarm, ports: { ...baseSwarm.ports, ...optionalPorts } };
+  if (args.imageStore && baseSwarm.advertise === "public")
     reader.addError(
       "imageStore",
       "would listen on a public address with `swarm.advertise: public`; use a registry",
     );
+
   const alertUrl = args.alerts && resolveAlerts(reader, args.alerts);
   const backup = resolveBackup(reader, name, args.backup, autolock);
   const network = resolveNetwork(reader, args, swarm.ports, swarm.addressPools);
   checkSsh(reader, args.ssh);
+
   const tags = reader.read("tags", args.tags ?? [], parseTags);
   const poolTags = poolsIn(args).map(
     ({ name, path, pool }) => [name, reader.read(`${path}.tags`, pool.tags ?? [], parseTags)] as const,
@@ -99,16 +105,18 @@ export function resolve(name: string, given: SwarmClusterArgs): ClusterSettings 
   const project = args.project === undefined ? undefined : reader.read("project", args.project, parseProject);
   const { renewal = 0 } = args.dockerApi ?? {};
   integer(renewal, [0, 1e9], reader.at("dockerApi.renewal"));
+
   const { maintenance, parallel } = resolveRollout(reader, args);
   const software = resolveSoftware(reader, args, maintenance);
   const pools = poolsIn(args).map(
     ({ name, path, pool }) => [name, resolvePoolSoftware(reader, path, pool, software)] as const,
   );
-  const differing = pools.filter(
-    ([, own]) => own.dockerVersion !== software.dockerVersion || own.daemon !== software.daemon,
+  const poolsWithOverrides = pools.filter(
+    ([, poolSoftware]) => poolSoftware.dockerVersion !== software.dockerVersion || poolSoftware.daemon !== software.daemon,
   );
   const { days } = args.imageCleanup ?? {};
   integer(days, [0, 3650], reader.at("imageCleanup.days"));
+
   const logDays = args.logRetention?.days ?? 0;
   integer(logDays, [0, 3650], reader.at("logRetention.days"));
   const snapshots = args.volumeSnapshots && resolveSnapshots(reader, args.volumeSnapshots);
@@ -117,6 +125,7 @@ export function resolve(name: string, given: SwarmClusterArgs): ClusterSettings 
   checkPrivatePools(reader, args);
   if (!isUnitTest()) reader.errors.push(...machineErrors());
   reader.raise();
+
   return {
     errorPrefix,
     args,
@@ -137,7 +146,7 @@ export function resolve(name: string, given: SwarmClusterArgs): ClusterSettings 
     volumeBackups,
     alertUrl,
     rollout: {
-      pools: Object.fromEntries(differing),
+      pools: Object.fromEntries(poolsWithOverrides),
       dockerVersion: software.dockerVersion,
       dockerMirror: software.dockerMirror,
       daemon: software.daemon,
@@ -196,12 +205,14 @@ function checkPrivatePools(reader: Reader, { workers = {}, ssh, swarm = {} }: Sw
   }
 }
 
+/** Returns the `project` argument, and reports a validation error unless it is a UUID. */
 function parseProject(id: string, report: Report): string {
   if (!PROJECT.test(id))
     report(`"${id}" is not the id of a project: \`doctl projects list\` shows ids beside names`);
   return id;
 }
 
+/** Returns the tags, and reports a validation error for each tag that DigitalOcean would reject. */
 function parseTags(tags: readonly string[], report: Report): readonly string[] {
   tags.forEach((tag, i) => {
     if (!TAG.test(tag))

@@ -31,6 +31,7 @@ export function savedConfig(file: string): Record<string, unknown> {
     version: "1.1",
     uniqueKeys: false,
   });
+
   visit(document, {
     Scalar(role, scalar) {
       const { source = "", type, value } = scalar;
@@ -41,10 +42,12 @@ export function savedConfig(file: string): Record<string, unknown> {
       else if (role !== "key" && value !== null) scalar.value = new SavedValue(source, isString);
     },
   });
+
   const { config } = (document.toJS({ maxAliasCount: -1 }) ?? {}) as {
     config?: Record<string, unknown> | null;
   };
   const prefix = `${pulumi.getProject()}:`;
+
   return Object.fromEntries(
     Object.entries(config ?? {}).map(([key, value]) => [
       key.startsWith(prefix) ? key.slice(prefix.length) : key,
@@ -53,8 +56,9 @@ export function savedConfig(file: string): Record<string, unknown> {
   );
 }
 
-function leavesOf(value: unknown, at: string): [string, SavedValue][] {
-  if (value instanceof SavedValue) return [[at, value]];
-  if (Array.isArray(value)) return value.flatMap((item, i) => leavesOf(item, `${at}[${i}]`));
-  return Object.entries(value ?? {}).flatMap(([key, part]) => leavesOf(part, `${at}.${key}`));
+/** Returns each scalar in a nested config value, together with its property path. */
+function leavesOf(value: unknown, propertyPath: string): [string, SavedValue][] {
+  if (value instanceof SavedValue) return [[propertyPath, value]];
+  if (Array.isArray(value)) return value.flatMap((item, i) => leavesOf(item, `${propertyPath}[${i}]`));
+  return Object.entries(value ?? {}).flatMap(([key, part]) => leavesOf(part, `${propertyPath}.${key}`));
 }

@@ -10,6 +10,10 @@ import { savedConfig, SavedValue } from "./saved-config";
 import { listOf, mapValues, treeOf } from "./stack/compose/tree";
 import { VariableSources } from "./stack/variable-sources";
 
+/**
+ * Returns a warning for each other Pulumi stack that reads an uncommitted env file of the current Pulumi
+ * stack.
+ */
 export function sharedEnvFileWarnings(): string[] {
   const current = pulumi.getStack();
   const configs = stackFiles(path.resolve(pulumi.getRootDirectory()));
@@ -33,12 +37,15 @@ export function sharedEnvFileWarnings(): string[] {
   });
 }
 
-/** Encrypted values count as empty, because each Pulumi stack has its own key. */
-function envFilesOf(config: string): string[] {
+/**
+ * Returns the local env files that the Docker stacks in a Pulumi.STACK.yaml read. Encrypted values count as
+ * empty, because each Pulumi stack has a different key.
+ */
+function envFilesOf(configFile: string): string[] {
   const text = (value: unknown) => (value instanceof SavedValue ? value.text : "");
   const texts = (value: unknown) => listOf(value).map(text).filter(Boolean);
 
-  const files = Object.entries(treeOf(savedConfig(config).stacks)).flatMap(([name, settings]) => {
+  const files = Object.entries(treeOf(savedConfig(configFile).stacks)).flatMap(([name, settings]) => {
     const { compose, overrides, envFiles, profiles, variables, storedFiles } = treeOf(settings);
     return VariableSources.localFiles({
       name,

@@ -11,20 +11,21 @@
  */
 const CREATOR = 5;
 
+/** Stops formatting the stack traces that Pulumi's SDK captures for its promises, which is slow. */
 export function skipUnusedTraces(): void {
-  const { prepareStackTrace: mapped } = Error as {
+  const { prepareStackTrace: formatTrace } = Error as {
     readonly prepareStackTrace?: (error: Error, frames: NodeJS.CallSite[]) => unknown;
   };
-  if (!mapped || process.env.PULUMI_DEBUG_PROMISE_LEAKS) return;
+  if (!formatTrace || process.env.PULUMI_DEBUG_PROMISE_LEAKS) return;
   Error.prepareStackTrace = (error, frames) =>
-    frames[0]?.getFunctionName() === "debuggablePromise" ? "" : mapped(error, toKeep(frames));
+    frames[0]?.getFunctionName() === "debuggablePromise" ? "" : formatTrace(error, framesToKeep(frames));
 }
 
 /**
  * For this package's resources, drops the stack frames after the one that creates the resource. Pulumi would otherwise
  * store the whole trace in the state.
  */
-function toKeep(frames: NodeJS.CallSite[]): NodeJS.CallSite[] {
+function framesToKeep(frames: NodeJS.CallSite[]): NodeJS.CallSite[] {
   const isOurs =
     frames[0]?.getFunctionName() === "callsites" && frames[CREATOR]?.getFileName()?.startsWith(__dirname);
   return isOurs ? frames.slice(0, CREATOR + 1) : frames;

@@ -147,13 +147,14 @@ export class SwarmCluster extends pulumi.ComponentResource {
   private accessTo(swarm: Swarm): pulumi.Output<AccessOutput> {
     // A stack is deployed only once its backups, alerts and image store are known to work.
     const { volumeBackups, alertUrl, settings } = swarm.context.args;
-    const waits = volumeBackups ?? alertUrl ?? settings.ports.store;
-    const backups = waits ? [known(swarm.scheduled.apply(all => pulumi.all(all.map(({ urn }) => urn))))] : [];
+    const mustAwaitTimers = volumeBackups ?? alertUrl ?? settings.ports.store;
+    const timersReady = mustAwaitTimers ? [known(swarm.scheduled.apply(commands => pulumi.all(commands.map(({ urn }) => urn))))] : [];
+
     return pulumi.secret({
       // Wait for the URN of the Command that follows all pools, rather than its result. URNs and the reserved IP are known in a preview, so
       // `host` stays known when nodes are added or removed, and the preview shows no change to a `SwarmStack`.
       host: pulumi
-        .all([swarm.context.controlAddress, swarm.recorded.urn, backups])
+        .all([swarm.context.controlAddress, swarm.recorded.urn, timersReady])
         .apply(([address]) => address),
       port: this.sshPort,
       user: this.sshUser,
@@ -163,7 +164,7 @@ export class SwarmCluster extends pulumi.ComponentResource {
     });
   }
 
-  /** Records the cluster, so that the stacks and the ingress of the same program can look it up by its `access`. */
+  /** Registers the cluster, so that the stacks and the ingress of the same program can look it up by its `access`. */
   private registerForStacks(
     name: string,
     settings: ClusterSettings,
@@ -208,15 +209,17 @@ function warnOfArguments({ args, ignored, software }: ClusterSettings, cluster: 
         cluster,
       );
   });
+
   pulumi.all(Object.values(software).map(({ daemon }) => daemon)).apply(daemons => {
     const warning = daemons.map(warningOf).find(Boolean);
     if (warning) void log.warn(warning, cluster);
   });
+
   pulumi.all(Object.values(software).map(({ dockerVersion }) => dockerVersion)).apply(versions => {
-    const cutting = versions.find(cutsConnections);
-    if (cutting)
+    const affectedVersion = versions.find(cutsConnections);
+    if (affectedVersion)
       void log.warn(
-        `Docker ${cutting} cuts open connections through the routing mesh whenever a task stops; set dockerVersion to 29.2.0 or later`,
+        `Docker ${affectedVersion} cuts open connections through the routing mesh whenever a task stops; set dockerVersion to 29.2.0 or later`,
         cluster,
       );
   });
