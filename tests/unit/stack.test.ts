@@ -131,7 +131,7 @@ test("a preview warns of an unused variable, and of a closed port from one of th
   });
   await quiet().finally(() => rmSync(path.dirname(envFile), { recursive: true }));
   expect(warnings).toEqual([
-    expect.stringContaining("variables.SPARE: no compose file uses it"),
+    expect.stringContaining("variables.SPARE: no compose file uses this variable"),
     expect.stringContaining("services.web publishes 6868/tcp"),
   ]);
 });
