@@ -45,13 +45,17 @@ def report(node: str, fetched_problems: Optional[Sequence[Violation]] = None) ->
     """Checks the cluster, and sends the result to `alerts.url`. `fetched_problems` is the result of
     `host_problems`, if the caller has already fetched the nodes' reports."""
     swarm = replace(take_inventory(node).swarm, networks=inspect_networks(node))
-    url, state = URL_FILE.read_text(), State(STATE, find_config(STATE))
-    saved = State(URLS_CONFIG, find_config(URLS_CONFIG))
-    if not saved.config and not swarm.services and noted_generation() > 0:
+    url = URL_FILE.read_text()
+    state = State(STATE, find_config(STATE))
+    url_state = State(URLS_CONFIG, find_config(URLS_CONFIG))
+    if not url_state.config and not swarm.services and noted_generation() > 0:
         # This is a new swarm, which `pulumi up` has not told yet what it should run.
         return
-    records, backups = expected_stacks(node), volume_backups(swarm, may_cache=True)
-    starting, settings = starting_services(swarm, records), saved.value
+
+    stacks = expected_stacks(node)
+    backups = volume_backups(swarm, may_cache=True)
+    starting = starting_services(swarm, stacks)
+    settings = url_state.value
     urls = UrlCheck(
         settings.get("address", ""),
         settings.get("ranges", []),
@@ -59,42 +63,49 @@ def report(node: str, fetched_problems: Optional[Sequence[Violation]] = None) ->
         {*settings.get("http_ports", [])},
         pages=required_pages(node),
     )
-    of_hosts = host_problems(node) if fetched_problems is None else fetched_problems
-    of_swarm = [*check_swarm(swarm, inspect_quorum(swarm.nodes), backups), *task_problems(swarm)]
-    found = [
-        *missing_stacks(swarm, records),
-        *(problem for problem in of_swarm if problem.about not in starting),
-        *of_hosts,
+    host_violations = host_problems(node) if fetched_problems is None else fetched_problems
+    swarm_violations = [*check_swarm(swarm, inspect_quorum(swarm.nodes), backups), *task_problems(swarm)]
+    violations = [
+        *missing_stacks(swarm, stacks),
+        *(problem for problem in swarm_violations if problem.about not in starting),
+        *host_violations,
         *urls.run(swarm, starting),
     ]
-    awaited = at_once(swarm, awaited_stacks(swarm, records))
-    problems = {**advance(state.value, swarm, found), **undecided(state.value, swarm, found), **awaited}
-    is_empty = is_empty_takeover(swarm, records)
-    before, now = alerted(state.value), alerted(problems)
-    if before and now.keys() - before.keys() - awaited.keys() and not is_empty:
+    awaited = at_once(swarm, awaited_stacks(swarm, stacks))
+    problems = {
+        **advance(state.value, swarm, violations),
+        **unverifiable_alerts(state.value, swarm, violations),
+        **awaited,
+    }
+    is_empty = is_empty_takeover(swarm, stacks)
+    old_alerts = alerted(state.value)
+    alerts = alerted(problems)
+    if old_alerts and alerts.keys() - old_alerts.keys() - awaited.keys() and not is_empty:
         # The receiver notifies only when the state changes. `pulumi up` has reported an awaited stack.
         post(node, url, "This is not a recovery: another problem follows.")
-    if now:
-        send_problems(node, url, (now[key] for key in sorted(now, key=lambda key: key in before)))
+    if alerts:
+        send_problems(node, url, (alerts[key] for key in sorted(alerts, key=lambda key: key in old_alerts)))
     elif is_empty:
         send_problems(node, url, [EMPTY_TAKEOVER])
+
     # Success is sent only after this write. If the swarm cannot store a finding, the silence gives an alert.
     state.write(problems)
-    if saved.config:
-        saved.write({**settings, "http_ports": sorted(urls.http_ports)})
-    if not now and not is_empty:
+    if url_state.config:
+        url_state.write({**settings, "http_ports": sorted(urls.http_ports)})
+    if not alerts and not is_empty:
         verdict = "No problem has lasted for three minutes yet." if problems else "Nothing is wrong."
         post(node, url, f"{verdict}\n{coverage(swarm, urls.checked, starting, backups)}")
 
 
-def undecided(known: Problems, swarm: Swarm, found: Sequence[Violation]) -> Problems:
-    """Keeps the alert for a silent server whose node no longer reports its sockets."""
-    seen = {violation.about for violation in found if violation.rule is Rule.LISTENING}
+def unverifiable_alerts(previous: Problems, swarm: Swarm, violations: Sequence[Violation]) -> Problems:
+    """Returns the earlier alerts about servers that stopped listening, if their nodes no longer report
+    sockets. These alerts must stay, because a recovery cannot be verified."""
+    reported = {violation.about for violation in violations if violation.rule is Rule.LISTENING}
     return {
-        key: known[key]
+        key: previous[key]
         for name, service in swarm.services.items()
-        if (key := f"{Rule.LISTENING.value} {name}") in alerted(known)
-        and name not in seen
+        if (key := f"{Rule.LISTENING.value} {name}") in alerted(previous)
+        and name not in reported
         and may_listen(service)
         and not service.spec.has_health_check
         and any(task.is_running and not observed(task) for task in service.tasks)
@@ -102,26 +113,30 @@ def undecided(known: Problems, swarm: Swarm, found: Sequence[Violation]) -> Prob
 
 
 def coverage(swarm: Swarm, urls: Sequence[str], starting: set[str], backups: Sequence[BackupState]) -> str:
-    """Says what a success is based on."""
-    services = [own.name for own in serving(swarm) if own.name not in starting and not own.spec.is_run]
-    times = [parse_time(found.last) for found in backups if found.last]
-    lacking = [found.target.name for found in backups if not found.last]
+    """Returns the sentences of a success report that list the checked URLs, services and backups."""
+    services = [
+        service.name for service in serving(swarm) if service.name not in starting and not service.spec.is_run
+    ]
+    times = [parse_time(backup.last) for backup in backups if backup.last]
+    without_backup = [backup.target.name for backup in backups if not backup.last]
     parts = [f"Checked {listed(urls, 'URL')} and {listed(services, 'service')}"]
     parts += [f"Still being deployed: {', '.join(sorted(starting))}"] if starting else []
     if times:
         parts.append(f"The oldest volume backup is {(swarm.now - min(times)) / 3600:.1f} hours old")
-    if lacking or not times:
-        parts.append(f"There is no backup of {', '.join(lacking) or 'any volume'}")
+    if without_backup or not times:
+        parts.append(f"There is no backup of {', '.join(without_backup) or 'any volume'}")
     return f"{'. '.join(parts)}."
 
 
 def listed(names: Sequence[str], noun: str) -> str:
+    """Counts and lists the names, as in "2 services (api, web)"."""
     return (
         f"{len(names)} {noun}{'s' * (len(names) > 1)} ({', '.join(sorted(names))})" if names else f"no {noun}"
     )
 
 
 def send_problems(node: str, url: str, problems: Iterable[str]) -> None:
+    """Posts the problems to the heartbeat URL's `/fail` endpoint."""
     parts = urlsplit(url)
     failure = parts._replace(path=f"{parts.path.rstrip('/')}/fail").geturl()
     # A receiver without that path, such as Uptime Kuma, notices the silence instead.
@@ -131,7 +146,8 @@ def send_problems(node: str, url: str, problems: Iterable[str]) -> None:
 
 
 def post(node: str, url: str, text: str, may_be_absent: bool = False) -> None:
-    """The URL is secret, so no error quotes it."""
+    """Posts a report, and exits the script if the receiver rejects the report. With `may_be_absent`, the
+    status 404 is ignored. The URL is secret, so no error quotes it."""
     headers = {"User-Agent": "digitalocean-swarm", "Content-Type": "text/plain; charset=utf-8"}
     try:
         with urlopen(Request(url, text.encode(), headers), timeout=REQUEST_SECONDS) as response:
@@ -145,6 +161,7 @@ def post(node: str, url: str, text: str, may_be_absent: bool = False) -> None:
         reason = str(error)
     except (ValueError, http.client.HTTPException) as error:
         reason = type(error).__name__
+
     fail(
         node,
         f"alerts.url does not accept a report ({reason}). Copy the check's ping URL again,"

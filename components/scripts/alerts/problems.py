@@ -24,38 +24,44 @@ class TrackedProblem(TypedDict):
 Problems = Mapping[str, TrackedProblem]
 
 
-def advance(known: Problems, swarm: Swarm, found: Sequence[Violation]) -> dict[str, TrackedProblem]:
-    """Returns the problems after one more check."""
+def advance(previous: Problems, swarm: Swarm, violations: Sequence[Violation]) -> dict[str, TrackedProblem]:
+    """Returns the tracked problems after a check that has found `violations`. A problem that has caused an
+    alert stays until it has been absent for `MINUTES` checks."""
     problems = {
         key: TrackedProblem(text=problem["text"], wait=0, absent=problem["absent"] + 1)
-        for key, problem in known.items()
+        for key, problem in previous.items()
         if not problem["wait"] and problem["absent"] + 1 < MINUTES
     }
-    for violation in found:
+
+    for violation in violations:
         # A service in a crash loop alternates between these two rules.
         rule = Rule.RUNNING if violation.rule is Rule.CRASH_LOOP else violation.rule
         key = f"{rule.value} {violation.about}"
-        wait = known[key]["wait"] if key in known else minutes_before_alert(swarm, violation)
+        wait = previous[key]["wait"] if key in previous else minutes_before_alert(swarm, violation)
         problems[key] = TrackedProblem(text=public_text(swarm, violation), wait=max(0, wait - 1), absent=0)
     return problems
 
 
-def at_once(swarm: Swarm, found: Sequence[Violation]) -> dict[str, TrackedProblem]:
+def at_once(swarm: Swarm, violations: Sequence[Violation]) -> dict[str, TrackedProblem]:
+    """Returns the violations as problems that cause an alert without the usual delay."""
     return {
-        key: TrackedProblem(text=own["text"], wait=0, absent=0)
-        for key, own in advance({}, swarm, found).items()
+        key: TrackedProblem(text=problem["text"], wait=0, absent=0)
+        for key, problem in advance({}, swarm, violations).items()
     }
 
 
 def failing_urls(problems: Problems) -> dict[str, bool]:
-    """Returns the URLs with a problem, each with whether that has given an alert."""
+    """Maps each URL that has a problem to whether the problem has caused an alert."""
     prefix = f"{Rule.URL.value} "
     return {
-        key.removeprefix(prefix): not own["wait"] for key, own in problems.items() if key.startswith(prefix)
+        key.removeprefix(prefix): not problem["wait"]
+        for key, problem in problems.items()
+        if key.startswith(prefix)
     }
 
 
 def alerted(problems: Problems) -> dict[str, str]:
+    """Returns the texts of the problems that have lasted long enough for an alert, by key."""
     return {key: problem["text"] for key, problem in problems.items() if not problem["wait"]}
 
 
@@ -67,7 +73,8 @@ def minutes_before_alert(swarm: Swarm, violation: Violation) -> int:
 
 
 def public_text(swarm: Swarm, violation: Violation) -> str:
-    """Leaves out the errors of tasks and the output of programs, which may quote secrets or file names."""
+    """Returns a violation's text for the receiver of alerts. Leaves out the errors of tasks and the output of
+    programs, which may quote secrets or file names."""
     what = re.sub(r"(exited with -?\d+|its local copy failed): .*", r"\1", violation.what, flags=re.DOTALL)
     for task in (task for service in swarm.services.values() for task in service.tasks if task.error):
         if what.endswith(task.error):

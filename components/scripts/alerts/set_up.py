@@ -25,7 +25,10 @@ def main(
     address: str,
     ranges: Sequence[Sequence[int]],
 ) -> None:
+    """Stores the expected stacks and the settings for URLs in the swarm, and sends the first report."""
+
     def add(name: str, values: Json) -> Json:
+        """Merges `values` into the state in the config `name`, and returns the new state."""
         state = State(name, find_config(name))
         state.write({**state.value, **values})
         return {**state.value, **values}
@@ -34,9 +37,10 @@ def main(
     is_takeover = is_empty_takeover(swarm, expected_stacks(node))
     for stack in declared if is_takeover else stacks:
         expect_stack(node, swarm, stack)
+
     # A new swarm must not announce a recovery in the minutes that a problem usually has to last.
-    found = at_once(swarm, [*missing_stacks(swarm, expected_stacks(node)), *lost_data(swarm)])
-    problems = alerted(retry(node, lambda: add(STATE, found)))
+    initial_problems = at_once(swarm, [*missing_stacks(swarm, expected_stacks(node)), *lost_data(swarm)])
+    problems = alerted(retry(node, lambda: add(STATE, initial_problems)))
     retry(node, lambda: add(URLS_CONFIG, {"address": address, "ranges": ranges}))
     if problems:
         send_problems(node, url, problems.values())

@@ -43,6 +43,7 @@ def name_of(stack: str) -> str:
 
 
 def expected_stacks(who: str) -> Mapping[str, ExpectedStack]:
+    """Reads from the swarm's configs which stacks should be running."""
     return {
         config["Spec"]["Labels"][EXPECTED_STACK_LABEL]: ExpectedStack(**State("", config).value)
         for config in list_objects(who, "configs", label=[EXPECTED_STACK_LABEL])
@@ -50,6 +51,8 @@ def expected_stacks(who: str) -> Mapping[str, ExpectedStack]:
 
 
 def change_expected_stack(who: str, stack: str, change: Callable[[ExpectedStack], ExpectedStack]) -> None:
+    """Applies `change` to the config that says whether a stack should be running."""
+
     def attempt() -> None:
         state = State(name_of(stack), find_config(name_of(stack)), {EXPECTED_STACK_LABEL: stack})
         state.write(asdict(change(ExpectedStack(**state.value))))
@@ -58,6 +61,7 @@ def change_expected_stack(who: str, stack: str, change: Callable[[ExpectedStack]
 
 
 def expect_stack(who: str, swarm: Swarm, stack: str) -> None:
+    """Records that a stack should be running, so that its absence causes an alert."""
     is_missing = not swarm.services_of(stack)
     change_expected_stack(
         who, stack, lambda old: replace(old, is_expected=True, is_awaited=old.is_awaited or is_missing)
@@ -76,6 +80,7 @@ def deploying(
     if not has_alerts():
         yield
         return
+
     new = sorted(set(services) - swarm.services.keys())
     change_expected_stack(who, stack, lambda old: replace(old, new=new, until=swarm.now + seconds))
     try:
@@ -85,28 +90,31 @@ def deploying(
     change_expected_stack(who, stack, lambda _: ExpectedStack(is_expected=bool(services)))
 
 
-def starting_services(swarm: Swarm, records: Mapping[str, ExpectedStack]) -> set[str]:
-    return {name for record in records.values() if swarm.now < record.until for name in record.new}
+def starting_services(swarm: Swarm, stacks: Mapping[str, ExpectedStack]) -> set[str]:
+    """Returns the new services that a deployment is still starting."""
+    return {name for stack in stacks.values() if swarm.now < stack.until for name in stack.new}
 
 
-def is_empty_takeover(swarm: Swarm, records: Mapping[str, ExpectedStack]) -> bool:
+def is_empty_takeover(swarm: Swarm, stacks: Mapping[str, ExpectedStack]) -> bool:
     """Returns whether the cluster replaces another, and has nothing but an ingress so far. Pulumi's state
     then remembers no stack, and a YAML or Python program declares its stacks only after the set-up."""
     ingress = swarm.services_of(swarm.ingress.spec.stack) if swarm.ingress else {}
-    deployed = swarm.services.keys() - ingress.keys() - starting_services(swarm, records)
+    deployed = swarm.services.keys() - ingress.keys() - starting_services(swarm, stacks)
     return not deployed and has_volume_backups() and bool(load_settings().take_over)
 
 
-def awaited_stacks(swarm: Swarm, records: Mapping[str, ExpectedStack]) -> list[Violation]:
-    return [missing for missing in missing_stacks(swarm, records) if records[missing.about].is_awaited]
+def awaited_stacks(swarm: Swarm, stacks: Mapping[str, ExpectedStack]) -> list[Violation]:
+    """Reports the stacks that have been missing since the swarm was formed."""
+    return [missing for missing in missing_stacks(swarm, stacks) if stacks[missing.about].is_awaited]
 
 
-def missing_stacks(swarm: Swarm, records: Mapping[str, ExpectedStack]) -> Iterator[Violation]:
-    for stack, record in sorted(records.items()):
+def missing_stacks(swarm: Swarm, stacks: Mapping[str, ExpectedStack]) -> Iterator[Violation]:
+    """Reports the stacks that should be running, but have no services or still await their deployment."""
+    for stack, expectation in sorted(stacks.items()):
         is_empty = all(service.spec.is_run for service in swarm.services_of(stack).values())
         # While a stack that was removed by hand is deployed again, all its services are new.
-        is_starting = swarm.services_of(stack).keys() <= starting_services(swarm, {stack: record})
-        if record.is_awaited or (record.is_expected and (is_empty or is_starting)):
+        is_starting = swarm.services_of(stack).keys() <= starting_services(swarm, {stack: expectation})
+        if expectation.is_awaited or (expectation.is_expected and (is_empty or is_starting)):
             yield Violation(
                 Rule.STACK,
                 stack,
