@@ -51,7 +51,8 @@ class PageAssets:
 
     @property
     def symptom(self) -> str:
-        """The rest of a sentence that begins with the page's URL. At least one asset must be failing."""
+        """Describes the failing assets, as the rest of a sentence that begins with the page's URL. At least
+        one asset must be failing."""
         first = self.failing[0]
         return (
             f"fails to load {len(self.failing)} of {len(self.checked)} scripts and styles:"
@@ -66,6 +67,7 @@ class AssetParser(HTMLParser):
         self.urls: list[str] = []
 
     def handle_starttag(self, tag: str, attrs: Sequence[tuple[str, Optional[str]]]) -> None:
+        """Collects the URL of a script or a stylesheet, and applies a `<base>` tag to later URLs."""
         values = {name: (value or "").strip() for name, value in attrs}
         is_style = tag == "link" and "stylesheet" in values.get("rel", "").lower().split()
         is_script = tag == "script" and re.search("^$|module|script", values.get("type", ""))
@@ -100,6 +102,7 @@ def load_assets(visitor: Visitor, url: str, asset_bytes: int = FIRST_BYTES) -> P
     deadline = time.monotonic() + SHORT_SECONDS
 
     def check(address: str) -> Optional[Asset]:
+        """Checks one asset. Returns None if the asset is on another host, or if the time is up."""
         name = printable(address.partition("?")[0][:200])
         target = on_same_host(page.url, address)
         if not target and re.match(rf"{LOCALHOST}[:/]", address):
@@ -117,6 +120,7 @@ def load_assets(visitor: Visitor, url: str, asset_bytes: int = FIRST_BYTES) -> P
 
 
 def asset_from(name: str, loaded: Page) -> Asset:
+    """Returns the result of an asset's request: its problem, or the localhost addresses in its text."""
     text = loaded.last.body.decode(errors="replace")
     if loaded.fails(had_page=True):
         return Asset(name, loaded.symptom, loaded.status)

@@ -25,6 +25,7 @@ MISSED = {
 
 
 def overdue_backups(swarm: Swarm) -> Iterator[Violation]:
+    """Reports swarm backups and snapshots whose last success, according to the node labels, is too old."""
     for kind, missed in MISSED.items():
         times = (node.labels.get(f"digitalocean-swarm.{kind}", "") for node in swarm.nodes)
         last = max((text for text in times if re.fullmatch(r"[-\d]{10}T[:.\d]{8,}Z", text)), default="")
@@ -49,13 +50,16 @@ class BackupState:
 
 
 def volume_backups(swarm: Swarm, may_cache: bool = False) -> list[BackupState]:
-    """Compares the swarm's data with the results in the bucket, so data that no node backs up is noticed."""
+    """Returns the state of each volume's backups. Compares the swarm's data with the results in the bucket,
+    so data that no node backs up is noticed."""
     if not has_volume_backups():
         return []
-    every = list(backup_targets(swarm))
-    targets = [target for target in every if target.mode != OFF]
-    states = [BackupState(target, OFF) for target in every if target.mode == OFF]
+
+    all_targets = list(backup_targets(swarm))
+    targets = [target for target in all_targets if target.mode != OFF]
+    states = [BackupState(target, OFF) for target in all_targets if target.mode == OFF]
     cache = Results(swarm.now, may_cache)
+
     try:
         bucket = Bucket(load_settings().storage, SHORT_SECONDS)
         owner, plan = cache.read(bucket, ["owner", "plan"])
@@ -68,28 +72,37 @@ def volume_backups(swarm: Swarm, may_cache: bool = False) -> list[BackupState]:
     loss = loss_in(bucket.storage, owner)
     if gone and not loss:
         loss = loss_text(bucket.storage, f"those of {', '.join(target.name for target in gone)} are gone")
+
     times = [
         max(result.get("time", 0), plan.get("since", {}).get(target.key, plan.get("time", 0)))
         for target, result in zip(targets, results)
     ]
     overdue = set(takewhile(lambda since: is_overdue("volume-backups", since, swarm.now), sorted(set(times))))
+
     for target, result, since in zip(targets, results, times):
         if target in gone or (loss and not result):
             states.append(BackupState(target, "lost", loss=loss))
             continue
-        error, good = result.get("error", ""), result.get("good", 0)
-        state = "failed" if error else "overdue" if since in overdue else "good" if good else "pending"
-        if good and not error and "warning" not in result:
+        error = result.get("error", "")
+        last_good_time = result.get("good", 0)
+        state = (
+            "failed" if error else "overdue" if since in overdue else "good" if last_good_time else "pending"
+        )
+        if last_good_time and not error and "warning" not in result:
             # Version 0.6.0 has recorded a time before the backup's, with which `--at` would miss it.
-            good = result["time"]
-        states.append(BackupState(target, state, iso_time(good), error, result.get("warning", ""), loss))
-    fine = [f"results/{found.target.key}" for found in states if found.state == "good"]
-    cache.keep([] if loss else ["owner", *fine] if overdue else ["owner", "plan", *fine])
+            last_good_time = result["time"]
+        states.append(
+            BackupState(target, state, iso_time(last_good_time), error, result.get("warning", ""), loss)
+        )
+
+    good_keys = [f"results/{backup.target.key}" for backup in states if backup.state == "good"]
+    cache.keep([] if loss else ["owner", *good_keys] if overdue else ["owner", "plan", *good_keys])
     return states
 
 
 def without_repository(bucket: Bucket, targets: Sequence[Target], results: Sequence[Json]) -> list[Target]:
-    """Returns the data that has had a good backup, and now has none. A template has no repository itself."""
+    """Returns the volumes that have had a good backup, but whose restic repository is no longer in the
+    bucket. A volume name with a template has no repository, and is skipped."""
     saved = [
         target
         for target, result in zip(targets, results)
@@ -100,16 +113,19 @@ def without_repository(bucket: Bucket, targets: Sequence[Target], results: Seque
 
 
 def failed_volume_backups(states: Sequence[BackupState]) -> Iterator[Violation]:
+    """Reports the volume backups that have failed, are overdue, are lost or cannot be checked."""
     fix = "`digitalocean-swarm volumes backup` takes a backup now, and shows any error"
-    for error in {found.error for found in states if found.state == "unknown"}:
+    for error in {backup.error for backup in states if backup.state == "unknown"}:
         yield Violation(Rule.BACKUP, "bucket", f"the backups of volumes cannot be checked: {error}", fix)
-    for loss in {found.loss for found in states if found.loss}:
+
+    for loss in {backup.loss for backup in states if backup.loss}:
         yield Violation(Rule.BACKUP, "bucket", loss, AFTER_A_LOSS)
-    for found in states:
-        if found.state in ("failed", "overdue"):
-            what = f"the backup of {found.target.name} on {found.target.hostname}"
+
+    for backup in states:
+        if backup.state in ("failed", "overdue"):
+            what = f"the backup of {backup.target.name} on {backup.target.hostname}"
             problem = (
-                f"failed: {found.error}" if found.error else "is overdue: two scheduled runs were missed"
+                f"failed: {backup.error}" if backup.error else "is overdue: two scheduled runs were missed"
             )
-            last = f"Its last good backup is from {found.last}" if found.last else "It has no good backup"
-            yield Violation(Rule.BACKUP, found.target.name, f"{what} {problem}", f"{last}. {fix}")
+            last = f"Its last good backup is from {backup.last}" if backup.last else "It has no good backup"
+            yield Violation(Rule.BACKUP, backup.target.name, f"{what} {problem}", f"{last}. {fix}")

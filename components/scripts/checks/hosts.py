@@ -21,13 +21,15 @@ MOST_ROWS = 20
 
 
 def host_problems(who: str) -> list[Violation]:
-    """Also passes each node's containers to nodes/observed.py."""
+    """Fetches the reports of the ready nodes in parallel, and returns their problems."""
     nodes = [node for node in inspect_nodes(who) if node.is_ready and node.name and not node.is_retiring]
     with ThreadPoolExecutor(32) as pool:
-        return [problem for found in pool.map(problems_of, nodes) for problem in found]
+        return [problem for problems in pool.map(problems_of, nodes) for problem in problems]
 
 
 def problems_of(node: Node) -> list[Violation]:
+    """Fetches a node's report, and returns its disk problems. Also passes the report's list of containers to
+    nodes/observed.py."""
     try:
         with socket.create_connection((node.address, REPORT_PORT), SECONDS) as connection:
             lines = read_report(connection)
@@ -46,7 +48,8 @@ def problems_of(node: Node) -> list[Violation]:
 
 
 def read_report(connection: socket.socket) -> list[str]:
-    """Returns what has arrived in time. If Docker hangs, that is the part about the disks."""
+    """Returns the lines of a node's report that arrive in time. If Docker hangs on the node, only the lines
+    about the disks arrive."""
     deadline = time.monotonic() + SECONDS
     report = b""
     with suppress(socket.timeout):

@@ -9,6 +9,7 @@ from model.swarm import Swarm
 
 
 def lost_images(swarm: Swarm) -> Iterator[Violation]:
+    """Reports the services whose built image is in no reachable manager's image store."""
     managers = [node.address for node in swarm.nodes if node.reachability == "reachable"]
     for name, service in sorted(swarm.services.items()):
         for image in images_in([service.spec.template.image]):

@@ -21,8 +21,11 @@ OVERDUE_SECONDS = 300
 
 
 def failed_jobs(swarm: Swarm) -> Iterator[Violation]:
+    """Reports the jobs that have failed, have not started on time, are stuck, or still run after their
+    removal."""
     for job, history in jobs_with_histories(swarm):
-        name, now = job.name, swarm.now
+        name = job.name
+        now = swarm.now
         logs = f"`digitalocean-swarm logs {name}` shows its output"
         due = next(job.triggers.after(history.handled), now)
         if history.error and not is_dismissed(job, history.last_started):
@@ -43,6 +46,7 @@ def failed_jobs(swarm: Swarm) -> Iterator[Violation]:
                 )
                 what = f"the job {name} is stuck in its run of {iso_time(history.started)}: {state}"
                 yield Violation(Rule.RUNNING, name, what, f"{logs}. {how_to_stop(swarm, job.run)}")
+
     for name, run in orphaned_runs(swarm).items():
         if not ended_task(run):
             fix = f"`digitalocean-swarm logs {name}` shows its output. {how_to_stop(swarm, run)}"
@@ -50,7 +54,8 @@ def failed_jobs(swarm: Swarm) -> Iterator[Violation]:
 
 
 def how_to_stop(swarm: Swarm, run: Service) -> str:
-    """A run that is killed keeps its log, and cannot pass for a success."""
+    """Returns advice on stopping a job's run. Killing the container is preferred, because the run then keeps
+    its log and counts as failed."""
     for task in swarm.active_tasks(run):
         if (node := swarm.node(task.node_id)) and task.has_container:
             command = (
@@ -61,7 +66,10 @@ def how_to_stop(swarm: Swarm, run: Service) -> str:
 
 
 def orphaned_runs(swarm: Swarm) -> dict[str, Service]:
-    runs = {own.spec.label(RUN_LABEL): own for own in swarm.services.values() if own.spec.is_run}
+    """Returns the runs whose job has been removed, by the job's name."""
+    runs = {
+        service.spec.label(RUN_LABEL): service for service in swarm.services.values() if service.spec.is_run
+    }
     return {name: run for name, run in runs.items() if name not in swarm.services}
 
 

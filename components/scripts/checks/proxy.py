@@ -56,6 +56,7 @@ class Proxy:
 
     @property
     def is_direct(self) -> bool:
+        """Whether visitors reach the proxy without a load balancer."""
         return self.spec.label(INGRESS_LABEL) == "direct"
 
     @property
@@ -66,8 +67,8 @@ class Proxy:
 
     def problems(self, routes: Sequence[Route]) -> Mapping[Route, RouteProblem]:
         with ThreadPoolExecutor(AT_A_TIME) as pool:
-            found = zip(routes, pool.map(self.problem_of, routes))
-            return {route: problem for route, problem in found if problem}
+            results = zip(routes, pool.map(self.problem_of, routes))
+            return {route: problem for route, problem in results if problem}
 
     def problem_of(self, route: Route) -> Optional[RouteProblem]:
         """Sends a test request to a route, and returns the problem if there is one. Any response from the
@@ -85,7 +86,10 @@ class Proxy:
 
     @staticmethod
     def problem_in(route: Route, responses: Sequence[Response]) -> Optional[RouteProblem]:
-        first, last = responses[0], responses[-1]
+        """Returns the problem that the responses to a route's test requests show, if any. If the route has a
+        test token, the first response has bypassed the middlewares."""
+        first = responses[0]
+        last = responses[-1]
         if "traefik" not in last.headers.get("Via", "") or (
             route.token and CHECK_HEADER not in first.headers
         ):
@@ -96,11 +100,13 @@ class Proxy:
             return RouteProblem.OTHER_SERVICE
         if any(map(is_from_proxy, responses)):
             return RouteProblem.NOT_LISTENING
-        if any(found.status in (502, 504) for found in responses) and not route.allows_5xx:
+        if any(response.status in (502, 504) for response in responses) and not route.allows_5xx:
             return RouteProblem.BAD_GATEWAY
         return None
 
     def visitor(self, route: Route) -> Visitor:
+        """Returns an HTTP client that requests the route's host through the proxy."""
+
         def connect() -> http.client.HTTPConnection:
             connection = http.client.HTTPConnection(route.host)
             connection.sock = self.connect(route.host)
@@ -109,10 +115,13 @@ class Proxy:
         return Visitor(connect, {"X-Forwarded-Proto": "https"})
 
     def past_middlewares(self, route: Route) -> Visitor:
+        """Returns an HTTP client that bypasses the route's middlewares with the secret test token."""
         visitor = self.visitor(route)
         return Visitor(visitor.connect, {**visitor.headers, CHECK_HEADER: route.token}, "HEAD")
 
     def connect(self, host: str) -> socket.socket:
+        """Opens a socket to the proxy. Uses TLS for `host`, unless the connection bypasses a load balancer
+        that terminates TLS."""
         port = max(int(port.name.partition("/")[0]) for port in self.spec.ports)
         plain = socket.create_connection((self.via, 443) if self.via else ("127.0.0.1", port), self.seconds)
         if not self.is_direct and not self.via:
@@ -123,17 +132,19 @@ class Proxy:
         """Returns the host's certificate in DER; empty if it has none yet."""
         try:
             with self.connect(host) as connection:
-                shown = connection.getpeercert(True) if isinstance(connection, ssl.SSLSocket) else None
+                der = connection.getpeercert(True) if isinstance(connection, ssl.SSLSocket) else None
         except OSError:
             return b""
-        return shown if shown and b"TRAEFIK DEFAULT CERT" not in shown else b""
+        return der if der and b"TRAEFIK DEFAULT CERT" not in der else b""
 
 
 @cache
 def unverified_tls() -> ssl.SSLContext:
-    """Traefik may still serve its default certificate, and requests go only to the cluster itself."""
+    """Returns a TLS context that accepts any certificate. Traefik may still serve its default certificate,
+    and requests go only to the cluster itself."""
     context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
-    context.check_hostname, context.verify_mode = False, ssl.CERT_NONE
+    context.check_hostname = False
+    context.verify_mode = ssl.CERT_NONE
     return context
 
 

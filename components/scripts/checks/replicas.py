@@ -25,7 +25,8 @@ class Probe:
 
 
 def statuses_of(probes: Sequence[Probe]) -> Mapping[str, int]:
-    """Returns the statuses by key. A server error counts only if it repeats."""
+    """Requests each probe's URL from its container, and returns the HTTP statuses by `Probe.key`. A request
+    that gets a server error is repeated once."""
     addresses = gateway_addresses() if probes else {}
 
     def status_of(probe: Probe) -> int:

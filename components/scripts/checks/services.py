@@ -29,6 +29,7 @@ IF_A_CACHE = (
 
 
 def violations(swarm: Swarm, services: Sequence[Service]) -> list[Violation]:
+    """Runs the checks of single services on each of `services`, and returns the problems."""
     checks = (
         scaled_to_zero,
         missing_tasks,
@@ -44,14 +45,15 @@ def isolation_violations(swarm: Swarm) -> Iterator[Violation]:
     """Finds the aliases that unintentionally leak between stacks, for the `status` command. A deployment
     detects the same leaks while planning."""
     index = NameIndex(running_visible_names(swarm))
-    for exposure, leak in index.leaks():
-        if index.is_unintended(exposure, leak):
-            yield Violation(Rule.ISOLATION, leak.service, str(leak), how_to_close(exposure, leak))
+    for names, leak in index.leaks():
+        if index.is_unintended(names, leak):
+            yield Violation(Rule.ISOLATION, leak.service, str(leak), how_to_close(names, leak))
 
 
 def scaled_to_zero(swarm: Swarm, service: Service) -> Iterator[Violation]:
     """Reports a service that has 0 replicas although its compose file does not set `replicas: 0`."""
-    spec, scale = service.spec, service.spec.label(SCALE_LABEL)
+    spec = service.spec
+    scale = service.spec.label(SCALE_LABEL)
     if spec.replicas:
         return
     if scale == Scale.STOPPED.value and swarm.active_tasks(service):
@@ -81,9 +83,13 @@ def scaled_to_zero(swarm: Swarm, service: Service) -> Iterator[Violation]:
 
 
 def missing_tasks(swarm: Swarm, service: Service) -> Iterator[Violation]:
-    spec, lifecycle = service.spec, service.lifecycle
+    """Reports a service that runs fewer tasks than desired, keeps crashing, or has exited although it may be
+    a server."""
+    spec = service.spec
+    lifecycle = service.lifecycle
     if spec.mode.is_job or spec.is_hook_or_helper:
         return
+
     completed = [task for task in service.stopped_replicas if task.state is State.COMPLETE]
     if completed and lifecycle is Lifecycle.UNDECIDED:
         yield Violation(
@@ -93,19 +99,23 @@ def missing_tasks(swarm: Swarm, service: Service) -> Iterator[Violation]:
             f"If it is a server, give it `restart: always`. If it is a one-off, add `{LIFECYCLE_LABEL}:"
             " one-off` to its `deploy.labels`",
         )
+
     failures = crash_loop(swarm, service)
     if not lacks_tasks(swarm, service):
         if failures:
             yield repeated_exits(swarm, service, failures)
         return
-    running, wanted = task_counts(swarm, service)
+
+    running, desired = task_counts(swarm, service)
     why = last_error(service)
     if completed and lifecycle is Lifecycle.SERVER:
         why = "it is a server, and has exited with status 0"
+
     fix = f"`docker service ps --no-trunc {spec.name}` on a manager shows the details"
     if service.stopped_replicas and spec.label(OWNER_LABEL):
         fix = f"The swarm does not start it again. To start it, {redeploy(spec.stack)}"
-    what = f"{title_of(service)} runs {running} of {wanted} tasks"
+
+    what = f"{title_of(service)} runs {running} of {desired} tasks"
     if failures and failures[-1].has_container:
         yield replace(repeated_exits(swarm, service, failures), rule=Rule.RUNNING)
     else:
@@ -114,15 +124,17 @@ def missing_tasks(swarm: Swarm, service: Service) -> Iterator[Violation]:
 
 
 def repeated_exits(swarm: Swarm, service: Service, failures: Sequence[Task]) -> Violation:
-    running, wanted = task_counts(swarm, service)
+    """Describes a service's crash loop. `failures` are the failed tasks, oldest first."""
+    running, desired = task_counts(swarm, service)
     clean_exit = "it is a server, and exits with status 0"
     if service.spec.has_health_check:
         clean_exit = "its health check fails, or it exits with status 0"
+
     minutes = math.ceil((swarm.now - failures[0].state_since) / 60)
     return Violation(
         Rule.CRASH_LOOP,
         service.name,
-        f"{title_of(service)} runs {running} of {wanted} tasks, and keeps failing ({len(failures)} times in"
+        f"{title_of(service)} runs {running} of {desired} tasks, and keeps failing ({len(failures)} times in"
         f" the last {minutes} min): {failures[-1].error or clean_exit}",
         f"`digitalocean-swarm logs {service.name}` shows its output",
         containers=[task.container_id for task in failures],
@@ -137,6 +149,7 @@ def removed_services(swarm: Swarm) -> Iterator[Violation]:
     for spec in (service.spec for service in swarm.services.values() if service.spec.label(SERVICES_LABEL)):
         names = {f"{spec.stack}_{key}" for key in spec.label(SERVICES_LABEL).split()}
         expected[spec.stack] = expected.get(spec.stack, names) & names
+
     for stack, names in sorted(expected.items()):
         for name in sorted(names - swarm.services.keys()):
             fix = (
@@ -147,6 +160,7 @@ def removed_services(swarm: Swarm) -> Iterator[Violation]:
 
 
 def restart_policy(_: Swarm, service: Service) -> Iterator[Violation]:
+    """Reports a server whose restart policy can leave it stopped, unless the user chose that policy."""
     spec = service.spec
     is_chosen = spec.label(EXPLICIT_RESTART_LABEL) or not spec.label(OWNER_LABEL)
     if service.lifecycle is not Lifecycle.SERVER or spec.template.always_restarts or is_chosen:
@@ -162,6 +176,7 @@ def restart_policy(_: Swarm, service: Service) -> Iterator[Violation]:
 
 
 def skipped_pre_start(swarm: Swarm, service: Service) -> Iterator[Violation]:
+    """Reports a service that runs although its `pre_start` hooks have not run for this version."""
     if service.spec.label(PRE_START_PENDING_LABEL) == "true" and swarm.active_tasks(service):
         what = f"{title_of(service)} was scaled up by hand, and its `pre_start` has not run for this version"
         yield Violation(
@@ -170,18 +185,20 @@ def skipped_pre_start(swarm: Swarm, service: Service) -> Iterator[Violation]:
 
 
 def misplaced_tasks(swarm: Swarm, service: Service) -> Iterator[Violation]:
+    """Reports a service that writes to several copies of a volume, or runs on a node without its volume."""
     spec = service.spec
     tasks = [task for task in swarm.active_tasks(service) if task.is_wanted]
-    own = [node for node in swarm.nodes if any(task.node_id == node.id for task in tasks)]
-    if spec.mode.is_global or not own:
+    task_nodes = [node for node in swarm.nodes if any(task.node_id == node.id for task in tasks)]
+    if spec.mode.is_global or not task_nodes:
         return
+
     for name in sorted((spec.mounted if spec.may_have_data else frozenset()) | spec.in_memory):
         if "{{" in name:
             continue
         sources = sources_of(swarm, service, name)
-        elsewhere = [node for node in own if node not in sources]
-        if name in spec.data and (len(own) > 1 or (len(sources) > 1 and not is_path(name))):
-            yield several_copies(service, name, list(dict.fromkeys([*own, *sources])))
+        elsewhere = [node for node in task_nodes if node not in sources]
+        if name in spec.data and (len(task_nodes) > 1 or (len(sources) > 1 and not is_path(name))):
+            yield several_copies(service, name, list(dict.fromkeys([*task_nodes, *sources])))
         elif sources and elsewhere:
             yield Violation(
                 Rule.CO_LOCATION,
@@ -202,6 +219,7 @@ def sources_of(swarm: Swarm, service: Service, name: str) -> Sequence[Node]:
 
 
 def several_copies(service: Service, name: str, nodes: Sequence[Node]) -> Violation:
+    """Describes the problem that each of `nodes` has a separate copy of the volume `name`."""
     return Violation(
         Rule.ONE_COPY,
         service.name,
@@ -212,6 +230,7 @@ def several_copies(service: Service, name: str, nodes: Sequence[Node]) -> Violat
 
 
 def how_to_co_locate(swarm: Swarm, service: Service, name: str, node: Node) -> str:
+    """Returns advice on moving a service to `node`, which has the service's volume `name`."""
     spec = service.spec
     others = [other for other in sorted(spec.mounted) if swarm.nodes_written(other) not in ([], [node])]
     if others and others != [name]:
@@ -227,6 +246,7 @@ def how_to_co_locate(swarm: Swarm, service: Service, name: str, node: Node) -> s
 
 
 def several_owners(swarm: Swarm, service: Service) -> Iterator[Violation]:
+    """Reports each volume of a service that another stack also defines and writes to."""
     for name in sorted(service.spec.owned):
         stacks = {other.spec.stack for other in swarm.writers(name) if name in other.spec.owned}
         if len(stacks) > 1:

@@ -11,6 +11,7 @@ from model.swarm import Swarm, titles
 
 
 def replicas_on_one_node(swarm: Swarm, services: Iterable[Service]) -> Iterator[Violation]:
+    """Reports the services whose replicas share one node although another node has room."""
     for service in services:
         occupied = occupied_node_ids(service)
         if service.spec.stack and len(occupied) == 1 and (spare := spare_nodes(swarm, service)):
@@ -30,7 +31,8 @@ def allows_extra_replica(spec: ServiceSpec) -> bool:
 
 
 def how_to_spread(spec: ServiceSpec) -> str:
-    """With `stop-first`, the scheduler does not count the old task, so a restart is enough."""
+    """Returns advice on spreading a service's replicas. With `stop-first`, the scheduler does not count the
+    old task, so a restart is enough."""
     restart = f"run `digitalocean-swarm restart {spec.name}`"
     if allows_extra_replica(spec) or not spec.starts_first:
         return f"To spread them, {restart}"

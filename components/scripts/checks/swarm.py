@@ -62,6 +62,7 @@ def ingress_addresses(swarm: Swarm) -> Iterator[Violation]:
     ingress = swarm.networks.get("ingress")
     if not ingress or not ingress.subnets:
         return
+
     published = [
         service for service in swarm.services.values() if any(not port.is_on_host for port in service.ports)
     ]
@@ -79,13 +80,14 @@ def ingress_addresses(swarm: Swarm) -> Iterator[Violation]:
 
 
 def lost_data(swarm: Swarm) -> Iterator[Violation]:
-    for (name, mark), waiting in missing_data(swarm).items():
-        if mark == MEMORY:
+    """Reports the volumes for which services wait, because no node has the copy that the services need."""
+    for (name, copy_id), waiting in missing_data(swarm).items():
+        if copy_id == MEMORY:
             continue
-        word = shlex.quote(name)
+        quoted_name = shlex.quote(name)
         fix = (
             f"If a copy on {titles(swarm.nodes_with(name))} is the correct data, select it by its node:"
-            f" `digitalocean-swarm volumes move {word} NODE`"
+            f" `digitalocean-swarm volumes move {quoted_name} NODE`"
             if swarm.nodes_with(name)
             else f"{how_to_restore(swarm, name)}, or add it to `deleteData` to start with an empty volume"
         )
@@ -99,6 +101,8 @@ def lost_data(swarm: Swarm) -> Iterator[Violation]:
 
 
 def data_in_use(swarm: Swarm) -> Iterator[Violation]:
+    """Reports two states of a volume that should be temporary: its services are stopped while it is copied,
+    or it is listed in `deleteData` while a service writes to it."""
     for node in swarm.nodes:
         for name in sorted(node.data_labels):
             if node.is_copying(name) and node.copy_id(name) != MEMORY:

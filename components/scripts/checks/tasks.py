@@ -28,6 +28,8 @@ Statuses = Mapping[str, Mapping[str, int]]
 
 
 def task_problems(swarm: Swarm, of_others: Optional[Statuses] = None) -> list[Violation]:
+    """Reports the tasks that no longer listen, or that respond with a server error. `of_others` has the HTTP
+    statuses that other nodes have got from their containers."""
     statuses = {**(of_others or {}), local_node_id(): statuses_of(probes_on(swarm, local_node_id()))}
     broken = (problem for service in swarm.services.values() for problem in broken_tasks(service, statuses))
     return [*silent_servers(swarm, swarm.services.values()), *broken]
@@ -35,28 +37,30 @@ def task_problems(swarm: Swarm, of_others: Optional[Statuses] = None) -> list[Vi
 
 def silent_servers(swarm: Swarm, services: Iterable[Service]) -> Iterator[Violation]:
     """Reports the servers without a health check that have listened on a port, and no longer do."""
-    record = read_listening_services()
+    listening = read_listening_services()
     for service in services:
-        if service.id not in record or not may_listen(service):
+        if service.id not in listening or not may_listen(service):
             continue
-        due = (
+        warmed_up = (
             task
             for task in service.tasks
-            if task.id in record[service.id] or swarm.now - task.state_since > WARM_UP_SECONDS
+            if task.id in listening[service.id] or swarm.now - task.state_since > WARM_UP_SECONDS
         )
-        if task := next((task for task in due if task.is_running and is_silent(task)), None):
+        if task := next((task for task in warmed_up if task.is_running and is_silent(task)), None):
             what = f"{title_of(service)} no longer listens on any port, in {name_of(service, task)}"
             fix = f"{logs_or_restart(service.name)}. {IF_ON_PURPOSE}"
             yield Violation(Rule.LISTENING, service.name, what, fix)
 
 
 def is_silent(task: Task) -> bool:
+    """Returns whether a task without a health check is known to listen on no port."""
     container = container_of(task)
     sockets = container.sockets if container and not container.has_health_check else None
     return sockets is not None and not open_ports(sockets)
 
 
 def probes_on(swarm: Swarm, node_id: str) -> list[Probe]:
+    """Returns the test requests for a node: one for each compared route of each running task."""
     return [
         probe_for(service, route, task)
         for service in swarm.services.values()
@@ -67,6 +71,7 @@ def probes_on(swarm: Swarm, node_id: str) -> list[Probe]:
 
 
 def compared_routes(service: Service) -> list[Route]:
+    """Returns the routes on which the responses of a service's replicas can be compared."""
     routes = routes_of(service.spec) if len(service.live_tasks) > 1 else []
     return [route for route in routes if not route.allows_5xx and port_of(service.spec, route.url) > 0]
 
@@ -76,12 +81,13 @@ def probe_for(service: Service, route: Route, task: Task) -> Probe:
 
 
 def broken_tasks(service: Service, statuses: Statuses) -> list[Violation]:
+    """Reports a service if some of its tasks, but not all, respond to a route with a server error."""
     running = [task for task in service.tasks if task.is_running]
     for route in compared_routes(service):
-        found = [statuses.get(task.node_id, {}).get(probe_for(service, route, task).key) for task in running]
-        broken = [task for task, status in zip(running, found) if status and status >= 500]
+        codes = [statuses.get(task.node_id, {}).get(probe_for(service, route, task).key) for task in running]
+        broken = [task for task, status in zip(running, codes) if status and status >= 500]
         # If all fail, the check of the URL says enough, or they need a middleware of the proxy.
-        if 0 < len(broken) < len(found) - found.count(None):
+        if 0 < len(broken) < len(codes) - codes.count(None):
             tasks = " and ".join(name_of(service, task) for task in broken)
             what = f"https://{route.url} gets a server error from {tasks}, of {len(running)} tasks"
             return [Violation(Rule.REPLICA, service.name, what, logs_or_restart(service.name))]

@@ -25,6 +25,7 @@ VALIDITY = re.compile(rb"\x30\x1e\x17\x0d\d{12}Z\x17\x0d(\d\d)(\d\d)(\d\d)\d{6}Z
 
 
 def serving(swarm: Swarm) -> list[Service]:
+    """Returns the services that should have at least one task."""
     return [service for service in swarm.services.values() if task_counts(swarm, service)[1]]
 
 
@@ -51,9 +52,10 @@ class UrlCheck:
     pages: Collection[str] = ()
 
     def run(self, swarm: Swarm, starting: Collection[str]) -> list[Violation]:
+        """Checks all published ports and routes in parallel, except those of the `starting` services."""
         ports = [route for route in served_ports(swarm) if route.is_in(self.ranges)]
         self.http_ports &= {route.key for route in ports}
-        checks = [self.of_port(host_of(swarm, own), own) for own in ports if own.service not in starting]
+        checks = [self.of_port(host_of(swarm, port), port) for port in ports if port.service not in starting]
         if ingress := swarm.ingress:
             proxy = proxy_of(swarm, ingress)
             routes = (route for route in served_routes(swarm) if route.service not in starting)
@@ -62,16 +64,19 @@ class UrlCheck:
             return [problem for problems in pool.map(lambda check: [*check], checks) for problem in problems]
 
     def of_route(self, proxy: Proxy, route: Route, now: float) -> Iterator[Violation]:
+        """Checks a route's URL and its certificate through the proxy."""
         url = f"https://{route.url}"
         self.checked.append(url)
-        found = list(self.sample(url, lambda: route_failure(proxy, route, url in self.pages)))
-        yield from found
-        yield from certificate_problems(proxy, route.host, now, responds=not found)
+        failures = list(self.sample(url, lambda: route_failure(proxy, route, url in self.pages)))
+        yield from failures
+        yield from certificate_problems(proxy, route.host, now, responds=not failures)
 
     def of_port(self, host: str, route: PortRoute) -> Iterator[Violation]:
+        """Checks the URL of a published port on `host`, provided that the port has ever spoken HTTP."""
         url = route.url(self.address)
 
         def attempt() -> Optional[Violation]:
+            """Requests the URL once, records whether the port speaks HTTP, and returns any failure."""
             is_http = route.key in self.http_ports
             seconds = REQUEST_SECONDS if is_http else SHORT_SECONDS
             page = port_visitor(host, route, self.address, seconds).visit(url)
@@ -87,14 +92,16 @@ class UrlCheck:
             yield from self.sample(url, attempt)
 
     def sample(self, url: str, attempt: Callable[[], Optional[Violation]]) -> Iterator[Violation]:
-        """A problem begins with two failures in one check, and lasts as long as there is one."""
+        """Calls `attempt` several times, and yields the last failure if the URL counts as failing. That takes
+        two failures, or a single failure if the URL has already caused an alert."""
         failures: list[Violation] = []
         count = 0
-        for count, found in enumerate(samples(attempt, MORE_SAMPLES), 1):
-            failures += filter(None, [found])
+        for count, result in enumerate(samples(attempt, MORE_SAMPLES), 1):
+            failures += filter(None, [result])
             is_certain = len(failures) >= (1 if self.failing.get(url) else 2)
             if is_certain or (count == SAMPLES and not failures and url not in self.failing):
                 break
+
         # A slow URL has no time for a second failure.
         if count < MORE_SAMPLES or len(failures) > 1 or self.failing.get(url):
             yield from failures[-1:]
@@ -126,6 +133,8 @@ def task_status(address: str, port: int, route: Route) -> int:
 
 
 def visitor_at(host: str, port: int, seconds: int, headers: Mapping[str, str]) -> Visitor:
+    """Returns an HTTP client for a host and a port. The client uses TLS on port 443."""
+
     def connect() -> http.client.HTTPConnection:
         if port == 443:
             return http.client.HTTPSConnection(host, port, timeout=seconds, context=unverified_tls())
@@ -139,7 +148,10 @@ def failure(url: str, what: str, service: str) -> Violation:
 
 
 def route_failure(proxy: Proxy, route: Route, had_page: bool) -> Optional[Violation]:
-    url, service = f"https://{route.url}", route.service
+    """Requests a route once, and returns any failure. `had_page` says that the URL has served a page before,
+    so that 400, 403 and 404 are failures too."""
+    url = f"https://{route.url}"
+    service = route.service
     page = proxy.visitor(route).visit(route.test_url)
     problem = proxy.problem_in(route, [page.first]) if page.first.status else None
     what = f"responds with {page.first.status}"
@@ -156,6 +168,8 @@ def route_failure(proxy: Proxy, route: Route, had_page: bool) -> Optional[Violat
 
 
 def certificate_problems(proxy: Proxy, host: str, now: float, responds: bool) -> Iterator[Violation]:
+    """Reports a certificate that expires soon. Also reports a missing certificate, if the host's URL responds
+    and its DNS record points to the proxy."""
     certificate = proxy.certificate(host)
     if responds and not certificate and proxy.address in addresses_of(host):
         what = f"{host} has no certificate, so browsers refuse it"

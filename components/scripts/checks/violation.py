@@ -64,6 +64,7 @@ class Violation:
 
 
 def logs_or_restart(service: str) -> str:
+    """Returns the advice to read a service's logs or to restart the service."""
     return (
         f"`digitalocean-swarm logs {service}` may show why, and `digitalocean-swarm restart {service}`"
         " replaces its tasks"

@@ -30,13 +30,13 @@ Connect = Callable[[], http.client.HTTPConnection]
 class Response:
     status: int
     headers: http.client.HTTPMessage = field(default_factory=http.client.HTTPMessage)
-    # Its beginning, if that was asked for, or if the status is 503.
+    # The beginning of the body, if `Visitor.body_bytes` is set, or if the status is 503.
     body: bytes = b""
 
 
 @dataclass(frozen=True)
 class Page:
-    """Where a visit ends."""
+    """The result of requesting a URL and following its redirects."""
 
     url: str
     first: Response
@@ -52,12 +52,14 @@ class Page:
         return 200 <= self.status < 300
 
     def fails(self, allows_5xx: bool = False, had_page: bool = False) -> bool:
+        """Returns whether the result is a failure. With `had_page`, 400, 403 and 404 are failures too."""
         if self.status >= 500 or self.is_loop:
             return not allows_5xx
         return self.status == NO_RESPONSE or (had_page and self.status in NO_PAGE)
 
     @property
     def symptom(self) -> str:
+        """Describes the result, as the rest of a sentence that begins with the requested URL."""
         if self.is_loop:
             return "redirects in a loop"
         end = f"responds with {self.status}" if self.status else "does not respond"
@@ -77,6 +79,7 @@ class Visitor:
     cookies: dict[str, str] = field(default_factory=dict)
 
     def visit(self, url: str) -> Page:
+        """Requests a URL, and follows its redirects as long as they stay on the same host."""
         deadline = time.monotonic() + REQUEST_SECONDS
         first = last = self.try_request(url)
         for _ in range(MOST_REDIRECTS):
@@ -97,6 +100,7 @@ class Visitor:
             return Response(NO_RESPONSE)
 
     def request(self, url: str) -> Response:
+        """Sends one request with the stored cookies, and stores the cookies of the response."""
         parts = urlsplit(url)
         path = (parts.path or "/") + (f"?{parts.query}" if parts.query else "")
         cookies = "; ".join(f"{name}={value}" for name, value in self.cookies.items() if value)
@@ -114,7 +118,7 @@ class Visitor:
 
 
 def read_start(response: http.client.HTTPResponse, size: int) -> bytes:
-    """A stream of events never ends, so this has a time limit too."""
+    """Reads up to `size` bytes of the body. There is a time limit, because an event stream never ends."""
     body = bytearray()
     deadline = time.monotonic() + SHORT_SECONDS
     while len(body) < size and time.monotonic() < deadline and (part := response.read1(size - len(body))):
@@ -123,7 +127,8 @@ def read_start(response: http.client.HTTPResponse, size: int) -> bytes:
 
 
 def on_same_host(url: str, reference: str) -> Optional[str]:
-    """Resolves a reference, unless it is invalid or leads to another server. The proxy redirects HTTP."""
+    """Resolves a link against `url`. Returns None if the link is invalid or leads to another server. An HTTP
+    link on an HTTPS page becomes HTTPS, because the proxy would redirect it."""
     with suppress(ValueError):
         base = urlsplit(url)
         target = urlsplit(urljoin(url, quote(reference.strip(), safe=punctuation)))
@@ -138,7 +143,7 @@ def on_same_host(url: str, reference: str) -> Optional[str]:
 
 
 def samples(take: Callable[[], T], count: int) -> Iterator[T]:
-    """Yields fewer than `count` results if they are slow."""
+    """Yields the results of up to `count` calls of `take`. Stops early after `SHORT_SECONDS`."""
     deadline = time.monotonic() + SHORT_SECONDS
     for _ in range(count):
         yield take()
