@@ -20,6 +20,7 @@ printing = threading.RLock()
 
 class Console:
     def __init__(self, request: Request, knows_secrets: bool = True) -> None:
+        """Builds the pattern that matches each line of the request's secrets, longest first."""
         # Without all secrets to mask, messages must quote no logs and no commands.
         self.knows_secrets = knows_secrets
         self.stack = request.name

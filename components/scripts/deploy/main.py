@@ -63,19 +63,23 @@ from shared.swarm import HERE, refuse_damaged
 def main() -> None:
     request = Request(name=sys.argv[1], removed_stacks=sys.argv[2:], **json.load(sys.stdin))
     console = Console(request)
-    here = look_at_engine().get("Swarm", {})
-    refuse_damaged(console.who, here)
-    if not here.get("ControlAvailable"):
+    swarm_info = look_at_engine().get("Swarm", {})
+    refuse_damaged(console.who, swarm_info)
+    if not swarm_info.get("ControlAvailable"):
         console.fail(
             f"{HERE} manages no swarm, is locked, or does not let this user run docker; see 'docker info'"
         )
+
     try:
         lock = DeploymentLock(console, request.owner, 2 * request.seconds)
         if store.is_installed():
             store.keep_files(console.who)
         client = StackClient(request, console)
         swarm, facts, plan = Preparation(client, lock).run()
-        specs = [*specs_to_check(plan), *(own.spec for own in plan.services.values() if own.is_new_version)]
+        specs = [
+            *specs_to_check(plan),
+            *(service.spec for service in plan.services.values() if service.is_new_version),
+        ]
         images = read_images((spec.template.image for spec in specs), request.registries)
         images = with_images_of_nodes(images, swarm, specs)
         plan = with_health_checks(plan, swarm, images)
@@ -97,11 +101,11 @@ def main() -> None:
             console.warn(warning)
         if swarm.ingress and any(service["urls"] for service in services):
             address = Proxy(swarm.ingress.spec).address
-            print(json.dumps(routes_output(address, plan.routes, deployment.route_check.excused)))
+            print(json.dumps(routes_output(address, plan.routes, deployment.route_check.allowed_to_fail)))
         if ports := [
             route.as_json
-            for own in plan.services.values()
-            for route in port_routes(own.spec)
+            for service in plan.services.values()
+            for route in port_routes(service.spec)
             if route.allows_5xx or route.allows_4xx
         ]:
             print(json.dumps({"ports": ports}))
@@ -115,6 +119,8 @@ class Preparation:
     so that concurrent deployments of other stacks see them."""
 
     def __init__(self, client: StackClient, lock: DeploymentLock) -> None:
+        """Takes the swarm's shared lock, finishes what an interrupted deployment has left, and looks up the
+        images' tags."""
         self.client = client
         self.lock = lock
         self.request = request = client.request
@@ -131,11 +137,14 @@ class Preparation:
         self.listening = observe_listening(client.who, running.values())
 
     def run(self) -> tuple[Swarm, Facts, Plan]:
+        """Plans the deployment and reserves its names. If network aliases conflict with another stack, first
+        removes those aliases while no other deployment runs, and then plans again."""
         with placement_lock(self.client.console, self.request.seconds):
             inventory, swarm, facts, plan = self.plan()
             if not plan.alias_removals:
                 self.reserve(inventory, swarm, plan)
                 return swarm, facts, plan
+
         with self.swarm_lock.alone():
             _, swarm, _, plan = self.plan()
             remove_aliases(self.client, swarm, plan.alias_removals)
@@ -146,7 +155,8 @@ class Preparation:
     def plan(self) -> tuple[Inventory, Swarm, Facts, Plan]:
         """Inspects the swarm and plans the deployment. Exits the script with an error if the plan refuses the
         stack."""
-        who, request = self.client.who, self.request
+        who = self.client.who
+        request = self.request
         inventory = take_inventory(who, request.name)
         find_templated(inventory, self.before_recovery)
         swarm = inspect_for_plan(who, inventory.swarm, request)
@@ -164,8 +174,9 @@ class Preparation:
         )
         fallback = list((self.lock.inherited or {}).values())
         plan = plan_deployment(request, swarm, facts, fallback)
-        if (known := with_bucket_facts(who, request, swarm, facts, plan)) != facts:
-            facts, plan = known, plan_deployment(request, swarm, known, fallback)
+        if (new_facts := with_bucket_facts(who, request, swarm, facts, plan)) != facts:
+            facts = new_facts
+            plan = plan_deployment(request, swarm, new_facts, fallback)
         if plan.paths_to_search and not plan.refusals:
             facts = replace(facts, paths=search_paths(who, request, swarm, plan.paths_to_search))
             plan = plan_deployment(request, swarm, facts, fallback)
@@ -180,13 +191,15 @@ class Preparation:
         return inventory, swarm, facts, plan
 
     def reserve(self, inventory: Inventory, swarm: Swarm, plan: Plan) -> None:
+        """Reserves the plan's volumes and network names against other deployments, and records in the swarm
+        which node has each volume."""
         running = swarm.services_of(self.request.name)
         specs = [old.spec for old in running.values()] + [new.spec for new in plan.services.values()]
         claim({name for spec in specs for name in spec.owned}, plan.visible_names)
         # Pin the running services to their nodes before changing them. A rollback then restores specs that
         # include the pins, so the services stay on the nodes that have their data.
         pin_running_services(inventory, self.request.name)
-        new = plan.new_data | {record.name for record in plan.data_labels if record.is_new and record.copy_id}
+        new = plan.new_data | {label.name for label in plan.data_labels if label.is_new and label.copy_id}
         record_new_data(self.client.who, self.request.name, new)
         record_use(self.client.who, {name for spec in specs for name in spec.data})
         record_deletions(self.client.who, new & swarm.may_be_deleted)
@@ -197,23 +210,26 @@ def without_backup(plan: Plan) -> list[str]:
     """Returns the new data that neither backups nor snapshots cover."""
     if has_volume_backups():
         return []
-    new = (record for record in plan.data_labels if record.is_new and record.copy_id not in (None, MEMORY))
+    new = (label for label in plan.data_labels if label.is_new and label.copy_id not in (None, MEMORY))
     has_snapshots = timer_of("snapshots").exists()
     return sorted(
-        {record.name for record in new if not (has_snapshots and record.node.is_persistent(record.name))}
+        {label.name for label in new if not (has_snapshots and label.node.is_persistent(label.name))}
     )
 
 
 def show(
     client: StackClient, swarm: Swarm, facts: Facts, plan: Plan, images: Mapping[str, ImageConfig]
 ) -> None:
+    """Prints the plan, with its notes and warnings."""
     console = client.console
     for line in summarize(plan, swarm):
         console.say(f"plan: {line}")
+
     if names := without_backup(plan):
         console.say(
             f"note: no backup is set up for {', '.join(names)}: see `volumeBackups` in docs/backups.md"
         )
+
     for spec in (service.spec for service in plan.services.values()):
         for name in not_backed_up(swarm, spec):
             if name not in plan.locations and mode_of([spec], name) != OFF:
@@ -222,17 +238,21 @@ def show(
                     f" remove `mode: {spec.mode.in_compose}`. Otherwise give the service the label"
                     f" {DISPOSABLE_LABEL}=true"
                 )
+
     for tag in sorted(tag for tag, lookup in facts.lookups.items() if lookup.error):
         console.say(
             f"no registry has returned {tag}; only nodes that have this image can run it"
             f" ({facts.lookups[tag].error})"
         )
+
     for warning in (*plan.warnings, *outage_warnings(client.request, plan, swarm)):
         console.warn(warning.text)
+
     specs = specs_to_check(plan)
     for image in sorted({spec.template.image for spec in specs}):
         if error := images[image].error:
             console.warn(f"could not check whether {image} has a VOLUME that is not mounted: {error}")
+
     for spec in specs:
         for warning in image_volume_warnings(spec, images[spec.template.image], swarm):
             console.warn(warning.text)

@@ -26,16 +26,17 @@ def remove_aliases(client: StackClient, swarm: Swarm, removals: Sequence[AliasRe
     by_service: dict[str, list[AliasRemoval]] = defaultdict(list)
     for removal in removals:
         by_service[removal.service].append(removal)
-    for name, own in sorted(by_service.items()):
-        aliases = " and ".join(f"`{removal.name}` on {removal.network}" for removal in own)
+
+    for name, service_removals in sorted(by_service.items()):
+        aliases = " and ".join(f"`{removal.name}` on {removal.network}" for removal in service_removals)
         client.console.say(f"plan: restart {name} without the alias {aliases}, as two stacks have that name")
         service = swarm.services[name]
-        errors = update(client, swarm, service, own)
+        errors = update(client, swarm, service, service_removals)
         if not errors:
             continue
         restore_service(client.who, service.spec)
         text = f"{name} could not be restarted without the alias {aliases}, and was rolled back"
-        if any(removal.is_required for removal in own):
+        if any(removal.is_required for removal in service_removals):
             client.console.fail("\n".join([f"{text}. Repair that service, and try again.", *errors]))
         client.console.warn(f"{text}: {errors[0]}")
 
@@ -45,7 +46,8 @@ def update(
 ) -> list[str]:
     """Updates a service to remove its aliases, and returns the errors. If the service was already failing,
     the update counts as successful as soon as the old tasks have stopped."""
-    name, seconds = service.name, client.request.seconds
+    name = service.name
+    seconds = client.request.seconds
     monitor = Monitor(client.who, service.spec.stack)
     current = monitor.services[name]
     was_failing = is_failing(monitor.swarm, current, current.lifecycle)
@@ -53,20 +55,21 @@ def update(
     update_service(client.who, name, partial(without_aliases, swarm, removals))
     plan = ServicePlan(current.spec, Action.RESTART, current.lifecycle)
     monitor.watch([plan])
-    patience = seconds + extra_seconds(swarm, {name: plan}, [])
+    timeout = seconds + extra_seconds(swarm, {name: plan}, [])
 
     def has_lost_old_tasks() -> bool:
-        found = monitor.services.get(name)
-        return not found or old_tasks.isdisjoint(task.id for task in monitor.swarm.active_tasks(found))
+        latest = monitor.services.get(name)
+        return not latest or old_tasks.isdisjoint(task.id for task in monitor.swarm.active_tasks(latest))
 
     def poll() -> bool:
         monitor.pause_and_poll()
         return has_lost_old_tasks()
 
     if was_failing:
-        is_done = wait_until(client.who, patience, f"the tasks of {name} to stop", poll)
+        is_done = wait_until(client.who, timeout, f"the tasks of {name} to stop", poll)
         return [] if is_done else [f"{name} still has a task with the alias."]
-    detector = FailureDetector(monitor, patience)
+
+    detector = FailureDetector(monitor, timeout)
     while not (poll() and monitor.health(name).is_final):
         if failures := detector.check_and_resume(client.console.say, [name]):
             return lines_of(client.console, explain(client.console, monitor, failures, seconds))

@@ -37,6 +37,7 @@ class StackClient:
     def call(
         self, method: str, path: str, body: Optional[Json] = None, headers: Optional[Json] = None
     ) -> Json:
+        """Sends a request to the Engine API with retries, and returns the response."""
         return retry(self.who, lambda: ask(method, path, body, headers)) or {}
 
     def deploy(self, service: ServicePlan) -> None:
@@ -73,28 +74,31 @@ class StackClient:
     def create_contents(
         self, contents: Iterable[Content], external: Mapping[ContentKind, Mapping[str, str]]
     ) -> None:
-        """Creates the configs and secrets that do not exist in the swarm yet. external: the IDs of the
-        external configs and secrets."""
+        """Creates the configs and secrets in `contents` that do not exist yet, and stores the IDs of all the
+        stack's configs and secrets in `content_ids`. `external` has the IDs of those that the compose file
+        declares as external, by kind and name."""
         for kind in CONTENT_KINDS:
-            own = list_of_stack(self.who, kind, self.request.name)
+            existing = list_of_stack(self.who, kind, self.request.name)
             self.content_ids[kind] = {
                 **external[kind],
-                **{found["Spec"]["Name"]: found["ID"] for found in own},
+                **{item["Spec"]["Name"]: item["ID"] for item in existing},
             }
+
         for content in contents:
             if content.name not in self.content_ids[content.kind]:
                 created = self.call("POST", f"/{content.kind}/create", {**content.body, "Name": content.name})
                 self.content_ids[content.kind][content.name] = created["ID"]
 
     def with_content_ids(self, spec: ServiceSpec) -> ServiceSpec:
+        """Returns the spec with an ID added to each reference to a config or a secret."""
         template = spec.template
-        for kind, word in zip(CONTENT_KINDS, ("Config", "Secret")):
+        for kind, prefix in zip(CONTENT_KINDS, ("Config", "Secret")):
             references = [
-                {f"{word}ID": self.content_ids[kind].get(reference[f"{word}Name"]), **reference}
-                for reference in template.container.get(f"{word}s") or []
+                {f"{prefix}ID": self.content_ids[kind].get(reference[f"{prefix}Name"]), **reference}
+                for reference in template.container.get(f"{prefix}s") or []
             ]
             if references:
-                template = template.with_container(**{f"{word}s": references})
+                template = template.with_container(**{f"{prefix}s": references})
         return spec.with_template(template)
 
     def remove_unused_contents(self) -> None:
@@ -127,6 +131,7 @@ class StackClient:
                 "Driver": network.ipam_driver,
                 "Config": [{"Subnet": cidr} for cidr in network.subnets],
             }
+
         try:
             self.call("POST", "/networks/create", body)
         except EngineError as error:

@@ -13,23 +13,23 @@ def pin_running_services(inventory: Inventory, stack: str) -> None:
     pin_services(inventory, lambda spec: spec.stack == stack and not spec.is_hook_or_helper)
 
 
-def save_data_labels(inventory: Inventory, records: Iterable[DataLabel]) -> None:
-    for record in records:
-        inventory.set_data_labels(record.node, {record.name: record.copy_id})
+def save_data_labels(inventory: Inventory, labels: Iterable[DataLabel]) -> None:
+    for label in labels:
+        inventory.set_data_labels(label.node, {label.name: label.copy_id})
     inventory.save()
 
 
 def remove_unused_data_labels(
-    inventory: Inventory, records: Iterable[DataLabel], mounted: Collection[tuple[str, str]]
+    inventory: Inventory, labels: Iterable[DataLabel], mounted: Collection[tuple[str, str]]
 ) -> None:
     """After a failed deployment, removes the node labels of volumes that were never created, unless a
     remaining service is pinned to them. mounted: pairs of a node ID and a volume that a container has mounted
     on that node."""
     pins = {pin for service in inventory.swarm.services.values() for pin in service.spec.pins.items()}
     unused = [
-        DataLabel(record.node, record.name, None)
-        for record in records
-        if record.copy_id and record.is_new
-        if (record.node.id, record.name) not in mounted and (record.name, record.copy_id) not in pins
+        DataLabel(label.node, label.name, None)
+        for label in labels
+        if label.copy_id and label.is_new
+        if (label.node.id, label.name) not in mounted and (label.name, label.copy_id) not in pins
     ]
     save_data_labels(inventory, unused)

@@ -49,11 +49,13 @@ def findings_of(errors: Iterable[str]) -> list[Finding]:
 
 
 def masked_lines(console: Console, log: Sequence[str]) -> list[Line]:
-    """Secrets are masked before a line is shortened, so that no part of a secret remains."""
+    """Prepares a log for printing. Secrets are masked before a line is shortened, so that no part of a secret
+    remains."""
     return fold([console.mask(without_terminal_codes(line)) for line in log])
 
 
 def quoted(console: Console, lines: Sequence[Line], rows: int = LOG_ROWS) -> list[str]:
+    """Returns an excerpt of a log as quoted lines, or a notice if secrets cannot be masked."""
     if lines and not console.knows_secrets:
         return ["  (The log is not shown, as it may contain secrets.)"]
     return [QUOTE + text for text in excerpt(lines, rows)]
@@ -64,6 +66,7 @@ def with_command(introduction: str, command: str) -> str:
 
 
 def rows_for_each_log(finding: Finding) -> int:
+    """Returns how many terminal rows each of a finding's logs may fill."""
     rows = LOG_ROWS - len(finding.details) - sum(bool(log.heading) for log in finding.logs)
     # The action for a log without an error is longer.
     rows -= not any(log.has_error or log.task.has_exited for log in finding.logs)
@@ -71,6 +74,7 @@ def rows_for_each_log(finding: Finding) -> int:
 
 
 def evidence_of(console: Console, finding: Finding) -> Iterator[str]:
+    """Yields the lines that describe a failure: its text, its details, and excerpts of its logs."""
     yield finding.text
     yield from finding.details
     for log in finding.logs:
@@ -100,6 +104,8 @@ def closing_lines(console: Console, swarm: Swarm, findings: Sequence[Finding], a
 
 
 def how_to_investigate(console: Console, swarm: Swarm, log: TaskLog) -> str:
+    """Returns advice on finding out why a task failed: read its whole log if the log looks useful, and
+    otherwise look at the container's files."""
     name = log.spec.name
     service = swarm.services.get(name)
     may_explain = log.has_error or (bool(log.lines) and (log.task.has_exited or not console.knows_secrets))
@@ -124,6 +130,7 @@ def how_to_investigate(console: Console, swarm: Swarm, log: TaskLog) -> str:
             f"The program may log its errors to a file. To look {place}, run:",
             f"digitalocean-swarm exec {name}",
         )
+
     copy = f"docker cp {log.task.container_id[:12]}:PATH - | tar -xO"
     return with_command(
         "The program may log to a file. To read a file of the stopped container, run:",
@@ -132,7 +139,7 @@ def how_to_investigate(console: Console, swarm: Swarm, log: TaskLog) -> str:
 
 
 def show_deleted_logs(console: Console, swarm: Swarm, findings: Sequence[Finding]) -> None:
-    """Docker deletes the log of a removed service, so this prints what the failure has no room for."""
+    """Prints a longer excerpt of each removed service's log, because Docker has deleted that log."""
     for finding in findings:
         for log in (log for log in finding.logs if log.spec.name not in swarm.services):
             longer = quoted(console, log.lines, DELETED_LOG_ROWS)

@@ -31,12 +31,14 @@ class SpreadError(Exception):
 
 
 def with_extra_replica(spec: ServiceSpec) -> ServiceSpec:
+    """Returns the spec with one more replica, and with a label that stores the original settings."""
     original = {"replicas": spec.replicas, "placement": spec.template.body.get("Placement")}
     return spec.with_replicas(spec.replicas + 1).with_labels({EXTRA_REPLICA_LABEL: json.dumps(original)})
 
 
 def without_extra_replica(spec: ServiceSpec) -> ServiceSpec:
-    """Keeps a replica count that was set by hand in the meantime."""
+    """Returns the spec with the replica count and placement from before `with_extra_replica`. Keeps a replica
+    count that was set by hand in the meantime."""
     labels = dict(spec.labels)
     if EXTRA_REPLICA_LABEL not in labels:
         return spec
@@ -54,6 +56,7 @@ class ExtraReplica:
         self.name = name
 
     def poll(self) -> tuple[Swarm, Service]:
+        """Pauses briefly, and returns the current state of the stack and of the service."""
         time.sleep(PAUSE_SECONDS)
         swarm, _ = poll_stack(self.who, self.console.stack)
         if self.name not in swarm.services:
@@ -68,6 +71,7 @@ class ExtraReplica:
         running_since: dict[str, float] = {}
 
         def is_healthy() -> bool:
+            """Returns whether the extra task has run long enough. Raises SpreadError if the task failed."""
             before_poll()
             swarm, service = self.poll()
             tasks = [task for task in service.tasks if task.id not in earlier]
@@ -108,9 +112,10 @@ class ExtraReplica:
             raise SpreadError("the surplus task has not stopped in time")
 
     def unschedule(self, swarm: Swarm, service: Service) -> None:
-        """Leaves no node for an extra task that is not healthy. The swarm would otherwise keep that task,
-        because it is alone on its node, and remove a healthy task. It removes a task without a node first.
-        The healthy tasks keep running, because their nodes still meet the constraints."""
+        """Restricts the service's placement, so that an unhealthy extra task loses its node. When the swarm
+        scales down, it first removes a task without a node. It would otherwise keep the extra task, which is
+        alone on its node, and remove a healthy task. The healthy tasks keep running, because their nodes
+        still meet the constraints."""
         occupied = occupied_node_ids(service)
         exclusions = [f"node.id!={node.id}" for node in swarm.nodes if node.id not in occupied]
         constraints = [*service.spec.template.constraints, *exclusions]

@@ -92,6 +92,7 @@ class FailureDetector:
         removed = [name for name in pending if self.monitor.health(name) is Health.REMOVED]
         if removed:
             return [ServiceFailure(name, Reason.REMOVED) for name in removed]
+
         self.assign_blame(pending, early)
         self.track_stuck_tasks(pending, early)
         failures = []
@@ -112,6 +113,9 @@ class FailureDetector:
         return Reason.STILL_RUNNING if is_one_off and self.monitor.is_active(name) else Reason.TIMEOUT
 
     def assign_blame(self, pending: Sequence[str], early: Collection[str]) -> None:
+        """Records for each exited task whether its service is at fault, or may only have lacked a dependency.
+        `pending` are the services that are not healthy yet, and `early` are those among them that may need a
+        service of a later stage."""
         watched = self.monitor.watched
         starting = {name for name in pending if not watched[name].exits}
         for name in (name for name in pending if watched[name].exits):
@@ -128,11 +132,13 @@ class FailureDetector:
                 self.blame.update(dict.fromkeys(watched[name].exits.keys() - self.blame.keys(), Blame.OWN))
             elif name in early or starting:
                 self.blame.update(dict.fromkeys(watched[name].exits, Blame.EXCUSED))
-            blame = Blame.UNCERTAIN if self.restarting_beside(name, pending) else Blame.OWN
+            blame = Blame.UNCERTAIN if self.services_not_ready_yet(name, pending) else Blame.OWN
             for task_id in watched[name].exits:
                 self.blame.setdefault(task_id, blame)
 
     def is_certain(self, name: str, task: Task, pending: Sequence[str], early: Collection[str]) -> bool:
+        """Returns whether an updated service is certainly at fault for a task's crash, because every service
+        that the task may need was ready."""
         watched = self.monitor.watched[name]
         plan = watched.plan
         has_crashed = task.state is State.FAILED and task.has_container and not task.is_cancelled
@@ -141,19 +147,22 @@ class FailureDetector:
             return False
         if name in early and not plan.may_need <= self.monitor.watched.keys():
             return False
-        return not plan.may_need & self.restarting_beside(name, pending)
+        return not plan.may_need & self.services_not_ready_yet(name, pending)
 
     def is_down_too_long(self, name: str, starting: set[str]) -> bool:
-        """Returns whether a site's further exits count as its own failures, whatever else is starting."""
+        """Returns whether a service with visitors has been down for so long that the `starting` services no
+        longer excuse its exits."""
         watched = self.monitor.watched[name]
         if name not in self.monitor.sites or watched.spec.starts_first:
             return False
         # nginx exits while the name of its backend does not resolve, and the site is down anyway.
         if any(self.is_stopped_backend(other, watched.plan) for other in starting):
             return False
+
         times = [task.state_since for task in watched.exits.values()]
         if watched.plan.has_changing_dependency:
             return max(times) - min(times) >= DEPENDENCY_SECONDS
+
         # After the swarm's own rollback, another attempt would be a second outage.
         is_rolled_back = watched.spec.update_config.get("FailureAction") == "rollback"
         return watched.plan.action.changes_tasks and (
@@ -161,24 +170,28 @@ class FailureDetector:
         )
 
     def is_stopped_backend(self, name: str, front: ServicePlan) -> bool:
+        """Returns whether `front` may forward requests to the service `name`, and that service's update stops
+        the old task first."""
         backend = self.monitor.watched[name]
         # A built image has its configuration, which may name any server.
         may_be_named = front.is_built and not front.behind and backend.plan.has_listened is not False
         is_behind = name in front.behind or may_be_named
         return is_behind and not backend.spec.starts_first
 
-    def restarting_beside(self, name: str, pending: Collection[str]) -> set[str]:
-        seconds = (
+    def services_not_ready_yet(self, name: str, pending: Collection[str]) -> set[str]:
+        """Returns the other changed services that may not accept connections yet. A service without a health
+        check counts until it has run for the warm-up time."""
+        warm_up_seconds = (
             DEPENDENCY_SECONDS if self.monitor.watched[name].plan.has_changing_dependency else WARM_UP_SECONDS
         )
 
         def may_not_serve(other: str) -> bool:
             watched = self.monitor.watched[other]
             since = watched.healthy_since
-            is_cold = since is not None and time.monotonic() - since < seconds
-            is_unchecked = not watched.spec.has_health_check
+            is_warming_up = since is not None and time.monotonic() - since < warm_up_seconds
+            has_no_health_check = not watched.spec.has_health_check
             return other in pending or (
-                is_cold and is_unchecked and self.monitor.health(other) is Health.HEALTHY
+                is_warming_up and has_no_health_check and self.monitor.health(other) is Health.HEALTHY
             )
 
         changed = (
@@ -187,18 +200,26 @@ class FailureDetector:
         return {other for other in changed if other != name and may_not_serve(other)}
 
     def track_stuck_tasks(self, pending: Sequence[str], early: Collection[str]) -> None:
+        """Records since when each task has been waiting for a node. The clock restarts as long as a node may
+        still become available."""
         services = [self.monitor.services[name] for name in pending]
         stuck = {
             service.name: [task for task in service.replicas if task.has_no_node] for service in services
         }
         # A task without a node is not stuck while another service's update may still free memory or a port.
-        is_moving = bool(self.monitor.stopping(self.monitor.tasks())) or any(
+        may_free_room = bool(self.monitor.stopping(self.monitor.tasks())) or any(
             service.update is UpdateState.UPDATING for service in services if not stuck[service.name]
         )
+
         for service in services:
             for task in stuck[service.name]:
-                may_return = any(not node.is_ready for node in self.nodes_for(service))
-                if is_moving or may_return or service.name in early or task.id not in self.stuck_since:
+                node_may_return = any(not node.is_ready for node in self.nodes_for(service))
+                if (
+                    may_free_room
+                    or node_may_return
+                    or service.name in early
+                    or task.id not in self.stuck_since
+                ):
                     self.stuck_since[task.id] = time.monotonic()
 
     def nodes_for(self, service: Service) -> Sequence[Node]:
@@ -207,15 +228,17 @@ class FailureDetector:
 
     def reason(self, name: str) -> Optional[Reason]:
         """Returns why a service has failed permanently; None if it may still become healthy."""
-        service, watched = self.monitor.services[name], self.monitor.watched[name]
+        service = self.monitor.services[name]
+        watched = self.monitor.watched[name]
         exits = self.monitor.unexpected_exits(name)
         if watched.plan.runs_once and any(task.state is State.FAILED for task in exits):
             return Reason.ONE_OFF_FAILED
         if any(self.blame.get(task.id) is Blame.CERTAIN for task in exits):
             return Reason.UPDATE_FAILED
+
         is_halted = service.update.is_paused or service.spec != watched.spec
-        is_own = any(self.blame[task.id] is Blame.OWN for task in exits)
-        if is_halted and is_own and watched.lifecycle is not Lifecycle.ONE_OFF:
+        is_at_fault = any(self.blame[task.id] is Blame.OWN for task in exits)
+        if is_halted and is_at_fault and watched.lifecycle is not Lifecycle.ONE_OFF:
             return Reason.UPDATE_FAILED
         if self.is_rejected(service, exits):
             return Reason.REJECTED
@@ -228,6 +251,7 @@ class FailureDetector:
         return Reason.NO_NODE if any(map(self.is_stuck, service.replicas)) else None
 
     def counts(self, task: Task) -> bool:
+        """Returns whether a task's exit counts towards a crash loop."""
         return self.blame[task.id] is not Blame.EXCUSED and not task.lacks_a_path
 
     def is_given_up(self, service: Service, exits: Sequence[Task]) -> bool:
@@ -252,13 +276,15 @@ class FailureDetector:
     def may_resume(self, name: str, pending: Sequence[str], early: Collection[str]) -> bool:
         """Returns whether to resume an update that the swarm has paused or rolled back after a task exited.
         That is the case if Docker cancelled the task, or another service caused the exit and recovered."""
-        service, watched = self.monitor.services[name], self.monitor.watched[name]
+        service = self.monitor.services[name]
+        watched = self.monitor.watched[name]
         is_rolled_back = service.spec != watched.spec and service.update is UpdateState.ROLLBACK_COMPLETED
         if not is_rolled_back and not service.update.is_paused:
             return False
         if self.monitor.only_restarts_itself(name):
             return True
+
         new = [task for task in service.replicas if service.spec == watched.spec and service.is_current(task)]
         if new:
             return all(self.monitor.is_steady(service, task, watched.lifecycle) for task in new)
-        return name not in early and not self.restarting_beside(name, pending)
+        return name not in early and not self.services_not_ready_yet(name, pending)

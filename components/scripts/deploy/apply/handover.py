@@ -27,16 +27,19 @@ def release_for(
     ports = frozenset(port.name for spec in takers for port in spec.ports)
     data = frozenset(name for spec in takers for name in spec.data)
     replaced = {spec.name: spec for spec in takers}
-    passing: dict[str, frozenset[str]] = {}
+    data_to_release: dict[str, frozenset[str]] = {}
     unpublished: dict[str, frozenset[str]] = {}
+
     for name, service in monitor.services.items():
-        kept = final.get(name)
-        lost_ports = (ports & port_names(service.spec)) - port_names(kept)
+        final_spec = final.get(name)
+        lost_ports = (ports & port_names(service.spec)) - port_names(final_spec)
         # Mounts that are labelled as disposable may be shared, so the service is not stopped to release them.
-        passing[name] = data - (kept.mounted if kept else frozenset()) - service.spec.disposable
+        data_to_release[name] = (
+            data - (final_spec.mounted if final_spec else frozenset()) - service.spec.disposable
+        )
         if name in replaced and may_overlap_new_task(service.spec, replaced[name]):
-            passing[name] |= service.spec.data & replaced[name].data
-        lost_data = service.spec.data & written_by(monitor, name) & passing[name]
+            data_to_release[name] |= service.spec.data & replaced[name].data
+        lost_data = service.spec.data & written_by(monitor, name) & data_to_release[name]
         if service.lifecycle is not Lifecycle.ONE_OFF and (lost_ports or lost_data):
             client.console.say(f"takes {', '.join(sorted(lost_ports | lost_data))} from {name}")
             update_service(
@@ -47,6 +50,8 @@ def release_for(
             unpublished[name] = lost_ports
 
     def wait(what: str, is_released: Callable[[], bool]) -> bool:
+        """Polls until `is_released` is true. Returns False after a timeout."""
+
         def poll() -> bool:
             monitor.poll()
             return is_released()
@@ -54,7 +59,7 @@ def release_for(
         return is_released() or bool(wait_until(client.who, seconds, what, poll))
 
     def are_volumes_released() -> bool:
-        return not any(written_by(monitor, name) & names for name, names in passing.items())
+        return not any(written_by(monitor, name) & names for name, names in data_to_release.items())
 
     def are_ports_released() -> bool:
         return not any(allocated_ports(monitor, name) & names for name, names in unpublished.items())

@@ -19,8 +19,9 @@ def run_helpers(
     what: str,
     before_poll: Callable[[], None],
 ) -> list[list[Task]]:
-    """Returns the tasks of each helper that have exited in time. helpers: a service, and the helper's
-    container settings."""
+    """Runs temporary global services, and returns the tasks of each that have exited in time. Each entry of
+    `helpers` has the spec whose image and constraints to use, and further container settings. `what` names
+    the wait in progress messages."""
     specs: dict[str, ServiceSpec] = {}
     for spec, container in helpers:
         template = {
@@ -32,24 +33,27 @@ def run_helpers(
         labels = {STACK_LABEL: client.request.name, OWNER_LABEL: client.request.owner, HELPER_OF_LABEL: ""}
         body = {"Labels": labels, "Mode": {"Global": {}}, "TaskTemplate": template}
         specs[client.call("POST", "/services/create", body, login)["ID"]] = spec
-    exited: dict[str, dict[str, Task]] = {key: {} for key in specs}
+    exited: dict[str, dict[str, Task]] = {service_id: {} for service_id in specs}
 
     def have_exited() -> bool:
+        """Collects the exited tasks, and returns whether each helper has exited on all its nodes."""
         before_poll()
         monitor.pause_and_poll()
         for service in monitor.services.values():
             exited.get(service.id, {}).update(
                 {task.node_id: task for task in service.tasks if task.has_exited}
             )
+
         return all(
-            node.id in exited[key]
-            for key, spec in specs.items()
+            node.id in exited[service_id]
+            for service_id, spec in specs.items()
             for node in monitor.swarm.fitting(spec.template.constraints)
             if node.takes_tasks
         )
 
     if specs:
         wait_until(client.who, client.request.seconds, what, have_exited)
-    for key in specs:
-        client.call("DELETE", f"/services/{key}")
+
+    for service_id in specs:
+        client.call("DELETE", f"/services/{service_id}")
     return [list(tasks.values()) for tasks in exited.values()]

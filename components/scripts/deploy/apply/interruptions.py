@@ -24,6 +24,7 @@ def starting_after_a_stop(plan: Plan, services: Mapping[str, Service]) -> Iterat
         for name, service in plan.services.items()
         if service.action.changes_tasks and service.spec.replicas
     }
+
     for name, old in services.items():
         if not old.is_running or old.lifecycle is Lifecycle.ONE_OFF:
             continue
@@ -42,16 +43,19 @@ def starting_after_a_stop(plan: Plan, services: Mapping[str, Service]) -> Iterat
 def require_images(
     client: StackClient, monitor: Monitor, plan: Plan, before_poll: Callable[[], None]
 ) -> list[str]:
-    """Returns errors if a task would stop for an image that a node cannot get. An unchanged image counts too,
-    because the new task may start on another node."""
+    """Pulls the images of the services whose old tasks stop first, and returns an error for each failed pull.
+    An unchanged image is pulled too, because the new task may start on another node."""
     specs = [plan.services[name].spec for name in sorted(set(starting_after_a_stop(plan, monitor.services)))]
     running = {(task.template.image, task.node_id): task for task in monitor.tasks() if task.is_running}
-    known = {**plan.pulls, **running}
+    earlier_pulls = {**plan.pulls, **running}
     unchecked = [
         spec
         for spec in specs
-        if any((spec.template.image, node.id) not in known for node in available_nodes(monitor.swarm, spec))
+        if any(
+            (spec.template.image, node.id) not in earlier_pulls
+            for node in available_nodes(monitor.swarm, spec)
+        )
     ]
 
-    pulls = {**pull_images(client, monitor, unchecked, NO_COMMAND, before_poll), **known}
+    pulls = {**pull_images(client, monitor, unchecked, NO_COMMAND, before_poll), **earlier_pulls}
     return [line for spec in specs for line in pull_errors(client.console, monitor, spec, pulls)]

@@ -20,6 +20,7 @@ from shared.swarm import labels_of
 
 
 def job_refusals(plan: Plan) -> list[str]:
+    """Returns the reasons why this manager cannot schedule the plan's jobs."""
     refusals = []
     for spec in (service.spec for service in plan.services.values() if service.spec.defines_job):
         if not timer_of("minute").exists():
@@ -38,7 +39,8 @@ def job_refusals(plan: Plan) -> list[str]:
 
 def with_logins(client: StackClient, plan: Plan, salt: str) -> Plan:
     """Stores each job's registry login in a config, and names that config in a label of the job."""
-    stack, services = client.request.name, dict(plan.services)
+    stack = client.request.name
+    services = dict(plan.services)
     for service in plan.services.values():
         if service.spec.defines_job and (
             login := auth_header(service.spec.template.image, client.request.registries)

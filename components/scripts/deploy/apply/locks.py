@@ -32,7 +32,8 @@ Specs = Mapping[str, ServiceSpec]
 
 
 def return_to_user(*paths: Path) -> None:
-    """A command runs as root, but a deployment as the SSH user."""
+    """Under sudo, makes the SSH user the owner of the files. The CLI's commands run as root, but deployments
+    run as the SSH user."""
     for path in paths if "SUDO_UID" in os.environ else ():
         # A running deployment may remove its files.
         with suppress(FileNotFoundError):
@@ -58,8 +59,11 @@ class DeploymentLock:
             self.take_over(folder, seconds)
 
     def take_over(self, folder: int, seconds: int) -> None:
+        """Tells the running deployment to exit, and waits for its lock on the file descriptor `folder`.
+        Stores the specs that the deployment sends for a rollback in `inherited`."""
         if not seconds:
             self.console.fail("the stack is being changed. Try again when that has finished")
+
         self.console.say("takes over from an earlier deployment")
         self.pipe.unlink(missing_ok=True)
         REASON.write_text(self.reason, encoding="utf-8")
@@ -69,21 +73,22 @@ class DeploymentLock:
         received = bytearray()
 
         def is_free() -> bool:
-            is_locked = try_lock(folder)
+            """Tries to take the lock, and reads what the earlier deployment has sent so far."""
+            has_lock = try_lock(folder)
             with suppress(BlockingIOError):
                 while part := os.read(reader, 2**20):
                     received.extend(part)
-            return is_locked
+            return has_lock
 
-        is_locked = wait_until(self.console.who, seconds, "the earlier deployment to hand over", is_free)
+        has_lock = wait_until(self.console.who, seconds, "the earlier deployment to hand over", is_free)
         self.pipe.unlink(missing_ok=True)
         REASON.unlink(missing_ok=True)
         os.close(reader)
-        if not is_locked:
+        if not has_lock:
             self.console.fail("another deployment of this stack has not ended; try again later")
         if received.endswith(b"\n"):
             self.inherited = {
-                name: ServiceSpec(found["Spec"]) for name, found in json.loads(received).items()
+                name: ServiceSpec(service["Spec"]) for name, service in json.loads(received).items()
             }
 
     def hand_over_if_requested(self, fallback: Specs) -> None:
@@ -94,6 +99,7 @@ class DeploymentLock:
         except OSError:
             # No deployment is waiting: the pipe does not exist, or its reader was killed.
             return
+
         os.set_blocking(writer, True)
         with open(writer, "w", encoding="utf-8") as pipe:
             print(json.dumps({name: {"Spec": spec.body} for name, spec in fallback.items()}), file=pipe)
@@ -125,11 +131,13 @@ class SwarmLock:
 
     @contextmanager
     def alone(self) -> Iterator[None]:
+        """Holds the lock exclusively, so that no other deployment runs."""
         self.take(fcntl.LOCK_EX)
         yield
         self.take(fcntl.LOCK_SH)
 
     def take(self, kind: int) -> None:
+        """Waits for the lock in the mode `kind`, which is LOCK_SH or LOCK_EX."""
         # Release the shared lock first. Otherwise two deployments that both want the exclusive lock would
         # deadlock.
         fcntl.flock(self.file, fcntl.LOCK_UN)

@@ -19,7 +19,8 @@ def login_configs(who: str, stack: str) -> list[Json]:
 
 
 def store_logins(who: str, request: Request, salt: str) -> None:
-    """Keeps the current logins for the recorded images. The engine does not return a service's own."""
+    """Stores the registry logins for the images of the stack's releases in a config, and removes the previous
+    config. A rollback needs these logins, and the engine does not return a service's login."""
     records = record_configs(who).get(request.name, [])
     servers = {server_key(registry_of(image)) for record in records for image in label_of(record)["images"]}
     logins = [login for login in request.registries if server_key(login["server"]) in servers]

@@ -96,8 +96,11 @@ class Monitor:
         self.mounted: set[tuple[str, str]] = set()
         self.swarm, self.orphans = poll_stack(who, stack)
         # The services that visitors could reach at the start.
-        self.sites = {name for name, own in self.services.items() if own.spec.has_clients and own.is_running}
+        self.sites = {
+            name for name, service in self.services.items() if service.spec.has_clients and service.is_running
+        }
         self.earlier_exits = {task.id for task in self.tasks() if task.has_exited}
+
         for service in self.services.values():
             if not is_failing(self.swarm, service, service.lifecycle):
                 self.running_since.update(
@@ -113,6 +116,7 @@ class Monitor:
         return [*self.orphans, *(task for service in self.services.values() for task in service.tasks)]
 
     def poll(self) -> None:
+        """Reads the stack's current state, and adapts the pause between polls to the time that this took."""
         start = time.monotonic()
         self.swarm, self.orphans = poll_stack(self.who, self.stack)
         self.observe()
@@ -123,13 +127,17 @@ class Monitor:
         self.poll()
 
     def observe(self) -> None:
+        """Records what the latest poll shows: when tasks started, stopped and exited, and what they
+        mounted."""
         watch_nodes(self.swarm, self.stack)
         now = time.monotonic()
         for task in self.stopping(self.tasks()):
             first, _ = self.seen_stopping.get(task.id, (now, now))
             self.seen_stopping[task.id] = (first, now)
+
         for name, service in self.services.items():
             self.stopped.setdefault(name, {}).update({task.id: task for task in self.stopping(service.tasks)})
+
         for task in self.tasks():
             if task.state is State.RUNNING:
                 self.running_since.setdefault(task.id, now)
@@ -138,14 +146,17 @@ class Monitor:
                 self.lifetimes.setdefault(task.id, now - self.running_since[task.id])
             if task.has_container:
                 self.mounted |= {(task.node_id, mount.name or mount.source) for mount in task.template.mounts}
+
         for name, watched in self.watched.items():
             if name in self.services:
                 self.observe_service(self.services[name], watched)
 
     def observe_service(self, service: Service, watched: Watched) -> None:
+        """Updates `watched` with the service's exited tasks, lifecycle and health from the latest poll."""
         # An import, a restore or a drain pins the services of all stacks, also during their deployments.
         if service.spec.adds_pins_to(watched.spec):
             watched.spec = service.spec
+
         exits = (task for task in service.tasks if task.has_exited and task.id not in self.earlier_exits)
         # A cancelled task matters only if the swarm does not replace it.
         exits = (task for task in exits if not task.is_cancelled or task in service.stopped_replicas)
@@ -155,6 +166,7 @@ class Monitor:
             running = (task for task in service.tasks if task.is_running and service.is_current(task))
             if any(task.template.has_health_check for task in running):
                 watched.lifecycle = Lifecycle.SERVER
+
         self.ports.observe(service, watched.plan)
         if watched.plan.role is Role.DATABASE and watched.healthy_since is None:
             watched.is_initializing = any(
@@ -164,6 +176,8 @@ class Monitor:
             watched.healthy_since = time.monotonic()
 
     def observe_exits(self, service: Service, watched: Watched) -> None:
+        """Saves the exit details of newly exited tasks, and the log of the first failed task, before the
+        swarm deletes their containers. Also detects a worker that exits in order to be restarted."""
         for task in watched.exits.values():
             if task.id not in self.exit_infos:
                 self.exit_infos[task.id] = exit_info_of(task)
@@ -189,18 +203,18 @@ class Monitor:
         return 0
 
     def is_clean_exit_of_worker(self, name: str, task: Task) -> bool:
+        """Returns whether a task is a background worker that has exited with status 0 in order to be
+        restarted, as a queue worker does after a number of jobs."""
         service = self.services[name]
         watched = self.watched[name]
         plan = watched.plan
         may_be_one_off = plan.may_be_one_off or service.may_exit or watched.lifecycle is Lifecycle.ONE_OFF
-        # The swarm would undo the update at each such exit.
-        is_undone = watched.spec.update_config.get("FailureAction") == "rollback"
+        rolls_back_on_exit = watched.spec.update_config.get("FailureAction") == "rollback"
         is_server = watched.spec.has_clients or (plan.has_listened and watched.spec.may_listen)
-        # Its node has not told the results of its health check.
-        is_unchecked = (
+        is_health_unknown = (
             watched.spec.has_health_check and self.exit_infos.get(task.id, ExitInfo()).seconds is None
         )
-        if may_be_one_off or is_undone or is_server or is_unchecked:
+        if may_be_one_off or rolls_back_on_exit or is_server or is_health_unknown:
             return False
         return task.state is State.COMPLETE and service.is_current(task) and not self.is_unhealthy(task)
 
@@ -208,6 +222,7 @@ class Monitor:
         return task.is_unhealthy or self.exit_infos.get(task.id, ExitInfo()).was_unhealthy
 
     def only_restarts_itself(self, name: str) -> bool:
+        """Returns whether a service is a worker whose exits were all deliberate restarts."""
         return name in self.watched and self.watched[name].restarts_itself and not self.unexpected_exits(name)
 
     def watch(self, plans: Iterable[ServicePlan]) -> None:
@@ -215,7 +230,8 @@ class Monitor:
         before = self.services
         self.swarm, self.orphans = poll_stack(self.who, self.stack)
         for plan in plans:
-            old, new = before.get(plan.name), self.services.get(plan.name)
+            old = before.get(plan.name)
+            new = self.services.get(plan.name)
             spec = new.spec if new else plan.spec
             is_same = old is not None and old.spec.template.container == spec.template.container
             delay = BEGIN_SECONDS if plan.action.changes_tasks and is_same and not plan.is_forced else 0
@@ -231,6 +247,7 @@ class Monitor:
         service = self.services.get(name)
         if service is None:
             return Health.REMOVED
+
         watched = self.watched.get(name)
         lifecycle = watched.lifecycle if watched else service.lifecycle
         is_updated = service.update.is_over and all(map(service.is_current, service.replicas))
@@ -274,25 +291,30 @@ class Monitor:
         return task.state is State.COMPLETE or time.monotonic() - self.running_since[task.id] >= seconds
 
     def seconds_to_outlive(self, service: Service, task: Task) -> float:
-        """Returns how long a task must run to show that it does not crash like the one that it replaces.
-        That one may only have waited for a dependency, which the replacement's survival then shows."""
-        watched, last = self.watched.get(service.name), service.exit_before(task)
+        """Returns how long a task must run to show that it does not crash like its predecessor. The
+        predecessor may only have lacked a dependency."""
+        watched = self.watched.get(service.name)
+        last = service.exit_before(task)
         if not (watched and last and (last.has_failed or service.spec.has_clients)):
             return 0
         if last.id in watched.exits and self.running_since.get(last.id) != SINCE_BEFORE:
             return OUTLIVE_FACTOR * self.lifetimes.get(last.id, 0)
+
         # It was started before this deployment.
         lifetime = last.state_since - last.created_at
         return min(OUTLIVE_FACTOR * lifetime, RECOVERY_SECONDS) if watched.plan.is_unverified else 0
 
     def outliving_seconds(self, name: str) -> float:
-        """Returns how long the running replacement of a crashed task must run, unless it has done so."""
-        service, lifecycle = self.services[name], self.watched[name].lifecycle
+        """Returns how long the replacement of a service's crashed task must run to count as stable. Returns 0
+        if there is no such replacement, or if it is stable already."""
+        service = self.services[name]
+        lifecycle = self.watched[name].lifecycle
         young = (task for task in service.replicas if task.is_running)
         young = (task for task in young if not self.is_steady(service, task, lifecycle))
         return max((self.seconds_to_outlive(service, task) for task in young), default=0)
 
     def stopping(self, tasks: Iterable[Task]) -> Sequence[Task]:
+        """Returns the tasks that the swarm is shutting down, and that still run on a reachable node."""
         return [
             task
             for task in tasks
@@ -306,7 +328,8 @@ class Monitor:
     def unexpected_exits(self, name: str) -> Sequence[Task]:
         """Returns the tasks of a service's newly deployed version that have exited although they should have
         kept running, or that have failed."""
-        service, watched = self.services[name], self.watched[name]
+        service = self.services[name]
+        watched = self.watched[name]
         may_exit = service.may_exit and watched.lifecycle is not Lifecycle.SERVER
         exits = (task for task in watched.exits.values() if service.is_current(task, watched.spec))
         if watched.restarts_itself:

@@ -19,13 +19,13 @@ AFTER_EXIT = {
 
 def half_initialized(monitor: Monitor, plan: Plan) -> Iterator[str]:
     """Warns of each database that has exited on a new volume. Its next task skips the initialization."""
-    new = {record.name for record in plan.data_labels if record.is_new}
-    new -= {source.volume for source in plan.copies}
+    new_volumes = {label.name for label in plan.data_labels if label.is_new}
+    new_volumes -= {source.volume for source in plan.copies}
     for name, watched in sorted(monitor.watched.items()):
         task = next((task for task in watched.exits.values() if task.has_container), None)
         if task and watched.plan.role is Role.DATABASE:
             why = "its health check failed" if monitor.is_unhealthy(task) else task.error or "status 0"
-            for volume in sorted(watched.spec.data & new):
+            for volume in sorted(watched.spec.data & new_volumes):
                 yield (
                     f"{name} has exited during its first start ({why}), so {volume} may be half initialized."
                     f" If so, and you need nothing in it, fix that cause, deploy without {name}, and run"
@@ -34,6 +34,7 @@ def half_initialized(monitor: Monitor, plan: Plan) -> Iterator[str]:
 
 
 def restarting_workers(monitor: Monitor) -> Iterator[str]:
+    """Yields a warning for each changed worker that has exited with status 0 and was restarted."""
     for name, watched in sorted(monitor.watched.items()):
         if watched.restarts_itself and watched.plan.has_changed:
             yield (
@@ -42,8 +43,9 @@ def restarting_workers(monitor: Monitor) -> Iterator[str]:
             )
 
 
-def undecided(monitor: Monitor) -> Iterator[str]:
-    """Says what happens when a new service exits that is not known to be a server or a one-off."""
+def unknown_lifecycle_notes(monitor: Monitor) -> Iterator[str]:
+    """Yields notes about the new services that may be either servers or one-offs. Each note says what happens
+    if the service exits."""
     specs = [
         watched.spec
         for name, watched in sorted(monitor.watched.items())
@@ -51,6 +53,7 @@ def undecided(monitor: Monitor) -> Iterator[str]:
         if monitor.is_active(name) and not watched.spec.mode.is_global
         if not any(map(ports_of, monitor.services[name].live_tasks))
     ]
+
     for restart, outcome in AFTER_EXIT.items():
         if names := " or ".join(spec.name for spec in specs if spec.template.restart is restart):
             yield (
@@ -59,9 +62,9 @@ def undecided(monitor: Monitor) -> Iterator[str]:
             )
 
 
-def unchecked(monitor: Monitor, with_urls: Collection[str]) -> Iterator[str]:
-    """Names the changed services of which nothing is known but that they run. with_urls: the services whose
-    URLs have responded."""
+def no_health_check_notes(monitor: Monitor, with_urls: Collection[str]) -> Iterator[str]:
+    """Yields a note that lists the changed servers for which no health check, URL or open port shows that
+    they work. `with_urls` are the services whose URLs have responded."""
     if any(watched.spec.label(INGRESS_LABEL) for watched in monitor.watched.values()):
         return
 
@@ -73,10 +76,10 @@ def unchecked(monitor: Monitor, with_urls: Collection[str]) -> Iterator[str]:
             continue
 
         observed = [ports for ports in map(ports_of, tasks) if ports is not None]
-        if silent := [task.node_id for task in tasks if why_unobserved(task.node_id)]:
-            node = monitor.swarm.node(silent[0])
+        if unobserved_nodes := [task.node_id for task in tasks if why_unobserved(task.node_id)]:
+            node = monitor.swarm.node(unobserved_nodes[0])
             where = (node.name or node.hostname) if node else "its node"
-            names.append(f"{name} ({where} is unchecked: {why_unobserved(silent[0])})")
+            names.append(f"{name} ({where} is unchecked: {why_unobserved(unobserved_nodes[0])})")
         # A worker that has never listened is named only when it is new.
         elif not (observed and all(observed)) and watched.plan.has_listened is not False:
             names.append(name)

@@ -25,6 +25,7 @@ TARGET = "/.digitalocean-swarm-volume"
 def set_owners(
     client: StackClient, monitor: Monitor, owners: Sequence[Owner], before_poll: Callable[[], None]
 ) -> None:
+    """Makes each service's user the owner of its new volume, and warns if that fails."""
     helpers = [(owner.spec, container_for(owner)) for owner in owners]
     results = run_helpers(client, monitor, helpers, "new volumes to get their owners", before_poll)
     for owner, tasks in zip(owners, results):
@@ -39,11 +40,13 @@ def set_owners(
 
 
 def read_script() -> str:
-    """The CLI imports this module from memory, without `__file__`. Its plans have no new volumes."""
+    """Reads own-volume.sh on demand, because the CLI imports this module from memory, without `__file__`. The
+    CLI's plans have no new volumes."""
     return Path(__file__).with_name("own-volume.sh").read_text()
 
 
 def container_for(owner: Owner) -> Json:
+    """Returns the settings of a container that changes a volume's owner by running own-volume.sh as root."""
     mounts = owner.spec.template.container["Mounts"]
     mount = next(mount for mount in mounts if mount["Target"] == owner.mount.target)
     shadowed = "" if mount["VolumeOptions"].get("NoCopy") else owner.mount.path
@@ -60,9 +63,11 @@ def arguments_of(owner: Owner, shadowed: str) -> list[str]:
 
 
 def retry_on_host(client: StackClient, owner: Owner, task: Task) -> str:
-    """Uses the node's shell for an image that has none. Returns the error that remains."""
+    """Changes a volume's owner with the node's shell after `task` has failed to, as in an image without a
+    shell. That needs a numeric user. Returns the error, or an empty string on success."""
     if not re.fullmatch(r"\d+(:\d+)?", owner.user):
         return task.error
+
     seconds = client.request.seconds
     try:
         call = partial(run_on_volume, owner.mount.source, read_script(), arguments_of(owner, ""), seconds)
@@ -73,8 +78,9 @@ def retry_on_host(client: StackClient, owner: Owner, task: Task) -> str:
 
 
 def forget_imports(who: str, swarm: Swarm, volumes: Collection[str]) -> None:
-    """From now on, the files of these volumes count as deployed, and keep their owners."""
+    """Removes the node labels that flag the volumes as newly imported, so that later deployments do not
+    change the owners of their files."""
     keys = {IMPORTED_LABEL + volume for volume in volumes}
     for node in swarm.nodes:
-        if found := keys & node.labels.keys():
-            change_node(who, node.id, lambda spec: with_labels(spec, dict.fromkeys(found)))
+        if node_keys := keys & node.labels.keys():
+            change_node(who, node.id, lambda spec: with_labels(spec, dict.fromkeys(node_keys)))

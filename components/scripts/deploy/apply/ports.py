@@ -25,6 +25,7 @@ class PortProblem:
 
     @property
     def is_permanent(self) -> bool:
+        """Whether the task has listened on the wrong address for too long to be still starting."""
         if self.socket is None:
             return False
         seconds = time.monotonic() - self.since
@@ -47,7 +48,7 @@ class PortMonitor:
     def problem_of(self, name: str) -> Optional[PortProblem]:
         return min(self.problems.get(name, {}).values(), key=lambda problem: problem.since, default=None)
 
-    def fragile(self) -> Iterator[str]:
+    def port_warnings(self) -> Iterator[str]:
         """Warns of servers that work by chance, as `$HOSTNAME` may resolve to any address of a task."""
         for name, socket in sorted(self.single_addresses.items()):
             yield (
@@ -56,6 +57,7 @@ class PortMonitor:
             )
 
     def observe(self, service: Service, plan: ServicePlan) -> None:
+        """Updates the port problems of a service's new tasks. An unchanged problem keeps its start time."""
         earlier = self.problems.pop(service.name, {})
         if not plan.must_listen and not urls_of(plan.spec):
             return
@@ -65,12 +67,16 @@ class PortMonitor:
             if task.has_process and task.id not in self.ready and service.is_current(task):
                 problem = self.problem_in(task, plan, earlier.get(task.id))
                 if problem:
-                    known = earlier.get(task.id, problem)
+                    previous = earlier.get(task.id, problem)
                     problems[task.id] = (
-                        replace(problem, since=known.since) if known.socket == problem.socket else problem
+                        replace(problem, since=previous.since)
+                        if previous.socket == problem.socket
+                        else problem
                     )
 
     def problem_in(self, task: Task, plan: ServicePlan, last: Optional[PortProblem]) -> Optional[PortProblem]:
+        """Returns a problem if a task listens on no port, or on an address that the proxy cannot reach. Also
+        records whether the task is ready. `last` is the task's problem from the previous poll."""
         container = container_of(task)
         sockets = container.sockets if container else None
         if container is None or sockets is None:
@@ -86,14 +92,15 @@ class PortMonitor:
 
         if address and not socket and (single := wrongly_bound(sockets, sorted(routed), "")):
             self.single_addresses[plan.name] = single
+
         ports = open_ports(sockets)
         if ports and routed <= set(ports):
             self.ready.add(task.id)
             self.other_ports.pop(plan.name, None)
         elif ports:
-            found = ", ".join(map(str, ports))
+            port_list = ", ".join(map(str, ports))
             self.other_ports[plan.name] = (
-                f"it listens on {found}, not on the {min(routed - set(ports))} of its `x-ports`"
+                f"it listens on {port_list}, not on the {min(routed - set(ports))} of its `x-ports`"
             )
         is_silent = plan.must_listen and not ports and not container.has_health_check
         return PortProblem(task, None, time.monotonic()) if is_silent else None
@@ -106,6 +113,7 @@ def describe(problem: PortProblem) -> str:
 
 
 def how_to_bind(socket: Socket) -> str:
+    """Returns advice for a program that listens on a single address."""
     if socket.address.is_loopback:
         return "Let the program listen on 0.0.0.0. Many take the address from `HOST` or `HOSTNAME`."
     return (

@@ -15,6 +15,8 @@ from model.swarm import Swarm
 def add_readiness_checks(
     client: StackClient, swarm: Swarm, plan: Plan, before_poll: Callable[[], None]
 ) -> Plan:
+    """Returns the plan with a health check that waits for the routed ports, for each service that needs such
+    a check. The check needs a shell, so each new image is first pulled and tested for a shell."""
     if not client.request.readiness_check:
         return plan
 
@@ -32,7 +34,8 @@ def add_readiness_checks(
 
 
 def lacks_shell(image: str, pulls: Pulls) -> bool:
-    """Only a task in the state `failed` has had its image, and could not run the shell. A task that was
-    rejected, or has not finished, shows nothing about the image."""
+    """Returns whether the test tasks in `pulls` show that an image has no shell. Only a task in the state
+    `failed` has had its image, and could not run the shell. A task that was rejected, or has not finished,
+    shows nothing about the image."""
     states = {task.state for (pulled, _), task in pulls.items() if pulled == image and task}
     return State.FAILED in states and State.COMPLETE not in states

@@ -25,7 +25,7 @@ EARLIER_SUBJECT = "(what ran before releases were recorded)"
 
 
 class ReleaseRecorder:
-    """`swarm` and `facts` are the inputs from which the plan was made."""
+    """Writes a stack's release history. `swarm` and `facts` are the inputs from which the plan was made."""
 
     def __init__(self, client: StackClient, swarm: Swarm, facts: Facts, plan: Plan) -> None:
         self.console = client.console
@@ -40,6 +40,9 @@ class ReleaseRecorder:
         self.request = replace(client.request, shown=client.request.shown[:1])
 
     def begin(self) -> None:
+        """Records the versions and one-offs that a deployment is about to run, so that they are known after
+        an interruption. A rollback that has stopped a deployment records that deployment's one-offs
+        instead."""
         if self.plan.kind is Kind.TAKEOVER:
             services = self.swarm.services_of(self.request.name).values()
             one_offs = [
@@ -54,26 +57,28 @@ class ReleaseRecorder:
 
         self.record_earlier()
         versions = {}
-        steps = []
+        one_off_names = []
         for name, service in self.plan.services.items():
             spec = service.spec
             if service.lifecycle is not Lifecycle.ONE_OFF or spec.defines_job:
                 versions[name] = deployed_version(self.request, self.plan, spec, self.swarm.created_at)
             elif service.action.changes_tasks:
-                steps.append(
+                one_off_names.append(
                     pre_start_of(self.request.scoped(spec.label(HELPER_OF_LABEL)))
                     if spec.is_hook_or_helper
                     else name
                 )
+
         self.attempt.set_attempted(
             differing(versions, self.live.versions if self.live else {}),
-            steps,
+            one_off_names,
             one_off_hashes(self.request).values(),
             self.request.redeploy,
         )
 
     def record_earlier(self) -> None:
-        """Records what a stack without records runs, unless a failed deployment has left it."""
+        """Records the running services as release 1 if the stack has no release history yet. Does nothing if
+        only a failed deployment has left those services."""
         running = self.swarm.services_of(self.request.name)
         servers = {name for name, service in running.items() if not is_one_off(service)}
         if not self.live and servers - self.facts.unproven - self.plan.unpruned.keys():
@@ -85,7 +90,8 @@ class ReleaseRecorder:
                 self.write(replace(record, step_codes=()))
 
     def close_attempt(self) -> None:
-        """Call this once the plan has passed its checks."""
+        """Clears the stored progress of the deployment, except for services and one-offs that this plan has
+        not verified or run. Call this once the plan has passed its checks."""
         if self.plan.kind is Kind.UP:
             self.attempt.replace(
                 unproven=[],
@@ -95,12 +101,14 @@ class ReleaseRecorder:
             )
             self.attempt.set_attempted({})
         else:
-            proven = {name for name, service in self.plan.services.items() if service.has_changed}
-            self.attempt.replace(unproven=self.facts.unproven.difference(proven, self.plan.removals))
+            verified = {name for name, service in self.plan.services.items() if service.has_changed}
+            self.attempt.replace(unproven=self.facts.unproven.difference(verified, self.plan.removals))
 
     def record_live(
         self, services: Mapping[str, Service], listening: Mapping[str, bool], pages: Mapping[str, bool]
     ) -> None:
+        """Records the release that is live after a successful deployment or rollback. `listening` says which
+        services listen on a port, and `pages` has the URLs that serve a page."""
         self.pages = pages
         with self.warning_on_failure():
             if self.plan.record:
@@ -109,6 +117,8 @@ class ReleaseRecorder:
                 self.record_deployment(replace(self.swarm, services=services), listening)
 
     def record_deployment(self, swarm: Swarm, listening: Mapping[str, bool]) -> None:
+        """Records a successful deployment as the next release, and says whether it ends an earlier
+        rollback."""
         before = self.live
         origin = self.request.origin
         summary = Summary(
@@ -134,10 +144,12 @@ class ReleaseRecorder:
             )
 
     def record_kept(self, services: Mapping[str, Service], kept: Collection[str]) -> Iterator[str]:
-        """Records the services that have kept their new versions after a failure. Yields what to do."""
+        """Records a new release if the `kept` services have kept their new versions after a failed
+        deployment. Yields advice on completing the rollback."""
         live = self.live
         if not live or self.plan.kind is not Kind.UP:
             return
+
         specs = (services[name].spec for name in kept if name in services and name in live.services)
         versions = {
             spec.name: deployed_version(self.request, self.plan, spec, self.swarm.created_at)
@@ -163,8 +175,10 @@ class ReleaseRecorder:
             deployed=live.summary.last_deployed,
             partial=sorted({*live.summary.partial, *partial}),
         )
+
         with self.warning_on_failure():
             self.write(with_hold(replace(live, summary=summary, services={**live.services, **changed}), hold))
+
         if undeclared := [name for name in partial if not services[name].spec.declared_role]:
             yield (
                 f"The rollback is partial. `digitalocean-swarm rollback {self.request.name}` asks whether"
@@ -173,6 +187,7 @@ class ReleaseRecorder:
             )
 
     def write(self, record: ReleaseRecord) -> None:
+        """Stores `record` as the live release, with the registry logins that its images need."""
         # The ingress is a part of the cluster, and has no releases.
         if any(service.spec.label(INGRESS_LABEL) for service in self.plan.services.values()):
             return
@@ -184,7 +199,7 @@ class ReleaseRecorder:
 
     @contextmanager
     def warning_on_failure(self) -> Iterator[None]:
-        """A release that works does not fail for the lack of its record."""
+        """Turns an error in recording a release into a warning, because the release itself works."""
         try:
             yield
         except (EngineError, ValueError) as error:

@@ -22,6 +22,7 @@ def track_mounts(who: str, request: Request) -> frozenset[str]:
     generation = noted_generation()
     if generation <= 0:
         return frozenset()
+
     key = NEW_LABEL + request.name
     recorded = json.loads(labels_of(retry(who, look_at_swarm)["Spec"]).get(key, "{}"))
     new = {*recorded.get(str(generation), ()), *request.new_mounts}
@@ -32,7 +33,8 @@ def track_mounts(who: str, request: Request) -> frozenset[str]:
 
 
 def find_templated(inventory: Inventory, names: Collection[str]) -> None:
-    """Records a name such as `rows-{{.Task.Slot}}` on the nodes that reported a volume such as `rows-1`."""
+    """Adds a data label for a volume name with a template, such as `rows-{{.Task.Slot}}`, to each node that
+    has a matching volume, such as `rows-1`."""
     for template in [name for name in names if is_template(name) and not inventory.swarm.nodes_with(name)]:
         nodes = [
             node

@@ -94,6 +94,7 @@ def unmet_health_check(monitor: Monitor, name: str, task: Task) -> Optional[Heal
 
 
 def advice_for(console: Console, monitor: Monitor, name: str, task: Task, has_health_check: bool) -> str:
+    """Returns advice on fixing a failed task, or an empty string if the cause is unknown."""
     if is_rejected_for_its_image(task):
         return explain_pull(console, monitor, task)
     if task.has_no_node and "insufficient resources" in task.error:
@@ -120,6 +121,7 @@ def advice_for(console: Console, monitor: Monitor, name: str, task: Task, has_he
 
 
 def explain_exec_format(output: Sequence[str]) -> str:
+    """Returns an explanation if the output contains "exec format error", and otherwise an empty string."""
     if not any("exec format error" in line.lower() for line in output):
         return ""
     return (
@@ -135,7 +137,8 @@ def log_of(console: Console, monitor: Monitor, name: str, task: Task) -> TaskLog
 
 
 def logs_of_failure(console: Console, monitor: Monitor, name: str, task: Task) -> list[TaskLog]:
-    """Begins with the first task that failed, because a later task may fail only on what the first left."""
+    """Returns the logs of the service's first failed task and of `task`, or a single log if they are alike.
+    The first log matters because a later task may fail only on what the first task left behind."""
     first_task = next(iter(monitor.unexpected_exits(name)), task)
     last = log_of(console, monitor, name, task)
     first = last if first_task.id == task.id else log_of(console, monitor, name, first_task)
@@ -147,6 +150,7 @@ def logs_of_failure(console: Console, monitor: Monitor, name: str, task: Task) -
     }
     if len(texts) < 2:
         return [first if first.lines else last]
+
     return [
         replace(first, heading="  The first task that failed:"),
         replace(last, heading="  The last task:"),
@@ -154,9 +158,11 @@ def logs_of_failure(console: Console, monitor: Monitor, name: str, task: Task) -
 
 
 def remark_if_slow(monitor: Monitor, name: str) -> str:
-    """Returns a remark for the progress message, or nothing."""
+    """Returns why a service is slow to become healthy, in parentheses for the progress message. Returns an
+    empty string if there is nothing to explain."""
     if name in monitor.watched and monitor.watched[name].is_initializing:
         return f" ({INITIALIZING})"
+
     problem = monitor.port_problem(name)
     if name in monitor.ports.other_ports and not problem:
         return f" ({monitor.ports.other_ports[name]})"
@@ -169,6 +175,7 @@ def remark_if_slow(monitor: Monitor, name: str) -> str:
         and (seconds := monitor.outliving_seconds(name)) > STEADY_SECONDS
     ):
         return f" (a task has exited, so its replacement must run for {seconds:.0f} s)"
+
     for task in monitor.services[name].waiting_tasks if name in monitor.services else []:
         if task.state in STATES and monitor.swarm.now - task.state_since > SLOW_SECONDS:
             return f" ({state_of(task, monitor.services[name].spec.has_health_check)})"
@@ -176,6 +183,7 @@ def remark_if_slow(monitor: Monitor, name: str) -> str:
 
 
 def state_of(task: Task, has_health_check: bool) -> str:
+    """Describes what a task without an error is waiting for."""
     if task.state is State.STARTING and task.template.readiness_ports:
         return NOT_READY
     if task.state is State.STARTING and has_health_check:
@@ -184,6 +192,7 @@ def state_of(task: Task, has_health_check: bool) -> str:
 
 
 def explain_pull(console: Console, monitor: Monitor, task: Task) -> str:
+    """Returns why a task's image could not be pulled, with advice."""
     if task.template.image.startswith(PREFIX):
         return (
             f"The node could not pull from the cluster's image store ({pull_error(task) or task.error})."
@@ -197,9 +206,11 @@ def explain_pull(console: Console, monitor: Monitor, task: Task) -> str:
     if cause := task.error if is_printed else pull_error(task):
         login = "" if "@" in task.template.image and "auth" not in cause else f" {private}"
         return f"The pull failed.{login}" if is_printed else f"The pull failed: {cause}.{login}"
+
     node = monitor.swarm.node(task.node_id)
     if "@" not in task.template.image or not node:
         return private
+
     name = node.name or node.hostname
     return (
         f"{name} could not pull the image, for example because its disk is full or the login in `{logins}`"
@@ -209,6 +220,8 @@ def explain_pull(console: Console, monitor: Monitor, task: Task) -> str:
 
 
 def describe_health_check(console: Console, monitor: Monitor, task: Task, check: HealthCheck) -> list[str]:
+    """Returns lines with a health check's command, exit code and output. The command and the output are left
+    out if secrets cannot be masked."""
     command = f"runs `{check.command}`" if check.command else "is the HEALTHCHECK of its image"
     if not console.knows_secrets:
         return [f"  Its health check exits with {check.exit_code}."] if check.exit_code else []
@@ -218,6 +231,7 @@ def describe_health_check(console: Console, monitor: Monitor, task: Task, check:
             f"  Its health check {command}, which exits with {check.exit_code}{':' * bool(output)}",
             *output,
         ]
+
     node = monitor.swarm.node(task.node_id)
     return [
         f"  Its health check {command}. Its result is unknown. While the task exists,"
@@ -227,13 +241,17 @@ def describe_health_check(console: Console, monitor: Monitor, task: Task, check:
 
 
 def most_relevant_task(monitor: Monitor, failure: ServiceFailure) -> Optional[Task]:
-    service, lifecycle = monitor.services[failure.service], monitor.watched[failure.service].lifecycle
+    """Returns the task that best explains a service's failure, if there is such a task."""
+    service = monitor.services[failure.service]
+    lifecycle = monitor.watched[failure.service].lifecycle
     unsteady = [task for task in service.replicas if not monitor.is_steady(service, task, lifecycle)]
     if failure.reason is Reason.NO_NODE:
         return next(task for task in unsteady if task.has_no_node)
+
     problem = monitor.port_problem(service.name)
     if problem and failure.reason in (Reason.WRONG_ADDRESS, Reason.TIMEOUT):
         return problem.task
+
     tasks = [task for task in unsteady if task.state is not State.RUNNING]
     tasks += monitor.unexpected_exits(service.name)
     initializing = service.live_tasks if monitor.watched[service.name].is_initializing else []
@@ -241,6 +259,7 @@ def most_relevant_task(monitor: Monitor, failure: ServiceFailure) -> Optional[Ta
 
 
 def reason_of_task(monitor: Monitor, name: str, task: Task, has_health_check: bool) -> str:
+    """Describes why a task of the service `name` has failed, or is not healthy yet."""
     if monitor.exit_infos.get(task.id, ExitInfo()).ran_out_of_memory:
         return "it ran out of memory"
     if task.has_exited and monitor.is_unhealthy(task):
@@ -256,6 +275,7 @@ def reason_of_task(monitor: Monitor, name: str, task: Task, has_health_check: bo
 
 
 def reason_of_service(monitor: Monitor, name: str) -> str:
+    """Describes why a service is not healthy when none of its tasks explains that."""
     service = monitor.services[name]
     if monitor.stopping(service.tasks):
         return "an old task has not stopped"
@@ -265,6 +285,7 @@ def reason_of_service(monitor: Monitor, name: str) -> str:
 
 
 def left_running(name: str) -> str:
+    """Returns the message about a one-off that still runs after a failed deployment."""
     return (
         f"{name} is still running, and is left alone with its dependencies. The next `pulumi up` waits for"
         f" it and uses its result. To stop it instead, run 'docker service rm {name}' on a manager. If it"
@@ -273,13 +294,15 @@ def left_running(name: str) -> str:
 
 
 def repeated_hooks(begun: Collection[str], services: Mapping[str, Service]) -> Iterator[str]:
+    """Yields a note for each service whose `pre_start` hooks must run again, because the hooks of another
+    version have `begun`."""
     for name, service in sorted(services.items()):
         if service.spec.label(PRE_START_LABEL) and has_run_other_hooks(begun, service.spec):
             yield f"The next deployment runs the `pre_start` of {name} again, even after a revert."
 
 
 def unreleased_tasks(services: Mapping[str, Service], released: Mapping[str, ServiceSpec]) -> list[str]:
-    """Says what runs after a failure, unless that is the last release."""
+    """Returns lines that count each service's running tasks that are not from the last release."""
     if not services:
         return ["Nothing of the stack runs now."]
 
@@ -311,8 +334,12 @@ def output_of(console: Console, services: Mapping[str, Service]) -> list[Mapping
     ]
 
 
-def routes_output(address: str, routes: Sequence[Route], excused: Collection[Route]) -> Mapping[str, object]:
+def routes_output(
+    address: str, routes: Sequence[Route], allowed_to_fail: Collection[Route]
+) -> Mapping[str, object]:
     """Returns the ingress's address and the stack's routes. components/stack/urls.ts uses them to test the
-    URLs from the machine that runs Pulumi. excused: the routes whose failure is only a warning."""
-    listed = [{**route.as_json, **({"mayFail": True} if route in excused else {})} for route in routes]
+    URLs from the machine that runs Pulumi. allowed_to_fail: the routes that only cause a warning."""
+    listed = [
+        {**route.as_json, **({"mayFail": True} if route in allowed_to_fail else {})} for route in routes
+    ]
     return {"routes": listed, "address": address}

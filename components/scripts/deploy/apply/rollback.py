@@ -42,7 +42,7 @@ class RolledBack:
 def one_offs_to_protect(client: StackClient, monitor: Monitor, plan: Plan) -> Mapping[str, frozenset[str]]:
     """Maps each running one-off to a set of itself and the services that it depends on. Excludes a one-off
     that has failed in this deployment and is only being retried."""
-    found = {}
+    protected = {}
     for name, service in monitor.services.items():
         watched = monitor.watched.get(name)
         has_failed = watched is not None and bool(monitor.unexpected_exits(name))
@@ -50,8 +50,8 @@ def one_offs_to_protect(client: StackClient, monitor: Monitor, plan: Plan) -> Ma
         if is_one_off and monitor.is_active(name) and not has_failed:
             parent = plan.services.get(client.request.scoped(service.spec.label(HELPER_OF_LABEL)))
             needs = parent.needs if parent and name not in plan.services else {}
-            found[name] = with_dependencies([name, *needs], plan.services)
-    return found
+            protected[name] = with_dependencies([name, *needs], plan.services)
+    return protected
 
 
 @dataclass
@@ -76,22 +76,26 @@ class Rollback:
     lines: list[str] = field(default_factory=list)
 
     def run(self) -> RolledBack:
-        services = {name: own for name, own in self.failed.services.items() if not own.spec.is_helper}
+        """Decides which services to restore, remove or keep, and rolls the stack back. The module's docstring
+        has the rules."""
+        services = {
+            name: service for name, service in self.failed.services.items() if not service.spec.is_helper
+        }
         one_offs = {name for name in services if self.is_one_off(name)} - self.protected
-        stopped = {name for name in one_offs if self.has_failed(name)}
+        failed_one_offs = {name for name in one_offs if self.has_failed(name)}
         self.predecessors = {
             name: old for name in sorted(services.keys() - one_offs) if (old := self.predecessor(name))
         }
-        sound = {name for name in self.predecessors if not self.has_failed_itself(name)}
+        working_upgrades = {name for name in self.predecessors if not self.has_failed_itself(name)}
         databases = {
-            name for name in sound if may_be_database_in_plan(self.plan.services[name])
+            name for name in working_upgrades if may_be_database_in_plan(self.plan.services[name])
         } - self.protected
         new_databases = set(filter(self.is_new_database, services)) - self.protected
         self.kept = {*self.protected, *databases, *new_databases}
         sharing = self.sharing_images()
         self.kept.update(sharing)
         renamed = {old.name for name, old in self.predecessors.items() if name in self.kept} - self.kept
-        removed = stopped | (services.keys() - self.fallback.keys() - self.kept)
+        removed = failed_one_offs | (services.keys() - self.fallback.keys() - self.kept)
         restorable = services.keys() - one_offs - self.kept - renamed
         restored = {name: spec for name, spec in self.fallback.items() if name in restorable}
         self.lines += [line for name in sorted(one_offs) for line in self.runs_of(name, name in removed)]
@@ -105,44 +109,60 @@ class Rollback:
             " before you change or remove it."
             for name in sorted(new_databases)
         ]
+
         try:
             self.keep_with_databases(sharing, services)
-            errors = self.restore(restored, stopped, removed, sound)
+            errors = self.restore(restored, failed_one_offs, removed, working_upgrades)
         except EngineError as error:
             errors = [str(error)]
+
         if errors:
             return RolledBack(
                 False, "The rollback failed, too.", [*errors, *self.lines], frozenset(self.kept)
             )
 
-        subject = "Only part of the stack" if self.kept else "The stack"
+        scope = "Only part of the stack" if self.kept else "The stack"
         outcome = "was rolled back" if self.plan.kind is Kind.UP else "runs as before this command"
-        return RolledBack(True, f"{subject} {outcome}.", self.lines, frozenset(self.kept))
+        return RolledBack(True, f"{scope} {outcome}.", self.lines, frozenset(self.kept))
 
     def restore(
-        self, restored: Mapping[str, ServiceSpec], stopped: set[str], removed: set[str], sound: set[str]
+        self,
+        restored: Mapping[str, ServiceSpec],
+        failed_one_offs: set[str],
+        removed: set[str],
+        working_upgrades: set[str],
     ) -> list[str]:
-        """Performs the rollback, and returns errors for the services that do not become healthy. sound: the
-        services with a predecessor whose new version has not failed."""
-        client, services = self.client, self.failed.services
+        """Performs the rollback, and returns errors for the services that do not become healthy.
+        `working_upgrades` are the services whose new image has started on existing data, and has not
+        failed."""
+        client = self.client
+        services = self.failed.services
         changed = {name: spec for name, spec in sorted(restored.items()) if self.is_changed(spec)}
         if changed or removed:
             client.console.say("rolls back")
+
         # Failed one-offs are removed first, because the swarm would restart them within seconds.
-        for name in sorted(stopped):
+        for name in sorted(failed_one_offs):
             client.remove(name)
+
         self.failed.poll()
-        final = {**{name: own.spec for name, own in services.items() if name not in removed}, **restored}
+        final = {
+            **{name: service.spec for name, service in services.items() if name not in removed},
+            **restored,
+        }
         release_for(client, self.failed, list(changed.values()), final, self.seconds)
         # A service that has taken over data stays, without tasks, until its predecessor is healthy.
-        for name in sorted(removed - stopped - self.predecessors.keys()):
+        for name in sorted(removed - failed_one_offs - self.predecessors.keys()):
             client.remove(name)
+
         monitor = Monitor(client.who, client.request.name)
         for spec in changed.values():
             client.restore(spec)
+
         monitor.watch(self.as_plan(spec, services[name].spec) for name, spec in restored.items())
         for name in sorted((self.kept & self.predecessors.keys()) - self.protected - self.fallback.keys()):
             self.go_forward(monitor, services[name].spec, final)
+
         errors: list[str] = []
         while not errors and (failures := self.until_healthy(monitor, self.seconds)):
             failing = {failure.service for failure in failures}
@@ -152,24 +172,27 @@ class Rollback:
                 if monitor.unexpected_exits(name)
             }
             stuck = {name for name, old in self.predecessors.items() if old.name in failing} - self.kept
-            if not stuck or not stuck <= sound:
+            if not stuck or not stuck <= working_upgrades:
                 findings = explain(client.console, monitor, failures, client.request.seconds)
                 errors = lines_of(client.console, findings)
             for name in sorted(stuck):
                 self.go_forward(monitor, services[name].spec, final)
+                verb = "fails" if name in working_upgrades else "fails too"
                 (errors or self.lines).append(
-                    f"{name} has its new version again. The old one fails{' too' * (name not in sound)}, and"
+                    f"{name} has its new version again. The old one {verb}, and"
                     " may not be able to read data that the new one has changed."
                 )
             sharing = self.sharing_images()
             self.keep_with_databases(sharing, services)
             monitor.watch(self.as_plan(services[name].spec, self.fallback[name]) for name in sharing)
+
         for name in sorted((removed & self.predecessors.keys()) - self.kept):
             client.remove(name)
         return errors
 
     def sharing_images(self) -> Mapping[str, Sequence[str]]:
-        """Maps each further job or service that must keep its new version to the databases with its image."""
+        """Returns the jobs and services that must keep their new version because they share an image with an
+        upgraded database. Maps the name of each to those databases."""
         services = self.failed.services
         upgraded = (self.plan.services[name] for name in self.kept & self.predecessors.keys())
         databases = [services[planned.name].spec for planned in upgraded if may_be_database_in_plan(planned)]
@@ -181,6 +204,7 @@ class Rollback:
         }
 
     def may_keep_new_image(self, planned: ServicePlan) -> bool:
+        """Returns whether a job or service has a new image that the rollback can safely leave in place."""
         name = planned.name
         image = planned.spec.template.image
         if name not in self.fallback or self.fallback[name].template.image == image:
@@ -201,7 +225,8 @@ class Rollback:
     def keep_with_databases(
         self, sharing: Mapping[str, Sequence[str]], deployed: Mapping[str, Service]
     ) -> None:
-        """deployed: the services as the failed deployment has left them."""
+        """Gives the new version to each service in `sharing`, which shares its image with an upgraded
+        database. `deployed` has the services as the failed deployment has left them."""
         for name, databases in sharing.items():
             planned = self.plan.services[name]
             if deployed[name].spec.template.image == planned.spec.template.image:
@@ -224,7 +249,7 @@ class Rollback:
         """Gives a service its new version in place of its predecessor. If it was renamed, it also gets the
         old names, which the restored services use."""
         old = self.predecessors[spec.name]
-        others = {name: own for name, own in final.items() if name != old.name}
+        others = {name: other for name, other in final.items() if name != old.name}
         release_for(self.client, monitor, [spec], {**others, spec.name: spec}, self.seconds)
         if old.name == spec.name:
             self.client.restore(spec)
@@ -245,6 +270,7 @@ class Rollback:
         return spec != service.spec and not (has_same_tasks and service.has_unscheduled_task)
 
     def as_plan(self, spec: ServiceSpec, failed: ServiceSpec) -> ServicePlan:
+        """Returns a plan with which the monitor can follow a service's change from `failed` to `spec`."""
         is_same = (spec.template, spec.replicas, spec.ports) == (
             failed.template,
             failed.replicas,
@@ -257,6 +283,7 @@ class Rollback:
         return ServicePlan(spec, action, lifecycle, has_listened=planned.has_listened if planned else None)
 
     def until_healthy(self, monitor: Monitor, seconds: float) -> list[ServiceFailure]:
+        """Waits until the restored services are healthy. Returns the failures as soon as a service fails."""
         # There is no earlier version to return to, so nothing is gained by giving up on a site early.
         monitor.sites.clear()
         detector = FailureDetector(monitor, seconds)
@@ -269,7 +296,8 @@ class Rollback:
         return []
 
     def is_one_off(self, name: str) -> bool:
-        service, watched = self.failed.services[name], self.failed.watched.get(name)
+        service = self.failed.services[name]
+        watched = self.failed.watched.get(name)
         lifecycle = watched.lifecycle if watched else service.lifecycle
         return has_acted_as_one_off(service, lifecycle)
 
@@ -282,6 +310,8 @@ class Rollback:
         return bool(self.failed.unexpected_exits(name)) or is_idle
 
     def runs_of(self, name: str, is_removed: bool) -> Iterator[str]:
+        """Yields a line that says how often a one-off has run in the failed deployment, if it has run at
+        all."""
         exits = self.failed.watched[name].exits.values() if name in self.failed.watched else []
         count = sum(task.state is not State.REJECTED for task in exits)
         if count:
@@ -290,26 +320,34 @@ class Rollback:
             yield f"{name} has run {times}, and {outcome}. A rollback does not undo what it did."
 
     def predecessor(self, name: str) -> Optional[ServiceSpec]:
-        """Returns the spec that had a service's data, if the service has started on it with another image."""
-        service, watched = self.failed.services[name], self.failed.watched.get(name)
+        """Returns the previous spec that used a service's data, if the service has since started on that data
+        with a different image. After a rename, that spec has another name."""
+        service = self.failed.services[name]
+        watched = self.failed.watched.get(name)
         tasks = (*service.tasks, *(watched.exits.values() if watched else ()))
         if name not in self.plan.services or not any(
             task.has_container and service.is_current(task) for task in tasks
         ):
             return None
+
         names = [name] if name in self.fallback else self.plan.removals
         earlier = (
-            self.fallback[own] for own in names if own in self.fallback and own in self.failed.services
+            self.fallback[old_name]
+            for old_name in names
+            if old_name in self.fallback and old_name in self.failed.services
         )
         is_declared = name in self.fallback and service.spec.declared_role == "database"
         writers = (old for old in earlier if is_declared or old.data & service.spec.data)
         return next((old for old in writers if old.template.image != service.spec.template.image), None)
 
     def is_new_database(self, name: str) -> bool:
-        """Returns whether a database runs on data of its own, and is in the way of no restored service."""
-        plan, spec = self.plan.services.get(name), self.failed.services[name].spec
+        """Returns whether a service is a new, running database that uses no volume or port of an old
+        service."""
+        plan = self.plan.services.get(name)
+        spec = self.failed.services[name].spec
         if name in self.fallback or not (plan and plan.role is Role.DATABASE):
             return False
+
         has_exited = name in self.failed.watched and self.failed.unexpected_exits(name)
         ports = {port.name for port in spec.ports}
         is_successor = any(
@@ -319,6 +357,7 @@ class Rollback:
         return self.failed.is_active(name) and not has_exited and not is_successor
 
     def has_failed_itself(self, name: str) -> bool:
+        """Returns whether a service has caused the deployment's failure, or is down after a crash."""
         is_down = self.failed.health(name) is Health.STARTING
         return name in self.culprits or (
             is_down and name in self.failed.watched and bool(self.failed.unexpected_exits(name))

@@ -1,8 +1,9 @@
-"""Copies a container's files into the volume that is about to cover them, before any other change.
+"""Copies a container's files into the volume that is about to hide them, before any other change.
 
-One update gives the service's old version the mount, and pins it to the volume, whose record says that it is
-incomplete. So the old task stops, and no new one can start until the record changes. Scaling to 0 would
-delete the container. The same update lists the copies in a label, from which the next deployment resumes.
+One update gives the service's old version the mount, and pins it to the volume, whose data label says that
+the volume is incomplete. So the old task stops, and no new task can start until that label changes. Scaling
+to 0 would delete the container. The same update lists the copies in a service label, from which the next
+deployment resumes.
 """
 
 import json
@@ -53,7 +54,8 @@ def with_volumes(old: ServiceSpec, new: ServiceSpec, sources: Sequence[Source]) 
 
 
 def kept_sources(swarm: Swarm, plan: Plan, service: str) -> list[Source]:
-    """Returns the paths whose new mounts a rollback keeps: those that are copied, also by the user."""
+    """Returns the container paths of a service whose files were copied or imported into a new volume. A
+    rollback keeps the mounts of those volumes."""
     imported = [
         source
         for source in plan.sources_to_read
@@ -85,10 +87,12 @@ def has_moved_files(old: ServiceSpec) -> bool:
 
 
 def after_copies(copies: Sequence[Source], services: Mapping[str, Service], moved: set[str]) -> Iterator[str]:
-    """Says what a failed deployment does not undo."""
+    """Yields notes about the copies into volumes, which a failed deployment does not undo. `moved` are the
+    services whose files now have another path."""
     for source in copies:
         if source.service in services and source.volume in services[source.service].spec.mounted:
             yield f"{source.service} keeps {source.volume}, which has its files now. Keep that mount."
+
     for name in sorted(moved):
         yield (
             f"The old version of {name} stays stopped, because it would not find its moved files. Deploy a"
@@ -97,6 +101,8 @@ def after_copies(copies: Sequence[Source], services: Mapping[str, Service], move
 
 
 def copy_into_volumes(client: StackClient, new: ServiceSpec, sources: Sequence[Source]) -> None:
+    """Stops a service, and copies the paths in `sources` from its container into its new volumes."""
+
     def stop(old: ServiceSpec) -> ServiceSpec:
         at_once = {**old.update_config, "Order": "stop-first", "Parallelism": 0, "FailureAction": "pause"}
         label = {COPYING_LABEL: json.dumps([asdict(source) for source in sources])}
@@ -122,6 +128,8 @@ def resume_copies(client: StackClient, swarm: Swarm) -> None:
 
 
 def finish(client: StackClient, spec: ServiceSpec, sources: Sequence[Source]) -> None:
+    """Copies a stopped container's files into each volume, and then sets the node label that lets the service
+    start. Exits the script if a copy fails."""
     for volume in sorted({source.volume for source in sources}):
         of_volume = [source for source in sources if source.volume == volume]
         container = of_volume[0].container

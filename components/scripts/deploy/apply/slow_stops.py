@@ -13,16 +13,18 @@ KILLED = 137
 
 
 def report_slow_stops(console: Console, monitor: Monitor) -> None:
+    """Warns of each service whose old task was killed at the end of its `stop_grace_period`."""
     for name, service in sorted(monitor.services.items()):
         # The swarm deletes the tasks of a service that is scaled to 0 for its volumes.
         tasks = {**monitor.stopped.get(name, {}), **{task.id: task for task in service.tasks}}
         killed = next((task for task in tasks.values() if has_timed_out(monitor, task)), None)
-        if killed and (warning := lost_work(service, killed)):
+        if killed and (warning := killed_task_warning(service, killed)):
             console.warn(warning)
 
 
-def lost_work(service: Service, killed: Task) -> str:
-    """A program that ignores the signal cannot be told from a busy program, so the advice has both cases."""
+def killed_task_warning(service: Service, killed: Task) -> str:
+    """Returns the warning about a killed task, or an empty string if the new version may fix the cause. A
+    program that ignores the signal cannot be told from a busy program, so the advice has both cases."""
     old = killed.template
     new = service.spec.template
     what = f"an old task of {service.name} was killed {grace_seconds(old):g} s after {signal_of(killed)}"
@@ -38,6 +40,7 @@ def lost_work(service: Service, killed: Task) -> str:
     what += ", so any work that it was finishing is lost"
     if grace_seconds(new) > grace_seconds(old):
         return f"{what}. Its new `stop_grace_period` applies from the next release on"
+
     return (
         f"{what}. Set its `stop_grace_period` to the time of its longest request or job. That applies from"
         " the release after the one that sets it. If the program ignores the signal instead, set the"
@@ -54,7 +57,8 @@ def grace_seconds(template: TaskTemplate) -> float:
 
 
 def has_timed_out(monitor: Monitor, task: Task) -> bool:
-    """The exit status is not enough, because an image's stop signal may be SIGKILL."""
+    """Returns whether Docker has killed a task at the end of its grace period. The exit status is not enough,
+    because an image's stop signal may be SIGKILL."""
     first, last = monitor.seen_stopping.get(task.id, (0, 0))
     return (
         (task.desired_state is State.REMOVE or (task.state is State.SHUTDOWN and task.exit_code == KILLED))

@@ -53,7 +53,8 @@ def spread_replicas(
 
 
 def inspect_service(console: Console, name: str) -> tuple[Swarm, Service]:
-    """Unlike a poll of the stack, this shows how much room other stacks take."""
+    """Returns the whole swarm and one service. Unlike a poll of the stack, the result shows how much room
+    other stacks take."""
     swarm = inspect_swarm(console.who, console.stack)
     if name not in swarm.services:
         raise SpreadError("the service was removed")
@@ -84,7 +85,8 @@ def spread_service(console: Console, name: str, seconds: float, before_poll: Cal
 
 
 def require_no_written_files(swarm: Swarm, service: Service) -> None:
-    """Scaling down also deletes a replica's stopped containers, from which users can still recover files."""
+    """Raises SpreadError if a service's containers may have data outside volumes. Scaling down also deletes a
+    replica's stopped containers, from which users can still recover files."""
     scans = scan_nodes(scan_targets_of(swarm, [service]), scan_thoroughly)
     if finding := next((finding for scan in scans for finding in scan.findings), None):
         raise SpreadError(

@@ -38,16 +38,21 @@ class Stages:
         self.announced: Sequence[str] = []
 
     def run(self) -> list[ServiceFailure]:
+        """Deploys each stage, and waits until all services are healthy. Returns the failures as soon as a
+        service fails."""
         while True:
             self.before_poll()
             self.park_one_offs()
             active = self.running_one_offs.items()
-            self.running_one_offs = {name: kept for name, kept in active if self.monitor.is_active(name)}
+            self.running_one_offs = {
+                name: protected for name, protected in active if self.monitor.is_active(name)
+            }
             stage = self.next_stage()
             if stage:
                 self.deploy(stage)
                 continue
-            blocking, one_offs = self.blocking(), self.awaited_one_offs()
+            blocking = self.blocking()
+            one_offs = self.awaited_one_offs()
             pending = sorted(
                 name for name in self.monitor.watched if name in blocking or self.is_pending(name)
             )
@@ -65,12 +70,16 @@ class Stages:
             self.monitor.pause_and_poll()
 
     def announce(self, names: Sequence[str]) -> None:
+        """Prints which services the deployment waits for, unless the message would be the same as the
+        last."""
         awaited = [f"{name}{remark_if_slow(self.monitor, name)}" for name in names]
         if awaited != self.announced:
             self.client.console.say(f"waits for {', '.join(awaited)}")
         self.announced = awaited
 
     def is_pending(self, name: str) -> bool:
+        """Returns whether the deployment must still wait for a service. It does not wait for a service that
+        was already failing."""
         health = self.monitor.health(name)
         return health is Health.REMOVED or not (
             health.is_final or self.monitor.watched[name].plan.was_failing
@@ -82,12 +91,14 @@ class Stages:
         stage: dict[str, ServicePlan] = {}
 
         def is_kept(name: str) -> bool:
+            """Returns whether a service is in this stage with unchanged tasks, and needs no wait."""
             # A database may still run the init scripts of an earlier deployment, which the monitor must see.
             return (
                 name in stage and stage[name].action is Action.KEEP and stage[name].role is not Role.DATABASE
             )
 
         def is_due(service: ServicePlan) -> bool:
+            """Returns whether a service's dependencies are ready, and no running one-off blocks it."""
             return not self.is_blocked_by_one_off(service) and all(
                 (name not in self.waiting or is_kept(name)) and self.is_ready(name, service)
                 for name in service.needs
@@ -100,13 +111,13 @@ class Stages:
         return list(stage.values())
 
     def is_ready(self, name: str, dependent: ServicePlan) -> bool:
-        service, condition, health = (
-            self.plan.services[name],
-            dependent.needs[name],
-            self.monitor.health(name),
-        )
+        """Returns whether the service `name` meets the `depends_on` condition of `dependent`."""
+        service = self.plan.services[name]
+        condition = dependent.needs[name]
+        health = self.monitor.health(name)
         if condition is Condition.COMPLETED:
             return health is Health.COMPLETED or service.spec.replicas == 0
+
         # Do not wait for a dependency that was already failing, so that a hotfix can be deployed. A one-off
         # such as a migration still waits for the dependency to be healthy, because it gets only one attempt.
         is_migration = dependent.lifecycle is Lifecycle.ONE_OFF and dependent.action.changes_tasks
@@ -116,7 +127,7 @@ class Stages:
 
     def is_blocked_by_one_off(self, service: ServicePlan) -> bool:
         return service.action.changes_tasks and any(
-            service.name in kept for kept in self.running_one_offs.values()
+            service.name in protected for protected in self.running_one_offs.values()
         )
 
     def blocking(self) -> set[str]:
@@ -135,11 +146,13 @@ class Stages:
         changing = {name for name, service in self.waiting.items() if service.action.changes_tasks}
         return [
             name
-            for name, kept in self.running_one_offs.items()
-            if kept & changing or name in self.plan.removals
+            for name, protected in self.running_one_offs.items()
+            if protected & changing or name in self.plan.removals
         ]
 
     def deploy(self, stage: Sequence[ServicePlan]) -> None:
+        """Sends one stage's services to the swarm, after freeing the ports and volumes that they need.
+        Services with fewer eligible nodes go first."""
         changing = [service for service in stage if service.action.changes_tasks]
         self.client.attempt.add(
             unproven=(service.name for service in changing),
@@ -151,6 +164,7 @@ class Stages:
         release_for(self.client, self.monitor, [service.spec for service in changing], final, self.seconds)
         if changing:
             self.client.console.say(f"deploys {', '.join(service.name for service in changing)}")
+
         sent: list[ServicePlan] = []
         try:
             for service in sorted(stage, key=self.choice_of_nodes):
@@ -170,14 +184,17 @@ class Stages:
         return len(self.monitor.swarm.fitting(spec.template.constraints))
 
     def await_scheduler(self, sent: Sequence[ServicePlan]) -> None:
-        """Lets new services with few possible nodes take their room, before one with more takes it."""
+        """Waits until the scheduler has placed the new services in `sent`, so that a service with more
+        eligible nodes cannot take their room."""
         specs = (service.spec for service in sent if service.action is Action.CREATE)
         names = [spec.name for spec in specs if spec.needs_room and spec.replicas]
 
         def are_scheduled() -> bool:
             services = poll_stack(self.client.who, self.monitor.stack)[0].services
-            tasks = (services[name].tasks for name in names if name in services)
-            return all(own and all(task.node_id or task.has_no_node for task in own) for own in tasks)
+            task_lists = (services[name].tasks for name in names if name in services)
+            return all(
+                tasks and all(task.node_id or task.has_no_node for task in tasks) for tasks in task_lists
+            )
 
         if names:
             wait_until(self.client.who, NO_NODE_SECONDS, f"{', '.join(names)} to get a node", are_scheduled)
@@ -223,16 +240,16 @@ class Stages:
         wait_until(self.client.who, self.seconds, f"the swarm to stop {name}", has_stopped)
 
     def hooks_that_may_have_run(self) -> set[str]:
-        """Returns the entries of `Attempt.begun_steps` for the steps that a node has accepted."""
-        records = set()
+        """Returns the entries of `Attempt.begun_steps` for the `pre_start` hooks that a node has accepted."""
+        entries = set()
         for name, watched in self.monitor.watched.items():
             service = self.monitor.services.get(name)
             tasks = [*watched.exits.values(), *(service.tasks if service else [])]
             if watched.spec.is_hook_or_helper and any(
                 task.node_id and task.state is not State.REJECTED for task in tasks
             ):
-                records.add(begun_hook_entry(watched.spec))
-        return records
+                entries.add(begun_hook_entry(watched.spec))
+        return entries
 
     def label_one_offs(self) -> None:
         for name, watched in self.monitor.watched.items():

@@ -33,6 +33,7 @@ class AssetCheck:
             self.attempt.replace(pages_with_assets=self.required)
 
     def working_pages(self) -> Mapping[str, set[str]]:
+        """Maps the URL of each page that loads at least half of its assets to the assets that fail."""
         urls = [url for url, page in self.statuses.before.items() if is_html(page)]
         working = {
             url.text: {asset.name for asset in assets.failing}
@@ -83,6 +84,7 @@ class AssetCheck:
         """Waits until the required pages load their assets. Returns the first pages that run out of time."""
 
         def broken(pending: Sequence[Url]) -> Mapping[Url, PageAssets]:
+            """Returns the pages on which most assets fail, including an asset that did not fail before."""
             return {
                 url: assets
                 for url, assets in for_each(pending, assets_of).items()

@@ -15,6 +15,7 @@ class Downtime:
         self.periods[url] = (start, time.monotonic())
 
     def notes(self, urls: Collection[str]) -> Iterator[str]:
+        """Yields a note that says for how long each of `urls` has failed."""
         for url, (start, end) in sorted(self.periods.items()):
             if url in urls and (seconds := round(end - start)):
                 yield f"{url} was seen to fail for {seconds} s after the services were updated"

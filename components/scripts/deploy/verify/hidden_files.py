@@ -28,7 +28,8 @@ ADVICE = (
 
 
 class HiddenFiles:
-    """before: the specs of the last successful deployment."""
+    """Finds the changed files of images that volumes hide. `before` has the specs of the last successful
+    deployment."""
 
     def __init__(
         self,
@@ -48,22 +49,25 @@ class HiddenFiles:
             self.earlier.setdefault(name, {})[unquote(path)] = digest
 
     def report(self) -> None:
+        """Warns of each service's hidden files, and stores their list for the next deployment."""
         plans = [
             watched.plan for name, watched in sorted(self.monitor.watched.items()) if name in self.before
         ]
         with ThreadPoolExecutor() as pool:
-            found = list(zip(plans, pool.map(self.check, plans)))
+            results = list(zip(plans, pool.map(self.check, plans)))
+
         self.attempt.replace(
             hidden_files=(
                 f"{plan.name}:{digest}:{quote(path)}"
-                for plan, files in found
+                for plan, files in results
                 for path, digest in files.items()
             )
         )
 
     def check(self, plan: ServicePlan) -> Files:
-        """Warns about one service, and returns its hidden files."""
-        old, earlier = self.before[plan.name], self.earlier.get(plan.name, {})
+        """Warns if a volume hides changed files of a service's image, and returns those files."""
+        old = self.before[plan.name]
+        earlier = self.earlier.get(plan.name, {})
         mounts = [
             mount
             for mount in plan.spec.template.mounts
@@ -80,6 +84,7 @@ class HiddenFiles:
             if plan.is_built and not self.warn_of_working_dir(at, plan, mounts):
                 self.console.say(f"note: {at}: could not check whether a volume hides changed files: {error}")
             return earlier
+
         if hidden:
             path = min(hidden)
             self.console.warn(
@@ -91,6 +96,8 @@ class HiddenFiles:
         return hidden
 
     def hidden_files(self, plan: ServicePlan, mounts: Sequence[Mount], earlier: Files) -> Files:
+        """Returns the digests of the image's changed files that `mounts` hide, by path. The node of a running
+        task compares the files. `earlier` has the hidden files of previous deployments."""
         service = self.monitor.services.get(plan.name)
         task = next((task for task in service.live_tasks if task.is_running), None) if service else None
         if task is None:
@@ -106,12 +113,15 @@ class HiddenFiles:
         return {path: digest for path, digest in islice(hidden.items(), MOST_FILES) if digest.isalnum()}
 
     def warn_of_working_dir(self, at: str, plan: ServicePlan, mounts: Sequence[Mount]) -> bool:
-        """An entrypoint such as that of WordPress fills an empty volume from another folder of the image."""
+        """Warns if a volume is mounted over a built image's working directory, and returns whether it has
+        warned. `at` is the service's path in the compose file. An entrypoint such as that of WordPress fills
+        an empty volume from another folder of the image."""
         image = self.images.get(plan.spec.template.image, ImageConfig())
         folder = plan.spec.template.container.get("Dir") or image.working_dir
         volume = volume_at(mounts, folder) if folder else None
         if not (volume and plan.is_built) or plan.role is Role.DATABASE or plan.spec.label(PRE_START_LABEL):
             return False
+
         self.console.warn(
             f"{at} was rebuilt, but the volume {volume} covers its working directory {folder}, and hides"
             f" changed files there unless the image's entrypoint updates them. {ADVICE}"
@@ -120,5 +130,6 @@ class HiddenFiles:
 
 
 def volume_at(mounts: Sequence[Mount], path: str) -> Optional[str]:
+    """Returns the name of the innermost volume that contains `path`, if any."""
     covering = [mount for mount in mounts if contains_path(mount.path, path)]
     return max(covering, key=lambda mount: len(mount.target)).name if covering else None

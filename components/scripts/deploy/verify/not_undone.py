@@ -31,6 +31,7 @@ def not_undone(failed_specs: Iterable[ServiceSpec]) -> str:
     migrations = "Check whether a migration has changed what the old version needs."
     if not volumes:
         return f"{fact} {migrations}"
+
     return (
         f"{fact} The failed version could write to {', '.join(sorted(volumes))}. Look there for its cached"
         f" or compiled files, for example with `digitalocean-swarm exec`. {migrations}"

@@ -24,13 +24,18 @@ from shared.words import on_node
 def report_permissions(
     console: Console, monitor: Monitor, images: Mapping[str, ImageConfig], failed: Collection[str]
 ) -> None:
+    """Warns of the changed services whose user cannot read a config or a secret, or cannot write to a volume.
+    `failed` are the services that have failed the deployment."""
+
     def report(name: str) -> None:
+        """Checks a running container of the service, or else judges by the service's spec."""
         spec = monitor.watched[name].spec
         user = user_of(spec, images)
         private = private_files(spec, user)
         service = monitor.services[name]
         task = next(
-            (own for own in service.tasks if own.is_running and own.pid and service.is_current(own)), None
+            (task for task in service.tasks if task.is_running and task.pid and service.is_current(task)),
+            None,
         )
         node = monitor.swarm.node(task.node_id) if task else None
         if task and node and (access := observe(console, service, task, private)):
@@ -41,7 +46,7 @@ def report_permissions(
         elif private and name in failed:
             console.warn(unreadable(f"if {name} switches from root to another user, it", private, "UID:GID"))
 
-    names = [name for name, own in sorted(monitor.watched.items()) if own.plan.is_new_version]
+    names = [name for name, watched in sorted(monitor.watched.items()) if watched.plan.is_new_version]
     with ThreadPoolExecutor() as pool:
         list(pool.map(report, (name for name in names if name in monitor.services)))
 
@@ -60,6 +65,8 @@ def private_files(spec: ServiceSpec, user: str) -> list[str]:
 
 
 def observe(console: Console, service: Service, task: Task, private: list[str]) -> Optional[Access]:
+    """Checks on a task's node whether its user can read the `private` files, and write to its volumes.
+    Returns None if there is nothing to check, or if the check fails."""
     volumes = [mount.path for mount in writable_volumes(service.spec) if not mount.subpath]
     try:
         call = partial(access_of, task.container_id, private, volumes)
@@ -72,6 +79,7 @@ def observe(console: Console, service: Service, task: Task, private: list[str]) 
 def observed_warnings(name: str, access: Access, node: str) -> Iterator[str]:
     if access.unreadable:
         yield unreadable(f"{name} runs as {access.user}, and", access.unreadable, access.user)
+
     for path, folder in access.unwritable.items():
         command = on_node(node, shlex.join(["sudo", "chown", "-R", access.user, folder]))
         yield (
@@ -81,6 +89,7 @@ def observed_warnings(name: str, access: Access, node: str) -> Iterator[str]:
 
 
 def unreadable(subject: str, paths: Collection[str], user: str) -> str:
+    """Returns the warning about files that only root may read. `subject` begins the sentence."""
     return (
         f"{subject} cannot read {', '.join(sorted(paths))}, which only root may read. Give the service `user:"
         f' "{user}"` in numbers, which makes that user the owner of mounted files. An entry of `secrets` or'

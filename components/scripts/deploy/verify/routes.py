@@ -70,7 +70,7 @@ class RouteCheck:
         self.routes = plan.routes
         # The routes that have failed the deployment, and those whose failure is only a warning.
         self.failed: list[Route] = []
-        self.excused: list[Route] = []
+        self.allowed_to_fail: list[Route] = []
         specs = [service.spec for service in plan.services.values()]
         running = swarm.ingress.spec if swarm.ingress else None
         planned = next((spec for spec in specs if spec.label(INGRESS_LABEL)), running)
@@ -84,13 +84,15 @@ class RouteCheck:
             running
             and planned
             and (self.is_ingress or self.route_ids)
-            and (via := self.way_to(running)) is not None
+            and (via := self.proxy_address(running)) is not None
         ):
             self.proxy = Proxy(planned, via)
             self.neighbours = self.working_neighbours(Proxy(running, via))
 
-    def way_to(self, running: ServiceSpec) -> Optional[str]:
-        """Returns `Proxy.via`. A drained manager has no proxy, so it takes the way of the alerts."""
+    def proxy_address(self, running: ServiceSpec) -> Optional[str]:
+        """Returns the address at which to test the routes, or an empty string for this manager's proxy. A
+        drained manager runs no proxy, and needs another address. Warns and returns None if no proxy is
+        reachable."""
         manager = self.swarm.node(local_node_id())
         if not manager or manager.availability is not Availability.DRAIN:
             return ""
@@ -105,6 +107,7 @@ class RouteCheck:
         return None
 
     def working_neighbours(self, proxy: Proxy) -> Sequence[Route]:
+        """Returns the routes of other stacks that work now."""
         leaving = (self.request.name, *self.request.removed_stacks)
         specs = (
             service.spec for service in self.swarm.services.values() if service.spec.stack not in leaving
@@ -117,10 +120,12 @@ class RouteCheck:
         """Waits until each URL reaches its service. Returns an error message for each URL that does not."""
         if self.proxy is None:
             return []
+
         self.began = time.time()
         timeout_for = partial(self.timeout_for, monitor, statuses)
         progress = partial(self.progress, monitor)
         problems = partial(timed_problems, self.proxy, statuses.downtime)
+
         for overdue in overdue_problems(self.console, self.routes, problems, timeout_for, progress, poll):
             excuses = {route: self.excuse(statuses, route, problem) for route, problem in overdue.items()}
             if failed := {route: problem for route, problem in overdue.items() if not excuses[route]}:
@@ -131,22 +136,25 @@ class RouteCheck:
 
             for route, problem in overdue.items():
                 self.console.warn(f"https://{route.url} fails ({SYMPTOMS[problem]}), but {excuses[route]}")
-            self.excused += overdue
+            self.allowed_to_fail += overdue
         return findings_of(self.broken_neighbours(self.proxy, poll))
 
     def excuse(self, statuses: StatusCheck, route: Route, problem: RouteProblem) -> str:
+        """Returns why a route's problem is only a warning, or an empty string if it fails the deployment."""
         changed = {service.name for service in statuses.changes_behind(route.service)}
         if problem not in SYMPTOMS or (problem is RouteProblem.NOT_LISTENING and route.service in changed):
             return ""
         return statuses.excuse(f"https://{route.url}", route.service)
 
     def fail(self, proxy: Proxy, monitor: Monitor, problems: Mapping[Route, RouteProblem]) -> list[Finding]:
+        """Records the failed routes, and returns their errors with the logs of the likely causes."""
         self.failed = list(problems)
         errors = [self.explain(proxy, monitor, route, problem) for route, problem in problems.items()]
         servers = [server for pair in problems.items() for server in self.suspects(monitor, *pair)]
         return with_logs(errors, logs_of(self.console, monitor, servers, self.began))
 
     def progress(self, monitor: Monitor, route: Route, problem: RouteProblem, seconds: float) -> str:
+        """Returns the progress message for a route that does not work yet."""
         servers = self.suspects(monitor, route, problem)
         names = ", ".join(server.spec.name for server in servers) or route.service
         symptom = SYMPTOMS.get(problem, "the proxy has no route yet")
@@ -176,6 +184,7 @@ class RouteCheck:
         return changed_servers(monitor, [self.plan.services[route.service]]) if is_involved else []
 
     def explain(self, proxy: Proxy, monitor: Monitor, route: Route, problem: RouteProblem) -> Finding:
+        """Returns the error and the advice for a route's problem."""
         at = f"services.{key_of(route.service, self.request.name)}"
         port = monitor.ports.problem_of(route.service)
         if problem is RouteProblem.NOT_LISTENING and port and port.socket:
@@ -205,14 +214,22 @@ class RouteCheck:
         return Finding(f"https://{route.url} does not answer: {reason}", advice=advice.strip())
 
     def broken_neighbours(self, proxy: Proxy, poll: Callable[[], None]) -> list[str]:
+        """Waits for the other stacks' routes, and returns an error for each that this deployment has
+        broken."""
+
         def problems_of(routes: Sequence[Route]) -> Mapping[Route, RouteProblem]:
-            found = proxy.problems(routes).items()
-            return {route: problem for route, problem in found if self.is_ours(proxy, route, problem)}
+            problems = proxy.problems(routes).items()
+            return {
+                route: problem
+                for route, problem in problems
+                if self.is_caused_by_deployment(proxy, route, problem)
+            }
 
         progress = f"waits for the proxy to reach the other stacks, for up to {WAIT_SECONDS} s"
         overdue = overdue_problems(
             self.console, self.neighbours, problems_of, lambda *_: WAIT_SECONDS, lambda *_: progress, poll
         )
+
         return [
             f"https://{route.url} has reached {route.service} before this deployment, and no longer does;"
             " check this stack's `x-ports` and the rules of its routers"
@@ -220,17 +237,19 @@ class RouteCheck:
             for route in routes
         ]
 
-    def is_ours(self, proxy: Proxy, route: Route, problem: RouteProblem) -> bool:
+    def is_caused_by_deployment(self, proxy: Proxy, route: Route, problem: RouteProblem) -> bool:
         """Returns whether this deployment has caused the problem with another stack's route. That stack may
         instead be failing on its own, or be in the middle of a deployment."""
         if problem is RouteProblem.OTHER_SERVICE:
-            own = replace(route, ids=self.route_ids)
-            return bool(self.route_ids) and proxy.problem_of(own) is not RouteProblem.OTHER_SERVICE
+            to_this_stack = replace(route, ids=self.route_ids)
+            return bool(self.route_ids) and proxy.problem_of(to_this_stack) is not RouteProblem.OTHER_SERVICE
+
         is_silent = problem in (RouteProblem.NO_RESPONSE, RouteProblem.TIMEOUT)
         if problem in (RouteProblem.NOT_LISTENING, RouteProblem.BAD_GATEWAY) or (
             is_silent and not self.is_ingress
         ):
             return False
+
         before = self.swarm.services[route.service].spec
         now = poll_stack(self.console.who, before.stack)[0].services.get(route.service)
         return now is not None and now.spec == before and any(task.is_running for task in now.tasks)
@@ -240,16 +259,17 @@ class RouteCheck:
         proxy = self.proxy
         if proxy is None:
             return
+
         hosts = sorted({route.host for route in self.routes}) if proxy.is_direct else []
         lacking = [host for host in hosts if not proxy.certificate(host)]
-        coming = [host for host in lacking if proxy.address in addresses_of(host)]
+        expected = [host for host in lacking if proxy.address in addresses_of(host)]
 
         def have_certificates() -> bool:
             before_poll()
-            return all(map(proxy.certificate, coming))
+            return all(map(proxy.certificate, expected))
 
         wait_until(self.console.who, CERTIFICATE_SECONDS, "the certificates", have_certificates)
-        for host in (host for host in coming if not proxy.certificate(host)):
+        for host in (host for host in expected if not proxy.certificate(host)):
             self.console.warn(
                 f"{host} has no certificate yet; 'digitalocean-swarm logs {proxy.spec.name}' says why"
             )

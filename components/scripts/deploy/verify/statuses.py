@@ -44,7 +44,8 @@ class StatusCheck:
     def __init__(
         self, console: Console, urls: Urls, plan: Plan, is_takeover: bool, recorded: Collection[str]
     ) -> None:
-        """recorded: the URLs that have shown a page in the live release."""
+        """Requests the stack's URLs to see which work before the deployment. `recorded` are the URLs that
+        have served a page in the live release."""
         self.console = console
         self.urls = urls
         self.plan = plan
@@ -75,6 +76,8 @@ class StatusCheck:
         self.attempt.add(working_urls=self.working - earlier)
 
     def changes_behind(self, front: str) -> list[ServicePlan]:
+        """Returns the changed services that may take part in a response of the service `front`."""
+
         def has_changed(service: ServicePlan) -> bool:
             old = self.running.get(service.name)
             has_new_routing = old is not None and objects_of(old.spec) != objects_of(service.spec)
@@ -95,7 +98,8 @@ class StatusCheck:
         ]
 
     def excuse(self, url: str, front: str) -> str:
-        """Returns why a URL's failure is no reason for a rollback, if there is such a reason."""
+        """Returns why the failure of a URL of the service `front` should not cause a rollback. Returns an
+        empty string if it should."""
         if stopped := self.stopped_behind(front):
             return f"this release sets `replicas: 0` for {', '.join(stopped)}"
         if url in self.already_failing and not self.plan.services[front].is_unverified:
@@ -111,7 +115,8 @@ class StatusCheck:
         return self.check(monitor, urls, poll, "but it worked before this release")
 
     def remaining_errors(self, monitor: Monitor, poll: Callable[[], None]) -> list[Finding]:
-        """Checks the URLs for which a rollback is no repair. Call this after the clean-up."""
+        """Returns errors for the URLs that a rollback would not repair: they have failed since an earlier
+        deployment, or since the removal of a service. Call this after the clean-up."""
         removed = [name for name in self.plan.removals if self.running[name].is_running]
         texts = self.unrepaired | (self.working if removed else set())
         urls = [url for url in self.planned(monitor, texts) if not self.stopped_behind(url.service)]
@@ -142,7 +147,8 @@ class StatusCheck:
         return [f"{url.text} still {page.symptom}" for url, page in failed.items()]
 
     def report_pages(self, monitor: Monitor) -> Mapping[str, bool]:
-        """Warns of the pages that a successful deployment has lost. Returns `Summary.pages`."""
+        """Warns of the URLs that served a page before, and now respond with 400, 403 or 404. Maps each URL
+        that has served a page to whether later checks should treat those statuses as failures."""
         urls = self.urls.after(self.plan, monitor.swarm, SHORT_SECONDS)
         self.seen.update(for_each([url for url in urls if url not in self.seen], Url.visit))
         pages = {}
@@ -160,9 +166,13 @@ class StatusCheck:
         return pages
 
     def planned(self, monitor: Monitor, texts: Collection[str]) -> list[Url]:
+        """Returns the URLs among `texts` that the stack still has after the deployment."""
         return [url for url in self.urls.after(self.plan, monitor.swarm) if url.text in texts]
 
     def fails(self, url: Url, page: Page) -> bool:
+        """Returns whether `page`, the result of requesting `url`, counts as a failure. In a deployment with
+        `readinessCheck`, 400, 403 and 404 are failures too if the URL served a page before. The service's
+        labels can allow either kind of error."""
         if page.status == NO_RESPONSE:
             return not url.route.allows_5xx
         # An older version may not have had the page yet.
@@ -190,6 +200,8 @@ class StatusCheck:
     def check(
         self, monitor: Monitor, urls: Sequence[Url], poll: Callable[[], None], why: str
     ) -> list[Finding]:
+        """Waits for the URLs, and returns an error with logs for each URL that keeps failing. `why` ends each
+        error's sentence."""
         began = time.time()
         timeout = self.timeouts(monitor, began)
         self.failed = self.await_pages(urls, lambda url, page: timeout(url, page.status), poll)
@@ -202,18 +214,19 @@ class StatusCheck:
         return with_logs(findings, logs_of(self.console, monitor, changed_servers(monitor, behind), began))
 
     def await_pages(
-        self, urls: Sequence[Url], patience: Callable[[Url, Page], float], poll: Callable[[], None]
+        self, urls: Sequence[Url], timeout_for: Callable[[Url, Page], float], poll: Callable[[], None]
     ) -> Mapping[Url, Page]:
-        """Waits until each URL works in several samples in a row. Returns the first that run out of time, and
-        then fail in most samples."""
-        doubtful: set[Url] = set()
+        """Waits until each URL works for several requests in a row. Returns the first URLs that exceed their
+        timeout and still fail most requests. A URL that fails only sometimes gets a warning."""
+        failed_before: set[Url] = set()
 
         def failure_of(url: Url) -> Optional[Page]:
+            """Requests a URL several times, and returns the first failing result, if any."""
             sent_at = time.monotonic()
-            for page in samples(url.visit, MORE_SAMPLES if url in doubtful else SAMPLES):
+            for page in samples(url.visit, MORE_SAMPLES if url in failed_before else SAMPLES):
                 self.seen[url] = page
                 if self.fails(url, page):
-                    doubtful.add(url)
+                    failed_before.add(url)
                     self.downtime.add_failure(url.text, sent_at)
                     return page
                 sent_at = time.monotonic()
@@ -225,7 +238,7 @@ class StatusCheck:
         def progress(url: Url, page: Page, seconds: float) -> str:
             return f"waits for {url.text}, for up to {seconds} s: it {page.symptom}"
 
-        for overdue in overdue_problems(self.console, urls, failures, patience, progress, poll):
+        for overdue in overdue_problems(self.console, urls, failures, timeout_for, progress, poll):
             usual = for_each(
                 list(overdue), lambda url: url.usual_page(2 * MORE_SAMPLES, partial(self.fails, url))
             )
@@ -237,17 +250,18 @@ class StatusCheck:
         return {}
 
     def failing_applications(self, monitor: Monitor, fronts: Collection[str]) -> set[str]:
-        """Returns the services that are known to serve a failing URL. fronts: those of further URLs."""
+        """Returns the services that are known to serve a failing URL, except declared databases. `fronts` are
+        the services whose URLs have failed other checks."""
         names = {*fronts, *(url.service for url in self.failed)}
-        found = set(names)
+        failing = set(names)
         for front in (self.plan.services[name] for name in names):
             changed = self.changes_behind(front.name)
             for service in (service for service in changed if service.spec.data):
                 has_its_files = service.role is Role.APPLICATION and service.spec.data & front.spec.mounted
                 is_only_cause = service.is_built and len(changed) == 1
                 if has_its_files or is_only_cause or self.repeats_error(monitor, service.name, front.name):
-                    found.add(service.name)
-        return {name for name in found if self.plan.services[name].spec.declared_role != "database"}
+                    failing.add(service.name)
+        return {name for name in failing if self.plan.services[name].spec.declared_role != "database"}
 
     def repeats_error(self, monitor: Monitor, name: str, front: str) -> bool:
         """Returns whether a service gives the error of a URL of `front` when it is requested directly."""
@@ -267,16 +281,18 @@ class StatusCheck:
             for port in ports_of(task) or []
             for url, status in errors.items()
         }
+
         try:
-            found = call_on_node(task.node_id, partial(statuses_of, list(expected)))
+            statuses = call_on_node(task.node_id, partial(statuses_of, list(expected)))
         except NodeError as error:
             self.console.say(f"note: could not check whether {name} causes that error: {error}")
             return False
-        return any(found.get(probe.key) == status for probe, status in expected.items())
+        return any(statuses.get(probe.key) == status for probe, status in expected.items())
 
 
 def advice_for(url: Url, page: Page) -> str:
-    """An application's 500 gets no advice, because the action is to find the error in its log."""
+    """Returns advice for a failing URL. An application's 500 gets no advice, because the action is to find
+    the error in its log."""
     if url.proxy and is_proxy_error(page.last):
         return with_command(
             f"{PROXY_ERROR}. For the proxy's log, run:", f"digitalocean-swarm logs {url.proxy.spec.name}"

@@ -32,6 +32,7 @@ def may_be_behind(plan: Plan, front: str) -> list[ServicePlan]:
 
 
 def changed_servers(monitor: Monitor, services: Sequence[ServicePlan]) -> list[Watched]:
+    """Returns the monitor's entries for the `services` that have changed and are meant to keep running."""
     watched = (monitor.watched[service.name] for service in services)
     return [
         server
@@ -41,8 +42,8 @@ def changed_servers(monitor: Monitor, services: Sequence[ServicePlan]) -> list[W
 
 
 def may_be_starting(servers: Sequence[Watched], since: float) -> bool:
-    """Without a health check, a program that is still starting cannot be told from one that is broken.
-    since: the Unix time before which exits have been excused, for example as a database was starting."""
+    """Returns whether a server may still be starting: it has no health check, and no server has exited after
+    the Unix time `since`."""
     if any(task.state_since > since for server in servers for task in server.exits.values()):
         return False
     return any(not server.spec.has_health_check for server in servers)
@@ -65,10 +66,10 @@ def responding_since(monitor: Monitor, servers: Sequence[Watched], front: str, n
 
 def logs_of(console: Console, monitor: Monitor, servers: Sequence[Watched], since: float) -> list[TaskLog]:
     """Returns the logs with an exception or an exit, or else all logs. The most telling log is the last."""
-    found = {server.spec.name: server for server in servers}
+    by_name = {server.spec.name: server for server in servers}
     logs = []
-    for name in sorted(found.keys() & monitor.services.keys()):
-        exits = [task for task in found[name].exits.values() if task.state_since > since]
+    for name in sorted(by_name.keys() & monitor.services.keys()):
+        exits = [task for task in by_name[name].exits.values() if task.state_since > since]
         for task in (exits or monitor.services[name].live_tasks)[-1:]:
             log = log_of(console, monitor, name, task)
             state = f", and has exited ({task.error or 'status 0'})" if exits else ""
@@ -81,5 +82,6 @@ def logs_of(console: Console, monitor: Monitor, servers: Sequence[Watched], sinc
 
 
 def with_logs(findings: Sequence[Finding], logs: Sequence[TaskLog]) -> list[Finding]:
-    """Several URLs may have the same servers, so the logs follow the last URL."""
+    """Attaches the logs to the last finding. Several URLs may have the same servers, so the logs follow the
+    last URL."""
     return [*findings[:-1], *(replace(last, logs=logs) for last in findings[-1:])]

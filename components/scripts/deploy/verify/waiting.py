@@ -18,17 +18,18 @@ def overdue_problems(
     console: Console,
     pending: Sequence[Item],
     problems_of: Callable[[Sequence[Item]], Mapping[Item, Problem]],
-    patience: Callable[[Item, Problem], float],
+    timeout_for: Callable[[Item, Problem], float],
     progress: Callable[[Item, Problem, float], str],
     poll: Callable[[], None],
 ) -> Iterator[Mapping[Item, Problem]]:
-    """Waits until each item has had no problem once. Yields those whose seconds of `patience` are over."""
+    """Checks the pending items repeatedly, until each has passed once or has timed out. Yields the items that
+    time out, with their problems. `progress` returns the message to print during the wait."""
     start = time.monotonic()
     announced = ""
     while problems := problems_of(pending):
         seconds = time.monotonic() - start
         poll()
-        limits = {item: patience(item, problem) for item, problem in problems.items()}
+        limits = {item: timeout_for(item, problem) for item, problem in problems.items()}
         if overdue := {item: problem for item, problem in problems.items() if seconds >= limits[item]}:
             yield overdue
 

@@ -21,7 +21,7 @@ SAVE_SECONDS = 3600
 
 
 class WrittenFiles:
-    """Create it before any service changes."""
+    """Scans containers for data outside volumes. Create this object before changing any service."""
 
     def __init__(self, console: Console, swarm: Swarm, plan: Plan, monitor: Monitor) -> None:
         self.console = console
@@ -34,9 +34,9 @@ class WrittenFiles:
             for service in services
             for task in (*swarm.latest_containers(service), *swarm.stranded_tasks(service))
         }
-        self.at_start = [subject for subject in self.scan_targets() if subject.container in latest]
+        self.at_start = [target for target in self.scan_targets() if target.container in latest]
         # The containers that were replaced before this deployment. `status` reports those.
-        self.earlier = {subject.container for subject in self.scan_targets()} - latest
+        self.earlier = {target.container for target in self.scan_targets()} - latest
 
     def scan_targets(self) -> list[ScanTarget]:
         return scan_targets_of(self.swarm, self.monitor.services.values())
@@ -44,32 +44,43 @@ class WrittenFiles:
     def save_from_deleted(self) -> list[str]:
         """Archives the files of the containers that the swarm will delete instead of keeping them stopped.
         Returns an error for each archive that fails, and for each service with an incomplete check."""
-        subjects = []
-        for subject in self.at_start:
-            service, new = self.monitor.services.get(subject.service), self.plan.services.get(subject.service)
+        targets = []
+        for target in self.at_start:
+            service = self.monitor.services.get(target.service)
+            new = self.plan.services.get(target.service)
             if service and self.loses_containers(service):
-                subjects.append(replace(subject, ignored=new.spec.ignored_paths) if new else subject)
+                targets.append(replace(target, ignored=new.spec.ignored_paths) if new else target)
 
-        scans = scan_nodes(subjects, scan_and_save, SAVE_SECONDS)
-        refused = [found for found in scans if found.is_incomplete and self.may_refuse(found.subject.service)]
-        for line in unchecked(found for found in scans if found not in refused):
+        scans = scan_nodes(targets, scan_and_save, SAVE_SECONDS)
+        refused = [
+            result for result in scans if result.is_incomplete and self.may_refuse(result.subject.service)
+        ]
+        for line in unchecked(result for result in scans if result not in refused):
             self.console.warn(f"containers may be deleted, but {line}")
+
         warnings, errors = describe_archives(scans)
         for warning in warnings:
             self.console.warn(warning)
-        for name in sorted({found.subject.service for found in refused}):
-            errors.append(self.refusal(name, [found for found in refused if found.subject.service == name]))
+
+        for name in sorted({result.subject.service for result in refused}):
+            errors.append(
+                self.refusal(name, [result for result in refused if result.subject.service == name])
+            )
         return errors
 
     def may_refuse(self, name: str) -> bool:
-        """`rollback` and `restart --force` must work in an incident, and cannot add `ignore-files`."""
+        """Returns whether an incomplete scan of a service may stop the deployment. `rollback` and `restart
+        --force` must work in an incident, and cannot add `ignore-files`."""
         return self.plan.kind is Kind.UP or name not in self.plan.services
 
     def loses_containers(self, service: Service) -> bool:
-        """The swarm deletes the containers of a service that is removed or scaled down, as in handover.py."""
-        old, new = service.spec, self.plan.services.get(service.name)
+        """Returns whether the plan deletes containers of a service. The swarm deletes the containers of a
+        service that is removed or scaled down, as in handover.py."""
+        old = service.spec
+        new = self.plan.services.get(service.name)
         if new is None:
             return service.name in self.plan.removals
+
         return new.action.changes_tasks and (
             new.spec.replicas < old.replicas
             or (bool(new.spec.data) and may_overlap_new_task(old, new.spec))
@@ -78,23 +89,26 @@ class WrittenFiles:
         )
 
     def refusal(self, name: str, scans: list[Scan]) -> str:
-        """One error covers all containers of a service, because its last step deletes them all."""
-        causes = "; ".join(dict.fromkeys(found.error for found in scans))
-        downloads = " and ".join(download(found.subject, "/") for found in scans)
+        """Returns the error for a service whose containers would be deleted without a complete scan. One
+        error covers all containers, because following its advice deletes them all."""
+        causes = "; ".join(dict.fromkeys(result.error for result in scans))
+        downloads = " and ".join(download(result.subject, "/") for result in scans)
         manager = next(node.name or node.hostname for node in self.swarm.nodes if node.id == local_node_id())
         without = f"add `{IGNORE_FILES_LABEL}: /` to its `deploy.labels` for one deployment"
         if name not in self.plan.services:
             without = f"run `{on_node(manager, f'docker service rm {name}')}`"
+
         return printable(
             f"containers of {name} would be deleted, but {causes}. Try again if the cause is temporary."
             f" Otherwise, save the files with {downloads}, and then {without}."
         )
 
     def report(self) -> None:
-        subjects = [subject for subject in self.scan_targets() if subject.container not in self.earlier]
-        scans = scan_nodes(subjects, scan)
+        """Scans the current and the newly replaced containers, and warns of data outside volumes."""
+        targets = [target for target in self.scan_targets() if target.container not in self.earlier]
+        scans = scan_nodes(targets, scan)
         unchanged = {name for name, service in self.plan.services.items() if not service.has_changed}
-        for line in unchecked(found for found in scans if found.subject.service not in unchanged):
+        for line in unchecked(result for result in scans if result.subject.service not in unchanged):
             self.console.say(f"note: {line}")
         for _, what, fix in warnings_of(scans):
             self.console.warn(f"{what}. {fix}")
