@@ -9,7 +9,7 @@ from cluster import Cluster, request, service
 from test_nodes import SOCKETS
 from test_written_files import SUBJECT
 
-from alerts.heartbeat import undecided
+from alerts.heartbeat import unverifiable_alerts
 from checks.hosts import problems_of
 from checks.tasks import task_problems
 from checks.violation import Rule
@@ -61,7 +61,7 @@ def test_only_its_own_node_starts_or_ends_the_alert_for_a_server(swarm, monkeypa
     found = task_problems(swarm)
     known = {f"{Rule.LISTENING.value} shop_web": {"text": "", "wait": 0, "absent": 0}}
     assert [problem.rule for problem in found] == [Rule.LISTENING] * (verdict == "silent")
-    assert undecided(known, swarm, found) == (known if verdict == "unknown" else {})
+    assert unverifiable_alerts(known, swarm, found) == (known if verdict == "unknown" else {})
 
 
 def test_status_calls_only_the_nodes_with_containers(swarm):
