@@ -15,8 +15,10 @@ from shared.words import file_name, to_file
 def abandoned_refusals(
     swarm: Swarm, drafts: Sequence[Draft], facts: Facts, placement: Placement, awaited: Collection[str]
 ) -> Iterator[str]:
-    """awaited: the missing data that the stack waits for. An abandoned copy may be all that is left of that
-    data, so such a copy is named even if no service would start on it."""
+    """Yields an error for each abandoned (outdated) copy of a volume that a service might start on.
+
+    awaited: the missing data that the stack waits for. An abandoned copy may be all that is left of that
+    data, so such a copy is reported even if no service would start on it."""
     for draft in drafts:
         for name in sorted(draft.spec.data):
             nodes = swarm.nodes if name in awaited else possible_nodes(swarm, draft, facts, placement, name)
@@ -37,15 +39,16 @@ def possible_nodes(
 
 
 def refusal(swarm: Swarm, node: Node, name: str) -> str:
-    word = shlex.quote(name)
+    """Returns the error for a node's abandoned copy of a volume, with commands to save, delete or use it."""
+    quoted = shlex.quote(name)
     archive = file_name(f"{node.hostname}/{name}") + ".tar"
     removal = "empty that folder on the node, and run" if is_path(name) else "run"
     lines = [
         f"{node.title} has an abandoned copy of {name}, on which no service may start.",
-        f"To save that copy: digitalocean-swarm volumes export {word} --from {node.hostname}"
+        f"To save that copy: digitalocean-swarm volumes export {quoted} --from {node.hostname}"
         f" {to_file(archive)}",
-        f"To delete that copy, {removal}: digitalocean-swarm volumes remove {word} --from {node.hostname}",
+        f"To delete that copy, {removal}: digitalocean-swarm volumes remove {quoted} --from {node.hostname}",
     ]
     if not swarm.nodes_with(name):
-        lines.append(f"To use that copy, although its files may be outdated: {MOVE} {word} {node.hostname}")
+        lines.append(f"To use that copy, although its files may be outdated: {MOVE} {quoted} {node.hostname}")
     return "\n    ".join(lines)

@@ -39,12 +39,17 @@ def plan_service(
     needs: Needs,
     sites: Sites,
 ) -> ServicePlan:
-    spec, running, lifecycle = placement.specs[draft.key], draft.running, draft.lifecycle
+    """Returns the plan for one service: its final spec, what happens to its tasks, and how it is checked."""
+    spec = placement.specs[draft.key]
+    running = draft.running
+    lifecycle = draft.lifecycle
     if spec.defines_job:
         # The job was placed with the one replica that a run has.
         spec = spec.with_replicas(0)
+
     misplaced = misplaced_tasks(swarm, spec, running, placement.nodes.get(draft.key))
-    action = action_of(facts, draft, spec, bool(misplaced))
+    action = choose_action(facts, draft, spec, bool(misplaced))
+
     was_failing = draft.key in placement.blocked or (
         action is Action.KEEP
         and lifecycle is not Lifecycle.ONE_OFF
@@ -52,8 +57,9 @@ def plan_service(
         and running is not None
         and is_failing(swarm, running, lifecycle)
     )
-    is_retried = running is not None and action is Action.RESTART and needs_another_try(facts, draft, running)
+    is_retried = running is not None and action is Action.RESTART and needs_retry(facts, draft, running)
     unscheduled = handle_unscheduled(swarm, spec, running, action)
+
     return ServicePlan(
         spec,
         action,
@@ -75,18 +81,24 @@ def plan_service(
     )
 
 
-def action_of(facts: Facts, draft: Draft, spec: ServiceSpec, is_misplaced: bool) -> Action:
+def choose_action(facts: Facts, draft: Draft, spec: ServiceSpec, is_on_wrong_node: bool) -> Action:
+    """Decides whether to create, restart, scale or keep a service, or to await its earlier run."""
     running = draft.running
     if running is None:
         return Action.CREATE
-    if draft.is_settled and (draft.name in facts.unfinished or not running.has_completed):
+    if has_unchecked_earlier_run(facts, draft, running):
         return Action.ADOPT
-    if not draft.is_unchanged or spec.mode.is_job or is_misplaced or needs_another_try(facts, draft, running):
+    if not draft.is_unchanged or spec.mode.is_job or is_on_wrong_node or needs_retry(facts, draft, running):
         return Action.RESTART
     return Action.KEEP if spec.replicas == running.spec.replicas else Action.SCALE
 
 
-def needs_another_try(facts: Facts, draft: Draft, running: Service) -> bool:
+def has_unchecked_earlier_run(facts: Facts, draft: Draft, running: Service) -> bool:
+    """Returns whether an earlier deployment started this one-off, and did not see its result."""
+    return draft.is_settled and (draft.name in facts.unfinished or not running.has_completed)
+
+
+def needs_retry(facts: Facts, draft: Draft, running: Service) -> bool:
     """Returns whether the swarm has stopped restarting a replica that should run. A replica that exited with
     status 0 is rerun only if the service is known to be a server."""
     stopped = running.stopped_replicas if draft.spec.replicas and not draft.spec.mode.is_job else []
@@ -101,10 +113,12 @@ def needs_another_try(facts: Facts, draft: Draft, running: Service) -> bool:
 def handle_unscheduled(
     swarm: Swarm, spec: ServiceSpec, running: Optional[Service], action: Action
 ) -> Unscheduled:
+    """Decides how to update an unchanged or scaled service that has a task waiting for a node."""
     if running is None or action not in (Action.KEEP, Action.SCALE) or not running.has_unscheduled_task:
         return Unscheduled.NOT_AFFECTED
     if spec.template.constraints != running.spec.template.constraints:
         return Unscheduled.NOT_AFFECTED
+
     # If a suitable node exists but no task is running, replace the pending task: an earlier update may have
     # made Docker's scheduler forget it.
     could_run = any(node.takes_tasks for node in swarm.fitting(spec.template.constraints))
@@ -138,28 +152,42 @@ def survives_new_login(running: Service, spec: ServiceSpec) -> bool:
 
 
 def with_changing_dependencies(stack: str, services: Mapping[str, ServicePlan]) -> Mapping[str, ServicePlan]:
-    """A service seems to need those that it names in `depends_on`, its command or its environment, and also
-    the stack's migrations and databases. Its image may name any other one that listens on a port."""
+    """Returns the plans, noting which other changing services each changing service may depend on.
+
+    The failure detector uses this to decide whether a dependency may have caused a crash."""
     changing = [
         service for service in services.values() if service.action.changes_tasks and service.spec.replicas
     ]
 
-    def with_needs(service: ServicePlan) -> ServicePlan:
-        template = service.spec.template
-        words = re.findall(r"[\w-]+", " ".join([*template.command, *template.environment]))
-        named = {*service.needs, *words, *(f"{stack}_{word}" for word in words)}
+    result = dict(services)
+    for service in changing:
         others = [other for other in changing if other is not service]
-        needed = {
-            other.name
-            for other in others
-            if other.name in named
-            or other.lifecycle is Lifecycle.ONE_OFF
-            or other.spec.data - service.spec.mounted
-            if not other.spec.is_hook_or_helper
-        }
-        reachable = {
-            other.name for other in others if other.has_listened is not False or other.spec.has_health_check
-        }
-        return replace(service, has_changing_dependency=bool(needed), may_need=frozenset(needed | reachable))
+        mentioned = mentioned_names(stack, service)
+        likely = {other.name for other in others if is_likely_dependency(service, other, mentioned)}
+        possible = {other.name for other in others if may_accept_connections(other)}
+        result[service.name] = replace(
+            service, has_changing_dependency=bool(likely), may_need=frozenset(likely | possible)
+        )
+    return result
 
-    return {**services, **{service.name: with_needs(service) for service in changing}}
+
+def mentioned_names(stack: str, service: ServicePlan) -> set[str]:
+    """Returns the possible service names in a service's `depends_on`, command and environment."""
+    template = service.spec.template
+    words = re.findall(r"[\w-]+", " ".join([*template.command, *template.environment]))
+    return {*service.needs, *words, *(f"{stack}_{word}" for word in words)}
+
+
+def is_likely_dependency(service: ServicePlan, other: ServicePlan, mentioned: set[str]) -> bool:
+    """Returns whether `service` mentions `other`, or `other` looks like a migration or a database."""
+    if other.spec.is_hook_or_helper:
+        return False
+    return (
+        other.name in mentioned
+        or other.lifecycle is Lifecycle.ONE_OFF
+        or bool(other.spec.data - service.spec.mounted)
+    )
+
+
+def may_accept_connections(service: ServicePlan) -> bool:
+    return service.has_listened is not False or service.spec.has_health_check

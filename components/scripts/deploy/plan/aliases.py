@@ -28,8 +28,11 @@ class IsolationPlan:
 def isolate(
     request: Request, swarm: Swarm, specs: Mapping[str, ServiceSpec], others: Sequence[VisibleNames]
 ) -> Mapping[str, ServiceSpec]:
-    """Returns the specs without the implicit aliases that are not allowed on shared networks. `specs` is
-    keyed by compose service name."""
+    """Returns the specs without the automatic DNS aliases, such as `db`, that could be confused with another
+    stack's services on a shared network.
+
+    specs: keyed by compose service name.
+    others: the DNS names of the other stacks' services."""
     labelled = {key: with_explicit_aliases(request, swarm, key, spec) for key, spec in specs.items()}
     visible_names = {key: visible_names_of(swarm, spec) for key, spec in labelled.items()}
     index = NameIndex([*others, *visible_names.values()])
@@ -47,24 +50,27 @@ def with_explicit_aliases(request: Request, swarm: Swarm, key: str, spec: Servic
     for aliases in shared.values():
         for name in {key, request.release_of(key).get("container_name", "")} & set(aliases):
             aliases.remove(name)
+
     explicit = " ".join(f"{network}={alias}" for network, aliases in shared.items() for alias in aliases)
     return spec.with_labels({EXPLICIT_ALIASES_LABEL: explicit}) if shared else spec
 
 
 def with_allowed_names(
-    swarm: Swarm, index: NameIndex, spec: ServiceSpec, exposure: VisibleNames
+    swarm: Swarm, index: NameIndex, spec: ServiceSpec, visible: VisibleNames
 ) -> ServiceSpec:
+    """Returns the spec without the automatic DNS aliases that it may not have on shared networks. An
+    unchanged service keeps exactly its current aliases, so that its tasks do not restart."""
     running = swarm.services.get(spec.name)
-    present = aliases_of(swarm, running.spec) if running else {}
+    current_aliases = aliases_of(swarm, running.spec) if running else {}
     is_same_version = running is not None and running.spec.label(VERSION_LABEL) == spec.label(VERSION_LABEL)
 
     def is_allowed(network: str, name: str) -> bool:
-        has_it = name in present.get(network, ())
+        has_alias = name in current_aliases.get(network, ())
         if is_same_version:
-            return has_it
-        return (has_it or network != INGRESS_NETWORK) and not index.must_give_up(exposure, network, name)
+            return has_alias
+        return (has_alias or network != INGRESS_NETWORK) and not index.must_give_up(visible, network, name)
 
-    for network, names in exposure.short_names.items():
+    for network, names in visible.short_names.items():
         spec = spec.without_aliases(network, [name for name in names if not is_allowed(network, name)])
     return spec
 
@@ -72,52 +78,63 @@ def with_allowed_names(
 def plan_isolation(
     request: Request,
     swarm: Swarm,
-    own: Sequence[VisibleNames],
+    planned: Sequence[VisibleNames],
     running: Sequence[VisibleNames],
     others: Sequence[VisibleNames],
 ) -> IsolationPlan:
-    """Plans which network aliases to remove from running services. own: the DNS and Traefik names that the
-    stack's services will have after the deployment. running: the names that they have now."""
-    before, after = NameIndex([*others, *running]), NameIndex([*others, *own])
-    staying = {exposure.service for exposure in own}
-    candidates = [*others, *(exposure for exposure in running if exposure.service in staying)]
+    """Plans which DNS aliases to remove from running services, and reports each remaining leak: a name by
+    which one stack would reach another stack's service.
+
+    planned: the DNS and Traefik names that the stack's services will have after the deployment.
+    running: the names that they have now.
+    others: the names of the other stacks' services."""
+    before = NameIndex([*others, *running])
+    after = NameIndex([*others, *planned])
+    staying = {visible.service for visible in planned}
+    candidates = [*others, *(visible for visible in running if visible.service in staying)]
+
     # A deployment of the ingress removes the ambiguous aliases of all stacks, not only those that involve its
     # own stack.
     is_ingress = any(
         service.spec.label(INGRESS_LABEL) for service in swarm.services_of(request.name).values()
     )
     removals = [
-        AliasRemoval(exposure.service, network, name, is_required=not before.rivals(exposure, network, name))
-        for exposure in candidates
-        for network, name in contested_names(after, exposure)
-        if is_ingress or request.name in {exposure.stack, *after.rivals(exposure, network, name)}
+        AliasRemoval(visible.service, network, name, is_required=not before.rivals(visible, network, name))
+        for visible in candidates
+        for network, name in contested_names(after, visible)
+        if is_ingress or request.name in {visible.stack, *after.rivals(visible, network, name)}
     ]
+
     removed = {(removal.service, removal.network, removal.name) for removal in removals}
-    known = {leak for _, leak in before.leaks()}
-    refusals, warnings = [], [warning for exposure in own for warning in kept_names(exposure, removed)]
-    for exposure, leak in after.leaks():
-        is_closed = (leak.service, leak.network, leak.name) in removed and leak.name != exposure.hostname
-        if is_closed or request.name not in (leak.caller, exposure.stack):
+    existing_leaks = {leak for _, leak in before.leaks()}
+    refusals = []
+    warnings = [warning for visible in planned for warning in kept_alias_warnings(visible, removed)]
+    for visible, leak in after.leaks():
+        is_closed = (leak.service, leak.network, leak.name) in removed and leak.name != visible.hostname
+        if is_closed or request.name not in (leak.caller, visible.stack):
             continue
-        text = f"{leak}. {how_to_close(exposure, leak)}"
-        if leak not in known and after.is_unintended(exposure, leak):
+        text = f"{leak}. {how_to_close(visible, leak)}"
+        if leak not in existing_leaks and after.is_unintended(visible, leak):
             refusals.append(text)
         else:
             warnings.append(PlanWarning(text))
     return IsolationPlan(removals, refusals, warnings)
 
 
-def contested_names(index: NameIndex, exposure: VisibleNames) -> Iterator[tuple[str, str]]:
+def contested_names(index: NameIndex, visible: VisibleNames) -> Iterator[tuple[str, str]]:
     """Yields the (network, alias) pairs that a service must drop. A one-off keeps its aliases, because any
     change would run it again."""
-    for network, names in exposure.short_names.items() if exposure.answers else ():
-        yield from ((network, name) for name in names if index.must_give_up(exposure, network, name))
+    for network, names in visible.short_names.items() if visible.answers else ():
+        yield from ((network, name) for name in names if index.must_give_up(visible, network, name))
 
 
-def kept_names(exposure: VisibleNames, removed: set[tuple[str, str, str]]) -> Iterator[PlanWarning]:
-    for name in exposure.short_names.get(INGRESS_NETWORK, ()) if exposure.answers else ():
-        if (exposure.service, INGRESS_NETWORK, name) not in removed:
+def kept_alias_warnings(visible: VisibleNames, removed: set[tuple[str, str, str]]) -> Iterator[PlanWarning]:
+    """Warns about each automatic alias that a service keeps on the ingress's network.
+
+    removed: the (service, network, alias) entries that this deployment removes."""
+    for name in visible.short_names.get(INGRESS_NETWORK, ()) if visible.answers else ():
+        if (visible.service, INGRESS_NETWORK, name) not in removed:
             yield PlanWarning(
-                f"other stacks reach {exposure.service} as `{name}` only until one of them has a service of"
-                f" that name. Make those stacks call it `{exposure.service}`"
+                f"other stacks reach {visible.service} as `{name}` only until one of them has a service of"
+                f" that name. Make those stacks call it `{visible.service}`"
             )

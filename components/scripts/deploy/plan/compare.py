@@ -26,9 +26,9 @@ def same_tasks(running: TaskTemplate, wanted: TaskTemplate, network_names: Mappi
 
     # The engine does not list the swarm IDs of predefined networks such as `host`, so both sides use an empty
     # name for those networks in the comparison.
-    known = [network_names.get(target, "") for target in running.networks]
-    asked = ["" if name in PREDEFINED_NETWORKS else name for name in wanted.networks]
-    return comparable(running, known) == comparable(wanted, asked)
+    running_names = [network_names.get(target, "") for target in running.networks]
+    wanted_names = ["" if name in PREDEFINED_NETWORKS else name for name in wanted.networks]
+    return comparable(running, running_names) == comparable(wanted, wanted_names)
 
 
 def same_endpoint(running: ServiceSpec, wanted: ServiceSpec) -> bool:
@@ -41,6 +41,7 @@ def normal(value: object) -> object:
         return [normal(item) for item in value]
     if not isinstance(value, dict):
         return value
+
     fields = {key: normal(item) for key, item in value.items() if key not in IDS}
     return {
         key: sorted(item, key=as_json) if key in UNORDERED and isinstance(item, list) else item

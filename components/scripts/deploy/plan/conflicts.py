@@ -16,7 +16,9 @@ from shared.service_labels import OWNER_LABEL, STACK_LABEL
 
 # The Docker versions that introduced these spec fields. Older engines silently ignore the fields: for
 # example, they mount the whole volume instead of a subpath.
-SUBPATH_VERSION, TMPFS_OPTIONS_VERSION, NO_NEW_PRIVILEGES_VERSION = 28, 27, 25
+SUBPATH_VERSION = 28
+TMPFS_OPTIONS_VERSION = 27
+NO_NEW_PRIVILEGES_VERSION = 25
 
 
 def foreign_services(request: Request, swarm: Swarm) -> Iterator[str]:
@@ -32,21 +34,25 @@ def foreign_services(request: Request, swarm: Swarm) -> Iterator[str]:
 
 
 def conflicts(request: Request, swarm: Swarm, drafts: Sequence[Draft]) -> Iterator[str]:
+    """Yields an error for each setting of the compose file that this swarm cannot apply."""
     for draft in drafts:
         reasons = [
-            *invalid(request, draft),
-            *unsupported(swarm, draft.spec),
+            *invalid_settings(request, draft),
+            *unsupported_settings(swarm, draft.spec),
             *unschedulable(swarm, draft.spec),
             *too_few_nodes(swarm, draft),
             *unchangeable(swarm, draft),
         ]
         yield from (f"services.{draft.key}{reason}" for reason in reasons)
+
     yield from taken_ports(request, swarm, drafts)
+
     for kind in CONTENT_KINDS:
         for key, declared in request.compose[kind].items():
             name = request.name_of(key, declared)
             if declared.get("external") and name not in swarm.external_contents.get(kind, {}):
                 yield f"{kind}.{key}: is external, but the swarm has no {name}; create it first"
+
     for name, before, wanted in redeclared_volumes(request, swarm, drafts):
         if (before.driver, before.options) != (wanted.driver, wanted.options):
             yield (
@@ -55,27 +61,32 @@ def conflicts(request: Request, swarm: Swarm, drafts: Sequence[Draft]) -> Iterat
             )
 
 
-def invalid(request: Request, draft: Draft) -> Iterator[str]:
+def invalid_settings(request: Request, draft: Draft) -> Iterator[str]:
+    """Yields an error for each invalid setting of a service. The caller adds `services.NAME` as a prefix."""
     service = request.compose["services"][draft.key]
     deploy = service.get("deploy", {})
     in_mesh = any(port.get("mode") != "host" for port in service.get("ports", []))
     if in_mesh and deploy.get("endpoint_mode") == "dnsrr":
         yield ".deploy.endpoint_mode: `dnsrr` has no ports in the routing mesh; give its ports `mode: host`"
-    labelled = [
+
+    label_sets = [
         draft.spec.labels,
         service.get("labels", {}),
         *(mount.labels for mount in draft.spec.template.mounts),
     ]
-    if any(labels.get(BACKUP_LABEL, PAUSE).strip().lower() not in MODES for labels in labelled):
+    if any(labels.get(BACKUP_LABEL, PAUSE).strip().lower() not in MODES for labels in label_sets):
         yield f": the label {BACKUP_LABEL} of the service or of its volume must be `pause`, `live` or `off`"
+
     for key in ("update_config", "rollback_config"):
         if key in deploy and draft.spec.mode.is_job:
             yield f".deploy.{key}: a job has no updates; remove it"
 
 
-def unsupported(swarm: Swarm, spec: ServiceSpec) -> Iterator[str]:
+def unsupported_settings(swarm: Swarm, spec: ServiceSpec) -> Iterator[str]:
+    """Yields an error for each setting of a service that needs a newer Docker than a node has."""
     if any(mount.subpath for mount in spec.template.mounts):
         yield from too_old(swarm.nodes, SUBPATH_VERSION, ".volumes: a subpath")
+
     container = spec.template.container
     if any((mount.get("TmpfsOptions") or {}).get("Options") for mount in container.get("Mounts") or []):
         yield from too_old(swarm.nodes, TMPFS_OPTIONS_VERSION, ".tmpfs: `exec`")
@@ -93,18 +104,21 @@ def too_old(nodes: Sequence[Node], major: int, feature: str) -> Iterator[str]:
 
 
 def unschedulable(swarm: Swarm, spec: ServiceSpec) -> Iterator[str]:
+    """Yields an error if no node meets a service's constraints, or is large enough for its reservations."""
     if spec.replicas == 0:
         return
+
     fitting = swarm.fitting(spec.user_constraints)
     if not fitting:
         yield (
             f".deploy.placement.constraints: no node has {' and '.join(spec.user_constraints)}; change the"
             " constraints, or the labels of a pool"
         )
+
     for resource, word in RESOURCES.items():
-        most = max((node.resources.get(resource, 0) for node in fitting), default=0)
-        if 0 < most < spec.template.reserved(resource):
-            amount = f"{most / 1e9:g}" if resource == "NanoCPUs" else f"{most // 2**20}m"
+        largest = max((node.resources.get(resource, 0) for node in fitting), default=0)
+        if 0 < largest < spec.template.reserved(resource):
+            amount = f"{largest / 1e9:g}" if resource == "NanoCPUs" else f"{largest // 2**20}m"
             yield (
                 f": it reserves more {word} than any of its nodes has, which is {amount}; lower the"
                 " reservation, or give a pool a larger `size`"
@@ -115,9 +129,11 @@ def too_few_nodes(swarm: Swarm, draft: Draft) -> Iterator[str]:
     """Refuses a `max_replicas_per_node` that leaves too little room for all replicas. Running tasks may
     exceed the limit, because the swarm checks it only when it schedules a new task. An update would stop
     those tasks, and neither the update nor a rollback could schedule their replacements."""
-    spec, limit = draft.spec, draft.spec.max_per_node
+    spec = draft.spec
+    limit = draft.spec.max_per_node
     if draft.is_unchanged or draft.lifecycle is Lifecycle.ONE_OFF or spec.mode is not Mode.REPLICATED:
         return
+
     fitting = swarm.fitting(spec.user_constraints)
     room = limit * sum(node.availability is Availability.ACTIVE for node in fitting)
     if limit and fitting and room < spec.replicas:
@@ -128,6 +144,7 @@ def too_few_nodes(swarm: Swarm, draft: Draft) -> Iterator[str]:
 
 
 def unchangeable(swarm: Swarm, draft: Draft) -> Iterator[str]:
+    """Yields an error if a service's name is taken outside the stack, or if its `deploy.mode` changes."""
     if draft.running is None and draft.name in swarm.services:
         yield f": the swarm has a {draft.name} that is not this stack's; rename one of the two"
     if draft.running and draft.running.spec.mode is not draft.spec.mode:
@@ -145,6 +162,7 @@ def taken_ports(request: Request, swarm: Swarm, drafts: Sequence[Draft]) -> Iter
         if service.spec.stack != request.name or not (request.prune or name in wanted):
             for port in service.ports:
                 publishers[port.name].append((name, port))
+
     for draft in sorted(drafts, key=lambda draft: draft.key):
         at = f"services.{draft.key}.ports"
         for port in draft.spec.ports:
@@ -180,6 +198,7 @@ def redeclared_volumes(
 
 
 def ignored_volume_labels(request: Request, swarm: Swarm, drafts: Sequence[Draft]) -> Iterator[PlanWarning]:
+    """Warns about changed labels of existing volumes, because Docker cannot relabel a volume."""
     for name, before, wanted in redeclared_volumes(request, swarm, drafts):
         changed = {key for key, _ in before.labels.items() ^ wanted.labels.items()}
         if changed - {STACK_LABEL, DISPOSABLE_LABEL, BACKUP_LABEL}:

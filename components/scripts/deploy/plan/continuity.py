@@ -21,11 +21,14 @@ from shared.words import to_file
 
 
 def continuity_refusals(request: Request, swarm: Swarm, drafts: Sequence[Draft]) -> Iterator[str]:
+    """Yields an error for each edit that would separate a service from its data: a removed mount, a renamed
+    service or a renamed stack."""
     written = {name for draft in drafts for name in draft.spec.data}
     empty = sorted(name for name in written if not swarm.nodes_with(name) and not swarm.users(name))
     for draft in drafts:
         if draft.running:
             yield from dropped_mounts(request, swarm, draft, draft.running)
+
     yield from renamed_with_service(request, swarm, drafts, empty)
     if not swarm.services_of(request.name):
         for stack in request.removed_stacks:
@@ -47,9 +50,11 @@ def may_unmount(request: Request, spec: ServiceSpec) -> frozenset[str]:
 
 
 def dropped_mounts(request: Request, swarm: Swarm, draft: Draft, running: Service) -> Iterator[str]:
+    """Yields an error for each volume or host path with data that a running service would stop mounting."""
     before = running.spec
     successors = {mount.target: mount for mount in draft.spec.template.mounts}
     dropped = before.mounted - draft.spec.mounted - may_unmount(request, draft.spec)
+
     for name, mount in {mount.name or "": mount for mount in before.template.mounts}.items():
         successor = successors.get(mount.target)
         # Detect a volume that is being replaced by an uploaded local folder. Such a folder is mounted as a
@@ -75,11 +80,12 @@ def has_moved(swarm: Swarm, service: Service, path: str, successor: Mount) -> bo
         is_missing = bool(tried) and tried[-1].lacks_a_path and tried[-1].error.endswith(f": {path}")
         return is_missing and is_path(successor.source) and node.is_persistent(successor.source)
 
-    holders = swarm.nodes_with(path)
-    return bool(holders) and all(map(has_moved_on, holders))
+    nodes = swarm.nodes_with(path)
+    return bool(nodes) and all(map(has_moved_on, nodes))
 
 
 def how_to_keep(name: str, successor: Optional[Mount]) -> str:
+    """Returns advice on keeping the data of the volume or path `name`, whose mount `successor` replaces."""
     if successor and successor.kind == "tmpfs" and not is_path(name):
         return f"mount a volume with `name: {name}` there"
     if successor is None or not successor.name:
@@ -88,6 +94,7 @@ def how_to_keep(name: str, successor: Optional[Mount]) -> str:
 
 
 def rename_or_copy(name: str, new: str) -> str:
+    """Returns advice on making the data of the volume or path `name` available as `new`."""
     if not is_path(name) and not is_path(new):
         return f"give the new volume `name: {name}`"
     return (
@@ -104,12 +111,14 @@ def renamed_with_service(
     wanted = {draft.name for draft in drafts}
     running = swarm.services_of(request.name)
     removed = [service.spec for name, service in running.items() if request.prune and name not in wanted]
+
     kept = {name for draft in drafts for name in draft.spec.data}
     kept |= {name for draft in drafts if draft.running is None for name in draft.spec.mounted}
     permitted = {name for draft in drafts for name in may_unmount(request, draft.spec)}
     dropped = (
         {name for spec in removed if not spec.is_hook_or_helper for name in spec.data} - kept - permitted
     )
+
     for name in sorted(dropped) if empty else []:
         if swarm.has_data(name) and name not in swarm.may_be_deleted:
             yield (
@@ -129,12 +138,14 @@ def renamed_stack(request: Request, swarm: Swarm, drafts: Sequence[Draft], forme
     )
     written = {name for draft in drafts for name in draft.spec.data}
     for key in request.compose["volumes"]:
-        old, new = f"{former}_{key}", request.scoped(key)
+        old = f"{former}_{key}"
+        new = request.scoped(key)
         if new in written and not swarm.nodes_with(new) and is_protected(swarm, old):
             yield (
                 f"volumes.{key}: would begin empty, while the stack {former} is being removed and {old} has"
                 f" data. {advice}"
             )
+
     needed = written | {port.name for draft in drafts for port in draft.spec.ports}
     for name, service in swarm.services_of(former).items():
         shared = sorted(needed & {*service.spec.data, *(port.name for port in service.ports)})
@@ -145,7 +156,8 @@ def renamed_stack(request: Request, swarm: Swarm, drafts: Sequence[Draft], forme
 def continuity_warnings(draft: Draft) -> Iterator[PlanWarning]:
     """Warns about anonymous volumes, which each update empties, and about data that is now mounted at another
     path in the container."""
-    spec, at = draft.spec, f"services.{draft.key}"
+    spec = draft.spec
+    at = f"services.{draft.key}"
     places = {(mount.name, mount.target, mount.subpath) for mount in spec.template.mounts}
     before = draft.running.spec if draft.running else spec
     for mount in before.template.mounts:
@@ -156,6 +168,7 @@ def continuity_warnings(draft: Draft) -> Iterator[PlanWarning]:
             yield PlanWarning(
                 f"{at} no longer finds its files of {mount.name} at {mount.target}, as the mount has changed"
             )
+
     for mount in spec.template.mounts if spec.may_have_data else []:
         is_ignored = any(contains_path(path, mount.path) for path in spec.ignored_paths)
         if mount.kind == "volume" and not (mount.source or mount.is_read_only or is_ignored):

@@ -71,7 +71,7 @@ class CopyFinder:
     searches: Mapping[str, VolumeSearch]
     # The volumes and paths in which some service stores data.
     written: set[str] = field(init=False)
-    # The volumes and paths that are labelled as disposable (safe to lose), and hold no service's data.
+    # The volumes and paths that are labelled as disposable (safe to lose), and contain no service's data.
     disposable: set[str] = field(init=False)
     # The tmpfs volumes that two services share.
     shared_memory: set[str] = field(init=False)
@@ -82,10 +82,12 @@ class CopyFinder:
         specs = [draft.spec for draft in self.drafts]
         others = [service.spec for service in self.swarm.services.values() if self.is_foreign(service)]
         self.written = {name for spec in specs + others for name in spec.data}
-        marked = {name for spec in specs if not spec.mode.is_global for name in spec.disposable}
-        self.disposable = marked - self.written
+        labelled_disposable = {name for spec in specs if not spec.mode.is_global for name in spec.disposable}
+        self.disposable = labelled_disposable - self.written
+
         mounts = Counter(name for spec in specs if not spec.mode.is_global for name in spec.in_memory)
         self.shared_memory = {name for name, count in mounts.items() if count > 1}
+
         unpinned = {draft.name for draft in self.drafts if self.reason_to_spread(draft)}
         self.spread = {name for spec in specs if spec.name in unpinned for name in spec.data}
         self.spread -= {name for spec in specs if spec.name not in unpinned for name in spec.data}
@@ -94,17 +96,22 @@ class CopyFinder:
         return service.spec.stack != self.request.name
 
     def requirement(self, draft: Draft) -> Requirement:
+        """Returns the volumes and paths that tie a service to a node, with a warning for each mount that is
+        exempt."""
         names = self.names_of(draft)
         reason = self.reason_to_spread(draft) if names else ""
         if reason:
             return Requirement(draft, (), [self.unpinned_warning(draft, names, reason)])
-        copies, warnings = [], []
+
+        copies = []
+        warnings = []
         for name in names:
             reason = self.reason_not_to_pin(draft, name)
             if reason:
                 warnings.append(self.unpinned_warning(draft, [name], reason))
             else:
                 copies.append(self.find(draft, name))
+
         copies, exemptions = self.without_exempt(draft, copies)
         return Requirement(draft, copies, [*warnings, *exemptions])
 
@@ -118,6 +125,8 @@ class CopyFinder:
         return sorted(names | (spec.in_memory & self.shared_memory))
 
     def is_local_data(self, draft: Draft, name: str) -> bool:
+        """Returns whether the volume or path `name` has files that the service finds only on certain
+        nodes."""
         search = self.searches.get(name)
         if name in self.disposable or (search and search.is_remote):
             return False
@@ -141,20 +150,27 @@ class CopyFinder:
         return ""
 
     def is_scattered(self, draft: Draft, name: str) -> bool:
+        """Returns whether several nodes have the volume or path `name`, and no single copy is the
+        service's."""
         if len(self.swarm.nodes_with(name)) < 2 or self.is_pinned_to(draft, name):
             return False
-        wrote_it = draft.running is not None and name in draft.running.spec.data
-        return wrote_it or len(self.swarm.nodes_written(name)) != 1
+        has_written = draft.running is not None and name in draft.running.spec.data
+        return has_written or len(self.swarm.nodes_written(name)) != 1
 
     def reason_not_to_pin(self, draft: Draft, name: str) -> str:
         """Returns the reason why the mount `name` does not pin a service to a node, or an empty string if
         there is none."""
         if name in draft.spec.data:
-            is_unknown = "{{" in name or (is_path(name) and self.find(draft, name).node is None)
-            is_loose = (
-                is_unknown and draft.spec.replicas > 1 and not self.is_persistent_on_one_node(draft, name)
+            is_location_unknown = "{{" in name or (is_path(name) and self.find(draft, name).node is None)
+            may_have_several_copies = (
+                is_location_unknown
+                and draft.spec.replicas > 1
+                and not self.is_persistent_on_one_node(draft, name)
             )
-            return "it has several replicas, and each may have its own copy" if is_loose else ""
+            return (
+                "it has several replicas, and each may have its own copy" if may_have_several_copies else ""
+            )
+
         is_split = len(self.swarm.nodes_written(name)) > 1 and self.find(draft, name).node is None
         if (name in self.spread or is_split) and not self.is_pinned_to(draft, name):
             return "the services that write there may run on several nodes"
@@ -164,8 +180,9 @@ class CopyFinder:
         return is_path(name) and sum(node.is_persistent(name) for node in self.fitting(draft)) == 1
 
     def unpinned_warning(self, draft: Draft, names: Sequence[str], reason: str) -> PlanWarning:
-        holders = ((name, self.swarm.nodes_with(name)) for name in names)
-        copies = "".join(f" {name} is on {titles(nodes)}." for name, nodes in holders if nodes)
+        """Returns the warning that a service may run on nodes that lack its volumes or paths `names`."""
+        locations = ((name, self.swarm.nodes_with(name)) for name in names)
+        copies = "".join(f" {name} is on {titles(nodes)}." for name, nodes in locations if nodes)
         return PlanWarning(
             f"services.{draft.key} is not pinned to {', '.join(names)}, because {reason}. Each node has its"
             f" own copy, which begins empty.{copies} To share the files, use NFS. Or keep the writers on one"
@@ -174,6 +191,7 @@ class CopyFinder:
         )
 
     def find(self, draft: Draft, name: str) -> Copy:
+        """Returns the node whose volume or path `name` the service must use, or why there is no such node."""
         before = draft.running.spec if draft.running else None
         in_use = self.swarm.nodes_written(name)
         if name not in draft.spec.data and len(in_use) == 1:
@@ -181,36 +199,43 @@ class CopyFinder:
         if draft.running and self.is_pinned_to(draft, name):
             nodes = self.swarm.nodes_used(draft.running, name)
             return found(name, nodes[0]) if nodes else Copy(name, Whereabouts.LOST)
-        holders = self.swarm.nodes_with(name) or self.searched(name)
-        if holders:
-            last = self.swarm.nodes_used(draft.running, name) if draft.running else []
-            return self.choose(draft, name, holders, last if before and name in before.data else [])
+
+        candidates = self.swarm.nodes_with(name) or self.searched(name)
+        if candidates:
+            last_used = self.swarm.nodes_used(draft.running, name) if draft.running else []
+            return self.choose(draft, name, candidates, last_used if before and name in before.data else [])
         if any(name in service.spec.pins for service in self.swarm.users(name)):
             return Copy(name, Whereabouts.LOST)
         return Copy(name, Whereabouts.MISSING if name in self.searches else Whereabouts.NEW)
 
-    def choose(self, draft: Draft, name: str, holders: Sequence[Node], last: Sequence[Node]) -> Copy:
-        """Chooses the node whose volume or path `name` the service will use. holders: the nodes that have
-        `name`. last: the nodes on which the service has written to `name`."""
-        fitting = [node for node in holders if node in self.fitting(draft)]
+    def choose(self, draft: Draft, name: str, candidates: Sequence[Node], last_used: Sequence[Node]) -> Copy:
+        """Chooses the node whose volume or path `name` the service will use. The first criterion that leaves
+        exactly one node decides.
+
+        candidates: the nodes that have `name`.
+        last_used: the nodes on which the service has written to `name`."""
+        fitting = [node for node in candidates if node in self.fitting(draft)]
         current = not_abandoned(fitting, name)
-        first = [node for node in current if node.copy_id(name) == HERE]
+        original = [node for node in current if node.copy_id(name) == HERE]
         in_use = [node for node in fitting if node in self.swarm.nodes_written(name)]
-        own = [node for node in last if node in holders]
+        used_before = [node for node in last_used if node in candidates]
         if name not in draft.spec.data and len(in_use) > 1:
             return Copy(name, Whereabouts.AMBIGUOUS)
-        for nodes in (own, in_use, first, current, fitting, holders):
+
+        for nodes in (used_before, in_use, original, current, fitting, candidates):
             if len(nodes) == 1:
                 return found(name, nodes[0])
-        if own or not fitting:
-            return found(name, (own or holders)[0])
+
+        if used_before or not fitting:
+            return found(name, (used_before or candidates)[0])
         return Copy(name, Whereabouts.AMBIGUOUS)
 
     def without_exempt(self, draft: Draft, copies: Sequence[Copy]) -> tuple[list[Copy], list[PlanWarning]]:
         """Removes from `copies` each volume or path that is on a node where the service cannot run, if the
         service may do without that node's data: for example, it already uses a volume of that name on another
         node. Returns the remaining entries, and a warning for each removed entry."""
-        kept, warnings = [], []
+        kept = []
+        warnings = []
         main_node = self.main_node_of(draft, copies)
         for copy in copies:
             node = copy.node
@@ -235,33 +260,44 @@ class CopyFinder:
         return located[0][1] if located else None
 
     def reason_to_stay_apart(self, draft: Draft, node: Node, main_node: Optional[Node]) -> str:
+        """Returns why a service cannot run on `node`, or an empty string if it can.
+
+        main_node: the node that has the service's other volumes."""
         if node not in self.fitting(draft):
             return "which its constraints exclude"
         if main_node and main_node is not node:
             return f"because its other volumes are on {main_node.title}"
         if not node.takes_tasks:
             return "which is down or drained"
+
         is_crowded = draft.lifecycle is not Lifecycle.ONE_OFF and Capacity().shortage([draft.spec], node)
         return "because its replicas do not fit on one node" if is_crowded else ""
 
     def may_be_apart(self, draft: Draft, name: str, node: Node) -> bool:
+        """Returns whether a service may run elsewhere than on `node`, which has its volume or path `name`."""
         running = draft.running
-        had_it = running is not None and name in running.spec.mounted | running.spec.in_memory
-        if running and had_it and any(other is not node for other in self.swarm.nodes_used(running, name)):
+        was_mounted = running is not None and name in running.spec.mounted | running.spec.in_memory
+        if (
+            running
+            and was_mounted
+            and any(other is not node for other in self.swarm.nodes_used(running, name))
+        ):
             return True
         if not is_per_node(name) or self.is_pinned_to(draft, name):
             return False
+
         # Each node can have its own data at the same host path, so two services that mount that path need not
         # run on the same node. But if this service takes the path over from a service that is being removed,
         # it must run on the node that has the removed service's data.
-        users = [user for user in self.swarm.writers(name) if user is not running]
-        stay = (self.is_foreign(user) or self.is_wanted(user) for user in users)
-        return name not in draft.spec.data or (not had_it and any(stay))
+        writers = [user for user in self.swarm.writers(name) if user is not running]
+        writers_remain = (self.is_foreign(user) or self.is_wanted(user) for user in writers)
+        return name not in draft.spec.data or (not was_mounted and any(writers_remain))
 
     def is_wanted(self, service: Service) -> bool:
         return service.name.removeprefix(f"{self.request.name}_") in self.request.compose["services"]
 
     def is_pinned_to(self, draft: Draft, name: str) -> bool:
+        """Returns whether the running service is constrained to the node with the volume or path `name`."""
         before = draft.running.spec if draft.running else None
         if before is None:
             return False
@@ -269,6 +305,7 @@ class CopyFinder:
         return name in before.pins or (bool(before.pinned_to) and is_path(name) and is_data)
 
     def searched(self, name: str) -> Sequence[Node]:
+        """Returns the nodes on which the search found an external volume, except for abandoned copies."""
         search = self.searches.get(name)
         nodes = [node for node in self.swarm.nodes if node.id in search.found_on] if search else []
         return [node for node in nodes if not node.has_abandoned(name)]

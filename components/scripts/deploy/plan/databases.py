@@ -24,6 +24,7 @@ def may_be_database_in_plan(service: ServicePlan) -> bool:
 
 
 def may_be_database_in_release(spec: ServiceSpec, service: ServiceRecord) -> bool:
+    """Returns whether a service may be a database, judging by its spec and by a stored release."""
     if spec.defines_job or not (spec.declared_role or has_persistent_files(spec.body)):
         return False
     # A role is derived from the data on a node, and says nothing about other volumes.
@@ -36,7 +37,8 @@ def is_pulled_database(service: ServicePlan) -> bool:
 
 
 def upgraded_databases(swarm: Swarm, live: ReleaseRecord) -> set[str]:
-    """Returns the possible databases that a failed deployment has left on another image than the live one."""
+    """Returns the possible databases whose running image differs from the image of the live release. A failed
+    deployment leaves them in that state."""
     specs = (
         (swarm.services[name].spec, record)
         for name, record in live.services.items()

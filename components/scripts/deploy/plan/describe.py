@@ -48,6 +48,9 @@ Values = Mapping[str, object]
 def describe_release(
     summary: Summary, request: Request, swarm: Swarm, plan: Plan, listening: Mapping[str, bool]
 ) -> ReleaseRecord:
+    """Builds the record of a release from the stack's running services.
+
+    listening: whether each service has listened on a port."""
     services = {}
     for name, service in swarm.services_of(request.name).items():
         if is_one_off(service) or name in plan.unpruned:
@@ -84,16 +87,20 @@ def describe_release(
 
 
 def deployed_version(request: Request, plan: Plan, spec: ServiceSpec, salt: str) -> Version:
+    """Describes what a deployed service runs, including any settings that stay rolled back."""
     version = describe_version(spec, list(redacted_values(request, key_of(spec.name, request.name))), salt)
     version = replace(version, source=request.sources.get(spec.label(IMAGE_LABEL), ""))
     held = plan.hold.services.get(spec.name)
     return with_parts(version, held.restored, held.parts) if held else version
 
 
-def running_version(spec: ServiceSpec, known: Sequence[Version], salt: str) -> Version:
-    """Describes a spec without a compose file. What none of the known versions shows counts as a secret."""
-    source = next((version.source for version in known if version.image == spec.template.image), "")
-    return replace(describe_version(spec, [version.public for version in known], salt), source=source)
+def running_version(spec: ServiceSpec, known_versions: Sequence[Version], salt: str) -> Version:
+    """Describes what a service runs, without a compose file. A value counts as a secret unless it is public
+    in one of `known_versions`."""
+    source = next((version.source for version in known_versions if version.image == spec.template.image), "")
+    return replace(
+        describe_version(spec, [version.public for version in known_versions], salt), source=source
+    )
 
 
 def as_text(name: str, parts: Collection[str]) -> str:
@@ -114,14 +121,14 @@ def one_off_hashes(request: Request) -> Mapping[str, str]:
             part.get("command"),
         ]
 
-    codes = {}
+    hashes = {}
     for key, service in request.shown[0]["services"].items() if request.shown else ():
         name = request.scoped(key)
         configs = [request.contents["configs"].get(entry["source"]) for entry in service.get("configs", [])]
-        steps = [code_of({"image": service["image"], **step}) for step in service.get("pre_start", [])]
-        codes[name] = hash_of([name, code_of(service), configs])
-        codes[pre_start_of(name)] = hash_of([name, steps])
-    return codes
+        hooks = [code_of({"image": service["image"], **hook}) for hook in service.get("pre_start", [])]
+        hashes[name] = hash_of([name, code_of(service), configs])
+        hashes[pre_start_of(name)] = hash_of([name, hooks])
+    return hashes
 
 
 def repository_of(spec: ServiceSpec) -> str:
@@ -129,17 +136,21 @@ def repository_of(spec: ServiceSpec) -> str:
 
 
 def one_off_versions(services: Mapping[str, Service]) -> Mapping[str, str]:
-    steps = {}
+    """Returns the version hash of each deployed one-off, and of each service's completed `pre_start`
+    hooks."""
+    versions = {}
     for name, service in services.items():
         spec = service.spec
         if is_one_off(service) and not spec.is_hook_or_helper and (spec.replicas or spec.is_parked):
-            steps[name] = spec.label(VERSION_LABEL)
+            versions[name] = spec.label(VERSION_LABEL)
         if spec.label(PRE_START_LABEL) and not spec.label(PRE_START_PENDING_LABEL):
-            steps[pre_start_of(name)] = spec.label(VERSION_LABEL)
-    return steps
+            versions[pre_start_of(name)] = spec.label(VERSION_LABEL)
+    return versions
 
 
 def redacted_values(request: Request, key: str) -> Iterator[Values]:
+    """Yields a service's container settings with secrets masked, for the current and the last compose
+    file."""
     for service in (file["services"][key] for file in request.shown if key in file["services"]):
         variables = escape_values(service.get("environment", {}))
         yield {
@@ -153,6 +164,7 @@ def redacted_values(request: Request, key: str) -> Iterator[Values]:
 
 
 def values_of(template: TaskTemplate) -> Values:
+    """Returns the container settings that a rollback can restore: those in FIELDS, and the variables."""
     # The readiness check belongs to no version.
     template = template.with_container(Healthcheck=None) if template.readiness_ports else template
     variables = (entry.partition("=") for entry in template.environment)
@@ -167,11 +179,16 @@ def with_values(template: TaskTemplate, values: Values) -> TaskTemplate:
     return template.with_container(**{field: values[field] for field in FIELDS}, Env=sorted(variables))
 
 
-def describe_version(spec: ServiceSpec, shown: Sequence[Values], salt: str) -> Version:
-    """shown: values that are known to have no secret."""
+def describe_version(spec: ServiceSpec, public_values: Sequence[Values], salt: str) -> Version:
+    """Describes what a service runs, in a form that is safe to store. A value that is not in `public_values`
+    may be a secret, and is replaced with a salted hash."""
 
     def is_public(key: str, value: object) -> bool:
-        return text_of(value) in (None, ["NONE"], *(text_of(known.get(key)) for known in shown))
+        return text_of(value) in (
+            None,
+            ["NONE"],
+            *(text_of(candidates.get(key)) for candidates in public_values),
+        )
 
     container = spec.template.container
     values = values_of(spec.template)
@@ -192,7 +209,7 @@ def describe_version(spec: ServiceSpec, shown: Sequence[Values], salt: str) -> V
 
 
 def text_of(value: object) -> object:
-    """Of a health check only the test can have a secret. A deployment adapts its durations."""
+    """Returns the part of a value that may contain a secret. For a health check, that is only the test."""
     return cast(Values, value).get("Test") if isinstance(value, dict) else value
 
 
@@ -205,6 +222,7 @@ def mounts_of(spec: ServiceSpec) -> list[tuple[str, str, str]]:
 
 
 def shape_of(spec: ServiceSpec) -> Mapping[str, object]:
+    """Returns the settings of a service that a rollback cannot change."""
     routed_ports = {port for key, port in spec.labels.items() if key.lower().endswith(".server.port")}
     return {
         "mounts": mounts_of(spec),

@@ -34,6 +34,8 @@ from shared.service_labels import (
 
 @dataclass(frozen=True, eq=False)
 class Draft:
+    """A service as the compose file defines it, before its node is chosen, with the running service."""
+
     key: str
     # The service's spec, with only the constraints from the compose file. Pins are added later.
     spec: ServiceSpec
@@ -75,46 +77,54 @@ def user_placement(spec: ServiceSpec) -> tuple[object, ...]:
 def written_specs(request: Request, file: compose.File) -> Mapping[str, ServiceSpec]:
     """Returns the specs exactly as the compose file defines them, plus their version labels, keyed by compose
     service name."""
-    common = {
+    stack_labels = {
         OWNER_LABEL: request.owner,
         REDEPLOY_LABEL: request.redeploy,
         SERVICES_LABEL: " ".join(sorted(file["services"])),
     }
     specs = {}
     for key, service in file["services"].items():
-        own = {
+        version_labels = {
             IMAGE_LABEL: request.compose["services"][key]["image"],
             VERSION_LABEL: version_of(file, service),
         }
-        specs[key] = translate(request, file, key, service).with_labels({**common, **own})
+        specs[key] = translate(request, file, key, service).with_labels({**stack_labels, **version_labels})
     return specs
 
 
 def draft_services(
     request: Request, swarm: Swarm, specs: Mapping[str, ServiceSpec], facts: Facts
 ) -> list[Draft]:
+    """Returns a draft for each service: its desired spec, and how that compares with the running service. An
+    unchanged service keeps its running task template, so that its tasks do not restart."""
     running = swarm.services_of(request.name)
-    is_reset = is_redeployed(request, running)
+    resets_scale = is_redeployed(request, running)
     network_names = {network.id: name for name, network in swarm.networks.items() if network.is_swarm_scoped}
     drafts = []
+
     for key, written in specs.items():
-        before, release = running.get(request.scoped(key)), request.release_of(key)
+        before = running.get(request.scoped(key))
+        release = request.release_of(key)
         service = request.compose["services"][key]
         lifecycle = lifecycles.decide(request, swarm, facts, key, written)
-        spec = with_scale(written, service, None if is_reset else before)
+        spec = with_scale(written, service, None if resets_scale else before)
         spec = with_order(lifecycles.with_lifecycle(spec, lifecycle, release), lifecycle)
+
         if before is None or not is_same(before.spec, written, lifecycle, network_names):
             drafts.append(Draft(key, spec, lifecycle, before, is_unchanged=False, is_settled=False))
             continue
+
         is_left_running = lifecycle is Lifecycle.ONE_OFF and (
             bool(swarm.active_tasks(before)) or before.name in facts.unfinished
         )
         is_done = lifecycle is not Lifecycle.SERVER and before.has_completed and not spec.mode.is_job
+
         if before.spec.label(NO_SHELL_LABEL):
             spec = spec.with_labels({NO_SHELL_LABEL: "true"})
         if before.spec.label(IMAGE_CHECK_LABEL):
             spec = with_image_check(spec, lifecycle)
         spec = with_order(with_running_template(spec, before, lifecycle), lifecycle)
+
         is_settled = is_left_running or (is_done and spec.user_constraints == before.spec.user_constraints)
         drafts.append(Draft(key, spec, lifecycle, before, is_unchanged=True, is_settled=is_settled))
     return drafts
@@ -131,10 +141,13 @@ def is_same(
         return False
     if not set(running.template.readiness_ports) <= set(routed_ports(written)):
         return False
+
     templates = [spec.template.with_restart(Restart.ANY) for spec in (running, written)]
     templates[0] = with_written_timing(templates[0], templates[1])
-    is_unchecked = running.label(VERSION_LABEL) and not any(own.has_health_check for own in templates)
-    if lifecycle is Lifecycle.ONE_OFF or is_unchecked:
+    has_no_health_check = running.label(VERSION_LABEL) and not any(
+        template.has_health_check for template in templates
+    )
+    if lifecycle is Lifecycle.ONE_OFF or has_no_health_check:
         templates = [template.with_container(Healthcheck=None) for template in templates]
     return same_tasks(templates[0], templates[1], networks) and same_endpoint(running, written)
 
@@ -165,7 +178,9 @@ def is_scaled_by_hand(spec: ServiceSpec, running: ServiceSpec) -> bool:
 
 
 def settings_warnings(draft: Draft, role: Role) -> Iterator[PlanWarning]:
-    spec, at = draft.spec, f"services.{draft.key}"
+    """Warns about a service that was manually scaled to 0, or has a risky restart policy or update order."""
+    spec = draft.spec
+    at = f"services.{draft.key}"
     if spec.replicas == 0 and not spec.label(SCALE_LABEL):
         yield PlanWarning(f"{spec.name} stays at the 0 replicas that were set by hand")
     if draft.lifecycle is Lifecycle.SERVER and spec.label(EXPLICIT_RESTART_LABEL):
@@ -175,6 +190,7 @@ def settings_warnings(draft: Draft, role: Role) -> Iterator[PlanWarning]:
         )
     if draft.is_unchanged or draft.lifecycle is Lifecycle.ONE_OFF:
         return
+
     shared = (
         spec.data or {mount.source for mount in spec.template.mounts if mount.declaration} & spec.disposable
     )

@@ -14,9 +14,11 @@ def volumes_to_search(request: Request, swarm: Swarm) -> frozenset[str]:
         request.name_of(key, volume) for key, volume in file["volumes"].items() if volume.get("external")
     }
     unknown = {name for name in external if not swarm.nodes_with(name) and not is_per_node(name)}
+
     names: set[str] = set()
     for key, service in file["services"].items() if unknown else []:
-        spec, running = translate(request, file, key, service), swarm.services.get(request.scoped(key))
+        spec = translate(request, file, key, service)
+        running = swarm.services.get(request.scoped(key))
         if spec.may_have_data:
             names |= (spec.mounted & unknown) - (running.spec.mounted if running else frozenset())
     return frozenset(names)

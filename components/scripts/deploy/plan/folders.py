@@ -27,21 +27,24 @@ def keep_volumes(
     ]
     if not kept:
         return request, []
+
     file = request.compose.copy()
     file["volumes"] = {**{mount["key"]: {} for mount in kept}, **file["volumes"]}
     file["services"] = services = dict(file["services"])
     for mount in kept:
         services[mount["service"]] = with_volume(services[mount["service"]], mount)
+
     contents = {}
     for kind in CONTENT_KINDS:
         used = {entry["source"] for service in services.values() for entry in service.get(kind, [])}
         contents[kind] = {key: data for key, data in request.contents[kind].items() if key in used}
-    usual = "If the service needs them, move them to another folder, and mount that with `:ro`"
+
+    default_advice = "If the service needs them, move them to another folder, and mount that with `:ro`"
     warnings = [
         PlanWarning(
             f"services.{mount['service']}.volumes: {mount['path']} stays the volume"
             f" {request.scoped(mount['key'])}, which does not get the local files."
-            f" {mount.get('advice', usual)}"
+            f" {mount.get('advice', default_advice)}"
         )
         for mount in kept
     ]
@@ -49,6 +52,7 @@ def keep_volumes(
 
 
 def with_volume(service: compose.Service, upload: UploadedMount) -> compose.Service:
+    """Returns a copy of a service that mounts a volume in place of a local folder's uploaded files."""
     changed = service.copy()
     changed["volumes"] = [
         volume
@@ -61,7 +65,9 @@ def with_volume(service: compose.Service, upload: UploadedMount) -> compose.Serv
 
 
 def folder_refusals(request: Request, swarm: Swarm, awaited: Collection[str]) -> Iterator[str]:
-    """awaited: the lost volumes, for which the files of a local folder are no substitute."""
+    """Yields an error for each local folder whose new, empty volume would replace or hide existing files.
+
+    awaited: the lost volumes, which are skipped because local files are no substitute for them."""
     for folder in request.filled:
         if not has_volume(request, swarm, folder["key"]) and request.scoped(folder["key"]) not in awaited:
             usual = f"If the service only reads them, add `:ro`. Otherwise import them: {folder['command']}"
@@ -69,6 +75,7 @@ def folder_refusals(request: Request, swarm: Swarm, awaited: Collection[str]) ->
                 f"{folder['at']}: {folder['path']} has files, and its volume {request.scoped(folder['key'])}"
                 f" would begin empty. {folder.get('advice', usual)}"
             )
+
     for inner in request.nested:
         if has_volume(request, swarm, inner["outer"]) and not has_volume(request, swarm, inner["key"]):
             outer = request.scoped(inner["outer"])

@@ -55,15 +55,18 @@ class Group:
 
 
 def groups_of(swarm: Swarm, requirements: Sequence[Requirement]) -> Iterator[Group]:
+    """Yields the groups of services that must run on the same node because they share volumes or paths."""
     members = {requirement.draft.key: [requirement] for requirement in requirements if requirement.copies}
     users: dict[Copy, list[str]] = defaultdict(list)
     for requirement in requirements:
         for copy in requirement.copies:
             users[copy].append(requirement.draft.key)
+
     possible = {key: possible_nodes(swarm, member) for key, [member] in members.items()}
     leaders = {key: key for key in members}
 
     def join(first: str, second: str, is_optional: bool) -> None:
+        """Merges the groups of two services. An optional merge is skipped if no node suits both groups."""
         small, large = sorted((leaders[first], leaders[second]), key=lambda key: len(members[key]))
         if small == large or (is_optional and not possible[small] & possible[large]):
             return
@@ -76,6 +79,7 @@ def groups_of(swarm: Swarm, requirements: Sequence[Requirement]) -> Iterator[Gro
     for copy, keys in sorted(users.items(), key=lambda entry: is_optional_link(entry[0])):
         for key in keys[1:]:
             join(key, keys[0], is_optional_link(copy))
+
     for group in members.values():
         yield Group(sorted(group, key=lambda member: member.draft.key))
 

@@ -25,32 +25,36 @@ DEFAULT_INTERVAL = 30 * NANOSECONDS
 
 
 def with_health_checks(plan: Plan, swarm: Swarm, images: Mapping[str, ImageConfig]) -> Plan:
-    """Changes only the services that get a new version anyway."""
+    """Returns the plan with health checks that run early, and that give a new database time to initialize.
+    Only services that get a new version are changed, so that no task restarts for this alone."""
     has_start_interval = has_start_intervals(swarm)
-    awaited = {name for service in plan.services.values() for name in service.needs}
-    new_data = {record.name for record in plan.data_labels if record.is_new}
+    dependencies = {name for service in plan.services.values() for name in service.needs}
+    new_data = {label.name for label in plan.data_labels if label.is_new}
 
-    def changed(service: ServicePlan) -> ServicePlan:
-        spec, running = service.spec, swarm.services.get(service.name)
-        image, test = (
-            images[spec.template.image],
-            (spec.template.container.get("Healthcheck") or {}).get("Test"),
-        )
+    def with_adapted_check(service: ServicePlan) -> ServicePlan:
+        spec = service.spec
+        running = swarm.services.get(service.name)
+        image = images[spec.template.image]
+        test = (spec.template.container.get("Healthcheck") or {}).get("Test")
         if test == ["NONE"] or not (test or image.has_health_check):
             return service
+
         spec = spec if test else with_image_check(spec, service.lifecycle)
         kept_data = (running.spec.data if running else frozenset()) - new_data
         initializes = service.role is Role.DATABASE and not spec.data <= kept_data
         # A new database first runs a temporary server, which an early check would find.
-        is_early = not ((initializes or running is None) and service.name in awaited)
+        is_early = not ((initializes or running is None) and service.name in dependencies)
+
         if has_start_interval and is_early:
             spec = spec.with_template(with_early_check(spec.template, image))
         if initializes:
             spec = spec.with_template(with_time_to_initialize(spec.template, image, has_start_interval))
         return replace(service, spec=spec)
 
-    new = {name: changed(service) for name, service in plan.services.items() if service.is_new_version}
-    return replace(plan, services={**plan.services, **new})
+    adapted = {
+        name: with_adapted_check(service) for name, service in plan.services.items() if service.is_new_version
+    }
+    return replace(plan, services={**plan.services, **adapted})
 
 
 def has_start_intervals(swarm: Swarm) -> bool:
@@ -72,6 +76,8 @@ def with_durations(template: TaskTemplate, **durations: Optional[int]) -> TaskTe
 
 
 def with_early_check(template: TaskTemplate, image: ImageConfig) -> TaskTemplate:
+    """Returns the template with a health check that runs every second while the task starts, unless the check
+    already has a start interval or is as frequent."""
     check = effective_check(template, image)
     interval = check.get("Interval") or DEFAULT_INTERVAL
     if check.get("StartInterval") or interval <= START_INTERVAL:
@@ -84,6 +90,8 @@ def with_early_check(template: TaskTemplate, image: ImageConfig) -> TaskTemplate
 def with_time_to_initialize(
     template: TaskTemplate, image: ImageConfig, has_start_interval: bool
 ) -> TaskTemplate:
+    """Returns the template with a long start period, so that Docker does not kill an initializing
+    database."""
     check = effective_check(template, image)
     if has_start_interval and not check.get("StartPeriod") and not check.get("StartInterval"):
         # Otherwise the start period would make Docker run the check every 5 seconds.

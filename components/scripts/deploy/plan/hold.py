@@ -1,4 +1,5 @@
-"""Keeps a rollback in a deployment that still asks for the rejected version."""
+"""Keeps a rollback in effect (a hold) while the user's files still describe the version that was rolled back
+(the rejected version)."""
 
 import re
 from collections.abc import Collection, Iterator, Mapping
@@ -21,46 +22,48 @@ COMMIT = r"\b[0-9a-f]{7,64}\b"
 
 
 def keep_hold(request: Request, swarm: Swarm, live: ReleaseRecord, specs: Specs) -> tuple[KeptHold, Specs]:
-    """Returns what the deployment keeps of a rollback, and the specs with those parts restored."""
-    asked = {spec.name: desired_version(request, spec, swarm.created_at) for spec in specs.values()}
-    asked = {name: as_before_redeploy(version, live) for name, version in asked.items()}
+    """Keeps a rollback in effect if the request still describes the version that was rolled back. Returns
+    what stays rolled back, and the specs with those settings restored."""
+    desired = {spec.name: desired_version(request, spec, swarm.created_at) for spec in specs.values()}
+    desired = {name: as_before_redeploy(version, live) for name, version in desired.items()}
     live = replace(live, hold=without_services(live.hold, upgraded_databases(swarm, live)))
-    held = services_to_hold(request, live.hold.rejected, live, asked)
-    if not is_retried(request, live, asked):
-        held = {**held, **services_to_hold(request, live.hold.interrupted, live, asked)}
+    held = services_to_hold(request, live.hold.rejected, live, desired)
+    if not is_retried(request, live, desired):
+        held = {**held, **services_to_hold(request, live.hold.interrupted, live, desired)}
     if not held:
         return KeptHold(), specs
 
-    images = [service.rejected for service in held.values() if IMAGE in service.parts]
-    codes = one_off_hashes(request)
-    # A step that has been fixed runs.
-    steps = {
-        step
-        for step in live.hold.steps
-        if codes.get(step) in live.hold.step_codes or not live.hold.step_codes
+    rejected_images = [service.rejected for service in held.values() if IMAGE in service.parts]
+    hashes = one_off_hashes(request)
+    # A one-off or hook is skipped only while its code is still the rejected code.
+    skipped = {
+        one_off
+        for one_off in live.hold.steps
+        if hashes.get(one_off) in live.hold.step_codes or not live.hold.step_codes
     }
-    for name, version in asked.items():
-        if any(is_same_image(version, image) for image in images):
-            steps |= {name, pre_start_of(name)}
+    for name, version in desired.items():
+        if any(is_same_image(version, image) for image in rejected_images):
+            skipped |= {name, pre_start_of(name)}
 
     one_offs = {key for key in specs if is_one_off_in(request, live, key, specs[key])}
-    names = {specs[key].name for key in one_offs}
-    with_steps = (spec for key, spec in specs.items() if request.compose["services"][key].get("pre_start"))
+    one_off_names = {specs[key].name for key in one_offs}
+    with_hooks = (spec for key, spec in specs.items() if request.compose["services"][key].get("pre_start"))
     hold = KeptHold(
-        {name: service for name, service in held.items() if name not in names},
-        frozenset(steps & {*names, *(pre_start_of(spec.name) for spec in with_steps)}),
+        {name: service for name, service in held.items() if name not in one_off_names},
+        frozenset(skipped & {*one_off_names, *(pre_start_of(spec.name) for spec in with_hooks)}),
     )
 
     # `status` must not miss a one-off that is not created.
     absent = hold.steps - swarm.services.keys()
     listed = {SERVICES_LABEL: " ".join(sorted(key for key, spec in specs.items() if spec.name not in absent))}
     return hold, {
-        key: restored(swarm, spec.with_labels(listed), asked[spec.name], hold) for key, spec in specs.items()
+        key: with_restored_parts(swarm, spec.with_labels(listed), desired[spec.name], hold)
+        for key, spec in specs.items()
     }
 
 
 def desired_version(request: Request, spec: ServiceSpec, salt: str) -> Version:
-    """The result shows secrets, and must not be stored."""
+    """Describes the version that the request would deploy. Never store the result: it contains secrets."""
     version = describe_version(spec, [values_of(spec.template)], salt)
     return replace(version, source=request.sources.get(spec.label(IMAGE_LABEL), ""))
 
@@ -71,13 +74,17 @@ def is_one_off_in(request: Request, live: ReleaseRecord, key: str, spec: Service
     return spec.name in {*live.steps, *live.hold.steps}
 
 
-def as_before_redeploy(asked: Version, live: ReleaseRecord) -> Version:
-    """A rebuild of rejected sources is still rejected, unless what was rejected is a rebuild itself."""
+def as_before_redeploy(desired: Version, live: ReleaseRecord) -> Version:
+    """Returns `desired` with the source hash of a rolled-back image, if it only rebuilds the same sources.
+    Changing `redeploy` then does not end the rollback, unless the rolled-back image was itself only a
+    rebuild."""
     for name, rejected in live.hold.rejected.items():
-        files = [version.source.partition("+")[0] for version in (asked, rejected, live.versions[name])]
-        if files[0] == files[1] != files[2]:
-            return replace(asked, source=rejected.source)
-    return asked
+        source_hashes = [
+            version.source.partition("+")[0] for version in (desired, rejected, live.versions[name])
+        ]
+        if source_hashes[0] == source_hashes[1] != source_hashes[2]:
+            return replace(desired, source=rejected.source)
+    return desired
 
 
 def without_services(hold: Hold, names: Collection[str]) -> Hold:
@@ -89,6 +96,7 @@ def without_services(hold: Hold, names: Collection[str]) -> Hold:
 
 
 def has_other_ports(versions: Versions, live: Versions) -> bool:
+    """Returns whether any service has different ports or routes in the two sets of versions."""
     return any(
         versions[name].shape[part] != live[name].shape[part]
         for name in versions.keys() & live.keys()
@@ -96,13 +104,14 @@ def has_other_ports(versions: Versions, live: Versions) -> bool:
     )
 
 
-def is_retried(request: Request, live: ReleaseRecord, asked: Versions) -> bool:
-    """Returns whether an interrupted deployment is tried again: on request, or because the restored version
-    may not listen on the ports that it asks for."""
-    return request.redeploy != live.hold.redeploy or has_other_ports(live.hold.interrupted, asked)
+def is_retried(request: Request, live: ReleaseRecord, desired: Versions) -> bool:
+    """Returns whether to retry a deployment that `rollback` interrupted. It is retried if `redeploy` has
+    changed, or if the ports or routes have changed, because the restored version may not serve them."""
+    return request.redeploy != live.hold.redeploy or has_other_ports(live.hold.interrupted, desired)
 
 
 def held_services(rejected: Versions, live: ReleaseRecord) -> Mapping[str, HeldService]:
+    """Returns each service whose live version differs from its rolled-back version, with the differences."""
     return {
         name: HeldService(live.versions[name], version, changed_parts(version, live.versions[name]))
         for name, version in differing(rejected, live.versions).items()
@@ -110,45 +119,51 @@ def held_services(rejected: Versions, live: ReleaseRecord) -> Mapping[str, HeldS
 
 
 def services_to_hold(
-    request: Request, rejected: Versions, live: ReleaseRecord, asked: Versions
+    request: Request, rejected: Versions, live: ReleaseRecord, desired: Versions
 ) -> Mapping[str, HeldService]:
-    """Returns the services to hold, which are none if the request changes a part that was rolled back."""
+    """Returns the services that stay rolled back. The result is empty if the request changes any setting or
+    image that was rolled back, because such a change counts as a fix."""
     earlier = held_services(rejected, live)
-    held = {name: service for name, service in earlier.items() if name in asked}
-    if any(is_changed(service, asked[name], request.origin["commit"]) for name, service in held.items()):
+    held = {name: service for name, service in earlier.items() if name in desired}
+    if any(is_changed(service, desired[name], request.origin["commit"]) for name, service in held.items()):
         return {}
 
     # A service that is added or renamed gets the restored image too.
-    for name in asked.keys() - live.services.keys() - {*live.steps, *live.hold.steps}:
+    for name in desired.keys() - live.services.keys() - {*live.steps, *live.hold.steps}:
         for service in earlier.values():
-            if IMAGE in service.parts and is_same_image(asked[name], service.rejected):
+            if IMAGE in service.parts and is_same_image(desired[name], service.rejected):
                 held[name] = replace(service, parts=frozenset({IMAGE}))
     return held
 
 
-def is_changed(held: HeldService, asked: Version, commit: str) -> bool:
+def is_changed(held: HeldService, desired: Version, commit: str) -> bool:
+    """Returns whether `desired` changes an image or setting that was rolled back. A value that differs only
+    by containing the current Git commit does not count."""
+
     def has_only_another_commit(part: str) -> bool:
-        new = str(asked.public.get(part))
-        masked = re.sub(COMMIT, lambda found: "\0" if commit.startswith(found[0]) else found[0], new)
+        """Returns whether a setting differs from its rolled-back value only in the commit's hash."""
+        new = str(desired.public.get(part))
+        masked = re.sub(COMMIT, lambda match: "\0" if commit.startswith(match[0]) else match[0], new)
         pattern = COMMIT.join(map(re.escape, masked.split("\0")))
         return masked != new and bool(re.fullmatch(pattern, str(held.rejected.public.get(part))))
 
-    return not all(map(has_only_another_commit, held.parts & changed_parts(asked, held.rejected)))
+    return not all(map(has_only_another_commit, held.parts & changed_parts(desired, held.rejected)))
 
 
-def restored(swarm: Swarm, spec: ServiceSpec, asked: Version, hold: KeptHold) -> ServiceSpec:
+def with_restored_parts(swarm: Swarm, spec: ServiceSpec, desired: Version, hold: KeptHold) -> ServiceSpec:
+    """Returns the spec with the image and settings that a rollback has restored for this service, if any."""
     held = hold.services.get(spec.name)
     if held is None:
         return spec
 
-    version = with_parts(asked, held.restored, held.parts)
+    version = with_parts(desired, held.restored, held.parts)
     template = with_values(spec.template, version.public).with_container(
         Image=version.image, Configs=version.configs
     )
     if IMAGE not in held.parts and pre_start_of(spec.name) not in hold.steps:
         return spec.with_template(template)
 
-    # The label says for which version the `pre_start` steps have run.
+    # The label says for which version the `pre_start` hooks have run.
     running = swarm.services.get(spec.name)
     return spec.with_template(template).with_labels(
         {VERSION_LABEL: running.spec.label(VERSION_LABEL) if running else "held"}
@@ -156,9 +171,12 @@ def restored(swarm: Swarm, spec: ServiceSpec, asked: Version, hold: KeptHold) ->
 
 
 def without_one_offs(services: Mapping[str, ServicePlan], hold: KeptHold) -> Mapping[str, ServicePlan]:
-    """Leaves out the one-offs that must not run. What waited for one waits for its dependencies instead."""
+    """Returns the plans without the one-offs of a rolled-back version. A service that depends on such a
+    one-off inherits the one-off's dependencies."""
 
     def needs_of(service: ServicePlan) -> Needs:
+        """Returns a service's dependencies, replacing each skipped one-off with that one-off's
+        dependencies."""
         skipped = (needs_of(services[name]) for name in service.needs if name in hold.steps)
         return {
             **{name: condition for needs in skipped for name, condition in needs.items()},
@@ -173,8 +191,10 @@ def without_one_offs(services: Mapping[str, ServicePlan], hold: KeptHold) -> Map
 
 
 def hold_warnings(request: Request, live: ReleaseRecord, hold: KeptHold) -> Iterator[PlanWarning]:
+    """Warns that a deployment keeps a rollback in effect, and says how to end the rollback."""
     if not hold.services:
         return
+
     parts = "; ".join(as_text(name, held.parts) for name, held in sorted(hold.services.items()))
     steps = f", and does not run {', '.join(sorted(hold.steps))}" if hold.steps else ""
     is_interrupted = any(held.rejected in live.hold.interrupted.values() for held in hold.services.values())
@@ -191,7 +211,8 @@ def hold_warnings(request: Request, live: ReleaseRecord, hold: KeptHold) -> Iter
 
 
 def with_hold(record: ReleaseRecord, hold: Hold) -> ReleaseRecord:
-    """Returns a record with those of the hold's services that run another version."""
+    """Returns a release's record with the rolled-back versions in `hold`, which later deployments must not
+    bring back. Versions that the release itself runs are left out."""
     hold = replace(
         hold,
         rejected=differing(hold.rejected, record.versions),
@@ -205,6 +226,7 @@ def with_kept_hold(record: ReleaseRecord, live: ReleaseRecord, kept: KeptHold, s
     """Returns the record of a deployment that has kept a rollback. It names the commit that still runs."""
 
     def carried_over(rejected: Versions) -> Versions:
+        """Returns the new release's versions as they would be without the rollback."""
         held = {
             **{
                 name: service
@@ -234,9 +256,10 @@ def with_kept_hold(record: ReleaseRecord, live: ReleaseRecord, kept: KeptHold, s
             if name in record.services and swarm.services[name].spec.declared_role != "database"
         ],
     )
-    steps = {
-        **{step: version for step, version in record.steps.items() if step not in kept.steps},
-        **{step: version for step, version in live.steps.items() if step in kept.steps},
+
+    one_offs = {
+        **{one_off: version for one_off, version in record.steps.items() if one_off not in kept.steps},
+        **{one_off: version for one_off, version in live.steps.items() if one_off in kept.steps},
     }
     hold = Hold(
         carried_over(live.hold.rejected),
@@ -245,4 +268,4 @@ def with_kept_hold(record: ReleaseRecord, live: ReleaseRecord, kept: KeptHold, s
         live.hold.step_codes,
         live.hold.redeploy,
     )
-    return with_hold(replace(record, summary=summary, steps=steps), hold)
+    return with_hold(replace(record, summary=summary, steps=one_offs), hold)

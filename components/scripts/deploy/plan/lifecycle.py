@@ -18,9 +18,13 @@ from shared.service_labels import EXPLICIT_RESTART_LABEL, LIFECYCLE_LABEL
 
 
 def decide(request: Request, swarm: Swarm, facts: Facts, key: str, spec: ServiceSpec) -> Lifecycle:
-    release, running = request.release_of(key), swarm.services.get(spec.name)
+    """Decides whether a service is a long-running server or a one-off, or whether that is still unknown. The
+    compose file takes precedence over the behaviour of earlier tasks."""
+    release = request.release_of(key)
+    running = swarm.services.get(spec.name)
     if "lifecycle" in release:
         return Lifecycle(release["lifecycle"])
+
     stays_exited = spec.template.restart is not Restart.ANY
     if running is None:
         is_one_off = stays_exited and spec.name in facts.failed_one_offs
@@ -38,9 +42,11 @@ def decide(request: Request, swarm: Swarm, facts: Facts, key: str, spec: Service
 
 
 def with_lifecycle(spec: ServiceSpec, lifecycle: Lifecycle, release: Release) -> ServiceSpec:
+    """Returns the spec with the restart policy, health check and labels that suit a server or a one-off."""
     template = spec.template
     is_explicit = bool(release.get("has_restart_policy"))
     labels = {LIFECYCLE_LABEL: lifecycle.value}
+
     if lifecycle is Lifecycle.ONE_OFF:
         template = template.with_container(Healthcheck={"Test": ["NONE"]})
         if not spec.mode.is_job:

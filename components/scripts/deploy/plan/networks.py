@@ -76,6 +76,9 @@ def unused_networks(
 def conflicts(
     request: Request, wanted: Mapping[str, Network], staying: Mapping[str, Network]
 ) -> Iterator[str]:
+    """Yields an error for each wanted network whose subnet or name is taken, or whose settings would change.
+
+    staying: the existing networks that this deployment does not remove."""
     taken = {name: network.subnets for name, network in staying.items() if network.is_swarm_scoped}
     for key, network in wanted.items():
         existing = staying.get(network.name)
@@ -103,6 +106,7 @@ def conflicts(
 
 
 def missing(request: Request, swarm: Swarm) -> Iterator[str]:
+    """Yields an error for each external network that does not exist as a swarm network."""
     for key, declared in request.compose["networks"].items():
         name = request.name_of(key, declared)
         if not declared.get("external") or name in (INGRESS_NETWORK, *PREDEFINED_NETWORKS):
@@ -134,9 +138,12 @@ def differences(wanted: Network, existing: Network) -> list[str]:
 
 
 def overlap(subnets: Sequence[str], others: Sequence[str]) -> bool:
+    """Returns whether any of `subnets` overlaps any of `others`."""
     try:
         return any(
-            ip_network(own, False).overlaps(ip_network(other, False)) for own in subnets for other in others
+            ip_network(subnet, False).overlaps(ip_network(other, False))
+            for subnet in subnets
+            for other in others
         )
     except ValueError:
         # An invalid subnet is left for Docker to report when it creates the network.

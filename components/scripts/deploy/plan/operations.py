@@ -15,7 +15,7 @@ from release.record import ReleaseRecord, Version
 
 
 class Kind(Enum):
-    """The planner that has made a plan. Only the first runs one-offs and changes networks."""
+    """The planner that has made a plan. Only UP runs one-offs and changes networks."""
 
     UP = auto()
     ROLLBACK = auto()
@@ -170,7 +170,7 @@ class PlanWarning:
 
 @dataclass(frozen=True)
 class HeldService:
-    """Two versions of a service, and the parts that it keeps of the first."""
+    """A service that stays rolled back: its restored and rejected versions, and the parts that differ."""
 
     restored: Version
     rejected: Version
@@ -182,7 +182,7 @@ class KeptHold:
     """What a deployment keeps of a rollback. It is empty if there is none, or if the deployment ends it."""
 
     services: Mapping[str, HeldService] = field(default_factory=dict)
-    # The one-offs and `pre_start` steps that must not run.
+    # The one-offs and `pre_start` hooks that must not run.
     steps: frozenset[str] = frozenset()
 
 
@@ -197,7 +197,7 @@ class Plan:
     # For a rollback: the record to write once it is live.
     record: Optional[ReleaseRecord] = None
     hold: KeptHold = field(default_factory=KeptHold)
-    # The plan for each service by name, including the temporary services that run `pre_start` steps.
+    # The plan for each service by name, including the temporary services that run `pre_start` hooks.
     services: Mapping[str, ServicePlan] = field(default_factory=dict)
     # The services to remove once all others are healthy.
     removals: Sequence[str] = ()
@@ -216,9 +216,9 @@ class Plan:
     paths_to_search: frozenset[str] = frozenset()
     # The paths of running containers that get a volume. They are read, and the deployment is planned again.
     sources_to_read: Sequence[Source] = ()
-    # Those whose files are copied into their volumes.
+    # The paths whose files are copied into their volumes.
     copies: Sequence[Source] = ()
-    # The volumes and paths that would start empty. The bucket is asked whether it has their backups.
+    # The volumes and paths that would start empty. The bucket is searched for their backups.
     new_data: frozenset[str] = frozenset()
     # Whether the stack is refused because its data must be restored first.
     waits_for_data: bool = False
@@ -239,11 +239,11 @@ class Plan:
 
 def with_dependencies(names: Iterable[str], services: Mapping[str, ServicePlan]) -> frozenset[str]:
     """Returns `names` together with all services that they depend on, directly or indirectly."""
-    found = set(names)
-    pending = list(found)
+    result = set(names)
+    pending = list(result)
     while pending:
         service = services.get(pending.pop())
-        new = service.needs.keys() - found if service else set()
-        found |= new
+        new = service.needs.keys() - result if service else set()
+        result |= new
         pending += new
-    return frozenset(found)
+    return frozenset(result)

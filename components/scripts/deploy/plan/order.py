@@ -22,7 +22,8 @@ def order_of(request: Request) -> tuple[Mapping[str, Needs], Sequence[PlanWarnin
     """Returns the dependencies of each service, by name. Services in a dependency cycle start together, once
     all their dependencies outside the cycle are ready."""
     graph = {key: request.release_of(key).get("depends_on", {}) for key in request.compose["services"]}
-    needs, warnings = {}, []
+    needs = {}
+    warnings = []
     for cycle in components(graph):
         members = set(cycle)
         outside = {other: when for key in cycle for other, when in graph[key].items() if other not in members}
@@ -45,11 +46,12 @@ def components(graph: Mapping[str, Iterable[str]]) -> list[list[str]]:
     for key, others in graph.items():
         for other in others:
             reverse[other].append(key)
+
     seen: set[str] = set()
     finished = [key for root in graph for key in post_order(reverse, root, seen)]
     seen.clear()
-    found = (sorted(post_order(graph, root, seen)) for root in reversed(finished))
-    return [component for component in found if component]
+    groups = (sorted(post_order(graph, root, seen)) for root in reversed(finished))
+    return [component for component in groups if component]
 
 
 def post_order(graph: Mapping[str, Iterable[str]], root: str, seen: set[str]) -> Iterator[str]:
@@ -72,17 +74,19 @@ def extra_seconds(swarm: Swarm, services: Mapping[str, ServicePlan], removals: S
     """Adds up the delays that the services' settings cause, along the longest chain of dependencies. Also
     adds the stop time of each service that must stop before a new task may write to its volumes, because the
     whole deployment waits during such a stop."""
-    ends: dict[str, float] = {}
-    handovers = 0.0
+    finish_times: dict[str, float] = {}
+    stop_seconds = 0.0
     for [name] in components({name: service.needs for name, service in services.items()}):
-        service, running = services[name], swarm.services.get(name)
-        own = known_wait(service.spec, running.spec if running else None, len(swarm.nodes))
-        start = max((ends[other] for other in service.needs), default=0)
-        ends[name] = start + (own if service.action.changes_tasks else 0)
+        service = services[name]
+        running = swarm.services.get(name)
+        delay = known_wait(service.spec, running.spec if running else None, len(swarm.nodes))
+        start = max((finish_times[other] for other in service.needs), default=0)
+        finish_times[name] = start + (delay if service.action.changes_tasks else 0)
         if running and service.action.changes_tasks and releases_data(running.spec, service.spec):
-            handovers += running.spec.template.stop_seconds
+            stop_seconds += running.spec.template.stop_seconds
+
     removal = max((swarm.services[name].spec.template.stop_seconds for name in removals), default=0)
-    return min(max(ends.values(), default=0) + handovers + removal, MOST_EXTRA_SECONDS)
+    return min(max(finish_times.values(), default=0) + stop_seconds + removal, MOST_EXTRA_SECONDS)
 
 
 def releases_data(before: ServiceSpec, after: ServiceSpec) -> bool:

@@ -30,7 +30,7 @@ def with_rollback_order(spec: ServiceSpec) -> ServiceSpec:
 
 
 def may_get_readiness_check(spec: ServiceSpec) -> bool:
-    """A disabled health check turns that check off too."""
+    """Returns whether a service has a route, and neither defines nor disables a health check."""
     test = (spec.template.container.get("Healthcheck") or {}).get("Test")
     return bool(routed_ports(spec)) and not test and not spec.has_health_check
 
@@ -55,15 +55,17 @@ def exclusive_resources(spec: ServiceSpec) -> Iterator[tuple[str, str]]:
 
 
 def servers_with_clients(plan: Plan) -> Iterator[tuple[ServicePlan, ServiceSpec]]:
-    """Yields each with the service at which its clients arrive."""
-    fronts = [
+    """Yields each service that has clients, with the spec of the service that first receives their requests.
+    That is a proxy in front of the service, or the service itself."""
+    entry_points = [
         service
         for service in plan.services.values()
         if service.spec.takes_requests and service.spec.replicas and not service.spec.label(INGRESS_LABEL)
         if service.spec.is_routed or service.role is not Role.DATABASE
     ]
+
     for service in plan.services.values():
-        sites = [front.spec for front in fronts if front is service or service.name in front.behind]
+        sites = [entry.spec for entry in entry_points if entry is service or service.name in entry.behind]
         # Its clients may name it in their images, which are not searched.
         has_clients = service.has_listened and not service.spec.label(INGRESS_LABEL)
         if sites or has_clients:
@@ -71,13 +73,15 @@ def servers_with_clients(plan: Plan) -> Iterator[tuple[ServicePlan, ServiceSpec]
 
 
 def outage_warnings(request: Request, plan: Plan, swarm: Swarm) -> Iterator[PlanWarning]:
+    """Warns about each service whose update interrupts its clients."""
     for service, front in servers_with_clients(plan):
         if text := outage_of(request, service, front, swarm):
             yield PlanWarning(text)
 
 
 def rollback_outages(plan: Plan, swarm: Swarm, readiness_check: bool) -> Iterator[PlanWarning]:
-    """The update order was chosen for the newer version, and nobody can edit the old one now."""
+    """Warns about each service whose rollback interrupts its clients. The warning has no advice, because the
+    old version can no longer be edited."""
     for service, front in servers_with_clients(plan):
         spec = service.spec
         is_checked = spec.waits_until_ready or (readiness_check and may_get_readiness_check(spec))
@@ -98,12 +102,16 @@ def site_of(front: ServiceSpec) -> str:
 
 
 def outage_of(request: Request, service: ServicePlan, front: ServiceSpec, swarm: Swarm) -> str:
+    """Returns a warning with advice if updating a service interrupts its clients, or else an empty string.
+
+    front: the service that first receives the clients' requests."""
     spec = service.spec
     # `start-first` alone does not keep the old task until the new one responds.
     needs_setting = spec.starts_first and may_get_readiness_check(spec) and not request.readiness_check
-    is_chosen = "Order" in spec.update_config and not needs_setting
-    if service.lifecycle is Lifecycle.ONE_OFF or is_chosen or not spec.replicas:
+    has_explicit_order = "Order" in spec.update_config and not needs_setting
+    if service.lifecycle is Lifecycle.ONE_OFF or has_explicit_order or not spec.replicas:
         return ""
+
     # A new application is warned of its later releases.
     is_new = service.action is Action.CREATE and (spec is front or service.role is Role.APPLICATION)
     is_stopped = service.action is Action.RESTART and swarm.services[spec.name].is_running
@@ -112,14 +120,15 @@ def outage_of(request: Request, service: ServicePlan, front: ServiceSpec, swarm:
         return ""
 
     at = f"services.{spec.name.removeprefix(f'{spec.stack}_')}"
-    what = f"{'each' if is_new else 'this'} release of {at} interrupts {site_of(front)}"
+    outage = f"{'each' if is_new else 'this'} release of {at} interrupts {site_of(front)}"
     accept = "To accept the interruption, set `deploy.update_config.order: stop-first`"
     if service.role is Role.DATABASE:
-        why = "it may be a database, whose old task must stop first"
-        return "" if is_new else f"{what}, because {why}. {accept}"
+        cause = "it may be a database, whose old task must stop first"
+        return "" if is_new else f"{outage}, because {cause}. {accept}"
 
     resources = [] if is_rolling or spec.starts_first else list(exclusive_resources(spec))
-    reasons, edits = [reason for reason, _ in resources], []
+    reasons = [reason for reason, _ in resources]
+    edits = []
     if not spec.waits_until_ready:
         reasons.append("it has no `healthcheck`")
         edits.append("a `healthcheck`")
@@ -129,7 +138,8 @@ def outage_of(request: Request, service: ServicePlan, front: ServiceSpec, swarm:
         edits[-1] += f" (or set `{request.setting('readinessCheck')}` to true)"
     if not is_rolling and (resources or not spec.takes_requests):
         edits.append("`deploy.update_config.order: start-first`")
-    why = " and ".join(reasons) or "its old task stops before the new one starts"
+
+    cause = " and ".join(reasons) or "its old task stops before the new one starts"
     advice = f"To avoid that, give it {' and '.join(edits)}"
     last = [] if spec.starts_first else [accept]
-    return ". ".join([f"{what}, because {why}", advice, *(risk for _, risk in resources), *last])
+    return ". ".join([f"{outage}, because {cause}", advice, *(risk for _, risk in resources), *last])

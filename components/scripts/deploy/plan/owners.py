@@ -28,9 +28,12 @@ def user_of(spec: ServiceSpec, images: Mapping[str, ImageConfig]) -> str:
 
 
 def new_owners(request: Request, swarm: Swarm, plan: Plan, images: Mapping[str, ImageConfig]) -> list[Owner]:
-    """If several users write to a volume, a built service comes first: the others usually serve its files."""
+    """Returns the non-root user who should own each volume that is mounted for the first time. If several
+    services write to a volume, a service with a built image wins, because the others usually serve its
+    files."""
     copied = {source.volume for source in plan.copies if not source.is_unwritten}
     folders = {request.scoped(key) for key in request.folders}
+
     owners: dict[str, Owner] = {}
     for service in sorted(
         plan.services.values(), key=lambda service: (service.spec.is_hook_or_helper, not service.is_built)

@@ -30,6 +30,7 @@ def ownership_refusals(
                 f" {owner}, remove it there first, in a `pulumi up` of its own. To share the files, mark it"
                 " `external: true`"
             )
+
     wanted = {draft.name for draft in drafts}
     for draft in drafts:
         for name, other in added_writers(swarm, draft):
@@ -54,7 +55,8 @@ def shared_with_other_stacks(swarm: Swarm, draft: Draft, node: Node) -> tuple[li
     writes to on the same node. A shared host path is refused only if both services have the same image and
     mount point, like the databases of staging and production. Other cases get a warning, because a host path
     cannot be declared as external."""
-    refusals, warnings = [], []
+    refusals = []
+    warnings = []
     for name, other in added_writers(swarm, draft):
         if other.spec.stack == draft.spec.stack or node not in swarm.nodes_used(other, name):
             continue
@@ -73,6 +75,8 @@ def shared_with_other_stacks(swarm: Swarm, draft: Draft, node: Node) -> tuple[li
 
 
 def is_same_program(spec: ServiceSpec, other: ServiceSpec, path: str) -> bool:
+    """Returns whether two services have the same image name, and mount `path` at the same targets."""
+
     def program(candidate: ServiceSpec) -> tuple[str, set[str]]:
         image = candidate.template.image.partition("@")[0].rpartition("/")[2].partition(":")[0]
         return image, {mount.target for mount in candidate.template.mounts if mount.name == path}

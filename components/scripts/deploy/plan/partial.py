@@ -28,17 +28,23 @@ def plan_partial(
     specs: Mapping[str, ServiceSpec],
     removals: Sequence[str] = (),
 ) -> Plan:
-    """specs: those of the services that change. The other servers are watched, and one-offs are left out."""
+    """Plans a restart or a rollback, which changes only the services in `specs`. The other long-running
+    services are only monitored, and one-offs are left out."""
     running = swarm.services_of(stack)
     records = facts.live.services if facts.live else {}
     services = {}
     for name, service in running.items():
         if is_one_off(service) or name in removals:
             continue
-        planned = changed(swarm, service, specs[name]) if name in specs else kept(swarm, service)
+        planned = (
+            plan_changed_service(swarm, service, specs[name])
+            if name in specs
+            else plan_unchanged_service(swarm, service)
+        )
         if name not in specs and name in facts.unproven:
             # A deployment has left it as it is, and it may never become healthy.
             planned = replace(planned, was_failing=True)
+
         if record := records.get(name):
             planned = replace(
                 planned,
@@ -64,7 +70,8 @@ def plan_partial(
     )
 
 
-def changed(swarm: Swarm, service: Service, spec: ServiceSpec) -> ServicePlan:
+def plan_changed_service(swarm: Swarm, service: Service, spec: ServiceSpec) -> ServicePlan:
+    """Returns the plan that updates a running service to `spec`, by restarting, scaling or relabelling it."""
     if spec == service.spec.forced():
         return ServicePlan(spec, Action.RESTART, service.lifecycle, is_forced=True, gets_login=False)
 
@@ -72,13 +79,18 @@ def changed(swarm: Swarm, service: Service, spec: ServiceSpec) -> ServicePlan:
         if spec.replicas != service.spec.replicas:
             return ServicePlan(spec, Action.SCALE, service.lifecycle, gets_login=False)
         return replace(
-            kept(swarm, service), spec=spec, is_skipped=service.has_unscheduled_task, gets_login=False
+            plan_unchanged_service(swarm, service),
+            spec=spec,
+            is_skipped=service.has_unscheduled_task,
+            gets_login=False,
         )
 
-    has_moved = registry_of(spec.template.image) != registry_of(service.spec.template.image)
-    return ServicePlan(spec, Action.RESTART, service.lifecycle, is_new_version=True, gets_login=has_moved)
+    has_new_registry = registry_of(spec.template.image) != registry_of(service.spec.template.image)
+    return ServicePlan(
+        spec, Action.RESTART, service.lifecycle, is_new_version=True, gets_login=has_new_registry
+    )
 
 
-def kept(swarm: Swarm, service: Service) -> ServicePlan:
+def plan_unchanged_service(swarm: Swarm, service: Service) -> ServicePlan:
     was_failing = is_failing(swarm, service, service.lifecycle)
     return ServicePlan(service.spec, Action.KEEP, service.lifecycle, is_skipped=True, was_failing=was_failing)

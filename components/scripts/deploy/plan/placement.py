@@ -47,18 +47,23 @@ class Placement:
 
 
 def place(request: Request, swarm: Swarm, drafts: Sequence[Draft], facts: Facts) -> Placement:
+    """Chooses a node for each service with local data, and returns specs that are constrained to those
+    nodes."""
     finder = CopyFinder(request, swarm, drafts, facts.searches)
     requirements = [finder.requirement(draft) for draft in drafts]
     specs = {draft.name: draft.spec for draft in drafts}
     checks = PlacementChecks(request, swarm, facts.searches, specs, staying_services(request, swarm, drafts))
     capacity = capacity_for(swarm, requirements)
     scheduler = Scheduler(request, swarm, drafts, checks, capacity, finder.shared_memory, facts)
+
     # Groups whose volumes already exist are placed first, so that groups with new volumes go to the nodes
     # that have room left.
     for group in sorted(groups_of(swarm, requirements), key=lambda group: not group.nodes):
         scheduler.place(group)
+
     for draft in drafts:
         scheduler.result.refusals += checks.cannot_start_first(draft, scheduler.result.nodes.get(draft.key))
+
     scheduler.remove_old_tmpfs_labels()
     scheduler.result.warnings += [warning for requirement in requirements for warning in requirement.warnings]
     return scheduler.result
@@ -76,13 +81,14 @@ def staying_services(request: Request, swarm: Swarm, drafts: Sequence[Draft]) ->
 
 
 def capacity_for(swarm: Swarm, requirements: Sequence[Requirement]) -> Capacity:
-    """Counts all tasks but those of the services that are about to be pinned. A service of this stack whose
-    nodes are certain counts with its new spec, even if it does not run yet."""
+    """Returns the resources in use on each node, without the services that are about to be assigned a node. A
+    service of this stack whose nodes are certain counts with its new spec, even if it does not run yet."""
     certain = [
         (spec, nodes)
         for spec in (requirement.draft.spec for requirement in requirements if not requirement.copies)
         if len(nodes := swarm.fitting(spec.template.constraints)) == 1 or spec.mode.is_global
     ]
+
     pinned = {requirement.draft.name for requirement in requirements if requirement.copies}
     capacity = expected_capacity(swarm, pinned | {spec.name for spec, _ in certain})
     for spec, nodes in certain:
@@ -107,7 +113,7 @@ class Scheduler:
     ) -> None:
         self.services = request.compose["services"]
         self.paths = facts.paths
-        self.sources = [found.source for found in facts.shadowed]
+        self.sources = [files.source for files in facts.shadowed]
         self.swarm = swarm
         self.checks = checks
         self.in_memory = in_memory
@@ -115,19 +121,24 @@ class Scheduler:
             {draft.key: as_placed(draft) if draft.is_settled else draft.spec for draft in drafts}
         )
         self.capacity = capacity
-        # The label values (marks) that this plan has assigned, keyed by volume name and then by node.
+        # The copy IDs that this plan has assigned, keyed by volume name and then by node.
         self.copy_ids: dict[str, dict[Node, str]] = defaultdict(dict)
 
     def place(self, group: Group) -> None:
+        """Assigns a group of services that share volumes to one node, or reports why that is impossible. A
+        volume that prevents the placement starts empty if it is a tmpfs or is listed in `deleteData`."""
         self.result.refusals += being_copied(group)
         problems = self.checks.problems_of(group)
-        while given_up := [found.copy for found in problems if found.copy and self.may_give_up(found.copy)]:
+        while given_up := [
+            problem.copy for problem in problems if problem.copy and self.may_give_up(problem.copy)
+        ]:
             for name in sorted({copy.name for copy in given_up} - self.in_memory):
                 self.result.warnings.append(
                     PlanWarning(f"{name} is listed in deleteData, so it starts empty")
                 )
             group = group.without(given_up)
             problems = self.checks.problems_of(group)
+
         if problems and any(draft.is_edited for draft in group.drafts):
             self.result.refusals += [problem.text for problem in problems]
         elif problems:
@@ -139,10 +150,13 @@ class Scheduler:
         return copy.name in self.swarm.may_be_deleted or copy.name in self.in_memory
 
     def leave_alone(self, group: Group, reasons: Sequence[str]) -> None:
+        """Keeps the current placement of unchanged services that cannot be placed, and warns with
+        `reasons`."""
         names = ", ".join(draft.name for draft in group.drafts)
         self.result.warnings += [
             PlanWarning(f"{reason}. This deployment leaves {names} unchanged") for reason in reasons
         ]
+
         for draft in group.drafts:
             self.result.specs[draft.key] = as_placed(draft)
             self.result.blocked.add(draft.key)
@@ -154,24 +168,27 @@ class Scheduler:
         choose."""
         if not any(draft.spec.replicas for draft in group.drafts):
             return None
+
         specs = group.concurrent_specs
         names = {copy.name for copy in group.copies}
         nodes = self.checks.with_room(group, self.checks.common_nodes(group))
         # If only nodes with an abandoned copy are available, abandoned.py refuses the deployment.
         others = [node for node in nodes if not any(map(node.has_abandoned, names))]
         nodes = self.with_paths(group, others if any(node.takes_tasks for node in others) else nodes)
+
         # A volume is created beside the container whose files it gets.
         origins = {source.node_id for source in self.sources if source.volume in names}
         nodes = [node for node in nodes if node.id in origins] or nodes
+
         # A group that shares only tmpfs volumes has no data on disk, so its services stay on their current
         # node.
         is_data = any(copy.name not in self.in_memory for copy in group.copies)
         running = (draft.running for draft in group.drafts if draft.running and not is_data)
         tasks = Counter(node_id for service in running for node_id in service.node_ids)
         usable = [node for node in self.capacity.with_room(specs, nodes) if node.takes_tasks]
-        most = max((tasks[node.id] for node in usable), default=0)
+        most_tasks = max((tasks[node.id] for node in usable), default=0)
         return self.capacity.node_for_data(
-            specs, [node for node in usable if tasks[node.id] == most] or nodes
+            specs, [node for node in usable if tasks[node.id] == most_tasks] or nodes
         )
 
     def with_paths(self, group: Group, nodes: Sequence[Node]) -> Sequence[Node]:
@@ -180,37 +197,49 @@ class Scheduler:
         active = [node for node in nodes if node.takes_tasks] or nodes
         if not paths or len(active) == 1:
             return nodes
-        if lasting := [node for node in active if all(map(node.is_persistent, paths))]:
-            return lasting
-        has_steps = any(
+        if persistent := [node for node in active if all(map(node.is_persistent, paths))]:
+            return persistent
+
+        has_hooks_or_jobs = any(
             self.services[draft.key].get("pre_start") or draft.spec.defines_job for draft in group.drafts
         )
         has_abandoned = any(
             node.has_abandoned(copy.name) for node in self.swarm.nodes for copy in group.copies
         )
-        if not (has_steps or has_abandoned) and sum(draft.spec.replicas for draft in group.drafts) == 1:
+        if (
+            not (has_hooks_or_jobs or has_abandoned)
+            and sum(draft.spec.replicas for draft in group.drafts) == 1
+        ):
             # For a single task, let the swarm try nodes until it finds the path. The service is pinned once
             # its task is running.
             return []
+
         self.result.paths_to_search.update(paths)
-        found = [node for node in active if all(node.id in self.paths.get(path, ()) for path in paths)]
+        with_all_paths = [
+            node for node in active if all(node.id in self.paths.get(path, ()) for path in paths)
+        ]
         # If no node has the host paths but the services also mount volumes, pin the services to a node
         # anyway. Otherwise their failing tasks would create those volumes on several nodes.
-        return found or (nodes if len(paths) < len(group.copies) else [])
+        return with_all_paths or (nodes if len(paths) < len(group.copies) else [])
 
     def pin(self, group: Group, node: Node) -> None:
+        """Constrains a group's services to `node`, and warns if that puts all replicas of a service on one
+        node."""
         for copy in group.copies:
             self.label_copy(copy, node)
+
         self.capacity.add(group.concurrent_specs, node.id)
         for member in group.members:
-            draft, names = member.draft, [copy.name for copy in member.copies]
+            draft = member.draft
+            names = [copy.name for copy in member.copies]
             self.result.specs[draft.key] = with_pins(
                 draft.spec, node, {name: self.copy_ids[name][node] for name in names}
             )
             self.result.nodes[draft.key] = node
+
             before = draft.running.spec if draft.running else None
-            was_told = before is not None and before.replicas > 1 and before.is_pinned
-            if draft.spec.replicas > 1 and len(self.swarm.nodes) > 1 and not was_told:
+            was_warned = before is not None and before.replicas > 1 and before.is_pinned
+            if draft.spec.replicas > 1 and len(self.swarm.nodes) > 1 and not was_warned:
                 self.result.warnings.append(
                     PlanWarning(
                         f"all {draft.spec.replicas} replicas of {draft.name} run on {node.title}, which has"
@@ -219,20 +248,23 @@ class Scheduler:
                 )
 
     def label_copy(self, copy: Copy, node: Node) -> None:
+        """Plans the node label which says that `node` has a volume or path, unless the label exists."""
         name = copy.name
         if node in self.copy_ids[name]:
             return
+
         self.result.locations[name].append(node)
-        mark = node.copy_id(name)
-        if mark is None:
-            mark = (
+        copy_id = node.copy_id(name)
+        if copy_id is None:
+            copy_id = (
                 MEMORY
                 if name in self.in_memory
                 else unused_copy_id(self.swarm, node, name, self.copy_ids[name].values())
             )
-            self.result.data_labels.append(DataLabel(node, name, mark, is_new=copy.node is None))
+            self.result.data_labels.append(DataLabel(node, name, copy_id, is_new=copy.node is None))
             self.capacity.new_volumes[node.id] += 1
-        self.copy_ids[name][node] = mark
+
+        self.copy_ids[name][node] = copy_id
 
     def remove_old_tmpfs_labels(self) -> None:
         """Removes the outdated node labels of tmpfs volumes that are now placed on another node."""

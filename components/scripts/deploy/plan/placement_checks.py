@@ -53,8 +53,12 @@ class PlacementChecks:
         return next(filter(None, (list(check(group)) for check in checks)), [])
 
     def not_found(self, group: Group) -> Iterator[PlacementProblem]:
+        """Yields a problem for each volume of the group that is lost, is missing, or exists on several
+        nodes."""
         for copy in group.copies:
-            name, word, at = copy.name, shlex.quote(copy.name), f"services.{group.user_of(copy).key}"
+            name = copy.name
+            quoted = shlex.quote(copy.name)
+            at = f"services.{group.user_of(copy).key}"
             if copy.whereabouts is Whereabouts.LOST:
                 yield PlacementProblem(
                     f"{at}: the node with its {name} is gone. {how_to_restore(self.swarm, name)}. If"
@@ -63,37 +67,47 @@ class PlacementChecks:
                     copy,
                 )
             elif name in self.searches and copy.node is None:
-                yield PlacementProblem(self.external(name, self.searches[name]))
+                yield PlacementProblem(self.external_volume_error(name, self.searches[name]))
             elif copy.whereabouts is Whereabouts.AMBIGUOUS:
                 yield PlacementProblem(
                     f"{at}: there is a {name} on {titles(self.swarm.nodes_with(name))}. Choose the right one:"
-                    f" {MOVE} {word} NODE"
+                    f" {MOVE} {quoted} NODE"
                 )
 
-    def external(self, name: str, search: VolumeSearch) -> str:
+    def external_volume_error(self, name: str, search: VolumeSearch) -> str:
+        """Returns the error for an external volume that was found on several nodes, or on no node."""
         volumes = self.request.compose["volumes"].items()
         at = next(
             f"volumes.{key}" for key, declared in volumes if self.request.name_of(key, declared) == name
         )
-        record = f"run 'docker node update --label-add {key_of(name)}={HERE} HOSTNAME' on a manager"
+        add_label = f"run 'docker node update --label-add {key_of(name)}={HERE} HOSTNAME' on a manager"
         if search.found_on:
             nodes = titles(node for node in self.swarm.nodes if node.id in search.found_on)
             return (
-                f"{at}: is external, and there is a {name} on {nodes}. To name the right node, {record}. If"
-                f" it is a network file system, give its services the label {DISPOSABLE_LABEL}=true"
+                f"{at}: is external, and there is a {name} on {nodes}. To name the right node, {add_label}."
+                f" If it is a network file system, give its services the label {DISPOSABLE_LABEL}=true"
             )
-        silent = titles(node for node in self.swarm.nodes if node.id in search.unresponsive)
+
+        unsearched = titles(node for node in self.swarm.nodes if node.id in search.unresponsive)
         return (
             f"{at}: is external, but no node has {name}. Remove `external` to begin with an empty volume, or"
             f" bring the files: digitalocean-swarm volumes import {name} <data.tar"
-            + (f". {silent} could not be searched; if the volume is there, {record}" if silent else "")
+            + (
+                f". {unsearched} could not be searched; if the volume is there, {add_label}"
+                if unsearched
+                else ""
+            )
         )
 
     def on_several_nodes(self, group: Group) -> Iterator[PlacementProblem]:
+        """Yields a problem if the group's volumes are on different nodes, with a command that moves a
+        volume."""
         if len(group.nodes) < 2:
             return
+
         on_disk = [copy.node for copy in group.copies if copy.node and copy.node.copy_id(copy.name) != MEMORY]
-        outsiders, is_move_needed = self.moved_along(group), len(set(on_disk)) > 1
+        outsiders = self.moved_along(group)
+        is_move_needed = len(set(on_disk)) > 1
         allowed = [
             node
             for node in (*(on_disk or group.nodes), *(self.swarm.nodes if is_move_needed else ()))
@@ -109,6 +123,7 @@ class PlacementChecks:
                 " service its own volume"
             )
             return
+
         target = min(
             allowed or on_disk or group.nodes,
             key=lambda node: (not node.takes_tasks, not self.with_room(group, [node])),
@@ -116,6 +131,7 @@ class PlacementChecks:
         for copy in group.copies:
             if copy.node and copy.node is not target and copy.node.copy_id(copy.name) == MEMORY:
                 yield PlacementProblem(f"the tmpfs volume {copy.name} is on {copy.node.title}", copy)
+
         for member in group.members:
             located = [(copy, copy.node) for copy in member.copies if copy.node]
             if len({node for _, node in located}) > 1:
@@ -127,6 +143,7 @@ class PlacementChecks:
                     f" together: {MOVE} {shlex.quote(copy.name)} {target.hostname}{source}"
                 )
                 return
+
         # The remaining case: the services share a new volume, but their existing volumes are on different
         # nodes.
         copy = next(copy for copy in group.copies if copy.node not in (None, target))
@@ -140,16 +157,18 @@ class PlacementChecks:
         volumes. A service is included if its running spec pins it to a moved volume. The returned specs have
         the constraints that will apply after this deployment."""
         names = [copy.name for copy in group.copies]
-        found: dict[str, ServiceSpec] = {}
+        pinned: dict[str, ServiceSpec] = {}
         for name in names:
             for spec in (user.spec for user in self.swarm.users(name) if name in user.spec.pins):
-                found[spec.name] = spec
+                pinned[spec.name] = spec
                 names += [other for other in spec.pins if other not in names]
+
         members = {draft.name for draft in group.drafts}
-        final = (self.specs.get(name, spec) for name, spec in found.items() if name not in members)
+        final = (self.specs.get(name, spec) for name, spec in pinned.items() if name not in members)
         return [spec for spec in final if spec.stack != self.request.name or spec.name in self.specs]
 
     def excluded(self, group: Group) -> Iterator[PlacementProblem]:
+        """Yields a problem if placement constraints keep a service away from the group's volumes."""
         if not group.nodes and not self.common_nodes(group):
             constrained = [draft for draft in group.drafts if draft.spec.user_constraints]
             # Report the conflict only if several services have constraints. For a single service,
@@ -159,6 +178,7 @@ class PlacementChecks:
                     f"{listed(constrained)}: they share {group.copies[0].name}, and no node meets the"
                     " constraints of all. Change the constraints, or give each service its own volume"
                 )
+
         for copy in group.copies:
             for draft in self.excluding(group, copy.node)[:1] if copy.node else []:
                 owner = (
@@ -172,16 +192,20 @@ class PlacementChecks:
                 )
 
     def unavailable(self, group: Group) -> Iterator[PlacementProblem]:
+        """Yields a problem for each volume of the group whose node is down, drained or paused."""
         if not any(draft.spec.replicas for draft in group.drafts):
             return
+
         changed = [draft for draft in group.drafts if draft.is_edited]
         wait = (
             f". Until then, other services are deployed if you leave {listed(changed)} unchanged"
             if changed
             else ""
         )
+
         for copy in group.copies:
-            node, at = copy.node, f"services.{group.user_of(copy).key}"
+            node = copy.node
+            at = f"services.{group.user_of(copy).key}"
             if node and not node.is_ready:
                 yield PlacementProblem(
                     f"{at}: its {copy.name} is on {node.title}, which is down. Bring that node back{wait}."
@@ -197,7 +221,9 @@ class PlacementChecks:
                 )
 
     def crowded(self, group: Group) -> Iterator[PlacementProblem]:
-        nodes, specs = group.nodes or self.common_nodes(group), group.concurrent_specs
+        """Yields a problem if the group's tasks would not fit together even on an empty node."""
+        nodes = group.nodes or self.common_nodes(group)
+        specs = group.concurrent_specs
         replicas = sum(draft.spec.replicas for draft in group.drafts)
         if nodes and replicas > 1 and not Capacity().with_room(specs, nodes):
             # A service that does not fit even without the others is the one to change.
@@ -210,13 +236,12 @@ class PlacementChecks:
             )
 
     def full(self, group: Group) -> Iterator[PlacementProblem]:
+        """Yields a problem if other services leave no room for the group on any node that it can use."""
         needing = [draft for draft in group.drafts if draft.spec.needs_room]
         nodes = [node for node in group.nodes or self.common_nodes(group) if node.takes_tasks]
         if needing and nodes and not self.with_room(group, nodes):
-            name, reason = (
-                group.copies[0].name,
-                self.capacity(group).shortage(group.concurrent_specs, nodes[0]),
-            )
+            name = group.copies[0].name
+            reason = self.capacity(group).shortage(group.concurrent_specs, nodes[0])
             where = f"which has {name}" if group.nodes else f"or on another node that could get {name}"
             fix = f"move the data: {MOVE} {shlex.quote(name)} NODE" if group.nodes else "add a node"
             yield PlacementProblem(
@@ -226,11 +251,13 @@ class PlacementChecks:
 
     def cannot_start_first(self, draft: Draft, pinned: Optional[Node]) -> Iterator[str]:
         """Refuses an update whose new task would wait for room that only its predecessor can free."""
-        spec, running = draft.spec, draft.running
+        spec = draft.spec
+        running = draft.running
         if not (running and spec.starts_first and spec.needs_room) or draft.is_unchanged:
             return
         if not running.is_running or spec.replicas < running.spec.replicas:
             return
+
         capacity = Capacity([*self.staying, running])
         nodes = [pinned] if pinned else self.swarm.fitting(spec.user_constraints)
         reasons = [capacity.shortage([spec.with_replicas(1)], node) for node in nodes if node.takes_tasks]
@@ -249,6 +276,7 @@ class PlacementChecks:
         return Capacity(service for service in self.staying if service.name not in members)
 
     def excluding(self, group: Group, node: Node) -> Sequence[Draft]:
+        """Returns the group's services whose constraints exclude `node`."""
         return [
             draft for draft in group.drafts if node not in self.swarm.fitting(draft.spec.user_constraints)
         ]
@@ -259,6 +287,7 @@ class PlacementChecks:
 
 
 def being_copied(group: Group) -> Iterator[str]:
+    """Yields an error for each volume of the group that a `volumes` command is copying."""
     for copy in group.copies:
         if copy.node and copy.node.is_copying(copy.name):
             yield (

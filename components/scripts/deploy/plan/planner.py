@@ -44,28 +44,34 @@ def plan_deployment(
     foreign = list(foreign_services(request, swarm))
     if foreign:
         return Plan(refusals=foreign)
+
     request, kept_volumes = keep_volumes(
         request, swarm, (facts.before_recovery | facts.in_bucket) - swarm.may_be_deleted
     )
     resolved = resolve(request, swarm, facts.lookups)
     facts = replace(facts, lookups=resolved.lookups)
     written = written_specs(request, resolved.file)
+
     existing = [*running_visible_names(swarm), *facts.claimed_names]
     # Stacks that this `pulumi up` removes are ignored, because such a stack may be this stack under its
     # former name.
-    others = [found for found in existing if found.stack not in (request.name, *request.removed_stacks)]
+    others = [names for names in existing if names.stack not in (request.name, *request.removed_stacks)]
     isolated = isolate(request, swarm, written, others)
     published = publish(swarm, isolated, existing) if swarm.ingress else isolated
+
     hold = KeptHold()
     if facts.live and facts.live.hold.versions:
         hold, published = keep_hold(request, swarm, facts.live, published)
+
     drafts = draft_services(request, swarm, published, facts)
     visible_names = [visible_names_of(swarm, draft.spec, draft.accepts_requests) for draft in drafts]
-    running = [found for found in existing if found.stack == request.name]
+    running = [names for names in existing if names.stack == request.name]
     isolation = plan_isolation(request, swarm, visible_names, running, others)
+
     placement = place(request, swarm, drafts, facts)
     needs, cycles = order_of(request)
     services = plan_services(request, swarm, facts, resolved.file, drafts, placement, needs, hold)
+
     specs = [*fallback, *(service.spec for service in swarm.services.values())]
     networks = plan_networks(
         request, swarm, frozenset(id_ for spec in specs for id_ in spec.template.networks)
@@ -75,17 +81,23 @@ def plan_deployment(
         for draft in drafts
         if draft.key in placement.nodes
     ]
-    left = [service.spec for name, service in swarm.services_of(request.name).items() if name not in services]
+
+    unplanned = [
+        service.spec for name, service in swarm.services_of(request.name).items() if name not in services
+    ]
     removals = sorted(
         spec.name
-        for spec in left
+        for spec in unplanned
         if (request.prune or spec.is_hook_or_helper) and spec.name not in hold.steps
     )
     serving = [
         draft for draft in drafts if draft.name in services and services[draft.name].is_expected_to_serve
     ]
-    lost, new = lost_data(swarm, drafts, facts), new_data(swarm, drafts, facts)
+
+    lost = lost_data(swarm, drafts, facts)
+    new = new_data(swarm, drafts, facts)
     copies, uncopied = plan_copies(swarm, facts.shadowed, placement)
+
     refusals = [
         *recovery_refusals(swarm, drafts, facts, lost, placement),
         *abandoned_refusals(swarm, drafts, facts, placement, lost.keys() - swarm.may_be_deleted),
@@ -105,6 +117,7 @@ def plan_deployment(
         *uncopied,
         *blocked_one_offs(request, swarm, services, placement),
     ]
+
     warnings = [
         *(hold_warnings(request, facts.live, hold) if facts.live else ()),
         *recovery_warnings(swarm, lost),
@@ -129,7 +142,7 @@ def plan_deployment(
         hold=hold,
         services=services,
         removals=removals,
-        unpruned={spec.name: spec for spec in left if spec.name not in removals},
+        unpruned={spec.name: spec for spec in unplanned if spec.name not in removals},
         running_one_offs=running_one_offs(request, swarm, services),
         contents=resolved.contents,
         networks_to_remove=networks.to_remove,
@@ -160,28 +173,29 @@ def plan_services(
     needs: Mapping[str, Needs],
     hold: KeptHold,
 ) -> Mapping[str, ServicePlan]:
-    """Returns the plan of each service, preceded by the plans of its `pre_start` steps."""
+    """Returns the plan of each service, preceded by the plans of its `pre_start` hooks."""
     sites = Sites(request, drafts, needs)
     services = {}
     for draft in drafts:
         service = plan_service(request, swarm, facts, draft, placement, needs[draft.name], sites)
         if file["services"][draft.key].get("pre_start"):
             service = replace(service, spec=service.spec.with_labels({PRE_START_LABEL: "true"}))
-        # Steps that only have to run again wait until the node with the service's data is back.
+
+        # Hooks that only have to run again wait until the node with the service's data is back.
         begun = frozenset() if draft.key in placement.blocked else facts.begun_steps
         must_wait = service.spec.replicas == 0 or bool({draft.name, pre_start_of(draft.name)} & hold.steps)
         if has_pending_hooks(file, begun, draft) and must_wait:
-            # A held service is meant to run without its steps.
+            # A held service is meant to run without its hooks.
             pending = "held" if service.spec.replicas else "true"
             service = replace(service, spec=service.spec.with_labels({PRE_START_PENDING_LABEL: pending}))
         elif has_pending_hooks(file, begun, draft):
             has_other_files = has_run_other_hooks(begun, draft.spec) and service.spec.mounted
             if has_other_files and not service.is_new_version:
-                # Its tasks may have loaded the files that the other version's steps wrote.
+                # Its tasks may have loaded the files that the other version's hooks wrote.
                 service = replace(service, action=Action.RESTART, is_forced=True, is_skipped=False)
-            steps = plan_hooks(request, swarm, file, facts.lookups, draft.key, service)
-            services.update({step.name: step for step in steps})
-            service = replace(service, needs={steps[-1].name: Condition.COMPLETED})
+            hooks = plan_hooks(request, swarm, file, facts.lookups, draft.key, service)
+            services.update({hook.name: hook for hook in hooks})
+            service = replace(service, needs={hooks[-1].name: Condition.COMPLETED})
         services[service.name] = service
     return with_changing_dependencies(request.name, without_one_offs(services, hold))
 
@@ -191,7 +205,7 @@ def running_one_offs(
 ) -> Mapping[str, frozenset[str]]:
     """Maps each running one-off, such as a migration, to the services that must not change until it exits:
     the one-off itself, the service that it belongs to, and its dependencies."""
-    found = {}
+    blocked_by_one_off = {}
     for name, service in swarm.services_of(request.name).items():
         lifecycle = services[name].lifecycle if name in services else service.lifecycle
         if lifecycle is service.lifecycle is Lifecycle.ONE_OFF and swarm.active_tasks(service):
@@ -200,8 +214,8 @@ def running_one_offs(
                 if service.spec.is_hook_or_helper
                 else []
             )
-            found[name] = with_dependencies([name, *parent], services)
-    return found
+            blocked_by_one_off[name] = with_dependencies([name, *parent], services)
+    return blocked_by_one_off
 
 
 def blocked_one_offs(

@@ -1,4 +1,4 @@
-"""Plans a service's `pre_start` steps. Each step runs as a temporary service, before the first task of each
+"""Plans a service's `pre_start` hooks. Each hook runs as a temporary service, before the first task of each
 new version of the service."""
 
 import hashlib
@@ -27,36 +27,37 @@ NOT_INHERITED = ("command", "entrypoint", "hostname", "labels", "ports", "tty", 
 
 
 def has_pending_hooks(file: compose.File, begun: Collection[str], draft: Draft) -> bool:
-    """Returns whether a service has `pre_start` steps that have not yet run for the version being
+    """Returns whether a service has `pre_start` hooks that have not yet run for the version being
     deployed."""
     if not file["services"][draft.key].get("pre_start"):
         return False
     if draft.running is None or has_run_other_hooks(begun, draft.spec):
         return True
+
     before = draft.running.spec
-    # A service with 0 replicas skips its steps, and normally gets PRE_START_PENDING_LABEL. If it has no
-    # lifecycle label, it may lack the pending label too, so assume that its steps have not run.
+    # A service with 0 replicas skips its hooks, and normally gets PRE_START_PENDING_LABEL. If it has no
+    # lifecycle label, it may lack the pending label too, so assume that its hooks have not run.
     may_have_skipped = before.replicas == 0 and not before.label(LIFECYCLE_LABEL)
     is_other = before.label(VERSION_LABEL) != draft.spec.label(VERSION_LABEL)
     return is_other or may_have_skipped or bool(before.label(PRE_START_PENDING_LABEL))
 
 
 def begun_hook_entry(spec: ServiceSpec) -> str:
-    """Returns the entry of `Facts.begun_steps` for a service or one of its steps."""
+    """Returns the entry of `Facts.begun_steps` for a service or one of its hooks."""
     parent = f"{spec.stack}_{spec.label(HELPER_OF_LABEL)}" if spec.is_hook_or_helper else spec.name
     return f"{parent}:{spec.label(VERSION_LABEL)}"
 
 
 def has_run_other_hooks(begun: Collection[str], spec: ServiceSpec) -> bool:
-    """Returns whether a failed deployment has run the steps of another version, which no rollback undoes."""
-    records = {record for record in begun if record.partition(":")[0] == spec.name}
-    return bool(records - {begun_hook_entry(spec)})
+    """Returns whether a failed deployment has run the hooks of another version, which no rollback undoes."""
+    entries = {entry for entry in begun if entry.partition(":")[0] == spec.name}
+    return bool(entries - {begun_hook_entry(spec)})
 
 
 def postponed_hooks(begun: Collection[str], plan: Plan) -> list[str]:
     """Returns the entries of `Facts.begun_steps` that still apply after a plan has succeeded."""
     waiting = {name for name, service in plan.services.items() if service.was_failing}
-    return [record for record in begun if record.partition(":")[0] in waiting]
+    return [entry for entry in begun if entry.partition(":")[0] in waiting]
 
 
 def plan_hooks(
@@ -67,30 +68,36 @@ def plan_hooks(
     key: str,
     parent: ServicePlan,
 ) -> Sequence[ServicePlan]:
-    """Returns the plans of a service's `pre_start` steps, in order. The first step has the same dependencies
+    """Returns the plans of a service's `pre_start` hooks, in order. The first hook has the same dependencies
     as the service."""
-    service, version = file["services"][key], parent.spec.label(VERSION_LABEL)
+    service = file["services"][key]
+    version = parent.spec.label(VERSION_LABEL)
     deploy: compose.Deploy = {
         "labels": {OWNER_LABEL: request.owner, HELPER_OF_LABEL: key, VERSION_LABEL: version},
         "endpoint_mode": "dnsrr",
         "placement": {"constraints": list(parent.spec.template.constraints)},
         "resources": {"limits": service.get("deploy", {}).get("resources", {}).get("limits", {})},
-        # A step is not deployed as a swarm job, because the swarm replaces a job's failed task regardless of
+        # A hook is not deployed as a swarm job, because the swarm replaces a job's failed task regardless of
         # the restart policy.
         "restart_policy": {"condition": "none"},
         "update_config": {"failure_action": "continue"},
     }
-    steps, needs = [], parent.needs
-    for number, step in enumerate(service["pre_start"], 1):
-        own = hook_service(service, step, lookups)
-        own["deploy"] = deploy
-        spec = translate(request, file, hook_key(request, key, number), own)
+
+    plans = []
+    needs = parent.needs
+    for number, hook in enumerate(service["pre_start"], 1):
+        definition = hook_service(service, hook, lookups)
+        definition["deploy"] = deploy
+        spec = translate(request, file, hook_key(request, key, number), definition)
+
         earlier = swarm.services.get(spec.name)
         action = Action.RESTART if earlier else Action.CREATE
         if earlier and earlier.spec.label(VERSION_LABEL) == version:
-            spec, action = earlier.spec, Action.ADOPT
+            spec = earlier.spec
+            action = Action.ADOPT
+
         is_forced = action is Action.RESTART
-        steps.append(
+        plans.append(
             ServicePlan(
                 spec,
                 action,
@@ -102,24 +109,27 @@ def plan_hooks(
             )
         )
         needs = {spec.name: Condition.COMPLETED}
-    return steps
+    return plans
 
 
 def hook_service(
-    service: compose.Service, step: compose.Hook, lookups: Mapping[str, Lookup]
+    service: compose.Service, hook: compose.Hook, lookups: Mapping[str, Lookup]
 ) -> compose.Service:
+    """Returns the compose definition of the temporary service that runs one `pre_start` hook of `service`."""
     inherited = {key: value for key, value in service.items() if key not in NOT_INHERITED}
-    own = cast(compose.Service, {**inherited, **step})
-    digest = lookups.get(step.get("image", ""), Lookup()).digest
+    definition = cast(compose.Service, {**inherited, **hook})
+    digest = lookups.get(hook.get("image", ""), Lookup()).digest
     if digest:
-        own["image"] = f"{step['image']}@{digest}"
-    own["environment"] = {**service.get("environment", {}), **step.get("environment", {})}
-    own["networks"] = {network: {} for network in networks_of(service)}
-    own["healthcheck"] = {"disable": True}
-    return own
+        definition["image"] = f"{hook['image']}@{digest}"
+
+    definition["environment"] = {**service.get("environment", {}), **hook.get("environment", {})}
+    definition["networks"] = {network: {} for network in networks_of(service)}
+    definition["healthcheck"] = {"disable": True}
+    return definition
 
 
 def hook_key(request: Request, key: str, number: int) -> str:
+    """Returns the compose name for a service's numbered hook. A name that would be too long uses a hash."""
     readable = f"{key}-pre-start-{number}"
     if len(request.scoped(readable)) <= LONGEST_NAME:
         return readable

@@ -65,7 +65,8 @@ NEVER_UNHEALTHY = 2**31 - 1
 
 
 def candidates(plan: Plan) -> list[ServicePlan]:
-    """Returns the services that get the check if their images have a shell. No task restarts only for it."""
+    """Returns the services that get the readiness check if their images have a shell. Only services with a
+    new version qualify, so that no task restarts just to get the check."""
     return [
         service
         for service in plan.services.values()
@@ -74,7 +75,9 @@ def candidates(plan: Plan) -> list[ServicePlan]:
 
 
 def with_readiness_checks(plan: Plan, swarm: Swarm, with_shell: Collection[str]) -> Plan:
-    """with_shell: names of services."""
+    """Returns the plan with a readiness check for each updated service that has a route but no health check.
+
+    with_shell: the names of the services whose images can run the check. The others only get a label."""
 
     def spec_of(service: ServicePlan) -> ServiceSpec:
         if service.name not in with_shell:
@@ -86,6 +89,7 @@ def with_readiness_checks(plan: Plan, swarm: Swarm, with_shell: Collection[str])
 
 
 def with_check(spec: ServiceSpec, swarm: Swarm) -> ServiceSpec:
+    """Returns the spec with a health check that passes once all of the service's routed ports respond."""
     ports = routed_ports(spec)
     urls = [next(url for url in urls_of(spec) if port_of(spec, url) == port) for port in ports]
     intervals = (
@@ -93,6 +97,7 @@ def with_check(spec: ServiceSpec, swarm: Swarm) -> ServiceSpec:
         if has_start_intervals(swarm)
         else {"Interval": 3 * NANOSECONDS}
     )
+
     check = {
         "Test": ["CMD", SHELL, "-c", SCRIPT, READINESS_CHECK, " ".join(urls), " ".join(map(str, ports))],
         "Timeout": TIMEOUT,

@@ -18,12 +18,13 @@ from shared.words import to_file
 
 
 def new_data(swarm: Swarm, drafts: Sequence[Draft], facts: Facts) -> frozenset[str]:
-    """Returns the data that would start empty, and of which neither the swarm nor the state knows."""
+    """Returns the volumes and paths that would start empty, and are new to the swarm and to Pulumi's
+    state."""
     names = {name for draft in drafts if draft.spec.replicas for name in draft.spec.data}
-    found = {name for name, search in facts.searches.items() if search.found_on or search.is_remote}
+    existing = {name for name, search in facts.searches.items() if search.found_on or search.is_remote}
     return frozenset(
         name
-        for name in names - found - facts.before_recovery
+        for name in names - existing - facts.before_recovery
         if not is_known(swarm, name) and not any(user.node_ids for user in swarm.writers(name))
     )
 
@@ -53,7 +54,7 @@ def is_on_block_volume(swarm: Swarm, draft: Draft, name: str) -> bool:
 def recovery_refusals(
     swarm: Swarm, drafts: Sequence[Draft], facts: Facts, lost: dict[str, Draft], placement: Placement
 ) -> Iterator[str]:
-    """Yields one refusal for all data that the stack waits for."""
+    """Yields a single error that lists the stack's lost volumes and paths, and how to get them back."""
     awaited = {name: draft for name, draft in lost.items() if name not in swarm.may_be_deleted}
     if not awaited:
         return
@@ -63,15 +64,19 @@ def recovery_refusals(
     for name, draft in awaited.items():
         nodes = placement.locations.get(name) or swarm.fitting(draft.spec.user_constraints)
         targets[name] = f" {nodes[0].hostname}" if nodes and len(swarm.nodes) > 1 else ""
-    off = [
+
+    without_backups = [
         name
         for name in awaited
         if mode_of([draft.spec for draft in drafts if name in draft.spec.data], name) == OFF
     ]
-    yield "\n    ".join([*waiting_services(awaited, facts), *ways_back(targets, off, facts)])
+    yield "\n    ".join(
+        [*waiting_services(awaited, facts), *recovery_advice(targets, without_backups, facts)]
+    )
 
 
 def waiting_services(awaited: Mapping[str, Draft], facts: Facts) -> Iterator[str]:
+    """Yields the lines of an error that say which lost volumes and paths each service waits for."""
     groups = defaultdict(list)
     for name, draft in awaited.items():
         why = (
@@ -80,21 +85,27 @@ def waiting_services(awaited: Mapping[str, Draft], facts: Facts) -> Iterator[str
             else "which it had before the swarm was recovered"
         )
         groups[draft.key, why].append(name)
+
     for (key, why), names in groups.items():
         yield f"services.{key}: waits for {', '.join(names)}, {why}, and which no node is known to have."
 
 
-def ways_back(targets: Mapping[str, str], off: Sequence[str], facts: Facts) -> Iterator[str]:
-    """targets: for each volume or path, the argument that names its node, if one is needed."""
+def recovery_advice(targets: Mapping[str, str], off: Sequence[str], facts: Facts) -> Iterator[str]:
+    """Yields the lines of an error that say how to restore, import or give up lost data.
+
+    targets: for each volume or path, the command-line argument that names its node, if needed.
+    off: the volumes and paths whose backups are turned off."""
     first, *others = targets
-    subject = "NAME" if others else first
-    word = shlex.quote(subject)
+    example = "NAME" if others else first
+    quoted = shlex.quote(example)
 
     for name in filter(is_path, targets):
         yield f"If a node has the current files of {name}, and not an old copy, just run this on a manager:"
         yield f"  docker node update --label-add {key_of(name)}={HERE} HOSTNAME"
+
     for name in off:
         yield f"The backups of {name} are `off`, so load its dump: {DUMP_RECIPE}."
+
     if len(off) < len(targets):
         yield f"Restore {'all backups' if others else 'its backup'}, then run `pulumi up` again:"
         backed_up = [name for name in targets if name not in off]
@@ -107,15 +118,17 @@ def ways_back(targets: Mapping[str, str], off: Sequence[str], facts: Facts) -> I
 
     for target in dict.fromkeys(targets.values()):
         yield f"Or import {', '.join(name for name in targets if targets[name] == target)}:"
-        yield f"  digitalocean-swarm volumes import {word}{target} <data.tar"
+        yield f"  digitalocean-swarm volumes import {quoted}{target} <data.tar"
+
     if targets.keys() - facts.in_bucket:
         yield "If its old droplet still exists, power that on, and export the data first:"
-        yield f"  digitalocean-swarm volumes export --stop --from DROPLET {word} {to_file('data.tar')}"
+        yield f"  digitalocean-swarm volumes export --stop --from DROPLET {quoted} {to_file('data.tar')}"
 
-    yield f"{give_up(subject)} for one `pulumi up`. That deletes no backup"
+    yield f"{give_up(example)} for one `pulumi up`. That deletes no backup"
 
 
 def unchecked_data(names: Collection[str], facts: Facts) -> Iterator[str]:
+    """Yields an error if volumes would start empty while the bucket cannot be searched for their backups."""
     if names and facts.bucket_error:
         yield (
             f"{', '.join(sorted(names))} would start empty, and the bucket cannot be checked for earlier"

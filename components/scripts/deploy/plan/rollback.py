@@ -60,19 +60,22 @@ class RollbackPlan:
 
 
 def plan_rollback(stack: str, swarm: Swarm, facts: Facts, history: History, choices: Choices) -> RollbackPlan:
-    def return_to(number: int) -> Return:
-        return Return(stack, swarm, facts, history, choices, number)
+    """Plans a rollback, or raises NoRollbackError. Without `--to`, the target is the live release if the
+    services have drifted from it, and otherwise the previous version."""
 
-    live = return_to(history[-1].summary.number)
+    def planner_for(number: int) -> RollbackPlanner:
+        return RollbackPlanner(stack, swarm, facts, history, choices, number)
+
+    live = planner_for(history[-1].summary.number)
     if reason := next(live.reasons_not_to_roll_back(), ""):
         raise NoRollbackError(reason)
 
     if choices.to is not None:
-        rollback = return_to(choices.to).plan()
-    elif live.is_due():
+        rollback = planner_for(choices.to).plan()
+    elif live.has_drifted():
         rollback = live.plan()
     else:
-        rollback = return_to(previous_version(history, live.databases)).plan()
+        rollback = planner_for(previous_version(history, live.databases)).plan()
 
     if rollback.plan.refusals:
         raise NoRollbackError(
@@ -82,6 +85,7 @@ def plan_rollback(stack: str, swarm: Swarm, facts: Facts, history: History, choi
 
 
 def require_effect(rollback: RollbackPlan, live: ReleaseRecord) -> None:
+    """Raises NoRollbackError if a rollback would change nothing."""
     summary = rollback.record.summary
     ends_hold = summary.restores == live.summary.deployed and (
         live.hold.versions or summary.restores != live.summary.restores
@@ -97,8 +101,8 @@ def as_list(lines: Sequence[str]) -> str:
     return "".join(f"\n  - {line}" for line in lines)
 
 
-class Return:
-    """The return of a stack to one release."""
+class RollbackPlanner:
+    """Plans the rollback of a stack to the release `number`."""
 
     def __init__(
         self, stack: str, swarm: Swarm, facts: Facts, history: History, choices: Choices, number: int
@@ -109,6 +113,7 @@ class Return:
         self.history = history
         self.choices = choices
         self.number = number
+
         self.live = history[-1]
         self.target = find_release(history, number)
         self.is_last_deployed = self.target.summary.original == self.live.summary.last_deployed
@@ -126,27 +131,33 @@ class Return:
         self.upgraded_databases = [
             self.running[name].spec for name in self.databases if self.has_new_image(name)
         ]
+
         self.undecided: dict[str, str] = {}
         self.left_new: set[str] = set()
         self.services = {name: self.decide(self.running[name].spec) for name in names}
         self.partial = partial_services([self.running[name].spec for name in self.left_new], self.live)
 
     def reasons_not_to_roll_back(self) -> Iterator[str]:
+        """Yields an error for an invalid `--include`, a running migration, or an unfinished copy of files."""
         for name in self.choices.included:
             if name not in self.services:
                 yield f"`--include` takes one of {', '.join(self.services)}, not {name}"
             elif self.running[name].spec.declared_role == "database":
                 yield f"{name} has the label `{ROLE_LABEL}: database`, so leave out its `--include`"
+
         if self.choices.takes_over:
             return
+
         for name in self.migrations:
             yield f"{name} is still running. Try again when it has finished"
+
         for volume in sorted({volume for service in self.running.values() for volume in service.spec.pins}):
             if {node.data_labels.get(volume) for node in self.swarm.nodes} - {None} == {INCOMING}:
                 yield f"the copy of files into {volume} is unfinished. `pulumi up` finishes it"
 
-    def is_due(self) -> bool:
-        """For the live release: returns whether a deployment or a manual update has left another version."""
+    def has_drifted(self) -> bool:
+        """Returns whether a deployment or a manual update has moved the services away from the target
+        release."""
         return bool(
             self.choices.takes_over
             or self.partial
@@ -154,8 +165,12 @@ class Return:
         )
 
     def is_database(self, name: str) -> bool:
-        is_undone = self.is_last_deployed and name in self.live.hold.rejected.keys() - self.facts.unproven
-        if name in self.choices.included or is_undone:
+        """Returns whether the rollback treats a service as a database, and so leaves its version
+        unchanged."""
+        undoes_rollback = (
+            self.is_last_deployed and name in self.live.hold.rejected.keys() - self.facts.unproven
+        )
+        if name in self.choices.included or undoes_rollback:
             return False
         records = (record.services[name] for record in (self.live, self.target) if name in record.services)
         return any(may_be_database_in_release(self.running[name].spec, record) for record in records)
@@ -171,6 +186,7 @@ class Return:
         return databases_sharing_image(spec, self.upgraded_databases)
 
     def explain_shared_image(self, name: str, databases: Sequence[str]) -> str:
+        """Returns the line which says that a service is not rolled back because databases share its image."""
         line = f"{name}, which shares its image with {' and '.join(databases)}"
         if any(self.running[database].spec.declared_role for database in databases):
             return line
@@ -178,17 +194,21 @@ class Return:
         return f"{line}. `{flags}` takes them back together"
 
     def describe(self, spec: ServiceSpec) -> Version:
-        known = (
+        """Returns the version that a spec runs, with hashes in place of values that may be secret."""
+        known_versions = (
             versions[spec.name]
             for versions in (self.live.versions, self.facts.attempted)
             if spec.name in versions
         )
-        return running_version(spec, list(known), self.swarm.created_at)
+        return running_version(spec, list(known_versions), self.swarm.created_at)
 
     def decide(self, spec: ServiceSpec) -> Restored:
+        """Plans one service's rollback. A possible database, and a service that shares its image, keep their
+        new versions. Such services are added to `left_new`, and to `undecided` if the user should choose."""
         name = spec.name
         now = self.describe(spec)
         unchanged = Restored(spec, replace(self.live.services[name], version=now))
+
         base = (self.choices.fallback or {}).get(name, spec)
         shared_with = self.stays_with(spec)
         goes_back = name not in self.databases and not shared_with
@@ -196,20 +216,24 @@ class Return:
         may_undo = goes_back or not (self.migrations or self.has_other_image(base))
         if may_undo:
             unchanged = Restored(base, replace(unchanged.record, version=self.describe(base)))
+
         if name not in self.target.services:
-            is_own_code = may_be_application(spec, self.live) and not self.is_last_deployed
-            warnings = [f"{name} has no old version, and keeps its new one until you remove it"] * is_own_code
+            is_application = may_be_application(spec, self.live) and not self.is_last_deployed
+            warnings = [
+                f"{name} has no old version, and keeps its new one until you remove it"
+            ] * is_application
             return replace(unchanged, stays=[f"{name}, which was added later"], warnings=warnings)
 
         restored = self.restore(base, now)
         if goes_back:
             return restored
 
-        # Before the question, the deployment's own changes still look like differences.
+        # Until the user confirms, the running deployment's changes still look like differences.
         is_undone = may_undo and self.choices.takes_over and not self.has_other_image(restored.spec)
         parts = changed_parts(self.live.versions[name] if is_undone else now, self.target.versions[name])
         if not parts:
             return unchanged
+
         self.left_new.add(name)
         if shared_with:
             return replace(unchanged, stays=[self.explain_shared_image(name, shared_with)])
@@ -220,11 +244,13 @@ class Return:
             self.undecided[name] = (
                 "from {} to {}".format(*images) if IMAGE in parts else "to its old settings"
             )
+
         why = f"{name}, which has data and may be a database. `--include {name}` takes it back too"
         return replace(unchanged, stays=[why])
 
     def has_other_image(self, spec: ServiceSpec) -> bool:
-        """Returns whether another image runs on a service's data, also under a new name."""
+        """Returns whether the running service, or a new service with the same data, has a different image
+        than `spec`."""
         successors = (
             other
             for name, other in self.running.items()
@@ -234,6 +260,9 @@ class Return:
         return images != {without_tag(spec.template.image)}
 
     def restore(self, base: ServiceSpec, now: Version) -> Restored:
+        """Plans the rollback of the spec `base`, and refuses it if the service's files have since been moved.
+
+        now: the version that the service runs."""
         name = base.name
         live = self.live.services[name]
         version = self.describe(base)
@@ -243,6 +272,7 @@ class Return:
 
         configs = self.swarm.external_contents["configs"]
         restored = restore(base, live, version, self.target.services[name], configs, self.swarm.created_at)
+
         # While its files are copied, a service has the new mount, but not yet the label.
         moved = [*(now.moved or ()), *(self.facts.attempted.get(name, now).moved or ())]
         if crosses_move(self.history, self.target, name, replace(now, moved=moved)):
@@ -254,7 +284,7 @@ class Return:
         return restored
 
     def is_removed(self, service: Service) -> bool:
-        """Returns whether the stopped deployment has left a service that is of no use without it."""
+        """Returns whether the rollback removes a service that the interrupted deployment has left behind."""
         spec = service.spec
         if self.choices.fallback is None or service.name not in self.facts.unproven:
             return False
@@ -274,14 +304,15 @@ class Return:
         return is_in_the_way or not (spec.data or self.migrations)
 
     def plan(self) -> RollbackPlan:
+        """Combines the services' rollbacks into the stack's plan, with the lines to show to the user."""
         specs = {
             name: service.spec
             for name, service in self.services.items()
             if service.spec != self.running[name].spec
         }
         # The old version need not listen on a port if only a later one has done so.
-        silent = {name: False for name in specs if self.services[name].record.has_listened is False}
-        facts = replace(self.facts, live=self.live, listening={**self.facts.listening, **silent})
+        not_listening = {name: False for name in specs if self.services[name].record.has_listened is False}
+        facts = replace(self.facts, live=self.live, listening={**self.facts.listening, **not_listening})
         kind = Kind.TAKEOVER if self.choices.takes_over else Kind.ROLLBACK
         removals = sorted(name for name, service in self.running.items() if self.is_removed(service))
         plan = plan_partial(kind, self.stack, self.swarm, facts, specs, removals)
@@ -309,28 +340,37 @@ class Return:
         )
 
     def later_one_offs(self) -> set[str]:
+        """Returns the one-offs and hooks whose deployed versions differ from those of the target release."""
         return {
-            step
-            for step, version in one_off_versions(self.running).items()
-            if self.target.steps.get(step) != version
+            one_off
+            for one_off, version in one_off_versions(self.running).items()
+            if self.target.steps.get(one_off) != version
         }
 
     def stays(self, plan: Plan) -> Iterator[str]:
+        """Yields a line for each service, setting or migration that the rollback does not undo."""
         for service in self.services.values():
             yield from service.stays
+
         for name in sorted(plan.services.keys() - self.services):
             if not self.choices.takes_over or self.running[name].spec.data:
                 yield f"{name}, which is not in the live release"
+
         for name in self.migrations:
             yield f"{name}, which is running, and is not stopped"
 
-        steps = {*self.later_one_offs(), *one_offs_since(self.target, self.history, self.facts)}
-        for step in sorted(steps.difference(self.migrations)):
-            yield f"the effects of {step}, which has run since. It is neither undone nor run again"
-        for name in sorted(self.facts.failed_one_offs - steps):
+        one_offs = {*self.later_one_offs(), *one_offs_since(self.target, self.history, self.facts)}
+        for one_off in sorted(one_offs.difference(self.migrations)):
+            yield f"the effects of {one_off}, which has run since. It is neither undone nor run again"
+
+        for name in sorted(self.facts.failed_one_offs - one_offs):
             yield f"the effects of {name}, which a failed release may have run"
 
     def record(self, changed: Collection[str]) -> ReleaseRecord:
+        """Returns the release record to store after the rollback. It includes the rolled-back versions, so
+        that later deployments do not bring them back.
+
+        changed: the names of the services that the rollback changes."""
         live = self.live
         summary = replace(
             self.target.summary,
@@ -353,31 +393,36 @@ class Return:
             if self.is_last_deployed
             else {**{name: live.versions[name] for name in changed}, **earlier.rejected}
         )
-        steps = {
+        skipped_one_offs = {
             *earlier.steps,
             *self.later_one_offs(),
             *(
-                step
-                for step, version in live.steps.items()
-                if self.target.steps.get(step) != version and not is_undone
+                one_off
+                for one_off, version in live.steps.items()
+                if self.target.steps.get(one_off) != version and not is_undone
             ),
         }
 
         hold = replace(
             earlier,
             rejected=rejected,
-            steps=sorted(steps),
+            steps=sorted(skipped_one_offs),
             step_codes=sorted({*earlier.step_codes, *live.step_codes}),
         )
         has_interrupted = self.choices.takes_over or self.facts.unproven.intersection(changed)
         return with_hold(record, self.with_attempt(hold, record.versions) if has_interrupted else hold)
 
     def with_attempt(self, hold: Hold, restored: Versions) -> Hold:
+        """Adds the versions and one-offs of an interrupted deployment to `hold`, so that later deployments
+        skip them.
+
+        restored: the versions that run after the rollback."""
         facts = self.facts
         interrupted = differing(facts.attempted, restored)
-        # The restored version could not serve the ports that the checkout asks for.
+        # The restored version could not serve the ports that the checkout defines.
         if not interrupted or has_other_ports(interrupted, restored):
             return hold
+
         return replace(
             hold,
             interrupted=interrupted,

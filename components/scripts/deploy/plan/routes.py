@@ -25,9 +25,11 @@ def route_refusals(
                 " SwarmIngress"
             )
         return
+
     ingress = swarm.ingress.spec
     if ingress.stack != request.name and any(spec.label(INGRESS_LABEL) for spec in specs.values()):
         yield f"the swarm has an ingress already, {ingress.stack}; keep that name"
+
     owners = {url: other.service for other in others for url in other.urls}
     rules = {rule: other.service for other in others for rule in other.rules}
     for key, spec in specs.items():
@@ -40,7 +42,8 @@ def route_refusals(
 def refusal_of_url(ingress: ServiceSpec, url: str, owner: Optional[str]) -> str:
     """Returns why a URL cannot be served, or an empty string if it can. The checks that the ingress's
     certificate covers the host are duplicated in components/stack/served-names.ts, for previews."""
-    host, names = url.partition("/")[0], certificate_names(ingress)
+    host = url.partition("/")[0]
+    names = certificate_names(ingress)
     if owner:
         return f"{owner} has the name {url}; choose another name, or free it in an earlier deployment"
     if host.startswith("*") and ingress.label(INGRESS_LABEL) == "direct":
@@ -74,18 +77,21 @@ def taken_rules(swarm: Swarm, spec: ServiceSpec, rules: Mapping[str, str]) -> It
 
 def withdrawn_definitions(
     request: Request,
-    own: Sequence[VisibleNames],
+    desired: Sequence[VisibleNames],
     running: Sequence[VisibleNames],
     others: Sequence[VisibleNames],
 ) -> Iterator[str]:
-    """Finds the Traefik middlewares and services that this deployment would remove although another stack
-    refers to them."""
-    planned = {exposure.service for exposure in own}
-    unpruned = [] if request.prune else [exposure for exposure in running if exposure.service not in planned]
-    staying = {name for exposure in (*own, *unpruned, *others) for name in exposure.definitions}
-    going = {name for exposure in running for name in exposure.definitions} - staying
+    """Yields an error for each Traefik middleware or service that this deployment would remove although
+    another stack refers to it.
+
+    desired, running: the names that this stack defines after and before the deployment."""
+    planned = {visible.service for visible in desired}
+    unpruned = [] if request.prune else [visible for visible in running if visible.service not in planned]
+    staying = {name for visible in (*desired, *unpruned, *others) for name in visible.definitions}
+    removed = {name for visible in running for name in visible.definitions} - staying
+
     for other in others:
-        for name in sorted(going.intersection(other.references)):
+        for name in sorted(removed.intersection(other.references)):
             yield (
                 f"{other.service} needs {name}, which only this stack defines; first define it in the stack"
                 f" of {other.service}"
@@ -96,18 +102,20 @@ def label_warnings(swarm: Swarm, specs: Mapping[str, ServiceSpec]) -> Iterator[P
     """Finds the Traefik labels that have no effect. specs: the specs as the compose file defines them."""
     has_routes = any(map(urls_of, specs.values()))
     for key, spec in specs.items():
-        at, own = f"services.{key}.deploy.labels", ", ".join(router_of(url).name for url in urls_of(spec))
+        at = f"services.{key}.deploy.labels"
+        routers = ", ".join(router_of(url).name for url in urls_of(spec))
         for name in unmatched_routers(spec):
             yield PlanWarning(
                 f"{at}: {name} has no effect, because it has no rule and is none of the service's routers"
-                f" ({own}). If the name depends on the stack, put a variable into it"
+                f" ({routers}). If the name depends on the stack, put a variable into it"
             )
         if has_routes and objects_of(spec) and not option(spec.labels, "traefik.enable"):
             yield PlanWarning(
                 f"{at}: Traefik ignores these labels. Move them to the service that has the `x-ports`"
             )
+
     is_ingress = any(spec.label(INGRESS_LABEL) for spec in specs.values())
-    checked = [found.spec for found in swarm.services.values()] if is_ingress else specs.values()
+    checked = [service.spec for service in swarm.services.values()] if is_ingress else specs.values()
     for spec in checked if swarm.ingress else ():
         if is_enabled(spec) and any(label.lower().endswith(".ipstrategy.depth") for label in spec.labels):
             yield PlanWarning(

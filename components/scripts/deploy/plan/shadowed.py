@@ -26,9 +26,11 @@ WITHOUT_PAUSE = (
 
 
 def sources_to_read(swarm: Swarm, drafts: Sequence[Draft]) -> Iterator[Source]:
-    """Yields the paths of containers at which their services get a volume, and those that a label moves."""
+    """Yields the paths in existing containers whose files may have to be copied into a new volume: the paths
+    that the volume would hide, and the paths in the `move-files` label."""
     for draft in drafts:
-        running, spec = draft.running, draft.spec
+        running = draft.running
+        spec = draft.spec
         if not running or Lifecycle.ONE_OFF in (draft.lifecycle, running.lifecycle):
             continue
         tasks = [*swarm.latest_containers(running), *swarm.stranded_tasks(running)]
@@ -42,6 +44,8 @@ def sources_to_read(swarm: Swarm, drafts: Sequence[Draft]) -> Iterator[Source]:
 
 
 def paths_to_keep(old: TaskTemplate, spec: ServiceSpec) -> Iterator[tuple[Mount, str]]:
+    """Yields each volume mount of `spec` that should get files from the old container, with the files'
+    path."""
     # A mount further up does not count, because the image may have an anonymous volume below it.
     mounted = {mount.path for mount in old.mounts if mount.source or mount.kind != "volume"}
     for mount in local_volumes(spec):
@@ -60,11 +64,13 @@ def writable_volumes(spec: ServiceSpec) -> list[Mount]:
 
 
 def moves_of(spec: ServiceSpec) -> list[tuple[str, str]]:
+    """Returns the (old path, mount target) pairs in a service's `move-files` label."""
     pairs = (entry.partition(":") for entry in spec.listed(MOVE_FILES_LABEL))
     return [(posixpath.normpath(old.strip()), posixpath.normpath(new.strip())) for old, _, new in pairs]
 
 
 def label_refusals(drafts: Sequence[Draft]) -> Iterator[str]:
+    """Yields an error for each malformed `move-files` or `ignore-files` label."""
     for draft in drafts:
         targets = {mount.path for mount in writable_volumes(draft.spec)}
         if not all(is_path(path) and target in targets for path, target in moves_of(draft.spec)):
@@ -79,30 +85,33 @@ def label_refusals(drafts: Sequence[Draft]) -> Iterator[str]:
 def plan_copies(
     swarm: Swarm, shadowed: Sequence[ShadowedFiles], placement: Placement
 ) -> tuple[list[Source], list[str]]:
-    """Returns the copies to make, and a refusal for each volume that cannot get its files."""
+    """Returns the container paths to copy into new volumes, and an error for each volume that cannot get its
+    files.
+
+    shadowed: the files in containers that the new volumes would hide."""
     specs = {spec.name: spec for spec in placement.specs.values()}
     by_volume: dict[str, list[ShadowedFiles]] = defaultdict(list)
-    for found in shadowed:
-        by_volume[found.source.volume].append(found)
+    for files in shadowed:
+        by_volume[files.source.volume].append(files)
 
     copies: list[Source] = []
     refusals = []
-    contents = [found.content for found in shadowed if found.content]
-    for volume, everything in by_volume.items():
-        needed = [found for found in everything if not (found.content and found.content.is_expendable)]
-        chosen = needed or everything
+    contents = [files.content for files in shadowed if files.content]
+    for volume, candidates in by_volume.items():
+        needed = [files for files in candidates if not (files.content and files.content.is_expendable)]
+        chosen = needed or candidates
         # An expendable copy is made only if all copies fit, so it never takes the room of a needed copy.
         size = sum(content.size for content in contents if not (needed and content.is_expendable))
-        problem = next((found.fix for found in chosen if found.fix), "")
+        problem = next((files.fix for files in chosen if files.fix), "")
         if not problem and (reason := next(reasons_not_to_copy(swarm, chosen, specs, placement), "")):
             problem = manual_copy(swarm, chosen, reason, placement.locations.get(volume, []))
         if not problem and size > chosen[0].room:
             problem = f"The disk has no room for a copy of {size // 2**20 + 1} MiB. Free some space."
 
         if not problem:
-            copies += [found.source for found in chosen]
+            copies += [files.source for files in chosen]
         elif needed:
-            refusals.append(refusal([found.source for found in needed], problem))
+            refusals.append(refusal([files.source for files in needed], problem))
     return copies, refusals
 
 
@@ -112,14 +121,16 @@ def reasons_not_to_copy(
     specs: Mapping[str, ServiceSpec],
     placement: Placement,
 ) -> Iterator[str]:
-    sources = [found.source for found in shadowed]
+    """Yields each reason why containers' files cannot be copied automatically into their new volume."""
+    sources = [files.source for files in shadowed]
     first = sources[0]
     spec = specs[first.service]
     mount = next(mount for mount in spec.template.mounts if mount.path == first.target)
 
-    yield from (found.error for found in shadowed if not found.content)
+    yield from (files.error for files in shadowed if not files.content)
     if len({source.container for source in sources}) > 1:
         yield "several containers have files of their own"
+
     names = {posixpath.basename(source.path) for source in sources if source.is_file}
     if len(sources) > max(1, len(names)):
         yield "the files of several paths would be mixed"
@@ -127,6 +138,7 @@ def reasons_not_to_copy(
         yield f"{users[0].name} already mounts the volume"
     if mount.subpath or "{{" in first.volume or (mount.declaration and mount.declaration.options):
         yield "the volume has a subpath, a template or driver options"
+
     nodes = [node.id for node in placement.locations.get(first.volume, [])]
     if first.volume not in spec.pins or nodes != [first.node_id]:
         yield f"{first.service} is not pinned to the container's node"
@@ -135,6 +147,7 @@ def reasons_not_to_copy(
 
 
 def refusal(sources: Sequence[Source], problem: str) -> str:
+    """Returns the error for a new volume that would hide the containers' files at `sources`."""
     places = " and ".join(sorted({f"{source.path} of {source.service}" for source in sources}))
     paths = ",".join(sorted({source.path for source in sources}))
     return (
@@ -144,25 +157,30 @@ def refusal(sources: Sequence[Source], problem: str) -> str:
 
 
 def manual_copy(swarm: Swarm, shadowed: Sequence[ShadowedFiles], reason: str, targets: Sequence[Node]) -> str:
+    """Returns instructions for copying containers' files into their new volume by hand."""
     lines = [
         f"They cannot be copied automatically, because {reason}.",
         f"To keep them, run {'one of these commands' if shadowed[1:] else 'this command'}, and then `pulumi"
         " up`. So that no write is lost, the container stays paused until then, or until `docker unpause`:",
-        *(f"  {import_command(swarm, found.source, targets)}" for found in shadowed),
+        *(f"  {import_command(swarm, files.source, targets)}" for files in shadowed),
         *([WITHOUT_PAUSE] if shadowed[1:] else []),
     ]
     return "\n    ".join(lines)
 
 
 def import_command(swarm: Swarm, source: Source, targets: Sequence[Node]) -> str:
+    """Returns a shell command that pauses a container, and imports its files into a volume on the first node
+    of `targets`, or else on the container's node."""
     node = next(node.name or node.hostname for node in swarm.nodes if node.id == source.node_id)
     target = next((target.name or target.hostname for target in targets), node)
     container = source.container[:12]
+
     send = shlex.join(["docker", "cp", f"{container}:{source.path}/.", "-"])
     if source.is_file:
         # `docker cp` cannot take a database together with its journal.
         folder, name = map(shlex.quote, posixpath.split(source.path))
         root = f"/proc/$(docker inspect -f {{{{.State.Pid}}}} {container})/root"
         send = "sudo sh -c " + shlex.quote(f"cd {root}{folder} && tar -c --no-recursion . {name}*")
+
     receive = f"digitalocean-swarm volumes import {shlex.quote(source.volume)} {target}"
     return f"{on_node(node, f'docker pause {container} >&2; {send}')} | {receive}"

@@ -9,8 +9,9 @@ from release.record import ReleaseRecord
 
 
 def partial_services(kept: Sequence[ServiceSpec], live: ReleaseRecord) -> list[str]:
-    """Returns the services that make a rollback partial by keeping their new versions. A built image is no
-    sign of an application if the service has only stayed with a database."""
+    """Returns the application services among `kept`, the services that a rollback leaves on their new
+    versions. A service without a URL does not count if it was kept only because it shares a database's
+    image."""
     databases = [spec for spec in kept if may_be_database_in_release(spec, live.services[spec.name])]
     return sorted(
         spec.name

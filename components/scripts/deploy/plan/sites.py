@@ -21,6 +21,8 @@ HOST = re.compile(r"(?://|@)([\w.-]+)|(?<![\w./-])([\w.-]+):\d|^\w*(?:HOST|HOSTN
 
 
 class Sites:
+    """Infers from the compose file which services call each other, and which services are databases."""
+
     def __init__(self, request: Request, drafts: Sequence[Draft], needs: Mapping[str, Needs]) -> None:
         self.request = request
         self.drafts = {draft.name: draft for draft in drafts}
@@ -56,6 +58,8 @@ class Sites:
         return frozenset(name for name in names if self.drafts[name].lifecycle is not Lifecycle.ONE_OFF)
 
     def role_of(self, draft: Draft) -> Role:
+        """Classifies a service. A service with data is a database unless something shows it to be an
+        application."""
         if draft.lifecycle is Lifecycle.ONE_OFF:
             return Role.OTHER
         if draft.spec.declared_role:
@@ -63,7 +67,7 @@ class Sites:
         if not draft.spec.data:
             return Role.APPLICATION if draft.spec.is_routed or self.is_built(draft) else Role.OTHER
 
-        is_application = self.serves_only_visitors(draft) or self.has_a_front(draft)
+        is_application = self.serves_only_visitors(draft) or self.is_behind_web_server(draft)
         is_application = is_application or (self.is_built(draft) and self.needs_a_server(draft))
         return Role.APPLICATION if is_application else Role.DATABASE
 
@@ -74,9 +78,9 @@ class Sites:
         has_visitors = draft.spec.is_routed or (self.is_built(draft) and draft.spec.has_ports)
         return has_visitors and not self.clients_of(draft)
 
-    def has_a_front(self, draft: Draft) -> bool:
-        """Returns whether a service that takes requests serves the files of this one, as nginx does for
-        PHP-FPM. A database may share a volume too, but its clients do without its files."""
+    def is_behind_web_server(self, draft: Draft) -> bool:
+        """Returns whether a web server serves this service's files from a shared volume, as nginx does for
+        PHP-FPM. A database may share a volume too, but its clients do not mount that volume."""
         data = draft.spec.data
         if not all(data & client.spec.mounted for client in self.clients_of(draft)):
             return False
@@ -85,6 +89,8 @@ class Sites:
         return data in shared or (any(shared) and self.needs_a_server(draft))
 
     def needs_a_server(self, draft: Draft) -> bool:
+        """Returns whether a service depends on another long-running service, as an application does on its
+        database."""
         # The environment of a database may name other services too, for its backups or in a shared env file.
         names = self.needs[draft.name] if self.clients_of(draft) else self.dependencies[draft.name]
         others = (self.drafts[name] for name in names)

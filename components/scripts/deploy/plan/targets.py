@@ -31,11 +31,13 @@ def previous_version(history: History, databases: frozenset[str]) -> int:
         ):
             return number
         number = record.summary.previous
+
     raise NoRollbackError(f"it has no earlier release with another version. {REVERT}")
 
 
 def find_release(history: History, number: int) -> ReleaseRecord:
-    """Returns the versions of a release, under the summary of the one that has first deployed them."""
+    """Returns the record to restore for release `number`. If that release was itself a rollback, the result
+    has the summary of the release that first deployed its versions."""
     live = history[-1]
     records = {record.summary.number: record for record in history}
     if number not in records:
@@ -51,8 +53,10 @@ def find_release(history: History, number: int) -> ReleaseRecord:
             )
             for name, service in live.services.items()
         }
-        steps = {step: version for step, version in live.steps.items() if step not in live.hold.steps}
-        return replace(original, services=services, steps={**original.steps, **steps})
+        one_offs = {
+            one_off: version for one_off, version in live.steps.items() if one_off not in live.hold.steps
+        }
+        return replace(original, services=services, steps={**original.steps, **one_offs})
 
     if record.summary.keeps and record.summary.commit != original.summary.commit:
         # It has new code, beside settings that were rolled back.
@@ -98,7 +102,11 @@ def crosses_move(history: History, target: ReleaseRecord, name: str, now: Versio
 
 
 def one_offs_since(target: ReleaseRecord, history: History, facts: Facts) -> Iterator[str]:
+    """Yields the one-offs and `pre_start` hooks that have run in a different version since release
+    `target`."""
     for record in history:
         if record.summary.number > target.summary.number and not record.summary.restores:
-            yield from (step for step, version in record.steps.items() if target.steps.get(step) != version)
+            yield from (
+                one_off for one_off, version in record.steps.items() if target.steps.get(one_off) != version
+            )
     yield from (pre_start_of(entry.partition(":")[0]) for entry in facts.begun_steps)

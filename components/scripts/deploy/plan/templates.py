@@ -20,14 +20,15 @@ def escape_service(service: compose.Service) -> compose.Service:
     if "environment" in service:
         escaped["environment"] = escape_values(service["environment"])
     if "pre_start" in service:
-        escaped["pre_start"] = [step.copy() for step in service["pre_start"]]
-        for step in escaped["pre_start"]:
-            if "environment" in step:
-                step["environment"] = escape_values(step["environment"])
+        escaped["pre_start"] = [hook.copy() for hook in service["pre_start"]]
+        for hook in escaped["pre_start"]:
+            if "environment" in hook:
+                hook["environment"] = escape_values(hook["environment"])
     return escaped
 
 
 def escape_volume(volume: compose.Declaration) -> compose.Declaration:
+    """Returns a copy of a volume in which `{{` is escaped in the driver options and labels."""
     escaped = volume.copy()
     if "driver_opts" in volume:
         escaped["driver_opts"] = escape_values(volume["driver_opts"])
@@ -41,14 +42,16 @@ def escape_values(values: compose.Strings) -> compose.Strings:
 
 
 def escape(value: str) -> str:
+    """Escapes `{{` for Go templates, except in Docker's placeholders and in text that is already escaped."""
     actions = [action for action in ACTION.findall(value) if FIELD.search(action)]
     # If a placeholder is used in an if, range or with block, the whole value is a deliberate template, and is
     # left unescaped.
     if any(re.match(r"\{\{-? *(if|range|with)\b", action) for action in actions):
         return value
+
     parts = re.split(f"({QUOTED.pattern})", value)
     escaped = [
-        ACTION.sub(lambda found: found[0] if found[0] in actions else '{{"{{"}}' + found[0][2:], part)
+        ACTION.sub(lambda match: match[0] if match[0] in actions else '{{"{{"}}' + match[0][2:], part)
         for part in parts[::3]
     ]
     return "".join(text + quoted for text, quoted in zip(escaped, [*parts[1::3], ""]))

@@ -39,21 +39,26 @@ Renames = Mapping[Name, Name]
 def publish(
     swarm: Swarm, specs: Mapping[str, ServiceSpec], existing: Sequence[VisibleNames]
 ) -> Mapping[str, ServiceSpec]:
-    """Returns the specs with their final labels. `specs` is keyed by compose service name. existing: all
-    services of the swarm."""
+    """Returns the specs with their final Traefik labels: names that are taken get a suffix, and each URL gets
+    a router for the deployment's test requests.
+
+    specs: keyed by compose service name.
+    existing: the names that the swarm's services already define."""
     enabled = {
         spec.name: spec for spec in specs.values() if is_enabled(spec) and not spec.label(INGRESS_LABEL)
     }
     objects = {name: without_unmatched_routers(spec) for name, spec in sorted(enabled.items())}
     namespace = Namespace(swarm, existing, frozenset(spec.name for spec in specs.values()))
     renames = namespace.rename_shared(objects)
+
     # A router that the user has defined in labels may capture requests for a URL in `x-ports`. The URL check
     # after the deployment therefore also accepts a response from any service that has such a router.
     custom = [name for name, spec in enabled.items() if custom_routers(spec).keys() & objects[name].keys()]
     published = {}
-    for name, own in objects.items():
-        spec, routers = enabled[name], namespace.rename_routers(name, own)
-        final = with_checks(spec, namespace.outranking(spec, own), token_of(swarm, spec))
+    for name, definitions in objects.items():
+        spec = enabled[name]
+        routers = namespace.rename_routers(name, definitions)
+        final = with_checks(spec, namespace.outranking(spec, definitions), token_of(swarm, spec))
         final = renamed(final, {**renames, **routers})
         ids = " ".join(map(route_id, dict.fromkeys([name, *custom])))
         # Write this label's key in lower case. Traefik accepts any case, but the proxy's label filter matches
@@ -75,13 +80,14 @@ class Namespace:
         self.owners: dict[str, dict[str, str]] = defaultdict(dict)
         # For each URL: the priority of its router, keyed by the swarm service that defines the router.
         self.priorities: dict[str, dict[str, int]] = defaultdict(dict)
-        for exposure in existing:
-            for name, definition in exposure.definitions.items():
-                self.owners[name][exposure.service] = definition
-            for url, priority in exposure.urls.items():
-                self.priorities[url][exposure.service] = priority
+        for visible in existing:
+            for name, definition in visible.definitions.items():
+                self.owners[name][visible.service] = definition
+            for url, priority in visible.urls.items():
+                self.priorities[url][visible.service] = priority
 
     def rename_routers(self, service: str, objects: Objects) -> Renames:
+        """Returns new names for a service's routers whose names are taken, and reserves the other names."""
         renames = {}
         for name in (name for name in objects if name.is_router):
             if self.owners[str(name)].keys() - {service} or self.owners[str(name.scoped_to(service))]:
@@ -99,8 +105,8 @@ class Namespace:
         while True:
             more = {
                 name: name.scoped_to(service)
-                for service, own in reversed(list(objects.items()))
-                for name, options in own.items()
+                for service, definitions in reversed(list(objects.items()))
+                for name, options in definitions.items()
                 if not name.is_router and name not in renames
                 if self.is_taken(name, with_references(name, options, renames))
                 or self.owners[str(name.scoped_to(service))]
@@ -110,7 +116,8 @@ class Namespace:
             renames.update(more)
 
     def is_taken(self, name: Name, options: Mapping[str, str]) -> bool:
-        others = {found for service, found in self.owners[str(name)].items() if service not in self.planned}
+        """Returns whether a service outside this deployment has a conflicting Traefik object of this name."""
+        others = {digest for service, digest in self.owners[str(name)].items() if service not in self.planned}
         if name.kind.endswith(".services"):
             return bool(others)
         return bool(others - {definition_hash(self.swarm, options)})
@@ -131,8 +138,12 @@ class Namespace:
 def custom_routers(spec: ServiceSpec) -> Objects:
     """Returns the routers that the user has defined in labels, as opposed to those generated for
     `x-ports`."""
-    own = set(map(router_of, urls_of(spec)))
-    return {name: options for name, options in objects_of(spec).items() if name.is_router and name not in own}
+    generated = set(map(router_of, urls_of(spec)))
+    return {
+        name: options
+        for name, options in objects_of(spec).items()
+        if name.is_router and name not in generated
+    }
 
 
 def unmatched_routers(spec: ServiceSpec) -> Iterator[Name]:
@@ -156,6 +167,8 @@ def renamed(objects: Objects, renames: Renames) -> Objects:
 
 
 def with_references(name: Name, options: Mapping[str, str], renames: Renames) -> Mapping[str, str]:
+    """Returns a Traefik object's options, with each reference to a renamed object updated."""
+
     def rewrite(key: str, value: str) -> str:
         referred = referred_names(name, key, value)
         is_changed = any(other in renames for other in referred)
@@ -179,13 +192,15 @@ def token_of(swarm: Swarm, spec: ServiceSpec) -> str:
 def with_checks(spec: ServiceSpec, objects: Objects, token: str) -> Objects:
     """Adds a middleware that puts the service's ID in all responses, and for each URL a router that matches
     only the deployment's test requests."""
-    marker, check = f"route-{route_id(spec.name)}", f"check-{route_id(spec.name)}"
+    marker = f"route-{route_id(spec.name)}"
+    check = f"check-{route_id(spec.name)}"
     routers = {name: options for name, options in objects.items() if name.kind == HTTP_ROUTER}
     added: dict[Name, Mapping[str, str]] = {}
     for name, options in routers.items():
         middlewares = ",".join(filter(None, [marker, option(options, "middlewares")]))
         added[name] = with_option(options, "middlewares", middlewares)
         added[Name(HTTP_MIDDLEWARE, marker)] = response_header(ID_HEADER, route_id(spec.name))
+
     for number, url in enumerate(urls_of(spec)):
         router = routers[router_of(url)]
         added[Name(HTTP_ROUTER, f"{check}-{number}")] = {

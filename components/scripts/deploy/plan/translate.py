@@ -49,14 +49,18 @@ def translate(request: Request, file: compose.File, key: str, service: compose.S
 
 
 def present(**fields: object) -> Body:
+    """Returns the fields that are not None."""
     return {key: value for key, value in fields.items() if value is not None}
 
 
 def container(request: Request, file: compose.File, service: compose.Service) -> Body:
-    added, dropped = capabilities(service.get("cap_add", [])), capabilities(service.get("cap_drop", []))
+    """Translates a compose service into the Engine API's ContainerSpec."""
+    added = capabilities(service.get("cap_add", []))
+    dropped = capabilities(service.get("cap_drop", []))
     dns = present(Nameservers=service.get("dns"), Search=service.get("dns_search"))
     hosts = [line.partition(":") for line in service.get("extra_hosts", [])]
     limits = sorted(service.get("ulimits", {}).items())
+
     return present(
         Image=familiar(service["image"]),
         Command=words(service.get("entrypoint")),
@@ -120,10 +124,12 @@ def privileges(options: Sequence[str]) -> Body:
 
 
 def health_check(check: Optional[compose.HealthCheck]) -> Optional[Body]:
+    """Translates `healthcheck` into the Engine API's format."""
     if check is None:
         return None
     if check.get("disable"):
         return {"Test": ["NONE"]}
+
     test = check.get("test")
     return present(
         Test=["CMD-SHELL", test] if isinstance(test, str) else test,
@@ -136,9 +142,12 @@ def health_check(check: Optional[compose.HealthCheck]) -> Optional[Body]:
 
 
 def mount(request: Request, file: compose.File, entry: compose.Mount) -> Body:
+    """Translates an entry of a service's `volumes` into the Engine API's Mount."""
     is_named = entry["type"] == "volume" and bool(entry.get("source"))
     volume = file["volumes"][entry["source"]] if is_named else None
-    bind, tmpfs, image = entry.get("bind"), entry.get("tmpfs"), entry.get("image")
+    bind = entry.get("bind")
+    tmpfs = entry.get("tmpfs")
+    image = entry.get("image")
     return present(
         Type=entry["type"],
         Source=entry.get("source") if volume is None else request.name_of(entry["source"], volume),
@@ -157,19 +166,21 @@ def tmpfs_options(options: compose.MountOptions) -> Body:
 
 
 def volume_options(request: Request, volume: compose.Declaration, options: compose.MountOptions) -> Body:
-    own = present(NoCopy=options.get("nocopy"), Subpath=options.get("subpath"))
+    """Returns a mount's VolumeOptions. An external volume gets no labels and no driver."""
+    mount_options = present(NoCopy=options.get("nocopy"), Subpath=options.get("subpath"))
     if volume.get("external"):
-        return own
+        return mount_options
     driver = present(Name=volume.get("driver"), Options=volume.get("driver_opts"))
     labels = {**volume.get("labels", {}), STACK_LABEL: request.name}
-    return present(**own, Labels=labels, DriverConfig=driver or None)
+    return present(**mount_options, Labels=labels, DriverConfig=driver or None)
 
 
 def references(
     request: Request, file: compose.File, kind: ContentKind, entries: Iterable[compose.FileReference]
 ) -> list[Body]:
+    """Translates a service's `configs` or `secrets` into the Engine API's references, without IDs."""
     field = "SecretName" if kind == "secrets" else "ConfigName"
-    found: list[Body] = [
+    translated: list[Body] = [
         {
             field: request.name_of(entry["source"], file[kind][entry["source"]]),
             "File": {
@@ -181,7 +192,7 @@ def references(
         }
         for entry in entries
     ]
-    return sorted(found, key=lambda reference: str(reference[field]))
+    return sorted(translated, key=lambda reference: str(reference[field]))
 
 
 def networks_of(service: compose.Service) -> Mapping[str, compose.Attachment]:
@@ -189,15 +200,21 @@ def networks_of(service: compose.Service) -> Mapping[str, compose.Attachment]:
 
 
 def attachments(request: Request, file: compose.File, key: str, service: compose.Service) -> list[Body]:
-    found = []
+    """Translates a service's `networks`, and adds its compose name as an alias where Docker allows
+    aliases."""
+    translated = []
     for network, attachment in networks_of(service).items():
         name = request.name_of(network, file["networks"].get(network, {}))
         aliases = [*attachment.get("aliases", []), *([] if name in PREDEFINED_NETWORKS else [key])]
-        found.append(present(Target=name, Aliases=aliases or None, DriverOpts=attachment.get("driver_opts")))
-    return sorted(found, key=lambda attachment: str(attachment["Target"]))
+        translated.append(
+            present(Target=name, Aliases=aliases or None, DriverOpts=attachment.get("driver_opts"))
+        )
+    return sorted(translated, key=lambda attachment: str(attachment["Target"]))
 
 
 def resources(written: compose.Resources) -> Body:
+    """Translates `deploy.resources` into the Engine API's format."""
+
     def amounts(given: compose.Amounts) -> Body:
         generic = [entry.get("discrete_resource_spec", {}) for entry in given.get("generic_resources", [])]
         return present(
@@ -220,6 +237,7 @@ def resources(written: compose.Resources) -> Body:
 def restart_policy(policy: Optional[compose.RestartPolicy]) -> Optional[Body]:
     if policy is None:
         return None
+
     return present(
         Condition=policy.get("condition"),
         Delay=nanoseconds(policy.get("delay")),
@@ -229,6 +247,7 @@ def restart_policy(policy: Optional[compose.RestartPolicy]) -> Optional[Body]:
 
 
 def placement(written: compose.Placement) -> Body:
+    """Translates `deploy.placement` into the Engine API's format."""
     spread = [
         {"Spread": {"SpreadDescriptor": entry.get("spread")}} for entry in written.get("preferences", [])
     ]
@@ -240,6 +259,7 @@ def placement(written: compose.Placement) -> Body:
 
 
 def mode(deploy: compose.Deploy) -> Body:
+    """Translates `deploy.mode` and `deploy.replicas` into the Engine API's Mode."""
     replicas = deploy.get("replicas", 1)
     modes: dict[str, Body] = {
         "replicated": {"Replicated": {"Replicas": replicas}},
@@ -253,6 +273,7 @@ def mode(deploy: compose.Deploy) -> Body:
 def update_config(config: Optional[compose.UpdateConfig]) -> Optional[Body]:
     if config is None:
         return None
+
     return present(
         Parallelism=config.get("parallelism", 1),
         Delay=nanoseconds(config.get("delay")),
@@ -264,6 +285,7 @@ def update_config(config: Optional[compose.UpdateConfig]) -> Optional[Body]:
 
 
 def endpoint(service: compose.Service) -> Body:
+    """Translates `ports` and `deploy.endpoint_mode` into the Engine API's EndpointSpec."""
     ports = [
         present(
             Protocol=port.get("protocol", "tcp"),

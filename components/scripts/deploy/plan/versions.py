@@ -48,16 +48,21 @@ class Resolved:
 
 
 def resolve(request: Request, swarm: Swarm, lookups: Mapping[str, Lookup]) -> Resolved:
+    """Returns the compose file with image digests and with versioned names for configs and secrets, and an
+    error for each image that cannot be deployed.
+
+    lookups: the registries' response for each tag."""
     running = swarm.services_of(request.name)
-    again = looked_up_again(request, running)
+    refreshed_tags = tags_to_refresh(request, running)
     lookups = {**lookups, **kept_digests(request, running)}
+
     services: dict[str, compose.Service] = {}
     refusals = []
     for key, service in request.compose["services"].items():
         tag = service["image"]
         before = running.get(request.scoped(key))
         deployed = deployed_image(before, tag)
-        lookup = lookups.get(tag, Lookup()) if tag in again or not deployed else Lookup()
+        lookup = lookups.get(tag, Lookup()) if tag in refreshed_tags or not deployed else Lookup()
         if lookup.error and tag in request.built and tag.startswith(PREFIX):
             refusals.append(
                 f"services.{key}.build: the image store has not returned {tag} ({lookup.error}). Run `pulumi"
@@ -78,18 +83,22 @@ def resolve(request: Request, swarm: Swarm, lookups: Mapping[str, Lookup]) -> Re
                 f"services.{key}.image: the registry has no {tag} ({lookup.error}); push it, or correct"
                 " its tag"
             )
+
         services[key] = escape_service(service)
-        is_other = lookup.digest and not deployed.endswith(lookup.digest)
-        services[key]["image"] = f"{tag}@{lookup.digest}" if is_other else deployed or tag
+        has_new_digest = lookup.digest and not deployed.endswith(lookup.digest)
+        services[key]["image"] = f"{tag}@{lookup.digest}" if has_new_digest else deployed or tag
+
     file = request.compose.copy()
     file["services"] = services
     file["volumes"] = {key: escape_volume(volume) for key, volume in file["volumes"].items()}
+
     contents = []
     for kind in CONTENT_KINDS:
         file[kind] = dict(file[kind])
         for key, content in versions_of(request, kind, swarm.created_at):
             file[kind][key] = {"external": True, "name": content.name}
             contents.append(content)
+
     if not is_redeployed(request, running):
         for key, service in services.items():
             services[key] = with_running_image(file, service, running.get(request.scoped(key)))
@@ -114,20 +123,23 @@ def is_from_registry_of(tag: str, service: Service) -> bool:
 
 
 def kept_digests(request: Request, running: Mapping[str, Service]) -> Mapping[str, Lookup]:
-    """Returns the digest that the stack runs for each tag, unless this deployment moves the tag."""
-    again = looked_up_again(request, running)
+    """Returns the digest that the stack runs for each tag, except for the tags that are resolved again."""
+    refreshed_tags = tags_to_refresh(request, running)
     return {
         tag: Lookup(digest)
         for _, service in sorted(running.items())
-        if (tag := service.spec.label(IMAGE_LABEL) or service.spec.label(DOCKER_IMAGE_LABEL)) not in again
+        if (tag := service.spec.label(IMAGE_LABEL) or service.spec.label(DOCKER_IMAGE_LABEL))
+        not in refreshed_tags
         if "@" not in tag and (digest := deployed_image(service, tag).partition("@")[2])
     }
 
 
 def mixed_builds(request: Request, file: compose.File) -> Iterator[PlanWarning]:
+    """Warns about services that have the same image tag, but run different digests."""
     builds: dict[str, dict[str, str]] = {}
     for key, service in request.compose["services"].items():
         builds.setdefault(service["image"], {})[file["services"][key]["image"].partition("@")[2]] = key
+
     for tag, keys in builds.items():
         if len(keys.keys() - {""}) > 1:
             yield PlanWarning(
@@ -139,30 +151,34 @@ def mixed_builds(request: Request, file: compose.File) -> Iterator[PlanWarning]:
 def tags_to_look_up(request: Request, running: Mapping[str, Service]) -> frozenset[str]:
     """Returns the image tags to resolve in their registries. A deployed service whose tag is unchanged
     normally keeps its digest, so its tag is left out."""
-    again = looked_up_again(request, running)
+    refreshed_tags = tags_to_refresh(request, running)
     tags = set()
     for key, service in request.compose["services"].items():
-        if service["image"] in again or not deployed_image(
+        if service["image"] in refreshed_tags or not deployed_image(
             running.get(request.scoped(key)), service["image"]
         ):
             tags.add(service["image"])
-        tags |= {step["image"] for step in service.get("pre_start", []) if "image" in step}
+        tags |= {hook["image"] for hook in service.get("pre_start", []) if "image" in hook}
     return frozenset(tag for tag in tags if "@" not in tag).difference(kept_digests(request, running))
 
 
 def is_redeployed(request: Request, running: Mapping[str, Service]) -> bool:
-    own = (running.get(request.scoped(key)) for key in request.compose["services"])
-    return any(service.spec.label(REDEPLOY_LABEL) != request.redeploy for service in own if service)
+    """Returns whether the stack's `redeploy` setting has changed since its services were deployed."""
+    services = (running.get(request.scoped(key)) for key in request.compose["services"])
+    return any(service.spec.label(REDEPLOY_LABEL) != request.redeploy for service in services if service)
 
 
-def looked_up_again(request: Request, running: Mapping[str, Service]) -> frozenset[str]:
-    """Returns the tags that this deployment moves, for all services that have them."""
-    is_all, services = is_redeployed(request, running), request.compose["services"].items()
-    moved = {
-        service["image"] for key, service in services if is_all or request.release_of(key).get("always_pull")
+def tags_to_refresh(request: Request, running: Mapping[str, Service]) -> frozenset[str]:
+    """Returns the image tags that are resolved to a digest again, even though services already run them."""
+    refreshes_all = is_redeployed(request, running)
+    services = request.compose["services"].items()
+    tags = {
+        service["image"]
+        for key, service in services
+        if refreshes_all or request.release_of(key).get("always_pull")
     }
     # The store may have lost an image, and its rebuild can have another digest.
-    return frozenset(moved | {tag for tag in request.built if tag.startswith(PREFIX)})
+    return frozenset(tags | {tag for tag in request.built if tag.startswith(PREFIX)})
 
 
 def deployed_image(service: Optional[Service], tag: str) -> str:
@@ -190,17 +206,17 @@ def versions_of(request: Request, kind: ContentKind, salt: str) -> Iterator[tupl
             body["Driver"] = {"Name": declared["driver"], "Options": declared.get("driver_opts", {})}
         else:
             body["Data"] = data
-        stem = request.name_of(key, declared)[: LONGEST_CONTENT_NAME - HASH_LENGTH - 1]
-        yield key, Content(kind, f"{stem}-{hash_of([salt, body])}", body)
+        prefix = request.name_of(key, declared)[: LONGEST_CONTENT_NAME - HASH_LENGTH - 1]
+        yield key, Content(kind, f"{prefix}-{hash_of([salt, body])}", body)
 
 
 def version_of(file: compose.File, service: compose.Service) -> str:
     """Returns a hash of all settings that affect the containers of a resolved service."""
     volumes = [file["volumes"].get(mount.get("source", "")) for mount in service.get("volumes", [])]
-    named = [file[kind][entry["source"]] for kind in CONTENT_KINDS for entry in service.get(kind, [])]
+    contents = [file[kind][entry["source"]] for kind in CONTENT_KINDS for entry in service.get(kind, [])]
     networks = [file["networks"].get(key) for key in networks_of(service)]
-    steps = [{**step, "digest": ""} for step in service.get("pre_start", [])]
+    hooks = [{**hook, "digest": ""} for hook in service.get("pre_start", [])]
     deploy = service.get("deploy", {})
     parts = {key: deploy.get(key) for key in ("resources", "restart_policy", "endpoint_mode")}
-    own: dict[str, object] = {**service, "deploy": parts, "pre_start": steps}
-    return hash_of([own, volumes, named, networks])
+    settings: dict[str, object] = {**service, "deploy": parts, "pre_start": hooks}
+    return hash_of([settings, volumes, contents, networks])
