@@ -59,9 +59,9 @@ class Facts(Attempt):
     before_recovery: frozenset[str] = frozenset()
     # The data that no node has, but that the bucket of the backups remembers.
     in_bucket: frozenset[str] = frozenset()
-    # Why the bucket could not be asked about new data.
+    # Why the bucket could not be searched for new data.
     bucket_error: str = ""
     # By name: whether a service listens on a port or has done so. Absent if that is unknown.
     listening: Mapping[str, bool] = field(default_factory=dict)
-    # The files that new volumes would cover. Like `paths`, they are read after the first plan.
+    # The files that new volumes would hide. Like `paths`, they are read after the first plan.
     shadowed: Sequence[ShadowedFiles] = ()

@@ -31,12 +31,15 @@ def credentials_for(image: str, registries: Sequence[Login]) -> Mapping[str, str
     """Returns Docker's AuthConfig for an image. If the stack has no `registries`, the SSH user's own `docker
     login` on the manager is used."""
     server = server_key(registry_of(image))
-    given = [login for login in registries if server_key(login["server"]) == server]
-    if given:
-        found: Mapping[str, str] = {"username": given[0]["username"], "password": given[0]["password"]}
+    matching = [login for login in registries if server_key(login["server"]) == server]
+    if matching:
+        credentials: Mapping[str, str] = {
+            "username": matching[0]["username"],
+            "password": matching[0]["password"],
+        }
     else:
-        found = {} if registries else stored_login(server)
-    return {**found, "serveraddress": server} if found else {}
+        credentials = {} if registries else stored_login(server)
+    return {**credentials, "serveraddress": server} if credentials else {}
 
 
 def auth_header(image: str, registries: Sequence[Login]) -> dict[str, str]:
@@ -46,11 +49,13 @@ def auth_header(image: str, registries: Sequence[Login]) -> dict[str, str]:
 
 @cache
 def stored_login(server: str) -> Mapping[str, str]:
+    """Returns the credentials that `docker login` has stored for a registry on this host, if any."""
     file = Path(os.environ.get("DOCKER_CONFIG") or Path.home() / ".docker") / "config.json"
     config = json.loads(file.read_text() or "{}") if file.exists() else {}
     helper = config.get("credHelpers", {}).get(server) or config.get("credsStore")
     if helper:
         return run_credential_helper(helper, server)
+
     entry = {server_key(name): entry for name, entry in config.get("auths", {}).items()}.get(server, {})
     username, _, password = base64.b64decode(entry.get("auth", "")).decode().partition(":")
     login = {"username": username, "password": password, "identitytoken": entry.get("identitytoken", "")}
@@ -63,6 +68,7 @@ def run_credential_helper(helper: str, server: str) -> Mapping[str, str]:
     # A credential helper exits with an error if it has no login for the server.
     if result.returncode != 0:
         return {}
+
     login = json.loads(result.stdout)
     if login["Username"] == "<token>":
         return {"identitytoken": login["Secret"]}

@@ -69,7 +69,7 @@ class UploadedMount(WithAdvice):
     path: str
     service: str
     target: str
-    # The container paths of the configs and secrets that hold the folder's files.
+    # The container paths of the configs and secrets that contain the folder's files.
     files: list[str]
     # The mounts that the service gets instead of the uploaded files, if the swarm has the volume.
     volumes: list[Mount]
@@ -100,7 +100,7 @@ class Request:
     uploaded: Sequence[UploadedMount] = ()
     # The images that were built for this stack, and are in their registry.
     built: Sequence[str] = ()
-    # The `Version.source` of each.
+    # The `Version.source` of each built image.
     sources: Mapping[str, str] = field(default_factory=dict)
     # The secret values to mask in messages. A value that is also in `plain` is not masked.
     hidden: Sequence[str] = ()
