@@ -1,4 +1,4 @@
-"""Asks the bucket of `volumeBackups` whether data that is new to the swarm has existed before."""
+"""Checks in the bucket of `volumeBackups` whether data that is new to the swarm has existed before."""
 
 import re
 from dataclasses import replace
@@ -15,6 +15,8 @@ from model.volume_templates import pattern_of
 
 
 def with_bucket_facts(who: str, request: Request, swarm: Swarm, facts: Facts, plan: Plan) -> Facts:
+    """Returns `facts` with those of the stack's new volumes and paths that the backup bucket knows from
+    earlier, or with the error that prevented reading the bucket."""
     # The local folder of a new service may have been a volume in an earlier swarm.
     folders = {
         request.scoped(mount["key"])
@@ -27,13 +29,14 @@ def with_bucket_facts(who: str, request: Request, swarm: Swarm, facts: Facts, pl
         return facts
 
     def matching(stored: str) -> list[str]:
-        """A name may be a template for the names of several volumes."""
+        """Returns the names that match a name in the bucket. A template can match several volumes."""
         return [name for name in names if re.match(pattern_of(name, swarm.nodes[0], None), stored)]
 
     try:
         history = read_history(who, lambda stored: bool(matching(stored)) and not swarm.nodes_with(stored))
     except (BackupError, OSError) as error:
         return replace(facts, bucket_error=str(error))
+
     remembered = frozenset(
         name
         for stored in history.names

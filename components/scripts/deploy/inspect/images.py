@@ -22,14 +22,16 @@ AT_A_TIME = 8
 
 
 def look_up_tags(tags: Iterable[str], registries: Sequence[Login]) -> Mapping[str, Lookup]:
+    """Resolves image tags in parallel, and returns each tag's digest or error."""
+
     def look_up(tag: str) -> tuple[str, Lookup]:
         try:
-            found = ask(
+            response = ask(
                 "GET", f"/distribution/{quote(tag, safe='/:')}/json", headers=auth_header(tag, registries)
             )
         except EngineError as error:
             return tag, Lookup(error=str(error))
-        return tag, Lookup(digest=found["Descriptor"]["digest"])
+        return tag, Lookup(digest=response["Descriptor"]["digest"])
 
     with ThreadPoolExecutor(AT_A_TIME) as pool:
         return dict(pool.map(look_up, tags))
@@ -58,7 +60,7 @@ def config_of(image: str, registries: Sequence[Login]) -> ImageConfig:
 def with_images_of_nodes(
     images: Mapping[str, ImageConfig], swarm: Swarm, specs: Sequence[ServiceSpec]
 ) -> Mapping[str, ImageConfig]:
-    """Asks the nodes that may run an image of which this manager could not read the config."""
+    """Returns `images`, after fetching the configs that this manager could not read from the other nodes."""
     unread: dict[str, set[str]] = {}
     for spec in (spec for spec in specs if images[spec.template.image].error):
         # No node has the label of a new volume yet.
@@ -66,22 +68,23 @@ def with_images_of_nodes(
             if node.takes_tasks and node.id != local_node_id():
                 unread.setdefault(node.id, set()).add(spec.template.image)
 
-    found = dict(images)
+    configs = dict(images)
     calls = {node_id: partial(local_configs, sorted(names)) for node_id, names in unread.items()}
-    for node_id, answer in call_on_nodes(calls).items():
-        if not isinstance(answer, NodeError):
-            found.update({image: answer[image] for image in unread[node_id] & answer.keys()})
-    return found
+    for node_id, result in call_on_nodes(calls).items():
+        if not isinstance(result, NodeError):
+            configs.update({image: result[image] for image in unread[node_id] & result.keys()})
+    return configs
 
 
 def local_configs(images: Sequence[str]) -> Mapping[str, ImageConfig]:
-    found = {}
+    """Returns the configs of those images that this node has."""
+    configs = {}
     for image in images:
         with suppress(EngineError):
-            found[image] = parse_config(
+            configs[image] = parse_config(
                 ask("GET", f"/images/{quote(image, safe='/:@')}/json").get("Config") or {}
             )
-    return found
+    return configs
 
 
 def parse_config(config: Json) -> ImageConfig:
@@ -90,7 +93,7 @@ def parse_config(config: Json) -> ImageConfig:
         sorted(config.get("Volumes") or {}),
         has_health_check=defines_health_check(config),
         durations={key: value for key, value in check.items() if isinstance(value, int)},
-        # Other variables may be secret, and another node answers through a log.
+        # Other variables may be secret, and another node's result passes through a log.
         environment=[entry for entry in config.get("Env") or [] if entry.startswith("PGDATA=")],
         working_dir=config.get("WorkingDir") or "",
         user=config.get("User") or "",

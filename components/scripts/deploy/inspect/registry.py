@@ -39,16 +39,16 @@ def read_image_config(image: str, credentials: Mapping[str, str]) -> Json:
     name, _, digest = image.removeprefix(f"{host}/").partition("@")
     repository = name.partition(":")[0]
     if server_key(host) == DOCKER_HUB:
-        host, repository = (
-            "registry-1.docker.io",
-            repository if "/" in repository else f"library/{repository}",
-        )
+        host = "registry-1.docker.io"
+        repository = repository if "/" in repository else f"library/{repository}"
+
     failure: Optional[Exception] = None
     for scheme, context in connections_to(host):
         try:
             return Repository(f"{scheme}://{host}/v2/{repository}", context, credentials).config_of(digest)
         except (OSError, http.client.HTTPException, ValueError, KeyError, IndexError) as error:
             failure = error
+
     raise RegistryError(f"{host}: {failure}")
 
 
@@ -59,6 +59,7 @@ def connections_to(host: str) -> list[tuple[str, ssl.SSLContext]]:
     if is_insecure(host):
         context.check_hostname, context.verify_mode = False, ssl.CERT_NONE
         return [("https", context), ("http", context)]
+
     try:
         for file in (CERTIFICATES / host).glob("*.crt"):
             context.load_verify_locations(file)
@@ -68,9 +69,11 @@ def connections_to(host: str) -> list[tuple[str, ssl.SSLContext]]:
 
 
 def is_insecure(host: str) -> bool:
+    """Returns whether the Docker engine is configured to treat a registry as insecure."""
     config = ask("GET", "/info").get("RegistryConfig") or {}
     if host in (config.get("IndexConfigs") or {}):
         return not config["IndexConfigs"][host]["Secure"]
+
     try:
         address = ip_address(socket.gethostbyname(host.partition(":")[0]))
     except OSError as error:
@@ -87,6 +90,7 @@ class Repository:
         self.authorization = ""
 
     def config_of(self, digest: str) -> Json:
+        """Downloads an image's config. For a multi-platform image, prefers linux/amd64."""
         manifest = self.get(f"manifests/{digest}")
         if "manifests" in manifest:
             linux = [
@@ -97,6 +101,7 @@ class Repository:
         return self.get(f"blobs/{manifest['config']['digest']}").get("config") or {}
 
     def get(self, path: str) -> Json:
+        """Fetches a path of the repository, and authenticates if the registry responds with 401."""
         try:
             return self.fetch(f"{self.url}/{path}", self.authorization)
         except HTTPError as error:
@@ -110,10 +115,12 @@ class Repository:
         https://distribution.github.io/distribution/spec/auth/token/"""
         if not challenge.lower().startswith("bearer"):
             return self.basic
+
         fields = dict(re.findall(r'(\w+)="([^"]*)"', challenge))
         realm = fields.pop("realm")
         if not realm.startswith(("https://", f"{self.url.partition(':')[0]}://")):
             raise ValueError(f"its token service, {realm}, does not use HTTPS")
+
         token = self.fetch(f"{realm}{'&' if '?' in realm else '?'}{urlencode(fields)}", self.basic)
         return f"Bearer {token.get('token') or token['access_token']}"
 
@@ -126,6 +133,7 @@ class Repository:
             # Do not send the Authorization header after a redirect. Registries redirect blob requests to a
             # storage service, which must not receive the credentials.
             request.add_unredirected_header("Authorization", authorization)
+
         with urlopen(request, timeout=REQUEST_SECONDS, context=self.context) as response:
             body = json.loads(response.read(MAX_RESPONSE_BYTES))
         if not isinstance(body, dict):

@@ -11,6 +11,7 @@ from model.swarm import ContentKind, Swarm
 
 
 def inspect_for_plan(who: str, swarm: Swarm, request: Request) -> Swarm:
+    """Returns `swarm` with its networks, its reserved ports, and the stack's external configs and secrets."""
     return replace(
         swarm,
         networks=inspect_networks(who),
@@ -20,10 +21,13 @@ def inspect_for_plan(who: str, swarm: Swarm, request: Request) -> Swarm:
 
 
 def external_contents(who: str, request: Request, kind: ContentKind) -> Mapping[str, str]:
+    """Returns the IDs of the stack's external configs or secrets that exist in the swarm, keyed by name."""
     declarations = request.compose[kind].items()
     names = [request.name_of(key, declared) for key, declared in declarations if declared.get("external")]
     return (
-        {found["Spec"]["Name"]: found["ID"] for found in list_objects(who, kind, name=names)} if names else {}
+        {content["Spec"]["Name"]: content["ID"] for content in list_objects(who, kind, name=names)}
+        if names
+        else {}
     )
 
 
