@@ -22,12 +22,15 @@ FILES = {
 
 @dataclass(frozen=True)
 class AttemptStore:
-    """Write only in the stack's folder, and with its lock. Keyword arguments are fields of `Attempt`."""
+    """Stores what a stack's deployments have begun since the last success.
+
+    Write only in the stack's folder, and with its lock. Keyword arguments are fields of `Attempt`."""
 
     who: str
     stack: str
 
     def read(self) -> Attempt:
+        """Returns what the stack's deployments have begun since the last successful deployment."""
         value = with_files(retry(self.who, self.state).value)
         return Attempt(
             parse_versions(value.get("attempted", {})),
@@ -46,6 +49,10 @@ class AttemptStore:
     def set_attempted(
         self, versions: Versions, steps: Iterable[str] = (), codes: Iterable[str] = (), redeploy: str = ""
     ) -> None:
+        """Stores what the current deployment is about to run, so that a rollback can reject it later.
+
+        steps: the names of its one-offs and hooks.
+        codes: the hashes of their images, commands and configs."""
         attempted = {name: asdict(version) for name, version in versions.items()}
         changes = {
             "attempted": attempted,
@@ -60,12 +67,15 @@ class AttemptStore:
         return State(name, find_config(name), {STACK_LABEL: self.stack})
 
     def update(self, changes_of: Callable[[Json], Json]) -> None:
+        """Merges the fields that `changes_of` returns into the stored value. Removes the config once all
+        fields are empty, and deletes the files of older versions, whose contents the config now has."""
+
         def write() -> None:
             state = self.state()
             before = with_files(state.value)
-            if after := {
-                key: entries for key, entries in {**before, **changes_of(before)}.items() if entries
-            }:
+            merged = {**before, **changes_of(before)}
+            after = {key: entries for key, entries in merged.items() if entries}
+            if after:
                 state.write(after)
             elif state.config:
                 remove("configs", state.config["ID"])
@@ -76,6 +86,7 @@ class AttemptStore:
 
 
 def with_files(value: Json) -> Json:
+    """Returns `value` merged with the names that versions up to 0.8.0 stored in files."""
     stored = {key: file.read_text().split() if file.is_file() else [] for key, file in FILES.items()}
     return {**value, **{key: sorted({*value.get(key, []), *names}) for key, names in stored.items()}}
 
@@ -95,5 +106,6 @@ def is_rejected(who: str, one_off: ServiceSpec) -> bool:
         for name, version in live.hold.versions
     ):
         return True
+
     attempt = AttemptStore(who, one_off.stack).read()
     return one_off.name in {*live.hold.steps, *attempt.failed_one_offs, *attempt.unproven}

@@ -26,7 +26,7 @@ Part = TypeVar("Part", ServiceRecord, Settings, Summary, Version)
 
 
 def read_releases(who: str, stack: str) -> list[ReleaseRecord]:
-    """Returns the records, oldest first. The last one is live."""
+    """Returns a stack's stored releases, oldest first. The last release is live."""
     records = {
         record.summary.number: record for record in map(parse_record, record_configs(who).get(stack, []))
     }
@@ -34,19 +34,22 @@ def read_releases(who: str, stack: str) -> list[ReleaseRecord]:
 
 
 def with_derived_hold(record: ReleaseRecord, records: Mapping[int, ReleaseRecord]) -> ReleaseRecord:
-    """Completes the record of a rollback by version 0.8.0, from the two releases that it names."""
+    """Adds the rolled-back versions to a rollback's record if version 0.8.0 wrote it without them. They are
+    derived by comparing the restored release with the last deployed release."""
     summary = record.summary
     if summary.held is not None or summary.restores == summary.deployed:
         return record
-    steps = records.get(summary.original, record).steps
+
+    one_offs = records.get(summary.original, record).steps
     hold = Hold(
         rejected=differing(records.get(summary.last_deployed, record).versions, record.versions),
-        steps=sorted(step for step, version in record.steps.items() if steps.get(step) != version),
+        steps=sorted(name for name, version in record.steps.items() if one_offs.get(name) != version),
     )
-    return replace(record, steps=steps, hold=hold)
+    return replace(record, steps=one_offs, hold=hold)
 
 
 def parse_record(config: Json) -> ReleaseRecord:
+    """Decodes a release from the swarm config that stores it."""
     body = json.loads(zlib.decompress(base64.b64decode(config["Spec"]["Data"])))
     services = {
         name: parse(ServiceRecord, {**service, "version": parse(Version, service["version"])})
@@ -78,6 +81,10 @@ def parse(kind: type[Part], values: Json) -> Part:
 
 
 def write_release(who: str, stack: str, record: ReleaseRecord) -> None:
+    """Stores a release as a swarm config, and removes all but the stack's newest KEPT_RECORDS releases.
+
+    The summary and the images go into a label, so that releases can be listed without decoding their data.
+    The label's hashes let the cleanup tell which releases have the same images and configs."""
     body = asdict(record)
     label = {key: value for key, value in body.pop("summary").items() if value is not None}
     versions = [version for _, version in sorted(record.versions.items())]
@@ -85,20 +92,21 @@ def write_release(who: str, stack: str, record: ReleaseRecord) -> None:
     label["images"] = sorted({version.image for version in record.needed_versions})
     label["imagesHash"] = hash_of(images)
     label["versionHash"] = hash_of([images, [version.configs for version in versions]])
+
     labels = {STACK_LABEL: stack, RELEASE_LABEL: json.dumps(label)}
     name = config_name(f"release-{record.summary.number}", stack)
 
-    def attempt() -> None:
+    def create_and_prune() -> None:
         if not find_config(name):
             create_config(name, zlib.compress(json.dumps(body).encode()), labels)
         for config in record_configs(who).get(stack, [])[:-KEPT_RECORDS]:
             remove("configs", config["ID"])
 
-    retry(who, attempt)
+    retry(who, create_and_prune)
 
 
 def config_name(prefix: str, stack: str) -> str:
-    """The name of a config must end with a letter or a digit."""
+    """Returns the name for a stack's config. Docker requires that it ends with a letter or a digit."""
     return f"{prefix}-{stack}{'' if stack[-1].isalnum() else '.stack'}"
 
 

@@ -17,7 +17,7 @@ def label_of(config: Json) -> Json:
 
 
 def record_configs(who: str) -> dict[str, list[Json]]:
-    """Returns the records of each stack, oldest first."""
+    """Returns the swarm configs that store each stack's releases, oldest first."""
     configs = retry(who, lambda: ask("GET", "/configs", filters=json.dumps({"label": [RELEASE_LABEL]})))
     stacks: dict[str, list[Json]] = {}
     for config in sorted(configs or [], key=lambda config: label_of(config)["number"]):
@@ -41,8 +41,10 @@ def required_pages(who: str) -> set[str]:
 
 
 def of_last_versions(configs: Sequence[Json], key: str) -> list[Json]:
-    """Returns a stack's last records, and the newest record of each of its last versions. key: the field of
-    the label that tells versions apart. The records of version 0.8.0 have only their images."""
+    """Returns the configs of a stack's latest releases, and of the newest release of each recent version.
+
+    key: the label's field that tells versions apart. Version 0.8.0 did not store it, so the images are the
+    fallback."""
     newest: dict[str, Json] = {}
     for config in reversed(configs):
         label = label_of(config)

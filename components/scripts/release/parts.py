@@ -16,7 +16,8 @@ def without_tag(image: str) -> str:
 
 
 def is_same_image(first: Version, second: Version) -> bool:
-    """Two builds of the same sources count as one image. The tag of a built image is a hash of them."""
+    """Returns whether two versions have the same image. Two builds of the same sources count as one image.
+    The tag of a built image is a hash of its sources."""
     if first.source and second.source and first.source == second.source:
         return True
     if (first.source or second.source) and first.image.partition("@")[0] == second.image.partition("@")[0]:
@@ -29,6 +30,7 @@ def configs_of(version: Version) -> Mapping[str, Mapping[str, object]]:
 
 
 def comparable(version: Version) -> Mapping[str, object]:
+    """Returns a version's non-secret settings and its configs' names, in a form that can be compared."""
     check = cast(Mapping[str, object], version.public.get("Healthcheck") or {})
     return {
         **version.public,
@@ -39,6 +41,7 @@ def comparable(version: Version) -> Mapping[str, object]:
 
 
 def changed_parts(first: Version, second: Version) -> frozenset[str]:
+    """Returns the names of the parts that differ: the image, configs and settings. Secrets are ignored."""
     before = comparable(first)
     after = comparable(second)
     public = {*before, *after} - {*first.hidden, *second.hidden}
@@ -47,7 +50,7 @@ def changed_parts(first: Version, second: Version) -> frozenset[str]:
 
 
 def differing(versions: Versions, others: Versions) -> Versions:
-    """Returns the versions of the services for which `others` has a different one."""
+    """Returns the entries of `versions` whose service has a different version in `others`."""
     return {
         name: version
         for name, version in versions.items()
@@ -56,11 +59,12 @@ def differing(versions: Versions, others: Versions) -> Versions:
 
 
 def with_parts(version: Version, other: Version, parts: Collection[str]) -> Version:
-    """Returns a version with some parts of another."""
+    """Returns `version` with the named parts (the image, configs or settings) taken from `other`."""
     if IMAGE in parts:
         version = replace(
             version, image=other.image, source=other.source, has_image_check=other.has_image_check
         )
+
     return replace(
         version,
         public={

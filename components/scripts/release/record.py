@@ -95,13 +95,14 @@ class ServiceRecord:
 
 @dataclass(frozen=True)
 class Hold:
-    """What `rollback` has rejected. A deployment that still asks for it keeps what the live record has."""
+    """The versions that `rollback` has rejected. A deployment of these versions keeps the restored
+    versions."""
 
     # The versions of the last deployed release.
     rejected: Versions = field(default_factory=dict)
-    # Those of a later deployment, which never became live.
+    # The versions of a later deployment, which never became live.
     interrupted: Versions = field(default_factory=dict)
-    # The one-offs and `pre_start` steps of both.
+    # The one-offs and `pre_start` hooks of both.
     steps: Sequence[str] = ()
     # The `ReleaseRecord.step_codes` of both. Empty if version 0.8.0 has recorded none.
     step_codes: Sequence[str] = ()
@@ -142,7 +143,7 @@ def pre_start_of(name: str) -> str:
 class Attempt:
     """What deployments have begun or found since the last one that succeeded."""
 
-    # What the latest deployment has planned: its new versions, and the one-offs and steps that it runs.
+    # What the latest deployment has planned: its new versions, and the one-offs and hooks that it runs.
     attempted: Versions = field(default_factory=dict)
     attempted_steps: frozenset[str] = frozenset()
     attempted_codes: frozenset[str] = frozenset()
@@ -153,7 +154,7 @@ class Attempt:
     unfinished: frozenset[str] = frozenset()
     # The one-offs of failed deployments. A rollback may have removed them, and with them their label.
     failed_one_offs: frozenset[str] = frozenset()
-    # `SERVICE:VERSION` for the `pre_start` steps that have begun.
+    # `SERVICE:VERSION` for the `pre_start` hooks that have begun.
     begun_steps: frozenset[str] = frozenset()
     # The URLs that worked before a deployment, until a deployment or its rollback ends with them working.
     working_urls: frozenset[str] = frozenset()
