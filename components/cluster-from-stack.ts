@@ -112,7 +112,7 @@ function outputOf(
     if (value !== undefined) return value;
     return reference.name.apply((stack): never => {
       throw new UserError(
-        `stack "${stack}" has no output "${name}": it is not the stack of a cluster, or no update has succeeded there, or its program does not export what \`SwarmCluster\` has as "${name}". If its index.js has \`briefOutputs\`, remove that`,
+        `stack "${stack}" has no output "${name}": it is not the stack of a cluster, or no update has succeeded there, or its program does not export the output "${name}" of \`SwarmCluster\`. If its index.js has \`briefOutputs\`, remove that option`,
       );
     });
   });

@@ -30,7 +30,7 @@ export function sharedEnvFileWarnings(): string[] {
     try {
       const shared = envFilesOf(config).filter(file => uncommitted.includes(file));
       if (shared.length === 0) return [];
-      return `the Pulumi stacks ${current} and ${other} both read the uncommitted ${shared.map(file => path.relative(".", file)).join(", ")}, so they get the same secrets. Give each its own copy in \`storedFiles\`: see docs/variables.md`;
+      return `the Pulumi stacks ${current} and ${other} both read the uncommitted ${shared.map(file => path.relative(".", file)).join(", ")}, so they get the same secrets. Give each Pulumi stack its own copy in \`storedFiles\`: see docs/variables.md`;
     } catch (error) {
       return `cannot tell whether ${config} names the same env files: ${(error as Error).message}`;
     }

@@ -119,7 +119,7 @@ async function optionalQuery<Result>(
     return await query();
   } catch (error) {
     void log.warn(
-      `could not read ${what} from DigitalOcean, so the checks that need this information are skipped before droplets are created or deleted. The token needs the scope \`${scope}\` (${reasonOf(error)})`,
+      `could not read ${what} from DigitalOcean, so droplets will be created or deleted without the checks that need this information. The token needs the scope \`${scope}\` (${reasonOf(error)})`,
     );
     return undefined;
   }

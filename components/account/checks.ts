@@ -177,7 +177,7 @@ export function withoutTag(tag: string, names: readonly string[]): string {
 /** Returns the problem and the fix for a node that is in a different VPC from the managers. */
 export function inOtherVpc(name: string): { readonly what: string; readonly todo: string } {
   return {
-    what: `${name} is in another VPC than the managers, so its containers do not reach those of other nodes`,
-    todo: `Replace it: \`digitalocean-swarm replace ${name}\``,
+    what: `${name} is in a different VPC from the managers, so its containers cannot reach the containers on other nodes`,
+    todo: `Replace the node: \`digitalocean-swarm replace ${name}\``,
   };
 }

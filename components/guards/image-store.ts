@@ -11,6 +11,6 @@ export async function refuseToDropImages(name: string, { errorPrefix, swarm }: W
   const stacks = await stacksOnImageStore();
   if (stacks.length > 0)
     throw new UserError(
-      `${errorPrefix}: the image store still has the images of ${stacks.join(", ")}, and nothing was changed. Keep \`imageStore: true\` until a \`pulumi up\` has moved them to a registry, or has removed their stacks`,
+      `${errorPrefix}: the image store still has the images of ${stacks.join(", ")}, and nothing was changed. Keep \`imageStore: true\` until a \`pulumi up\` has moved the images to a registry, or has removed their stacks`,
     );
 }

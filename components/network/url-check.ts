@@ -235,8 +235,8 @@ function responseProblems(route: Route, { response, page }: Visit<HttpResult>): 
     );
   if (id === undefined ? ids.length > 0 : !ids.includes(String(id)))
     return problem(
-      `reaches another service than ${service}`,
-      `Check with \`digitalocean-swarm status\` that ${service} has a task: while it is scaled to 0, the next matching route gets its requests. If it has one, narrow the rule of the other service's router`,
+      `reaches a service other than ${service}`,
+      `Check with \`digitalocean-swarm status\` that ${service} has a task: while it is scaled to 0, the next matching route gets its requests. If ${service} has a task, narrow the rule of the other service's router`,
     );
 
   // Traefik's own 502 and 504 have only the status text.
@@ -301,7 +301,7 @@ function statusProblems(
   if (allows5xx || (status < 500 && !isLoop)) return [];
 
   const todo = isLoop
-    ? "The application usually takes the request for plain HTTP: let it trust the header X-Forwarded-Proto, or turn off its redirect to HTTPS"
+    ? "The application probably treats the request as plain HTTP: configure the application to trust the header X-Forwarded-Proto, or turn off its redirect to HTTPS"
     : `${logs}, and \`digitalocean-swarm restart ${service}\` replaces its tasks. ${ifIntended("5xx")}`;
   return [{ kind: "status", what, todo }];
 }
@@ -327,7 +327,7 @@ function certificateProblems(host: string, result: HttpResult, now: Date): UrlPr
   const { expires, isForHost, distrust } = result;
   if (!isForHost) {
     const todo =
-      "Without a load balancer, the proxy obtains a certificate once the hostname points to the proxy; if it does, `digitalocean-swarm logs traefik` shows why that fails. With a load balancer, add the domain to the `domains` of the ingress, or to your own certificate";
+      "Without a load balancer, the proxy obtains a certificate once the hostname points to the proxy. If the hostname already points there, `digitalocean-swarm logs traefik` shows why the proxy got no certificate. With a load balancer, add the domain to the `domains` of the ingress, or to your own certificate";
     return [{ kind: "trust", what: `${host} has no certificate yet`, todo }];
   }
 

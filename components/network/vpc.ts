@@ -72,7 +72,7 @@ export async function keepManagedVpc(
 function existingVpc({ errorPrefix, id, region, found: existingCluster }: WantedVpc): pulumi.Output<FoundVpc> {
   return pulumi.all([vpcOf(id, existingCluster), region]).apply(([vpc, wantedRegion]) => {
     if (!isUnitTest() && vpc.region !== wantedRegion)
-      raise(errorPrefix, [{ path: "vpc.id", reason: `is a VPC of ${vpc.region}, not of ${wantedRegion}` }]);
+      raise(errorPrefix, [{ path: "vpc.id", reason: `is a VPC of ${vpc.region}, not of ${wantedRegion}: choose a VPC in the cluster's region` }]);
     return vpc;
   });
 }

@@ -77,7 +77,7 @@ export function withExtra(baseConfig: Readonly<Record<string, unknown>>, extra: 
     if (baseValue === undefined) return [key, value];
     if (Array.isArray(baseValue) && Array.isArray(value))
       return [key, [...(baseValue as unknown[]), ...(value as unknown[])]];
-    throw new Error(`cloudInit.${key} is set by the program itself`);
+    throw new Error(`cloudInit.${key} is set by the program itself: remove that key`);
   });
   return { ...baseConfig, ...(Object.fromEntries(added) as object) };
 }
@@ -122,7 +122,7 @@ export function mergeExtras(clusterExtra: Extra, poolExtra: Extra, report: Repor
  */
 function checkSize(extra: Extra, report: Report): Extra {
   const bytes = Buffer.byteLength(cloudConfig(extra));
-  if (bytes > MAX_BYTES) report(`needs ${bytes} bytes of user data, but the limit is ${MAX_BYTES}`);
+  if (bytes > MAX_BYTES) report(`needs ${bytes} bytes of user data, but the limit is ${MAX_BYTES}: shorten the text, or download large files at boot`);
   return extra;
 }
 
@@ -188,7 +188,7 @@ function checkFile(file: unknown, report: Report): void {
   const path = (file as Record<string, unknown> | null)?.path;
   if (typeof path !== "string") report("has a file without a `path`", ".write_files");
   else if (path.includes("digitalocean-swarm"))
-    report(`"${path}" is reserved for this program's own files`, ".write_files");
+    report(`"${path}" is reserved for this program's own files: choose another path`, ".write_files");
 }
 
 /**

@@ -153,7 +153,7 @@ function checkRaw(raw: Readonly<Record<string, unknown>>, report: Report): void 
   // https://docs.docker.com/engine/network/firewall-nftables/
   if (raw["firewall-backend"] === "nftables" && !hasOverlays(raw.features))
     report(
-      "prevents the host from joining a swarm: overlay networks support only iptables",
+      "prevents the host from joining a swarm: overlay networks support only iptables. Remove the setting",
       ".raw.firewall-backend",
     );
 }

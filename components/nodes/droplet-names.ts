@@ -25,7 +25,7 @@ export function warnOfSameNames(resource: pulumi.Resource): void {
 
   if (isFixed)
     void log.warn(
-      `pulumi:autonaming gives a new droplet the name of the one that it replaces, and then no manager can be replaced. Exempt droplets from the setting: pulumi config set --path 'pulumi:autonaming.providers.digitalocean.resources["${DROPLET}"].mode' default`,
+      `pulumi:autonaming gives a new droplet the name of the droplet that it replaces, and then no manager can be replaced. Exempt droplets from the setting: pulumi config set --path 'pulumi:autonaming.providers.digitalocean.resources["${DROPLET}"].mode' default`,
       resource,
     );
 }

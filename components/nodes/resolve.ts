@@ -107,7 +107,7 @@ export function resolvePool(
   const isValidCount = Number.isInteger(args.count) && args.count >= 0;
   if (!isValidCount) reader.addError(`${path}.count`, `is ${args.count}; expected a whole number from 0 up`);
   else if (args.count >= MAX_NODES)
-    reader.addError(`${path}.count`, `is ${args.count}; a pool has fewer than ${MAX_NODES} nodes`);
+    reader.addError(`${path}.count`, `is ${args.count}; a pool must have fewer than ${MAX_NODES} nodes`);
 
   args.skip?.forEach((index, i) => {
     if (!Number.isInteger(index) || index < 0)
@@ -123,7 +123,7 @@ export function resolvePool(
     settingsByNode.set(Number(key), resolveNode(reader, at, node));
     if (!/^\d+$/.test(key)) reader.addError(at, `"${key}" is not a node's number; use "0" for the first`);
     else if (isValidCount && !numbers.includes(Number(key)))
-      reader.addError(at, "there is no such node in the pool");
+      reader.addError(at, "there is no such node in the pool: remove this entry, or check `count` and `skip`");
   }
 
   const volumes = args.volumes && resolveVolumes(reader, `${path}.volumes`, args.volumes, args.count);

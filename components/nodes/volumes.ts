@@ -216,7 +216,7 @@ export function makeVolumes(node: WantedNode, site: VolumeSite, opts: pulumi.Cus
 
     const id = pulumi.all([volume.id, volume.region, site.region]).apply(async ([id, region, clusterRegion]) => {
       if (existing !== undefined && region && region !== clusterRegion)
-        throw new UserError(`${pathOf(node, name)}.existing is a volume of ${region}, not of ${clusterRegion}`);
+        throw new UserError(`${pathOf(node, name)}.existing is a volume of ${region}, not of ${clusterRegion}: choose a volume in the cluster's region`);
 
       // Fail if the volume was deleted outside of Pulumi. Until a `pulumi refresh`, the state still lists its ID as
       // valid.
@@ -279,7 +279,7 @@ function warnIfSmaller(path: string, volume: digitalocean.Volume, size: pulumi.I
   pulumi.all([volume.size, size]).apply(([actualSize, desiredSize]) => {
     if (actualSize < desiredSize)
       void log.warn(
-        `${path} has the ${actualSize} GiB of its snapshot. Run \`pulumi up\` again to give it ${desiredSize} GiB; its file system grows with the next \`revision\``,
+        `${path} has the ${actualSize} GiB of its snapshot. Run \`pulumi up\` again to resize the volume to ${desiredSize} GiB; its file system grows with the next \`revision\``,
         volume,
       );
   });

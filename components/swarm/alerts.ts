@@ -19,7 +19,7 @@ export function resolveAlerts(reader: Reader, { url }: AlertOptions): pulumi.Out
         report("is not a ping URL such as `https://hc-ping.com/UUID`");
       else if (/\/checks\/[\da-f-]{36}\/details\b|\/projects\/[\da-f-]{36}\/checks\b/.test(text))
         report(
-          "is a page of the dashboard: copy the ping URL that it shows, such as `https://hc-ping.com/UUID`",
+          "is a page of the dashboard: copy the ping URL from that page, such as `https://hc-ping.com/UUID`",
         );
       else if (/\/(fail|start|log)\/?$/.test(text.trim()))
         report("must be the plain ping URL: remove the last part of its path");

@@ -65,8 +65,8 @@ test.each([
   [401, PROXIED, /^$/],
   [404, {}, /responds with 404, and the request does not reach shop_web/],
   [503, {}, /responds with 503, and the request does not reach/],
-  [200, { ...PROXIED, "x-route-id": "other" }, /reaches another service/],
-  [200, { via: "1.1 traefik" }, /reaches another service/],
+  [200, { ...PROXIED, "x-route-id": "other" }, /reaches a service other than/],
+  [200, { via: "1.1 traefik" }, /reaches a service other than/],
   [502, PROXIED, /shop_web does not respond to the proxy/],
 ])("the answer %d with %j", async (status, headers, expected) => {
   answer = { status, headers };
@@ -150,7 +150,7 @@ test("a host's problems are reported once, and each path's own", async () => {
 test("if another service responds, the advice begins with the tasks", async () => {
   answer.headers = { ...PROXIED, "x-route-id": "other" };
   const status = await checkUrl(ROUTE, address());
-  expect(status.problems[0]?.todo).toMatch(/shop_web has a task.*If it has one, narrow/);
+  expect(status.problems[0]?.todo).toMatch(/shop_web has a task.*If shop_web has a task, narrow/);
 });
 
 /** tests/python/test_urls.py gives the same cases to the alerts, for which a warning is no problem. */

@@ -72,7 +72,7 @@ test.each([
   expect(isToBeRepeated(errors, 300)).toBe(isRepeated);
 });
 
-test("the output of a host's login shell is not part of an answer", async () => {
+test("the output of a host's login shell is not part of a script's result", async () => {
   const sent = async (options: MockOptions) => {
     const swarm = { autolock: true, reconcile: "1", workerTokenRotation: 1 };
     const world = await makeCluster({ managers: { count: 1 }, swarm, dockerApi: {} }, options);

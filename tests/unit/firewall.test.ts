@@ -83,7 +83,7 @@ describe("inbound rules", () => {
     [
       { inbound: [{ ports: "22", addresses: ["::/0"] }] },
       "firewall.inbound[0].ports",
-      /^"22" opens SSH .* to the world$/,
+      /^"22" opens SSH .* to the world: list only the addresses that need the port$/,
     ],
     [{ outbound: [{ ports: "53/udp" }] }, "firewall.outbound[0]", /^has no source or destination/],
   ])("a wrong rule is an error: %j", (firewall, path, reason) => {

@@ -156,7 +156,7 @@ describe("new droplets", () => {
     ]);
   });
 
-  test("the command `replace` makes the program ask", async () => {
+  test("the command `replace` makes the program query the account", async () => {
     const answers = { ...after(await sharedCluster(db())), ...soldOut };
     process.env[REPLACED_DROPLETS] = "7010";
     expect((await guarded(db(), answers)).refusal).toContain("- manager-0: fra1 has no droplets");
@@ -181,13 +181,13 @@ describe("new droplets", () => {
     expect(refusal).toEqual(error && expect.stringContaining(error));
   });
 
-  test("mocks that answer every call with its arguments, as in users' own tests, refuse nothing", async () => {
+  test("mocks that respond to every call with its arguments, as in users' own tests, refuse nothing", async () => {
     const calls = ["getSizes", "getImage", "getAccount", "getDroplets", "readStackResourceOutputs"];
     const answers = Object.fromEntries(calls.map(name => [name, (inputs: object) => inputs]));
     expect((await guarded(ONE_NODE, answers)).refusal).toBeUndefined();
   });
 
-  test("a token that may not ask gives warnings", async () => {
+  test("a token without read scopes gives warnings", async () => {
     const forbidden = fails("403 You are not authorized to perform this operation");
     const answers = {
       getSizes: forbidden,
@@ -237,7 +237,7 @@ describe("the console", () => {
 
   test.each([
     [{ tags: [] }, /the tag demo-tag was removed from demo-db-0/],
-    [{ vpcUuid: "another" }, /demo-db-0\S+ is in another VPC/],
+    [{ vpcUuid: "another" }, /demo-db-0\S+ is in a different VPC/],
   ])("a droplet with %j is named", async (changes, warning) => {
     const world = await sharedCluster(db());
     const { warnings } = await guarded(db(), { ...after(world), ...listing(world, "db", changes) });

@@ -34,7 +34,7 @@ test.each([
   );
 });
 
-test("adding a node changes the inputs of its pool's Command and of the records of data only", async () => {
+test("adding a node changes the inputs of its pool's Command and of the data labels' Command only", async () => {
   const before = await makeCluster({ ...ONE_NODE, workers: { web: { count: 1 }, db: { count: 1 } } });
   const after = await makeCluster({ ...ONE_NODE, workers: { web: { count: 2 }, db: { count: 1 } } });
   expect(changed(before, after)).toEqual(["demo-data", "demo-web-reconcile"]);

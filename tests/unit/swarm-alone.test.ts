@@ -61,7 +61,7 @@ test.each([
   await quiet();
 });
 
-test("hosts that answer SSH become a swarm, without any DigitalOcean resource", async () => {
+test("hosts that accept SSH become a swarm, without any DigitalOcean resource", async () => {
   const world = await startRecording();
   const nodes = [node("a", "manager", 1), node("b", "worker", 2)];
   makeSwarm({ nodes, ssh: { user: "admin", privateKey: "KEY" } });

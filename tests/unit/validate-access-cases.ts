@@ -15,7 +15,7 @@ export const ACCESS_CASES: Record<string, Case[]> = {
       "the managers' port",
       { ssh: { port: 2222 }, swarm: { listenPort: 2222 } },
       "swarm.listenPort",
-      "is 2222, which is in use on every node",
+      "is 2222, which is in use on every node: choose another port",
     ],
     [
       "published",

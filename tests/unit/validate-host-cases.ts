@@ -118,7 +118,7 @@ export const HOST_CASES: Record<string, Case[]> = {
       "a file of the program",
       config("write_files: [{path: /usr/local/sbin/digitalocean-swarm-guard}]"),
       "cloudInit.write_files",
-      '"/usr/local/sbin/digitalocean-swarm-guard" is reserved for this program\'s own files',
+      '"/usr/local/sbin/digitalocean-swarm-guard" is reserved for this program\'s own files: choose another path',
     ],
     [
       "the host's key",
@@ -155,7 +155,7 @@ export const HOST_CASES: Record<string, Case[]> = {
       "too much",
       { cloudInit: `#!/bin/sh\n${"#\n".repeat(20_000)}` },
       "cloudInit",
-      /^needs \d+ bytes of user data, but the limit is 40960$/,
+      /^needs \d+ bytes of user data, but the limit is 40960: shorten the text, or download large files at boot$/,
     ],
   ],
   project: [

@@ -102,7 +102,7 @@ export const NETWORK_CASES: Record<string, Case[]> = {
       "one that is reserved",
       { vpc: { range: "10.245.16.0/20" } },
       "vpc.range",
-      "10.245.16.0/20 overlaps 10.245.0.0/16, which DigitalOcean reserves for its own use",
+      "10.245.16.0/20 overlaps 10.245.0.0/16, which DigitalOcean reserves for its own use: choose another range",
     ],
   ],
   swarm: [
@@ -116,7 +116,7 @@ export const NETWORK_CASES: Record<string, Case[]> = {
       "a port of the swarm",
       { swarm: { listenPort: 7946 } },
       "swarm.listenPort",
-      "is 7946, which is in use on every node",
+      "is 7946, which is in use on every node: choose another port",
     ],
     [
       "an unlock key of an unlocked swarm",
@@ -140,7 +140,7 @@ export const NETWORK_CASES: Record<string, Case[]> = {
       "the Docker API's port",
       { swarm: { listenPort: 2376 } },
       "swarm.listenPort",
-      "is 2376, which is in use on every node",
+      "is 2376, which is in use on every node: choose another port",
     ],
     [
       "a high data port",
@@ -201,7 +201,7 @@ export const NETWORK_CASES: Record<string, Case[]> = {
       "a pool smaller than a network",
       { swarm: { addressPools: ["10.192.0.0/25"] } },
       "swarm.addressPools[0]",
-      "10.192.0.0/25 is smaller than one overlay network (/24)",
+      "10.192.0.0/25 is smaller than one overlay network (/24): use a larger range",
     ],
     [
       "a pool in the VPC",

@@ -68,8 +68,8 @@ export const FIXED_SETTINGS: readonly Scenario[] = [
       const grown = { ...SMALL, workers: workers(2) };
       assert.match(await world.upFails({ ...grown, ...OWN_VPC }), /Remove `vpc`/);
       const { log } = await world.up(grown);
-      assert.match(await command(world, "status", 1), /worker-1 is in another VPC than the managers/);
-      const [, advice = ""] = /Replace it: `digitalocean-swarm (replace \S+)`/.exec(log) ?? [];
+      assert.match(await command(world, "status", 1), /worker-1 is in a different VPC from the managers/);
+      const [, advice = ""] = /Replace the node: `digitalocean-swarm (replace \S+)`/.exec(log) ?? [];
       await command(world, `${advice} --yes`);
       await world.up(grown);
       await wellFormed(world);
