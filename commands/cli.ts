@@ -15,8 +15,9 @@ program.parseAsync().catch((error: unknown) => {
     if (error.exitCode === 0) process.exitCode = 0;
     return;
   }
-  const known = error instanceof CommandFailed;
+
+  const isExpected = error instanceof CommandFailed;
   const text =
-    error instanceof Error ? (known ? error.message : (error.stack ?? error.message)) : String(error);
+    error instanceof Error ? (isExpected ? error.message : (error.stack ?? error.message)) : String(error);
   report(`error: ${text}`);
 });

@@ -61,7 +61,10 @@ export class Api {
     return this.send(method, path, body);
   }
 
-  /** Avoids `fetch`, whose first call takes a third of a second of CPU time. `status` would wait for that. */
+  /**
+   * Sends one request, without retries. It avoids `fetch`, whose first call takes a third of a second of CPU
+   * time.
+   */
   private async send(method: Method, path: string, body?: object): Promise<ApiResponse> {
     const url = new URL(`/v2/${path}`, this.endpoint).href;
     const headers = {
@@ -69,6 +72,7 @@ export class Api {
       "content-type": "application/json",
       "user-agent": "digitalocean-swarm",
     };
+
     const signal = AbortSignal.timeout(TIMEOUT_MS);
     try {
       const response = await new Promise<IncomingMessage>((resolve, reject) => {
@@ -127,18 +131,22 @@ export class Api {
 
   /** Gets all pages of a list. `key` is the response field with the items. @throws CommandFailed on an error response. */
   public async list<T>(path: string, key: string): Promise<T[]> {
-    const found: T[] = [];
+    const allItems: T[] = [];
     for (let page = 1; ; page++) {
       const query = `${path.includes("?") ? "&" : "?"}per_page=200&page=${page}`;
       const items = this.fieldOf(await this.request("GET", path + query), `list ${path}`, key) as T[];
-      found.push(...items);
-      if (items.length < 200) return found;
+      allItems.push(...items);
+      if (items.length < 200) return allItems;
     }
   }
 
-  private fieldOf({ status, body }: ApiResponse, what: string, key = ""): unknown {
+  /**
+   * Returns the field `key` of a response.
+   * @throws CommandFailed, which names `action`, on an error response.
+   */
+  private fieldOf({ status, body }: ApiResponse, action: string, key = ""): unknown {
     if (status >= 300)
-      throw new CommandFailed(`DigitalOcean refused to ${what}: ${status} ${String(body.message)}`);
+      throw new CommandFailed(`DigitalOcean refused to ${action}: ${status} ${String(body.message)}`);
     return body[key];
   }
 }

@@ -13,7 +13,10 @@ export interface Json {
 
 let announced: string | undefined;
 
-/** If the project has several Pulumi stacks, names this command's: on stderr now, and in all later advice. */
+/**
+ * Prints the name of the Pulumi stack to stderr, and makes later messages add `--stack` to the commands that
+ * they suggest. Does nothing on a second call, or if the project has only one Pulumi stack.
+ */
 export function announceStack(stack: string): void {
   if (announced !== undefined || !hasOtherStacks(stack)) return;
   announced = stack;
@@ -34,6 +37,7 @@ export function show<T>({ json }: Json, result: T, textFor: (result: T) => strin
   else print(textFor(result));
 }
 
+/** A replacer for `JSON.stringify` that adds `--stack` to the commands in each problem's fix. */
 function withStackInAdvice(key: string, value: unknown): unknown {
   return key === "todo" && typeof value === "string" ? addStackFlag(value, announced) : value;
 }

@@ -32,12 +32,13 @@ export const TERMINATION_SIGNALS = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
  */
 export async function interruptible<T>(act: (signal: AbortSignal) => Promise<T>): Promise<T> {
   const controller = new AbortController();
-  const end = () => controller.abort(new Interrupted());
-  for (const name of TERMINATION_SIGNALS) process.on(name, end);
+  const abort = () => controller.abort(new Interrupted());
+  for (const name of TERMINATION_SIGNALS) process.on(name, abort);
+
   try {
     return await act(controller.signal);
   } finally {
-    for (const name of TERMINATION_SIGNALS) process.off(name, end);
+    for (const name of TERMINATION_SIGNALS) process.off(name, abort);
   }
 }
 
@@ -85,6 +86,7 @@ export function run(
       cwd,
       env: { ...process.env, ...env },
     });
+
     const output = { stdout: [] as Buffer[], stderr: [] as Buffer[] };
     child.stdout?.on("data", (chunk: Buffer) => output.stdout.push(chunk));
     child.stderr?.on("data", (chunk: Buffer) => output.stderr.push(chunk));
@@ -95,10 +97,12 @@ export function run(
       output.stderr.push(Buffer.from(`${program} took longer than ${seconds} s\n`));
       child.kill("SIGKILL");
     }, seconds * 1000);
+
     child.on("error", error => {
       clearTimeout(timer);
       reject(notStarted(program, error));
     });
+
     child.on("close", code => {
       clearTimeout(timer);
       resolve({ code, stdout: text(output.stdout), stderr: text(output.stderr) });
@@ -144,27 +148,32 @@ export function waitForExit(child: ChildProcessWithoutNullStreams): Promise<Exit
   });
 }
 
-/** Calls `act` for each item, with at most `most` calls running at a time. The results are in the order of the items. */
+/**
+ * Calls `act` for each item, with at most `concurrency` calls at a time. The results keep the order of the
+ * items.
+ */
 export async function eachOf<T, R>(
   items: readonly T[],
-  most: number,
+  concurrency: number,
   act: (item: T) => Promise<R>,
 ): Promise<R[]> {
   const results = new Array<R>(items.length);
-  const left = items.entries();
+  const remaining = items.entries();
   const work = async () => {
-    for (const [index, item] of left) results[index] = await act(item);
+    for (const [index, item] of remaining) results[index] = await act(item);
   };
-  await Promise.all(Array.from({ length: Math.min(most, items.length) }, work));
+  await Promise.all(Array.from({ length: Math.min(concurrency, items.length) }, work));
   return results;
 }
 
+/** Starts a child process that is killed when this process exits. */
 function start(program: string, args: readonly string[], options: SpawnOptions): ChildProcess {
   const child = spawn(program, args, { env: process.env, ...options });
   running.add(child);
   return child.once("close", () => running.delete(child));
 }
 
+/** Converts an error of `spawn` into advice to install the program, if the program is missing. */
 export function notStarted(program: string, error: NodeJS.ErrnoException): Error {
   return error.code === "ENOENT"
     ? new CommandFailed(`there is no \`${program}\` on PATH: install it, then run this command again`)

@@ -9,6 +9,7 @@ export function prompt(question: string, isSecret = false, signal?: AbortSignal)
   const output = isSecret ? new Writable({ write: (_text, _encoding, done) => done() }) : process.stdout;
   const terminal = createInterface({ input: process.stdin, output, terminal: true, signal });
   if (isSecret) process.stdout.write(question);
+
   return new Promise((resolve, reject) => {
     let answer: string | undefined;
     terminal.once("close", () => {
@@ -16,6 +17,7 @@ export function prompt(question: string, isSecret = false, signal?: AbortSignal)
       if (answer === undefined) reject(new Interrupted());
       else resolve(answer);
     });
+
     terminal.question(question, line => {
       answer = line;
       terminal.close();

@@ -33,8 +33,8 @@ export function redactor(secrets: readonly string[]): (text: string) => string {
   // Replace the longest secrets first, because one secret may contain another.
   const sorted = [...forms].sort((first, second) => second.length - first.length);
   return text => {
-    const known = sorted.reduce((result, form) => result.replaceAll(form, REDACTED), text);
-    return SHAPES.reduce((result, shape) => result.replaceAll(shape, `$1${REDACTED}`), known);
+    const withoutKnownSecrets = sorted.reduce((result, form) => result.replaceAll(form, REDACTED), text);
+    return SHAPES.reduce((result, shape) => result.replaceAll(shape, `$1${REDACTED}`), withoutKnownSecrets);
   };
 }
 
@@ -45,6 +45,7 @@ export function textsIn(value: unknown): string[] {
   return typeof value === "object" && value !== null ? Object.values(value).flatMap(textsIn) : [];
 }
 
+/** Returns the ways in which a secret or one of its lines may appear in a log: plain, quoted or encoded. */
 function formsOf(secret: string): string[] {
   const trimmed = secret.trim();
   const lines = trimmed.split(/\r?\n/).filter(line => !line.startsWith("-----"));

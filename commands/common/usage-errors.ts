@@ -3,7 +3,10 @@
 const UNKNOWN_WITH_VALUE = /^(error: unknown option '(?:--[\w-]*|-[^-]))[^]*'/;
 const UNEXPECTED = /^error: (unknown option|unknown command|too many arguments)/;
 
-/** @param words - The command line. Anything that `env` does not expect is probably a value. */
+/**
+ * Removes the text that the user typed from an error of Commander, wherever that text may be a secret.
+ * @param words - The command line. Any word that `env` does not expect is probably a secret value.
+ */
 export function withoutSecrets(error: string, words: readonly string[] = []): string {
   const problem = UNEXPECTED.exec(error)?.[0];
   const command = words.find(word => !word.startsWith("-"));

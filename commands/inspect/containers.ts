@@ -11,6 +11,10 @@ const AT_A_TIME = 24;
 const SECONDS = 30;
 const LONGEST_REPORT = 2 ** 20;
 
+/**
+ * Has the other nodes scan their containers, and adds the problems with their ports and files to a manager's
+ * view.
+ */
 export async function withOtherNodes(session: Session, swarm: SwarmView): Promise<SwarmView> {
   const { otherNodes = [] } = swarm;
   if (otherNodes.length === 0) return swarm;
@@ -18,9 +22,9 @@ export async function withOtherNodes(session: Session, swarm: SwarmView): Promis
   const reports = await eachOf(
     otherNodes,
     AT_A_TIME,
-    async node => [node.id, await reportOf(session, node)] as const,
+    async node => [node.id, await fetchContainerReport(session, node)] as const,
   );
-  const checked = await inTime<{ violations: SwarmProblem[]; files: FilesView }>(
+  const checked = await requestWithTimeout<{ violations: SwarmProblem[]; files: FilesView }>(
     session,
     { action: "check-tasks", reports: Object.fromEntries(reports) },
     swarm.from,
@@ -33,12 +37,16 @@ export async function withOtherNodes(session: Session, swarm: SwarmView): Promis
   return { ...swarm, violations: [...swarm.violations, ...violations], files };
 }
 
-/** Returns a message of components/scripts/nodes/messages.py. A worker is not trusted, so only the manager reads it. */
-async function reportOf(session: Session, { id, subjects, probes }: OtherNode): Promise<string> {
+/**
+ * Has a node scan its containers, and returns its report or error in the format of
+ * components/scripts/nodes/messages.py. A worker is not trusted, so the report is truncated, and only the
+ * manager parses it.
+ */
+async function fetchContainerReport(session: Session, { id, subjects, probes }: OtherNode): Promise<string> {
   const node = session.cluster.nodes.find(({ nodeId }) => nodeId === id);
   if (!node) return JSON.stringify({ error: "it is no node of this Pulumi stack" });
 
-  const result = await inTime<{ report: unknown }>(
+  const result = await requestWithTimeout<{ report: unknown }>(
     untrusted(session, node),
     { action: "containers", subjects, probes },
     node.name,
@@ -47,7 +55,8 @@ async function reportOf(session: Session, { id, subjects, probes }: OtherNode): 
   return typeof result.view.report === "string" ? result.view.report.slice(0, LONGEST_REPORT) : "";
 }
 
-async function inTime<T>(session: Session, request: Request, host: string): Promise<Inspected<T>> {
+/** Sends a request to a host, and returns its response or the reason for its failure. */
+async function requestWithTimeout<T>(session: Session, request: Request, host: string): Promise<Inspected<T>> {
   const timeout = AbortSignal.timeout(SECONDS * 1000);
   const result = await inspected(
     Manager.request<T>({ ...session, ssh: session.ssh.until(timeout) }, request, host),

@@ -60,9 +60,11 @@ export interface Share {
   readonly free: number;
 }
 
+/** Runs inspect.sh on a node, and parses the state of its Docker engine, disks, memory and containers. */
 export async function inspectHost(ssh: Ssh, name: string): Promise<HostView> {
   const { code, stdout: printed, stderr } = await ssh.bash(name, SCRIPT, [name], { seconds: SECONDS });
   if (code !== 0) throw new Error(stderr.trim());
+
   const fields = fieldsIn(printed);
   const share = (key: string): Share => shareOf((fields.get(key) ?? "").trim().split(/\s+/));
   const rows = (key: string) =>
@@ -70,6 +72,7 @@ export async function inspectHost(ssh: Ssh, name: string): Promise<HostView> {
       .split(";")
       .filter(Boolean)
       .map(line => line.trim().split(/\s+/));
+
   const pem = Buffer.from(fields.get("certificate") ?? "", "base64").toString();
   return {
     engine: json(fields, "info") as EngineInfo | undefined,
@@ -94,10 +97,12 @@ export async function inspectHost(ssh: Ssh, name: string): Promise<HostView> {
   };
 }
 
+/** Converts a total and a free amount from KiB to bytes. */
 function shareOf([total = "0", free = "0"]: readonly string[]): Share {
   return { total: Number(total) * 1024, free: Number(free) * 1024 };
 }
 
+/** Parses lines that consist of a name, a tab and a value. */
 function fieldsIn(printed: string): ReadonlyMap<string, string> {
   const lines = printed.split("\n");
   return new Map(lines.map(line => [line.split("\t", 1)[0] ?? "", line.slice(line.indexOf("\t") + 1)]));

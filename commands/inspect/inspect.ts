@@ -34,44 +34,50 @@ interface InspectOptions {
   readonly onSwarm?: (swarm: SwarmView) => void;
 }
 
+/**
+ * Inspects the swarm and every host in parallel. A host that fails, or that is much slower than the first
+ * host to respond, has an error in the result.
+ */
 export async function inspectCluster(
   cluster: Cluster,
   access: Ssh,
   { checksAssets, onSwarm }: InspectOptions = {},
 ): Promise<ClusterView> {
-  const [done, began] = [new AbortController(), Date.now()];
+  const done = new AbortController();
+  const startedAt = Date.now();
   setMaxListeners(0, done.signal);
   const ssh = access.until(done.signal);
-  const { control, first } = querySwarm(cluster, ssh, { action: "status", checks_assets: checksAssets });
-  const hasSwarm = first.then(result =>
+  const { control, first: firstResponse } = querySwarm(cluster, ssh, { action: "status", checks_assets: checksAssets });
+  const swarmResponded = firstResponse.then(result =>
     "view" in result ? onSwarm?.(result.view) : new Promise(() => undefined),
   );
   const session = { cluster, ssh, report: () => undefined };
-  const complete = first.then(async result =>
+  const completeSwarm = firstResponse.then(async result =>
     "view" in result ? { view: await withOtherNodes(session, result.view) } : result,
   );
   let onHost: (ms: number) => void;
   const firstHostMs = new Promise<number>(resolve => (onHost = resolve));
-  const overdue = async (since: number, error: string) => {
-    const [ms] = await Promise.all([firstHostMs, hasSwarm]);
-    const left = since + Math.max(SLOW_HOST_TIMEOUT_MS, SLOWER * ms) - Date.now();
-    return sleep(Math.max(left, ms), { error }, { ref: false });
+  const errorAfterTimeout = async (since: number, error: string) => {
+    const [ms] = await Promise.all([firstHostMs, swarmResponded]);
+    const remainingMs = since + Math.max(SLOW_HOST_TIMEOUT_MS, SLOWER * ms) - Date.now();
+    return sleep(Math.max(remainingMs, ms), { error }, { ref: false });
   };
-  const endpoint = Promise.race([control, overdue(began, "it did not respond in time")]);
+
+  const endpoint = Promise.race([control, errorAfterTimeout(startedAt, "it did not respond in time")]);
   try {
     const hosts = await eachOf(cluster.nodes, AT_A_TIME, async ({ name }) => {
-      const host = await Promise.race([inspected(inspectHost(ssh, name)), overdue(Date.now(), TOO_SLOW)]);
-      if ("view" in host) onHost(Date.now() - began);
+      const host = await Promise.race([inspected(inspectHost(ssh, name)), errorAfterTimeout(Date.now(), TOO_SLOW)]);
+      if ("view" in host) onHost(Date.now() - startedAt);
       return [name, host] as const;
     });
     const failed = hosts.flatMap(([, host]) => ("error" in host ? host : []));
     // If no host responds, do not wait for the longer timeout of the managers' connections.
     const outage = failed.length === hosts.length ? failed.map(host => Promise.resolve(host)) : [];
-    const [swarm, through] = await Promise.all([
-      Promise.race([complete, ...outage]),
+    const [swarm, endpointResult] = await Promise.all([
+      Promise.race([completeSwarm, ...outage]),
       Promise.race([endpoint, ...outage]),
     ]);
-    return { swarm, hosts: new Map(hosts), ...("error" in through && { controlError: through.error }) };
+    return { swarm, hosts: new Map(hosts), ...("error" in endpointResult && { controlError: endpointResult.error }) };
   } finally {
     done.abort();
   }

@@ -19,7 +19,10 @@ export interface TaskView {
  */
 const LOOPBACK = /^((0{16}FFFF0000)?.{6}7F|0{24}01000000)$/;
 
-/** @param text - One `SERVICE tcp:ADDRESS:PORT ...;` entry per container. Addresses and ports are hexadecimal. */
+/**
+ * Parses the service ID and the listening sockets of each container.
+ * @param text - One `SERVICE tcp:ADDRESS:PORT ...;` entry per container. Addresses and ports are hexadecimal.
+ */
 export function tasksIn(text: string): TaskView[] {
   return text
     .split(";")

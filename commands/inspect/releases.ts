@@ -26,6 +26,7 @@ export interface Release extends Summary, Rollback {
 const timeOf = ({ time }: Summary): string => `${time.slice(0, 16).replace("T", " ")} UTC`;
 const commitOf = ({ commit, dirty }: Summary): string => commit.slice(0, 8) + (dirty ? "+uncommitted" : "");
 
+/** Formats a release's number, time, author and commit as one line. */
 export function describeRelease(release: Summary): string {
   const commit = `${commitOf(release)} ${release.subject}`.trim();
   return printable(
@@ -33,7 +34,7 @@ export function describeRelease(release: Summary): string {
   );
 }
 
-/** Returns the lines of a table, and a paragraph for each rollback that holds. */
+/** Formats releases as a table, followed by a paragraph for each rollback that later deployments will keep. */
 export function releaseLines(releases: readonly Release[] = []): string[] {
   if (releases.length === 0) return [];
 
@@ -60,12 +61,16 @@ export function releaseLines(releases: readonly Release[] = []): string[] {
 export const holdSentence = (stack: string, rollback: Rollback): string =>
   `${stack} is ${describeHold(stack, rollback)}.`;
 
-/** Returns the problem of a partial rollback, and its fix. */
+/**
+ * Returns a problem and its fix if a rollback was partial, which means that it left some services on a later
+ * version.
+ */
 export function ofPartial(
   stack: string,
   { restores = 0, partial = [] }: Rollback,
 ): { what: string; todo: string }[] {
   if (partial.length === 0) return [];
+
   const flags = partial.map(name => `--include ${name}`).join(" ");
   return [
     {

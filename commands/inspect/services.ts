@@ -6,7 +6,10 @@ import type { EngineService } from "./engine-objects";
 import { liveTasks, stackOf } from "./facts";
 import { type ServiceList, withView } from "./swarm";
 
-/** Lists the services, and runs `act` over the same login. Its result is the command's exit status. */
+/**
+ * Lists the services, and runs `act` over the same SSH connection. The result of `act` becomes the exit
+ * status.
+ */
 export async function withServices(
   cluster: Cluster,
   act: (session: Session, swarm: ServiceList) => Promise<number>,
@@ -21,18 +24,20 @@ export function isNamed(service: EngineService, name: string): boolean {
 
 /** Returns the service with this name. @throws CommandFailed if no service or several services match. */
 export function serviceIn({ services }: ServiceList, name: string): EngineService {
-  const named = (all: readonly EngineService[]) =>
-    all
+  const namesOf = (listed: readonly EngineService[]) =>
+    listed
       .map(({ Spec }) => Spec.Name)
       .sort()
       .join(", ");
+
   const exact = services.filter(({ Spec }) => Spec.Name === name);
-  const found = exact.length > 0 ? exact : services.filter(service => isNamed(service, name));
-  if (found.length === 1 && found[0]) return found[0];
+  const matches = exact.length > 0 ? exact : services.filter(service => isNamed(service, name));
+  if (matches.length === 1 && matches[0]) return matches[0];
+
   throw new CommandFailed(
-    found.length > 1
-      ? `several stacks have a service ${name}: name one of ${named(found)}`
-      : `there is no service ${name}; the swarm has ${named(services) || "none"}`,
+    matches.length > 1
+      ? `several stacks have a service ${name}: name one of ${namesOf(matches)}`
+      : `there is no service ${name}; the swarm has ${namesOf(services) || "none"}`,
   );
 }
 
@@ -43,14 +48,15 @@ export function containerOf(
   service: EngineService,
   on?: string,
 ): { node: string; id: string } {
-  const [found] = liveTasks(service, swarm)
+  const [container] = liveTasks(service, swarm)
     .sort((first, second) => (first.Slot ?? 0) - (second.Slot ?? 0))
     .flatMap(({ NodeID, Status }) => {
       const node = cluster.nodes.find(({ nodeId }) => nodeId === NodeID)?.name;
       const id = Status.ContainerStatus?.ContainerID;
       return node && id && (on ?? node) === node ? { node, id } : [];
     });
-  if (found) return found;
+  if (container) return container;
+
   const { Name } = service.Spec;
   throw new CommandFailed(
     `${Name} runs no task${on ? ` on ${on}` : ""}; \`digitalocean-swarm status\` and \`digitalocean-swarm logs ${Name}\` say why`,
@@ -59,10 +65,10 @@ export function containerOf(
 
 /** Resolves names to services. A name that matches a stack and no service selects all services of that stack. */
 export function servicesIn(swarm: ServiceList, names: readonly string[]): EngineService[] {
-  const found = names.flatMap(name => {
+  const selected = names.flatMap(name => {
     const isService = swarm.services.some(service => isNamed(service, name));
-    const stack = swarm.services.filter(service => stackOf(service) === name);
-    return !isService && stack.length > 0 ? stack : serviceIn(swarm, name);
+    const stackServices = swarm.services.filter(service => stackOf(service) === name);
+    return !isService && stackServices.length > 0 ? stackServices : serviceIn(swarm, name);
   });
-  return [...new Set(found)].sort((a, b) => a.Spec.Name.localeCompare(b.Spec.Name));
+  return [...new Set(selected)].sort((a, b) => a.Spec.Name.localeCompare(b.Spec.Name));
 }

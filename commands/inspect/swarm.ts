@@ -102,15 +102,18 @@ interface Views {
   readonly releases: { readonly from: string; readonly releases: readonly Release[] };
 }
 
-/** Inspects the swarm, and runs `act` over the same login. `control` is the manager behind the control endpoint. */
+/**
+ * Requests a view of the swarm from a manager, and runs `act` over the same SSH connection. `act` also gets
+ * `control`, the SSH alias of the manager behind the control endpoint.
+ */
 export function withView<Action extends keyof Views, T>(
   cluster: Cluster,
   action: Action,
   act: (session: Session, view: Views[Action], control: string) => Promise<T>,
 ): Promise<T> {
   // Address a single manager by its name, so that `exec` can use the login too.
-  const [only = CONTROL, second] = managerNames(cluster);
-  const host = second ? CONTROL : only;
+  const [firstManager = CONTROL, secondManager] = managerNames(cluster);
+  const host = secondManager ? CONTROL : firstManager;
   return inSession(cluster, async session => {
     session.ssh.share(host);
     return act(session, await inspectSwarm(cluster, session.ssh, action, host), host);
@@ -147,22 +150,24 @@ export function querySwarm<Action extends keyof Views>(
     ...(await Manager.request<Views[Action]>(session, request, from)),
     from,
   });
+
   const fallbacks = [CONTROL, ...managerNames(cluster)].filter(host => host !== preferred);
-  const direct = query(preferred);
-  const control = inspected(direct);
-  const others = Promise.race([control, sleep(HEAD_START_MS, {}, { ref: false })]).then(result =>
-    "view" in result ? direct : Promise.any(fallbacks.map(query)),
+  const preferredResponse = query(preferred);
+  const control = inspected(preferredResponse);
+  const fallbackResponse = Promise.race([control, sleep(HEAD_START_MS, {}, { ref: false })]).then(result =>
+    "view" in result ? preferredResponse : Promise.any(fallbacks.map(query)),
   );
+
   return {
     control,
-    first: Promise.any([direct, others]).then(
+    first: Promise.any([preferredResponse, fallbackResponse]).then(
       view => ({ view }),
       () => control,
     ),
   };
 }
 
-/** Turns a failure into a result with the last line of its message. */
+/** Waits for an inspection, and returns either its result or the last line of its error. */
 export async function inspected<View>(view: Promise<View>): Promise<Inspected<View>> {
   try {
     return { view: await view };

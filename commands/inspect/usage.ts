@@ -28,7 +28,10 @@ export function usageIn(printed: string): ReadonlyMap<string, Usage> {
   return usage;
 }
 
-/** A sum is unknown if any of its parts is, or if it has none. */
+/**
+ * Adds up the usage of several containers. A total is unknown if a container's value is unknown, or the list
+ * is empty.
+ */
 export function totalUsage(parts: readonly (Usage | undefined)[]): Usage {
   const total = (field: keyof Usage) => {
     const sum = parts.reduce((before, part) => before + (part?.[field] ?? NaN), 0);

@@ -31,12 +31,16 @@ export class Backlog {
     if (this.bytes > this.runBytes) this.spill();
   }
 
-  /** Yields all entries, once. Those with the same time keep their order. */
+  /**
+   * Yields all entries in order of time, by merging the sorted runs. Entries with the same time keep their
+   * order. Call it only once.
+   */
   public *drain(): Generator<Entry> {
     const heads = [...this.runs, this.takeSorted().values()].flatMap(run => {
       const entry = run.next().value;
       return entry ? [{ run, entry }] : [];
     });
+
     while (heads.length > 0) {
       const oldest = heads.reduce((best, head) => (head.entry.time < best.entry.time ? head : best));
       yield oldest.entry;
@@ -48,6 +52,7 @@ export class Backlog {
     if (this.file !== undefined) closeSync(this.file);
   }
 
+  /** Removes the entries from memory, and returns them sorted by time. */
   private takeSorted(): Entry[] {
     const { entries } = this;
     this.entries = [];
@@ -55,25 +60,31 @@ export class Backlog {
     return entries.sort((a, b) => (a.time < b.time ? -1 : Number(a.time > b.time)));
   }
 
+  /** Moves the entries from memory to the temporary file, as one sorted run. */
   private spill(): void {
     const text = this.takeSorted()
       .map(entry => `${JSON.stringify(entry)}\n`)
       .join("");
+
     try {
-      this.file ??= namelessFile();
+      this.file ??= openUnlinkedFile();
       writeFileSync(this.file, text, "latin1");
     } catch (error) {
       throw new CommandFailed(
         `the log cannot be sorted in ${tmpdir()} (${messageOf(error)}). Ask for less with --tail or --since, or set TMPDIR to a folder with free space`,
       );
     }
+
     this.runs.push(readRun(this.file, this.fileBytes, this.fileBytes + text.length));
     this.fileBytes += text.length;
   }
 }
 
-/** A log may have secrets, so nothing must be left of it if the process is killed. */
-function namelessFile(): number {
+/**
+ * Opens a temporary file and unlinks it at once, so that no secret of a log stays on disk if the process is
+ * killed.
+ */
+function openUnlinkedFile(): number {
   const folder = mkdtempSync(path.join(tmpdir(), "swarm-logs-"));
   try {
     return openSync(path.join(folder, "runs"), "w+", 0o600);
@@ -82,13 +93,14 @@ function namelessFile(): number {
   }
 }
 
+/** Yields the entries between two byte offsets of the temporary file. */
 function* readRun(file: number, start: number, end: number): Generator<Entry, undefined> {
   const buffer = Buffer.alloc(READ_BYTES);
-  let rest = "";
+  let partialLine = "";
   for (let position = start; position < end; position += READ_BYTES) {
     const count = readSync(file, buffer, 0, Math.min(READ_BYTES, end - position), position);
-    const lines = (rest + buffer.toString("latin1", 0, count)).split("\n");
-    rest = lines.pop() ?? "";
+    const lines = (partialLine + buffer.toString("latin1", 0, count)).split("\n");
+    partialLine = lines.pop() ?? "";
     for (const line of lines) yield JSON.parse(line) as Entry;
   }
   return undefined;

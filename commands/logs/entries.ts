@@ -17,10 +17,13 @@ export interface Entry {
 
 const BATCH_BYTES = 65_536;
 
-/** Passes on the entries that a script sends, and returns the summary that follows them. */
+/**
+ * Passes each batch of log entries from a node's script to `onEntries`, and returns the summary that follows
+ * them.
+ */
 export async function receive<Summary>(
   script: Manager,
-  take: (entries: Entry[]) => Promise<void> | void,
+  onEntries: (entries: Entry[]) => Promise<void> | void,
 ): Promise<Summary> {
   for (;;) {
     const {
@@ -34,7 +37,7 @@ export async function receive<Summary>(
     }>();
     if (summary) return summary;
     if (warning) report(`warning: ${printable(warning)}`);
-    await take(
+    await onEntries(
       entries.map(([time, task, stream, text]) => ({
         time: String(time),
         task: String(task),
@@ -52,7 +55,10 @@ export class Printer {
 
   public constructor(private readonly showsTime: boolean) {}
 
-  /** Waits for a slow reader. @throws EPIPE if the reader has exited. */
+  /**
+   * Prints entries in batches, and waits for a slow reader.
+   * @throws EPIPE if the reader has exited.
+   */
   public async print(entries: Iterable<Entry>): Promise<void> {
     let stream: Stream = "stdout";
     let batch = "";
@@ -67,6 +73,7 @@ export class Printer {
     await write(stream, batch);
   }
 
+  /** Prefixes each line with its task, and joins the parts of a line that Docker has split. */
   private *format(entries: Iterable<Entry>): Generator<Pick<Entry, "stream" | "text">> {
     for (const entry of entries) {
       const { time, task, stream, text } = entry;
@@ -81,6 +88,7 @@ export class Printer {
   }
 }
 
+/** Writes to stdout or stderr, and waits until the text is flushed. */
 function write(stream: Stream, text: string): Promise<void> {
   return new Promise((resolve, reject) => {
     if (text) process[stream].write(text, "latin1", error => (error ? reject(error) : resolve()));

@@ -21,7 +21,7 @@ export interface History {
   readonly services: Readonly<Record<string, { readonly created: number; readonly lostUntil: number }>>;
 }
 
-/** What a node has. */
+/** Describes the logs that one node has kept. */
 export interface Kept {
   /** Since when it keeps logs. */
   readonly began: number;
@@ -38,11 +38,15 @@ export interface Selection {
   readonly tail: string;
 }
 
+/**
+ * Reads the logs that each node has kept for `logRetention`, and passes them to `onEntries`.
+ * @returns A summary from each node that responded, and a warning for each other node.
+ */
 export async function readKept(
   session: Session,
   swarm: ServiceList,
   { names, tail, since, until, sent }: Selection & History,
-  take: (entries: Entry[]) => void,
+  onEntries: (entries: Entry[]) => void,
 ): Promise<{ kept: Kept[]; warnings: string[] }> {
   const kept: Kept[] = [];
   const warnings: string[] = [];
@@ -55,8 +59,9 @@ export async function readKept(
     const read = (script: Manager) =>
       receive<Kept>(script, entries => {
         timer.refresh();
-        take(entries);
+        onEntries(entries);
       });
+
     try {
       if (swarm.nodes.some(({ ID, Status }) => ID === nodeId && Status.State === "down"))
         throw new CommandFailed("it is down");
@@ -72,7 +77,10 @@ export async function readKept(
   return { kept, warnings };
 }
 
-/** One node's answer must not cost the logs of the others. */
+/**
+ * Returns a node's summary if it is well-formed, and throws otherwise, so that only this node's logs are
+ * affected.
+ */
 function validated(kept: Kept): Kept {
   const times = [kept.began, ...Object.values(kept.first), ...Object.values(kept.trimmed)];
   if (Array.isArray(kept.known) && times.every(time => new Date(time * 1000).getTime() >= 0)) return kept;
@@ -80,8 +88,8 @@ function validated(kept: Kept): Kept {
 }
 
 /**
- * Returns a note for each service whose logs do not reach as far back as they were asked to.
- * @param jobs - When each job was created. Docker knows only of its current run.
+ * Returns a note for each service whose logs may not reach back to `--since`, with the reason.
+ * @param jobs - When each job was created. Docker knows only of a job's current run.
  */
 export function reachNotes(
   { since, isKept, services }: History,
@@ -98,14 +106,14 @@ export function reachNotes(
     const service = name in jobs ? undefined : services[name];
     const created = service?.created ?? jobs[name] ?? first;
     const lostUntil = service?.lostUntil ?? services[name]?.created ?? began;
-    const missing = began < created + HEAD_START_SECONDS ? 0 : Math.min(lostUntil, began);
-    const until = Math.max(trimmed, missing);
-    if (until <= since) return [];
+    const missingUntil = began < created + HEAD_START_SECONDS ? 0 : Math.min(lostUntil, began);
+    const incompleteUntil = Math.max(trimmed, missingUntil);
+    if (incompleteUntil <= since) return [];
 
-    const note = `${name} may lack lines before ${new Date(until * 1000).toISOString().replace(/\..*/, "Z")}, because`;
+    const note = `${name} may lack lines before ${new Date(incompleteUntil * 1000).toISOString().replace(/\..*/, "Z")}, because`;
     if (!isKept)
       return `${note} Docker deletes old logs. To keep them from now on, set \`logRetention.days\``;
-    if (trimmed > missing) return `${note} of \`logRetention.days\` or its limit on disk`;
+    if (trimmed > missingUntil) return `${note} of \`logRetention.days\` or its limit on disk`;
     if (nodes.length > 0) return `${note} its nodes kept no logs until then`;
     return `${note} no node has kept any. Only the logs of stacks with the driver json-file are kept`;
   });

@@ -21,14 +21,17 @@ const SECONDS: Readonly<Record<string, number>> = {
 const DURATION = /(\d*\.?\d+)([num]?s|[mhdw])/g;
 const TIME = /^(\d{4}-\d\d-\d\d)(?:[T ](\d\d)(:\d\d(?::\d\d(?:\.\d+)?)?)?)?(Z|[+-]\d\d:\d\d)?$/;
 
-/** Returns a number of lines, or `all`. */
+/** Validates `--tail`, and returns a number of lines or `all`. */
 export function tailOf({ since, tail = since === undefined ? "100" : "all" }: LogOptions): string {
   if (/^(all|-\d+|[1-9]\d{9,})$/.test(tail)) return "all";
   if (/^\d+$/.test(tail)) return tail;
   throw new CommandFailed(`--tail: "${tail}" is neither a number of lines nor \`all\``);
 }
 
-/** Returns a Unix time, or negative seconds, which count from the manager's clock. */
+/**
+ * Parses `--since`. A time becomes a Unix time. A duration becomes negative seconds, which the manager adds
+ * to its clock.
+ */
 export function sinceOf({ since }: LogOptions): number | null {
   const text = since?.trim();
   if (!text) return null;

@@ -42,8 +42,8 @@ export async function pulumi(
 ): Promise<string> {
   if (stack !== undefined) announceStack(stack);
 
-  const which = stack === undefined ? [] : ["--stack", stack];
-  const result = await run("pulumi", [...args, ...which, "--non-interactive"], {
+  const stackFlag = stack === undefined ? [] : ["--stack", stack];
+  const result = await run("pulumi", [...args, ...stackFlag, "--non-interactive"], {
     stdin,
     seconds: PULUMI_SECONDS,
   });
@@ -56,7 +56,10 @@ export async function pulumi(
   );
 }
 
-/** Asks for the passphrase if Pulumi's error says that it lacks one. Later runs of Pulumi get it. */
+/**
+ * Prompts for the passphrase if Pulumi's error says that it is missing, and sets it for later runs of Pulumi.
+ * @returns Whether the user was prompted.
+ */
 export async function promptIfPassphraseMissing(error: string): Promise<boolean> {
   const isMissing =
     error.includes("PULUMI_CONFIG_PASSPHRASE") && process.env.PULUMI_CONFIG_PASSPHRASE === undefined;

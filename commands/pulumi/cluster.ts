@@ -61,30 +61,33 @@ export function readCluster(outputs: Values): Cluster {
   const objects: readonly object[] = objectsIn(outputs);
   const dockerApi = objects.find(isDockerApi);
   const plain = objects.filter(object => object !== dockerApi && !isLogin(object)) as Values[];
-  const find = (name: string, shape?: RegExp): string | undefined => {
+  const findOutput = (name: string, shape?: RegExp): string | undefined => {
     const named = plain.map(object => object[name]).find(isText);
     if (named !== undefined || !shape) return named;
     return plain
       .flatMap(object => Object.values(object))
       .find((value): value is string => typeof value === "string" && shape.test(value));
   };
-  const found = new Map(objects.filter(isNode).map(node => [node.nodeId, node]));
-  const nodes = [...found.values()].sort(
+
+  const nodesById = new Map(objects.filter(isNode).map(node => [node.nodeId, node]));
+  const nodes = [...nodesById.values()].sort(
     (first, second) => Number(second.role === "manager") - Number(first.role === "manager"),
   );
-  const twice = nodes.find(({ name }, i) => nodes.findIndex(node => node.name === name) < i);
-  if (twice)
+  const duplicate = nodes.find(({ name }, i) => nodes.findIndex(node => node.name === name) < i);
+  if (duplicate)
     throw new CommandFailed(
-      `the outputs describe several clusters: two nodes are named "${twice.name}". Pass the outputs of one cluster with \`--outputs\``,
+      `the outputs describe several clusters: two nodes are named "${duplicate.name}". Pass the outputs of one cluster with \`--outputs\``,
     );
-  const sshTarget = parseDockerHost(find("dockerHost", /^ssh:\/\//));
-  const controlEndpoint = find("controlEndpoint") ?? sshTarget?.host;
+
+  const sshTarget = parseDockerHost(findOutput("dockerHost", /^ssh:\/\//));
+  const controlEndpoint = findOutput("controlEndpoint") ?? sshTarget?.host;
   const access = objects.filter(isLogin).find(({ host }) => host === controlEndpoint);
-  const privateKey = find("sshPrivateKey", /^-----BEGIN [A-Z ]*PRIVATE KEY-----/) ?? access?.privateKey;
+  const privateKey = findOutput("sshPrivateKey", /^-----BEGIN [A-Z ]*PRIVATE KEY-----/) ?? access?.privateKey;
   if (privateKey === HIDDEN)
     throw new CommandFailed(
       "the secrets in these outputs are masked: create the file with `pulumi stack output --json --show-secrets`",
     );
+
   const missing = [
     ...(nodes.some(({ role }) => role === "manager") ? [] : ["managers"]),
     ...(controlEndpoint ? [] : ["dockerHost"]),
@@ -94,18 +97,19 @@ export function readCluster(outputs: Values): Cluster {
     throw new CommandFailed(
       `these outputs of a cluster are missing: ${missing.join(", ")}. Export these properties of \`SwarmCluster\` from your program, then run \`pulumi up\``,
     );
+
   const port = plain.map(object => object.sshPort).find(value => typeof value === "number");
   return {
     nodes,
     controlEndpoint,
     privateKey,
-    user: find("sshUser") ?? sshTarget?.user ?? "root",
+    user: findOutput("sshUser") ?? sshTarget?.user ?? "root",
     port: port ?? sshTarget?.port ?? 22,
     bastion: bastionIn(objects, controlEndpoint),
     dockerApi,
     openPorts: objects.find(isOpenPorts),
-    clusterId: find("clusterId"),
-    unlockKey: find("unlockKey", /^SWMKEY-/),
+    clusterId: findOutput("clusterId"),
+    unlockKey: findOutput("unlockKey", /^SWMKEY-/),
   };
 }
 
@@ -132,8 +136,8 @@ export function managerNames({ nodes }: Cluster): string[] {
 /** Finds a node by its name or hostname. @throws CommandFailed if no node matches. The message lists all nodes. */
 export function nodeOf(cluster: Cluster, name: string): NodeOutput {
   const nodes = hostsOf(cluster);
-  const found = nodes.find(node => node.name === name || node.hostname === name);
-  if (found) return found;
+  const match = nodes.find(node => node.name === name || node.hostname === name);
+  if (match) return match;
   throw new CommandFailed(
     `there is no node "${name}"; the nodes are ${nodes.map(node => node.name).join(", ")}`,
   );
@@ -163,13 +167,14 @@ export function secretsIn(outputs: Values): string[] {
 function objectsIn(value: unknown): Values[] {
   if (typeof value !== "object" || value === null) return [];
   if (Array.isArray(value)) return value.flatMap(objectsIn);
-  const own = Object.fromEntries(
-    Object.entries(value).map(([key, below]) => [
+
+  const camelCased = Object.fromEntries(
+    Object.entries(value).map(([key, child]) => [
       key.replace(/_([a-z])/g, (_, letter: string) => letter.toUpperCase()),
-      below as unknown,
+      child as unknown,
     ]),
   );
-  return [own, ...Object.values(own).flatMap(objectsIn)];
+  return [camelCased, ...Object.values(camelCased).flatMap(objectsIn)];
 }
 
 /** Returns whether an object has a non-empty string under each of these keys. */

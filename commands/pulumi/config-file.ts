@@ -20,10 +20,13 @@ export interface ConfigChange {
   readonly isPlain?: boolean;
 }
 
-/** Pulumi removes one line break from its input, which must not be the value's own. */
+/** Returns the stdin for `pulumi config set`. Pulumi removes one final line break, so this function adds one. */
 export const configInput = (value: string): string => `${value}\n`;
 
-/** Pulumi takes only one of these. The first keeps the text of a number, and the second allows what looks like a secret. */
+/**
+ * Returns the flag that stores a value unencrypted. `--type=string` keeps the text of a number or a boolean,
+ * and `--plaintext` allows a value that looks like a secret. Pulumi refuses both flags together.
+ */
 const plainFlag = (value: string): string =>
   /^[-+]?[\d.]+$|^(true|false)$/i.test(value) ? "--type=string" : "--plaintext";
 
@@ -44,6 +47,7 @@ export class ConfigFile {
     this.text = readFileSync(file, "utf8");
   }
 
+  /** Opens the configuration file of the named Pulumi stack, or else of the selected stack. */
   public static async of(source: Source): Promise<ConfigFile> {
     const stack = source.stack ?? (await pulumi(source, ["stack", "--show-name"])).trim();
     const file = stackFiles().get(path.basename(stack));
@@ -58,19 +62,25 @@ export class ConfigFile {
     return readConfig({ stack: this.stack });
   }
 
-  /** @param key - A key with its project's name, which the file may leave out. */
-  public isEncrypted(key: string, ...below: string[]): boolean {
+  /**
+   * Returns whether the file stores the value at a key and a nested path as a secret.
+   * @param key - A key with its project's name, which the file may leave out.
+   */
+  public isEncrypted(key: string, ...nestedPath: string[]): boolean {
     this.parsed ??= parseDocument(this.text, YAML_OPTIONS).toJS({ maxAliasCount: -1 });
     return [key, key.replace(/^.*:/, "")].some(
-      written =>
-        ["config", written, ...below, "secure"].reduce(
+      spelling =>
+        ["config", spelling, ...nestedPath, "secure"].reduce(
           (tree, part) => getOwnProperty(treeOf(tree), part),
           this.parsed,
         ) !== undefined,
     );
   }
 
-  /** Pulumi edits a copy, which then replaces the file. No value is an argument, because `ps` shows those. */
+  /**
+   * Applies all changes or none: Pulumi edits a copy, which then replaces the file. Values are never passed
+   * as arguments, because `ps` would show them.
+   */
   public async change(changes: readonly ConfigChange[]): Promise<void> {
     const folder = new PrivateFolder();
     try {
@@ -82,10 +92,10 @@ export class ConfigFile {
       const removed = changes.filter(({ value }) => value === undefined).map(change => change.path);
       if (removed.length > 0) await edit(["rm-all"], removed);
 
-      const done = new Set(await encryptTogether({ stack: this.stack, file: copy }, changes));
-      const left = changes.filter(change => change.value !== undefined && !done.has(change));
-      if (left.length > QUICK_CHANGES) report(`Pulumi writes ${left.length} keys, one at a time.`);
-      for (const { path: key, value = "", isPlain } of left)
+      const encrypted = new Set(await encryptTogether({ stack: this.stack, file: copy }, changes));
+      const remaining = changes.filter(change => change.value !== undefined && !encrypted.has(change));
+      if (remaining.length > QUICK_CHANGES) report(`Pulumi writes ${remaining.length} keys, one at a time.`);
+      for (const { path: key, value = "", isPlain } of remaining)
         await edit(["set", isPlain ? plainFlag(value) : "--secret"], [key], configInput(value));
 
       this.replace(withSortedSecrets(readFileSync(copy, "utf8")));
@@ -94,6 +104,10 @@ export class ConfigFile {
     }
   }
 
+  /**
+   * Replaces the file atomically, and keeps its mode and line endings. Fails if the file has changed since it
+   * was read.
+   */
   private replace(text: string): void {
     if (readFileSync(this.file, "utf8") !== this.text)
       throw new CommandFailed(
@@ -109,8 +123,10 @@ export class ConfigFile {
 }
 
 /**
- * Each run of Pulumi takes up to seconds. `set-all` reads no stdin, but takes its option from a variable, as CSV, which
- * loses carriage returns. Returns the changes that it has made: none, unless Pulumi reads all of them back.
+ * Sets several secrets with one `pulumi config set-all`, because each run of Pulumi can take seconds. The
+ * values travel as CSV in an environment variable, which cannot carry carriage returns.
+ * @returns The changes that were applied. If Pulumi does not read all values back, the file is restored and
+ * the list is empty.
  */
 export async function encryptTogether(
   { stack, file, cwd }: { stack: string; file: string; cwd?: string },

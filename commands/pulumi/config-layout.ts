@@ -29,6 +29,7 @@ export function withSortedSecrets(text: string): string {
   });
 }
 
+/** Rewrites each one-line YAML collection that contains a secret in block style, with one key on each line. */
 function inBlockStyle(text: string): string {
   if (!/\{\s*["']?secure\b/.test(text)) return text;
 

@@ -19,13 +19,16 @@ interface Printed {
 }
 
 /**
- * @param file - A file with the output of `pulumi config --json --show-secrets`, read instead of the stack. `-` is stdin.
+ * Reads a Pulumi stack's configuration, with its secrets decrypted.
+ * @param file - A file with the output of `pulumi config --json --show-secrets`, read instead of the stack.
+ * `-` is stdin.
  */
 export async function readConfig(source: Source, file?: string): Promise<Config> {
   const printed =
     file === undefined
       ? await pulumi(source, ["config", "--json", "--show-secrets"])
       : await readFileOrStdin(file);
+
   const entries = parse(printed, file ?? "`pulumi config`", "pulumi config --json --show-secrets");
   return Object.fromEntries(
     Object.entries(entries as Record<string, Printed>).map(([key, { value, objectValue, secret }]) => [

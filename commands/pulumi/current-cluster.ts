@@ -31,21 +31,25 @@ export function refuseNewerFormat({ outputs, state }: Stack): void {
     );
 }
 
+/**
+ * Reads the cluster from a Pulumi stack's outputs, and updates its nodes from the state.
+ * @throws CommandFailed if the stack has no cluster.
+ */
 export function clusterOf({ outputs, state }: Stack): Cluster {
   // A stack has no outputs until its first `pulumi up` succeeds, which may wait for data that a command must restore.
-  const formed = state
+  const componentOutputs = state
     .filter(isCluster)
     .flatMap(cluster => (cluster.outputs?.managers ? cluster.outputs : []));
   const hasOutputs = Object.keys(outputs).length > 0;
-  if (!hasOutputs && formed.length === 0)
+  if (!hasOutputs && componentOutputs.length === 0)
     throw new CommandFailed(
       'this Pulumi stack has no cluster yet: `pulumi up` creates it. If the cluster exists already, check `pulumi stack ls` and `pulumi whoami --verbose` first, or see "The state is lost" in docs/recovery.md',
     );
-  return withUnlisted(upToDate(readCluster(hasOutputs ? outputs : { formed }), state), state);
+  return withUnlisted(withCurrentNodes(readCluster(hasOutputs ? outputs : { formed: componentOutputs }), state), state);
 }
 
 /** Returns the cluster with the outputs of its `SwarmCluster`, which Pulumi saves even if a deployment fails afterwards. */
-function upToDate(cluster: Cluster, state: readonly StateResource[]): Cluster {
+function withCurrentNodes(cluster: Cluster, state: readonly StateResource[]): Cluster {
   const component = componentOf(cluster, state);
   const { managers, workers, clusterId } = component?.outputs ?? {};
   if (!Array.isArray(managers) || !Array.isArray(workers) || typeof clusterId !== "string") return cluster;
@@ -68,15 +72,19 @@ export function withUnlisted(cluster: Cluster, state: readonly StateResource[]):
   const parents = new Map(state.map(({ urn, parent }) => [urn, parent]));
   const droplets = state.filter(({ type }) => type === DROPLET);
   const isListed = ({ id }: StateResource) => cluster.nodes.some(({ dropletId }) => dropletId === id);
-  const own = parents.get(droplets.find(isListed)?.parent ?? "") ?? componentOf(cluster, state)?.urn;
-  if (own === undefined) return cluster;
-  const nameIn = (urn = "") =>
-    urn.slice(urn.lastIndexOf("::") + 2 + (own.split("::").at(-1) ?? "").length + 1);
+  const clusterUrn = parents.get(droplets.find(isListed)?.parent ?? "") ?? componentOf(cluster, state)?.urn;
+  if (clusterUrn === undefined) return cluster;
+
+  const nameWithoutCluster = (urn = "") =>
+    urn.slice(urn.lastIndexOf("::") + 2 + (clusterUrn.split("::").at(-1) ?? "").length + 1);
   const unlisted = droplets
-    .filter(droplet => !isListed(droplet) && parents.get(droplet.parent ?? "") === own)
+    .filter(droplet => !isListed(droplet) && parents.get(droplet.parent ?? "") === clusterUrn)
     .map(({ urn, id, parent, delete: isReplaced, outputs = {} }): NodeOutput => {
-      const key = state.find(resource => resource.parent === parent && resource.type.endsWith(":PrivateKey"));
-      const [name, hostname, pool] = [nameIn(urn), String(outputs.name), nameIn(parent)];
+      const hostKey = state.find(resource => resource.parent === parent && resource.type.endsWith(":PrivateKey"));
+      const name = nameWithoutCluster(urn);
+      const hostname = String(outputs.name);
+      const pool = nameWithoutCluster(parent);
+
       return {
         name: cluster.nodes.some(node => node.name === name) || isReplaced ? hostname : name,
         hostname,
@@ -86,7 +94,7 @@ export function withUnlisted(cluster: Cluster, state: readonly StateResource[]):
         dropletId: id,
         publicAddress: String(outputs.ipv4Address),
         privateAddress: String(outputs.ipv4AddressPrivate),
-        sshHostKey: (key?.outputs?.publicKeyOpenssh as string | undefined)?.trim(),
+        sshHostKey: (hostKey?.outputs?.publicKeyOpenssh as string | undefined)?.trim(),
       };
     });
   return { ...cluster, unlisted };

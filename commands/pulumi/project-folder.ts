@@ -13,11 +13,15 @@ export const userPath = (file: string): string => (typedIn ? path.resolve(typedI
 const isProject = (folder: string): boolean =>
   ["Pulumi.yaml", "Pulumi.yml"].some(name => existsSync(path.join(folder, name)));
 
-/** Enters deploy/ if that is a project which depends on this package, and the current folder is no project. */
+/**
+ * Changes to the folder deploy/ if it has a Pulumi project that depends on this package, unless the current
+ * folder has a project.
+ */
 export function enterProject(): void {
   const manifest = path.join(FOLDER, "package.json");
   if (isProject(".") || !isProject(FOLDER) || !existsSync(manifest)) return;
   if (!readFileSync(manifest, "utf8").includes(`"${MANIFEST.name}"`)) return;
+
   typedIn = process.cwd();
   const { env } = process;
   if (env.PULUMI_CONFIG_PASSPHRASE_FILE)

@@ -49,6 +49,10 @@ export interface Deployment {
   readonly secrets_providers?: { readonly state?: { readonly owner?: string } };
 }
 
+/**
+ * Parses the resources from the output of `pulumi stack export`, and tells the user which Pulumi stack they
+ * belong to.
+ */
 export function resourcesOf(state: string): readonly StateResource[] {
   const { deployment } = parse(state, "`pulumi stack export`", "pulumi stack export", revealSecrets) as {
     deployment?: Deployment;
@@ -57,7 +61,7 @@ export function resourcesOf(state: string): readonly StateResource[] {
   return deployment?.resources ?? [];
 }
 
-/** Announces the stack that a state belongs to. That saves asking Pulumi which stack is selected. */
+/** Calls {@link announceStack} with the stack's name from an exported state, which saves a run of Pulumi. */
 export function announceStackOf({ resources = [], secrets_providers: provider }: Deployment = {}): void {
   const stack = /^urn:pulumi:([^:]+)::/.exec(resources[0]?.urn ?? "")?.[1];
   const organization = provider?.state?.owner;

@@ -48,42 +48,45 @@ interface Pool extends Machine {
  * and by the template of earlier releases, whatever project name they are prefixed with.
  */
 export function wantedOf(config: Config, env: NodeJS.ProcessEnv = process.env): Wanted {
-  const own: Readonly<Record<string, unknown>> = Object.fromEntries(
+  const settings: Readonly<Record<string, unknown>> = Object.fromEntries(
     Object.entries(config)
       .filter(([key]) => !key.startsWith("digitalocean:"))
       .map(([key, { value }]) => [key.slice(key.indexOf(":") + 1), value]),
   );
-  const workers = (own.workers ?? {}) as Readonly<Record<string, unknown>>;
-  const pools = [own.managers, ...Object.values(workers)].filter(
+
+  const workers = (settings.workers ?? {}) as Readonly<Record<string, unknown>>;
+  const pools = [settings.managers, ...Object.values(workers)].filter(
     (pool): pool is Pool => typeof pool === "object" && pool !== null,
   );
-  const firewall = own.firewall as { readonly sshFrom?: readonly string[] } | undefined;
+  const firewall = settings.firewall as { readonly sshFrom?: readonly string[] } | undefined;
+
   // Only the Pulumi program that ships with this package has a `managers` config key, and it treats a missing `sshFrom` as
   // an empty list. Other programs may set the addresses in code, so for them a missing `sshFrom` means "unknown".
-  const sshFrom = firewall?.sshFrom ?? own.sshFrom ?? (own.managers === undefined ? undefined : []);
+  const sshFrom = firewall?.sshFrom ?? settings.sshFrom ?? (settings.managers === undefined ? undefined : []);
   return {
     token:
       text(config["digitalocean:token"]?.value) ?? env.DIGITALOCEAN_TOKEN ?? env.DIGITALOCEAN_ACCESS_TOKEN,
     endpoint: text(config["digitalocean:apiEndpoint"]?.value) ?? env.DIGITALOCEAN_API_URL,
-    region: text(own.region)?.trim().toLowerCase(),
-    name: text(own.name)?.trim() ?? "swarm",
+    region: text(settings.region)?.trim().toLowerCase(),
+    name: text(settings.name)?.trim() ?? "swarm",
     sizes: slugsIn(pools, "size", DEFAULT_SIZE),
     images: slugsIn(pools, "image", DEFAULT_IMAGE),
-    droplets: nodesIn(pools),
-    managers: nodesIn(pools.filter(pool => pool === own.managers)),
+    droplets: countNodes(pools),
+    managers: countNodes(pools.filter(pool => pool === settings.managers)),
     extras: {
       ...(pools.some(({ volumes }) => volumes) && { volumes: "block_storage" }),
-      ...(own.ingress ? extrasOf(own.ingress) : {}),
+      ...(settings.ingress ? ingressScopes(settings.ingress) : {}),
     },
     reservedIps:
-      nodesIn(pools.filter(pool => pool.reservedIps)) +
-      (own.reservedIp || own.controlEndpoint === "firstManager" ? 0 : 1),
+      countNodes(pools.filter(pool => pool.reservedIps)) +
+      (settings.reservedIp || settings.controlEndpoint === "firstManager" ? 0 : 1),
     sshFrom: sshFrom === undefined ? undefined : [sshFrom].flat().flatMap(rangesOf),
-    ssh: own.ssh ?? {},
+    ssh: settings.ssh ?? {},
   };
 }
 
-function extrasOf(ingress: Partial<SwarmIngressArgs>): Wanted["extras"] {
+/** Returns the token scopes that an ingress needs, by the API path of each resource type. */
+function ingressScopes(ingress: Partial<SwarmIngressArgs>): Wanted["extras"] {
   const { loadBalancer, certificate, dns, domain = ingress.domains?.[0] } = ingress;
   const hasBalancer = String(loadBalancer) !== "false";
   return {
@@ -95,23 +98,23 @@ function extrasOf(ingress: Partial<SwarmIngressArgs>): Wanted["extras"] {
 
 /** Returns the distinct size or image slugs of all nodes, normalised as the Pulumi program normalises them. */
 function slugsIn(pools: readonly Pool[], key: keyof Machine, byDefault: string): string[] {
-  const all = pools.flatMap(pool => [
+  const slugs = pools.flatMap(pool => [
     pool[key] ?? byDefault,
     ...Object.values(pool.nodes ?? {}).flatMap(node => node[key] ?? []),
   ]);
-  return [...new Set((all.length > 0 ? all : [byDefault]).map(slug => String(slug).trim().toLowerCase()))];
+  return [...new Set((slugs.length > 0 ? slugs : [byDefault]).map(slug => String(slug).trim().toLowerCase()))];
 }
 
-function nodesIn(pools: readonly Pool[]): number {
+function countNodes(pools: readonly Pool[]): number {
   return pools.reduce((sum, { count = 0 }) => sum + Number(count), 0);
 }
 
 /** Normalises CIDR ranges as the Pulumi program does: a single address becomes a range with only that address. */
 function rangesOf(written: unknown): string[] {
-  const form = CLUSTER.firewall.keys?.sshFrom?.each?.normalize ?? String;
+  const normalize = CLUSTER.firewall.keys?.sshFrom?.each?.normalize ?? String;
   return String(written)
     .split(",")
-    .map(range => form(range.trim()));
+    .map(range => normalize(range.trim()));
 }
 
 function text(value: unknown): string | undefined {

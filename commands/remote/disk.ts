@@ -53,6 +53,7 @@ export class Disk {
     this.name = nodeOf(session.cluster, hostname).name;
   }
 
+  /** Starts a function of disk.sh on the host. The first argument is the function's name. */
   public start(...args: readonly string[]): Running {
     const child = this.session.ssh.start(this.name, ["bash", "--norc", "-c", SCRIPT, "disk", ...args]);
     const done = waitForExit(child).then(({ code, stderr }) => {
@@ -74,21 +75,24 @@ export class Disk {
     return inventoryIn(await this.run("volume_inventory"));
   }
 
-  /** @param measure - Whether to also measure the disk usage of each volume or path. */
+  /**
+   * Returns the kind of content, the free space and the running containers of each volume or path.
+   * @param measure - Whether to also measure the disk usage of each volume or path.
+   */
   public async inspect(names: readonly string[], measure: boolean): Promise<Record<string, OnDisk>> {
     const printed = await this.run("inspect", String(measure ? MEASURE_SECONDS : 0), ...names);
-    const found: [string, OnDisk][] = [];
+    const entries: [string, OnDisk][] = [];
     for (const [kind, name = "", ...fields] of printed.split("\n").map(line => line.split("\t"))) {
       if (kind === "data") {
         const [content = "", size = "", space = ""] = fields;
         const [, free, fileSystem = ""] = /(\d+) +(.*)/.exec(space) ?? [];
         const measured = /^\d+$/.test(size) ? { size: Number(size) } : {};
-        found.push([name, { content, ...measured, fileSystem, free: Number(free), containers: [] }]);
+        entries.push([name, { content, ...measured, fileSystem, free: Number(free), containers: [] }]);
       } else if (kind === "container") {
         const [writes, container = "", service = ""] = fields;
-        found.at(-1)?.[1].containers.push({ name: container.slice(1), service, writes: writes === "true" });
+        entries.at(-1)?.[1].containers.push({ name: container.slice(1), service, writes: writes === "true" });
       }
     }
-    return Object.fromEntries(found);
+    return Object.fromEntries(entries);
   }
 }

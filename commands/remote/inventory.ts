@@ -53,16 +53,17 @@ export function anonymousVolumes(
   inventories: Inventories,
 ): AnonymousVolume[] {
   const isWorthKeeping = ({ name, service, path }: AnonymousVolume) => {
-    const checked = services.find(found => found.name === service);
+    const checked = services.find(candidate => candidate.name === service);
     const isNamed = copies.some(copy => copy.name === name);
     return checked?.keepsFiles && !checked.disposablePaths.includes(path) && !isNamed;
   };
-  const order = ({ service, path, isCurrent, hostname }: AnonymousVolume) =>
+
+  const sortKey = ({ service, path, isCurrent, hostname }: AnonymousVolume) =>
     [service, path, isCurrent ? 0 : 1, hostname].join(" ");
   return [...inventories]
     .flatMap(([hostname, { anonymous }]) => anonymous.map(volume => ({ ...volume, hostname })))
     .filter(isWorthKeeping)
-    .sort((first, second) => order(first).localeCompare(order(second)));
+    .sort((first, second) => sortKey(first).localeCompare(sortKey(second)));
 }
 
 /**
@@ -71,16 +72,17 @@ export function anonymousVolumes(
  */
 export function withRealNames(copies: readonly Copy[], inventories: Inventories): Copy[] {
   return copies.flatMap(({ patterns = {}, ...copy }) => {
-    const recorded = copies.filter(({ hostname }) => hostname === copy.hostname).map(({ name }) => name);
-    const volumes = inventories.get(copy.hostname)?.volumes.filter(name => !recorded.includes(name)) ?? [];
-    const real = volumes.flatMap(name => {
+    const labelledNames = copies.filter(({ hostname }) => hostname === copy.hostname).map(({ name }) => name);
+    const volumes = inventories.get(copy.hostname)?.volumes.filter(name => !labelledNames.includes(name)) ?? [];
+    const matches = volumes.flatMap(name => {
       const services = Object.entries(patterns).flatMap(([service, pattern]) =>
         new RegExp(pattern).test(name) ? [service] : [],
       );
       return services.length > 0 ? [{ ...copy, name, services: services.filter(Boolean) }] : [];
     });
-    return real.length > 0
-      ? real.sort((first, second) => first.name.localeCompare(second.name, "en", { numeric: true }))
+
+    return matches.length > 0
+      ? matches.sort((first, second) => first.name.localeCompare(second.name, "en", { numeric: true }))
       : [copy];
   });
 }

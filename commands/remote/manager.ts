@@ -59,9 +59,10 @@ export class Manager {
     const seconds = ["status", "services", "releases"].includes(request.action) ? "15" : "60";
     const manager = new Manager(session, session.ssh.start(host, ["python3", "-BIS", "-c", LOADER, seconds]));
     const call = callOf(request);
-    manager.say(packModules("cli.main", call.module));
-    manager.say(JSON.stringify(call));
-    const heartbeat = setInterval(() => manager.say(""), HEARTBEAT_MS);
+    manager.sendLine(packModules("cli.main", call.module));
+    manager.sendLine(JSON.stringify(call));
+    const heartbeat = setInterval(() => manager.sendLine(""), HEARTBEAT_MS);
+
     try {
       return await talk(manager);
     } finally {
@@ -70,7 +71,7 @@ export class Manager {
       // ssh cannot exit before its output is read.
       await manager.lines.return?.();
       manager.child.stdout.resume();
-      await manager.bounded(manager.exit);
+      await manager.withTimeout(manager.exit);
     }
   }
 
@@ -84,36 +85,38 @@ export class Manager {
    * @throws CommandFailed with the script's error, if the script exits without responding.
    */
   public async response<Result>(word?: "go" | "done" | "yes" | "no"): Promise<Result> {
-    if (word) this.say(word);
-    const { value } = await this.bounded(this.lines.next());
+    if (word) this.sendLine(word);
+    const { value } = await this.withTimeout(this.lines.next());
     if (value !== undefined) {
       if (!value.startsWith("{")) return this.response();
-      const answer = JSON.parse(value) as Result & DiskRequest & { readonly progress?: string };
-      if (answer.progress !== undefined) {
-        this.session.report(answer.progress);
+      const message = JSON.parse(value) as Result & DiskRequest & { readonly progress?: string };
+      if (message.progress !== undefined) {
+        this.session.report(message.progress);
         return this.response();
       }
-      if (!answer.inspect) return answer;
-      const { hostname, names, measure } = answer.inspect;
-      this.say(JSON.stringify(await new Disk(this.session, hostname).inspect(names, measure)));
+      if (!message.inspect) return message;
+      const { hostname, names, measure } = message.inspect;
+      this.sendLine(JSON.stringify(await new Disk(this.session, hostname).inspect(names, measure)));
       return this.response();
     }
+
     const { stderr } = await this.exit;
     throw new CommandFailed(stderr.replace(ERROR_PREFIX, "") || "the connection to the manager was lost");
   }
 
   /** Tells the script that the command is done, and waits for it to exit. @throws CommandFailed if the script failed. */
   public async finish(): Promise<void> {
-    this.say("done");
-    const { code, stderr } = await this.bounded(this.exit);
+    this.sendLine("done");
+    const { code, stderr } = await this.withTimeout(this.exit);
     if (code !== 0) throw new CommandFailed(stderr.replace(ERROR_PREFIX, ""));
   }
 
-  private say(line: string): void {
+  private sendLine(line: string): void {
     this.child.stdin.write(`${line}\n`);
   }
 
-  private async bounded<T>(awaited: Promise<T>): Promise<T> {
+  /** Waits for a promise, and closes the SSH connection if that takes longer than `RESPONSE_SECONDS`. */
+  private async withTimeout<T>(awaited: Promise<T>): Promise<T> {
     const timer = setTimeout(() => this.child.kill(), RESPONSE_SECONDS * 1000);
     return awaited.finally(() => clearTimeout(timer));
   }

@@ -23,26 +23,29 @@ class Importer:
         exec(compile(sources[module.__name__], module.__name__, "exec"), vars(module))
 sys.meta_path.insert(0, Importer())`;
 
-/** Returns the line for {@link IMPORTER}, with these modules and all that they import. */
+/** Compresses the source of these Python modules and of all their imports into one line for {@link IMPORTER}. */
 export function packModules(...names: readonly string[]): string {
   const sources: Record<string, string> = {};
   // A Set also iterates over the entries that are added meanwhile.
-  const wanted = new Set(names);
-  for (const name of wanted) {
+  const modules = new Set(names);
+  for (const name of modules) {
     const source = sourceOf(name);
     if (source === undefined) continue;
     sources[name] = source;
-    wanted.add(name.replace(/\.\w+$/, ""));
+    modules.add(name.replace(/\.\w+$/, ""));
     for (const [, plain, from = plain ?? "", members = ""] of source.matchAll(IMPORT)) {
-      wanted.add(from);
+      modules.add(from);
       // Leave out aliases, and classes, which a case-insensitive file system could mistake for modules.
-      for (const member of members.match(/(?<! as )\b[a-z_]\w*/g) ?? []) wanted.add(`${from}.${member}`);
+      for (const member of members.match(/(?<! as )\b[a-z_]\w*/g) ?? []) modules.add(`${from}.${member}`);
     }
   }
   return deflateSync(JSON.stringify(sources)).toString("base64");
 }
 
-/** Returns `undefined` for a name of the standard library, or of a function. */
+/**
+ * Returns the source of a module in components/scripts, or `undefined` if the name belongs to a function or
+ * to the standard library.
+ */
 function sourceOf(module: string): string | undefined {
   const base = path.join(SCRIPTS, ...module.split("."));
   const file = [`${base}.py`, path.join(base, "__init__.py")].find(candidate => existsSync(candidate));

@@ -15,7 +15,10 @@ export function inSession<T>(cluster: Cluster, act: (session: Session) => Promis
   return Ssh.within(cluster, ssh => act({ cluster, ssh, report }));
 }
 
-/** For a worker's script, which must neither print to the terminal nor ask about other nodes' disks. */
+/**
+ * Returns a restricted session for a worker's script, which can neither print to the terminal nor inspect
+ * other nodes' disks.
+ */
 export function untrusted(session: Session, node: Cluster["nodes"][number]): Session {
   return { ...session, cluster: { ...session.cluster, nodes: [node] }, report: () => undefined };
 }

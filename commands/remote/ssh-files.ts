@@ -12,7 +12,10 @@ export const CONTROL = "control-endpoint";
 /** A socket's path may have 103 bytes on macOS, and ssh adds 17 while it creates the socket. */
 const LONGEST_SOCKET_PATH = 86;
 
-/** Calls {@link writeClientFiles} for the control endpoint and all nodes. */
+/**
+ * Writes the SSH configuration and keys for the control endpoint and all nodes. Returns the configuration's
+ * path.
+ */
 export function writeSshFiles(dir: string, cluster: Cluster, prefix = ""): string {
   const keysOf = (nodes: Cluster["nodes"]) => [
     ...new Set(nodes.flatMap(({ sshHostKey }) => sshHostKey ?? [])),
@@ -29,7 +32,10 @@ export function writeSshFiles(dir: string, cluster: Cluster, prefix = ""): strin
   return writeClientFiles(dir, cluster, hosts, prefix);
 }
 
-/** Adds to a configuration that the connection to one host stays open for two seconds after each command. */
+/**
+ * Turns on SSH multiplexing for one host in a configuration file. The connection stays open for two seconds
+ * after each command.
+ */
 export function shareConnection(config: string, alias: string): void {
   const name = createHash("sha256").update(alias).digest("hex").slice(0, 12);
   const socket = path.join(path.dirname(config), name);

@@ -51,15 +51,16 @@ export class Ssh {
     signal?: AbortSignal,
   ): Promise<T> {
     const { path: dir, remove } = new PrivateFolder();
-    const signals = (signal ? [] : TERMINATION_SIGNALS).map(
+    const handlers = (signal ? [] : TERMINATION_SIGNALS).map(
       name => [name, () => process.exit(128 + constants.signals[name])] as const,
     );
-    for (const [name, end] of signals) process.once(name, end);
+    for (const [name, exit] of handlers) process.once(name, exit);
+
     try {
       const ssh = new Ssh(writeSshFiles(dir, cluster), cluster, new Logins());
       return await act(ssh).finally(() => ssh.adviseIfShutOut());
     } finally {
-      for (const [name, end] of signals) process.off(name, end);
+      for (const [name, exit] of handlers) process.off(name, exit);
       remove();
     }
   }
@@ -95,6 +96,7 @@ export class Ssh {
         signal: this.signal,
         stdin: script + (options.stdin ?? ""),
       });
+
     let result = await attempt();
     if (this.isBusy(result)) result = await attempt(...LONG_TIMEOUT);
     this.logins.addResult(result);
@@ -124,6 +126,7 @@ export class Ssh {
     return runInTerminal("ssh", [...LONG_TIMEOUT, hasTerminal ? "-t" : "-T", ...this.asRoot(host, words)]);
   }
 
+  /** Suggests `access allow` if SSH connections have timed out and none has succeeded. */
   private adviseIfShutOut(): void {
     // `access allow` does not change a bastion's firewall.
     if (this.advisesAccess && this.logins.areBlocked && !this.cluster.bastion)

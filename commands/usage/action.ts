@@ -28,7 +28,8 @@ export function verb(file: string, name = "main", { entersProject = true } = {})
   };
 }
 
+/** Returns the options `--stack` and `--outputs` of a command and of its parent commands. */
 function sourceOf(command: Command): Source {
-  const own = command.opts<Source>();
-  return command.parent ? withStack(sourceOf(command.parent), own.stack) : own;
+  const options = command.opts<Source>();
+  return command.parent ? withStack(sourceOf(command.parent), options.stack) : options;
 }

@@ -31,20 +31,27 @@ export function count(text: string): number {
 
 export const MAX_PORT = 65_535;
 
+/** Parses a TCP port on the command line. */
 export function tcpPort(text: string): number {
   if (!/^[1-9]\d*$/.test(text) || Number(text) > MAX_PORT)
     throw new InvalidArgumentError("It must be one TCP port of the container, such as 5432.");
   return Number(text);
 }
 
-/** Adds a later `--stack` of the command line. @throws CommandFailed if it contradicts an earlier one. */
+/**
+ * Returns `source` with a `--stack` that came later on the command line.
+ * @throws CommandFailed if the two name different stacks.
+ */
 export function withStack(source: Source, stack = source.stack): Source {
   if ((source.stack ?? stack) !== stack)
     throw new CommandFailed(`--stack is given twice, as "${source.stack}" and "${stack}": remove one`);
   return { ...source, stack };
 }
 
-/** @throws CommandFailed if a remote command has a `--stack` that names one of the project's Pulumi stacks. */
+/**
+ * Refuses a misplaced `--stack`, with which the command could run on the wrong cluster.
+ * @throws CommandFailed if a remote command has a `--stack` that names one of the project's Pulumi stacks.
+ */
 export function refuseTrailingStack(verb: "exec" | "ssh", command: readonly string[]): void {
   for (const [i, word] of command.entries()) {
     const stack = word === "--stack" ? command[i + 1] : /^--stack=(.*)/.exec(word)?.[1];

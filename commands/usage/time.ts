@@ -1,6 +1,6 @@
 import { CommandFailed } from "../common/process";
 
-/** Returns the last second of a day, a minute or a second in UTC, as an ISO time. */
+/** Parses `--at` as UTC, and returns an ISO time. A day or a minute stands for its last second. */
 export function parseTime(text: string): string {
   const [, day, minute = "23:59", second = ":59"] =
     /^(\d{4}-\d\d-\d\d)(?:[T ](\d\d:\d\d)(:\d\d)?Z?)?$/i.exec(text.trim()) ?? [];

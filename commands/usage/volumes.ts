@@ -16,6 +16,7 @@ const PREFIX = [
   "read the backups of another cluster that has the same bucket and password",
 ] as const;
 
+/** Declares the command `volumes` and its subcommands. */
 export function addVolumes(program: Command): void {
   const volumes = program
     .command("volumes")
@@ -26,6 +27,7 @@ export function addVolumes(program: Command): void {
     .enablePositionalOptions()
     .option(...JSON_FLAG)
     .action(verb(FILE));
+
   volumes
     .command("move")
     .description("stops the services, copies their data to another node, and starts them there")
@@ -33,6 +35,7 @@ export function addVolumes(program: Command): void {
     .argument("<node>", "the target node's name or hostname")
     .option(...FROM)
     .action(verb(FILE, "move"));
+
   volumes
     .command("export")
     .description("writes a volume or path to stdout as a tar archive")
@@ -43,6 +46,7 @@ export function addVolumes(program: Command): void {
     )
     .option(...FROM)
     .action(verb(FILE, "exportArchive"));
+
   volumes
     .command("import")
     .description("creates a volume or path from the tar archive on stdin")
@@ -52,6 +56,7 @@ export function addVolumes(program: Command): void {
       "the target node's name or hostname; by default a node that can run the services that need the data",
     )
     .action(verb(FILE, "importArchive"));
+
   volumes
     .command("remove")
     .description("deletes a volume that no service uses")
@@ -62,11 +67,13 @@ export function addVolumes(program: Command): void {
   addBackups(volumes);
 }
 
+/** Declares the subcommands of `volumes` that take, list and restore backups. */
 function addBackups(volumes: Command<[], { json?: true }>): void {
   volumes
     .command("backup")
     .description("backs up all data now, to the bucket of `volumeBackups`")
     .action(verb(FILE, "backup"));
+
   volumes
     .command("backups")
     .description("lists the backups with their times and sizes")
@@ -74,6 +81,7 @@ function addBackups(volumes: Command<[], { json?: true }>): void {
     .option(...PREFIX)
     .option(...JSON_FLAG)
     .action(verb(FILE, "backups"));
+
   volumes
     .command("restore")
     .description("restores volumes or paths in one stop, and keeps their present files under other names")

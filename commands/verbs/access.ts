@@ -35,7 +35,7 @@ interface Firewall {
 /** The start of each owner's firewall name. Up to version 0.7.0, everybody shared one firewall with this name. */
 const prefixOf = (tag: string): string => `${tag}-access`;
 
-/** Returns the name of the caller's own firewall. */
+/** Returns the name of the current user's temporary firewall for a cluster's tag. All CI runs share one name. */
 function firewallOf(tag: string): string {
   if (!["", "false", "0"].includes(process.env.CI ?? "")) return `${prefixOf(tag)}-ci`;
 
@@ -50,41 +50,49 @@ function firewallOf(tag: string): string {
   return [prefixOf(tag), ...words, hash].join("-");
 }
 
-export async function allowAccess(source: Source, written: string): Promise<void> {
-  const address = written.trim();
-  if (!isIP(address)) throw new CommandFailed(`"${written}" is not an IP address such as 203.0.113.7`);
-  const [api, stack] = [await apiOf(source), await readStack({ stack: source.stack })];
+/** `access allow`: opens SSH to an address, in place of the address that this user allowed before. */
+export async function allowAccess(source: Source, typedAddress: string): Promise<void> {
+  const address = typedAddress.trim();
+  if (!isIP(address)) throw new CommandFailed(`"${typedAddress}" is not an IP address such as 203.0.113.7`);
+
+  const api = await apiOf(source);
+  const stack = await readStack({ stack: source.stack });
   const tags = tagsIn(stack.state);
   if (tags.length === 0)
     throw new CommandFailed("the stack has no cluster yet: create it from an address in `firewall.sshFrom`");
+
   const { port } = clusterOf(source.outputs === undefined ? stack : await readStack(source));
   await revoke(api, tags, { own: true });
   for (const tag of tags) await allow(api, tag, address, port);
   print(`SSH is open to ${address} until \`digitalocean-swarm access revoke --own\`.\n`);
 }
 
+/** `access revoke`: deletes everybody's temporary firewalls, or only this user's with `--own`. */
 export async function revokeAccess(source: Source, options: RevokeOptions): Promise<void> {
   const api = await apiOf(source);
   const tags = tagsIn(await readState(source));
   if (tags.length === 0) return removeLeftovers(api, wantedOf(await readConfig(source)).name);
 
-  const others = await revoke(api, tags, options);
+  const remaining = await revoke(api, tags, options);
   print(
     options.own
       ? "Your temporary SSH access is revoked.\n"
       : "Temporary SSH access is revoked. Only the cluster's own firewall rules apply.\n",
   );
-  if (others.length > 0)
-    print(`SSH stays open through ${others.join(", ")}, until \`digitalocean-swarm access revoke\`.\n`);
+  if (remaining.length > 0)
+    print(`SSH stays open through ${remaining.join(", ")}, until \`digitalocean-swarm access revoke\`.\n`);
 }
 
-/** After `pulumi destroy`, the state no longer has the tag, which was the cluster's name with a random suffix. */
+/**
+ * Deletes the unused temporary firewalls of a destroyed cluster. They are found by name, because the state no
+ * longer has the cluster's tag, which was the cluster's name with a random suffix.
+ */
 async function removeLeftovers(api: Api, cluster: string): Promise<void> {
   const tags = (await api.list<{ name: string }>("tags", "tags")).map(({ name }) => name);
   const leftovers = (await api.list<Firewall>("firewalls", "firewalls")).filter(firewall => {
     const [, tag = "", name] = /^((.+)-[\da-f]{7})-access(?:-|$)/.exec(firewall.name) ?? [];
     const isInUse =
-      [tag, ...(firewall.tags ?? [])].some(own => tags.includes(own)) ||
+      [tag, ...(firewall.tags ?? [])].some(firewallTag => tags.includes(firewallTag)) ||
       Boolean(firewall.droplet_ids?.length);
     return name === cluster && !isInUse;
   });
@@ -97,6 +105,7 @@ async function removeLeftovers(api: Api, cluster: string): Promise<void> {
   );
 }
 
+/** Returns a client of DigitalOcean's API with the Pulumi stack's token. */
 async function apiOf(source: Source): Promise<Api> {
   const { token, endpoint } = wantedOf(await readConfig(source));
   if (!token)
@@ -104,14 +113,19 @@ async function apiOf(source: Source): Promise<Api> {
   return new Api(token, endpoint);
 }
 
+/**
+ * Creates a firewall that opens a port of the tagged droplets to one address, and waits until DigitalOcean
+ * has applied it.
+ */
 async function allow(api: Api, tag: string, address: string, port: number): Promise<void> {
   const rule = { protocol: "tcp", ports: String(port), sources: { addresses: [address] } };
-  const wanted = { name: firewallOf(tag), tags: [tag], inbound_rules: [rule] };
-  let firewall = await api.make<Firewall>("firewalls", wanted, "firewall");
+  const desired = { name: firewallOf(tag), tags: [tag], inbound_rules: [rule] };
+  let firewall = await api.make<Firewall>("firewalls", desired, "firewall");
   for (const end = Date.now() + MAX_WAIT_SECONDS * 1000; firewall.status === "waiting" && Date.now() < end;) {
     await sleep(1000);
     firewall = await api.get<Firewall>(`firewalls/${firewall.id}`, "firewall");
   }
+
   // Only warn, and do not fail, if DigitalOcean has not applied the firewall to every droplet yet. A powered-off droplet can
   // cause that delay, and the deployment that needs SSH access may be about to replace that very droplet.
   if (firewall.status !== "succeeded")
@@ -120,7 +134,10 @@ async function allow(api: Api, tag: string, address: string, port: number): Prom
     );
 }
 
-/** Returns the names of the temporary firewalls that stay. */
+/**
+ * Deletes the temporary firewalls of these tags, or only this user's with `own`. Returns the names of the
+ * firewalls that remain.
+ */
 async function revoke(api: Api, tags: readonly string[], { own }: RevokeOptions): Promise<string[]> {
   const isTemporary = (firewall: Firewall): boolean =>
     tags.some(
@@ -128,9 +145,9 @@ async function revoke(api: Api, tags: readonly string[], { own }: RevokeOptions)
         firewall.name === prefixOf(tag) ||
         (firewall.name.startsWith(`${prefixOf(tag)}-`) && firewall.tags?.includes(tag)),
     );
-  const all = (await api.list<Firewall>("firewalls", "firewalls")).filter(isTemporary);
-  const revoked = own ? all.filter(({ name }) => tags.map(firewallOf).includes(name)) : all;
+  const temporary = (await api.list<Firewall>("firewalls", "firewalls")).filter(isTemporary);
+  const revoked = own ? temporary.filter(({ name }) => tags.map(firewallOf).includes(name)) : temporary;
 
   for (const { id } of revoked) await api.remove(`firewalls/${id}`);
-  return all.filter(firewall => !revoked.includes(firewall)).map(({ name }) => name);
+  return temporary.filter(firewall => !revoked.includes(firewall)).map(({ name }) => name);
 }

@@ -11,6 +11,7 @@ import type { Cluster, DockerApi } from "../pulumi/cluster";
 import { currentCluster } from "../pulumi/current-cluster";
 import { CONTROL, writeSshFiles } from "../remote/ssh-files";
 
+/** `context`: creates, updates or removes a Docker context. */
 export async function main(
   source: Source,
   name: string,
@@ -40,6 +41,7 @@ class SshHome {
     return existsSync(path.join(this.contexts, name));
   }
 
+  /** Writes a context's SSH files, and includes them in `~/.ssh/config`. */
   public add(cluster: Cluster, name: string): void {
     writeSshFiles(path.join(this.contexts, name), cluster, `${name}-`);
     const text = existsSync(this.config) ? readFileSync(this.config, "utf8") : "";
@@ -47,6 +49,10 @@ class SshHome {
     if (!text.includes(this.include)) this.write(this.include + text);
   }
 
+  /**
+   * Deletes a context's SSH files. After the last context, also removes the `Include` line from
+   * `~/.ssh/config`.
+   */
   public remove(name: string): void {
     rmSync(path.join(this.contexts, name), { recursive: true, force: true });
     if (!existsSync(this.contexts) || readdirSync(this.contexts).length > 0) return;
@@ -75,6 +81,7 @@ export async function makeSshContext(cluster: Cluster, name: string, home = home
   const files = new SshHome(home);
   const isNew = !files.has(name);
   files.add(cluster, name);
+
   try {
     await setContext(name, `host=ssh://${name}-${CONTROL}`);
   } catch (error) {
@@ -90,6 +97,7 @@ export async function makeTlsContext({ dockerApi }: Cluster, name: string): Prom
     throw new CommandFailed(
       "the stack has no output `dockerApi`: the Docker API is served over TLS only if `firewall.dockerApiFrom` is set. Add your address to it, or omit `--tls` to connect over SSH",
     );
+
   const { path: dir, remove } = new PrivateFolder();
   try {
     const files = Object.entries({ ca: "ca", cert: "certificate", key: "key" } as const).map(

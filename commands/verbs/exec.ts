@@ -15,6 +15,11 @@ interface ExecOptions {
   readonly stack?: string;
 }
 
+/**
+ * `exec`: runs `docker exec` on the node of a service's task.
+ * @param words - The arguments after the service's name.
+ * @param leading - The options before the service's name.
+ */
 export async function main(
   source: Source,
   name: string,
@@ -29,12 +34,12 @@ export async function main(
     words,
     cluster.nodes.map(node => node.name),
   );
-  const { node: on, user } = { ...leading, ...options };
+  const { node: chosenNode, user } = { ...leading, ...options };
   // Allocate a terminal only if nothing is redirected, because a terminal would corrupt output such as `pg_dump >file`.
   const isTerminal = process.stdin.isTTY && process.stdout.isTTY;
   const flags = [isTerminal ? "-it" : "-i", ...(user === undefined ? [] : [`--user=${user}`])];
   await withServices(cluster, ({ ssh }, swarm) => {
-    const { node, id } = containerOf(cluster, swarm, serviceIn(swarm, name), on);
+    const { node, id } = containerOf(cluster, swarm, serviceIn(swarm, name), chosenNode);
     return ssh.attach(
       node,
       ["docker", "exec", ...flags, id, ...(command.length > 0 ? command : SHELL)],
@@ -61,9 +66,11 @@ export function splitCommand(
     .option(...USER_FLAG)
     .passThroughOptions()
     .argument("[command...]");
+
   const { args: command } = parser.parse(words, { from: "user" });
   const [, node = ""] = /\0--node[\0=]([^\0]+)$/.exec(command.join("\0")) ?? [];
   if (!nodes.includes(node) || words.includes("--")) return { options: parser.opts(), command };
+
   const end = command.findLastIndex(word => word.startsWith("--node"));
   return { options: { ...parser.opts(), node }, command: command.slice(0, end) };
 }

@@ -28,25 +28,26 @@ interface Summary {
 
 type Job = Pick<JobStatus, "name" | "log"> & Partial<JobStatus>;
 
-interface Wanted extends Selection {
+interface LogSelection extends Selection {
   /** The names of the services that have tasks, by ID. */
   readonly services: Readonly<Record<string, string>>;
   /** The jobs that do not run now. */
   readonly idleJobs: readonly Job[];
 }
 
+/** `logs`: prints the existing lines in order of time, and then new lines with `--follow`. */
 export async function main(source: Source, names: readonly string[], options: LogOptions): Promise<void> {
   const { follow = false, timestamps = false } = options;
   const tail = tailOf(options);
   const since = sinceOf(options);
 
   await withServices(await currentCluster(source), async (session, swarm) => {
-    const wanted = { ...(await select(session, swarm, names)), tail };
-    const { services } = wanted;
+    const selection = { ...(await resolveNames(session, swarm, names)), tail };
+    const { services } = selection;
     const printer = new Printer(timestamps);
 
     const relay = async (script: Manager) => {
-      const code = await printBacklog(session, swarm, wanted, { script, printer });
+      const code = await printBacklog(session, swarm, selection, { script, printer });
       if (follow && Object.keys(services).length > 0)
         await receive(script, entries => printer.print(entries));
       return code;
@@ -60,79 +61,88 @@ export async function main(source: Source, names: readonly string[], options: Lo
   });
 }
 
-async function select(
+/**
+ * Resolves the names on the command line to services, stacks and jobs. Unknown names are returned too,
+ * because a node may have kept the logs of a removed service.
+ */
+async function resolveNames(
   session: Session,
   swarm: ServiceList,
   names: readonly string[],
-): Promise<Omit<Wanted, "tail">> {
+): Promise<Omit<LogSelection, "tail">> {
   const { jobs = [], removedJobs = [] } = names.some(name => mayBeJob(swarm, name))
     ? await Manager.request<JobList>(session, { action: "jobs" }, swarm.from)
     : {};
   const removed = removedJobs.filter(({ name }) => names.includes(name));
-  const others = names.filter(name => !removed.some(job => job.name === name));
-  const noServices = others.filter(name => !swarm.services.some(service => isNamed(service, name)));
-  const stacks = noServices.filter(name => swarm.services.some(service => stackOf(service) === name));
-  const unknown = noServices.filter(name => !stacks.includes(name));
+  const otherNames = names.filter(name => !removed.some(job => job.name === name));
+  const nonServiceNames = otherNames.filter(name => !swarm.services.some(service => isNamed(service, name)));
+  const stacks = nonServiceNames.filter(name => swarm.services.some(service => stackOf(service) === name));
+  const unknown = nonServiceNames.filter(name => !stacks.includes(name));
 
   const deployed = servicesIn(
     swarm,
-    others.filter(name => !unknown.includes(name)),
+    otherNames.filter(name => !unknown.includes(name)),
   ).map(
     ({ ID, Spec }) =>
       jobs.find(({ name }) => name === Spec.Name) ?? { name: Spec.Name, service: ID, log: "" },
   );
-  const all = [...deployed, ...removed];
+  const selected = [...deployed, ...removed];
   return {
-    names: { services: all.map(({ name }) => name), stacks, unknown },
+    names: { services: selected.map(({ name }) => name), stacks, unknown },
     services: Object.fromEntries(
-      all.filter(({ service }) => service).map(({ service, name }) => [service, name]),
+      selected.filter(({ service }) => service).map(({ service, name }) => [service, name]),
     ),
-    idleJobs: all.filter(({ service }) => !service),
+    idleJobs: selected.filter(({ service }) => !service),
   };
 }
 
-/** Docker is read first, so that a file which it rotates meanwhile is found among the kept ones. @returns the exit status. */
+/**
+ * Prints the existing log lines in order of time, and then says which logs are missing. Docker's logs are
+ * read before the logs that the nodes have kept, so that a file which Docker rotates meanwhile is not missed.
+ * @returns The exit status.
+ */
 async function printBacklog(
   session: Session,
   swarm: ServiceList,
-  wanted: Wanted,
+  selection: LogSelection,
   { script, printer }: { script: Manager; printer: Printer },
 ): Promise<number> {
   const backlog = new Backlog();
   const add = (entries: Entry[]) => entries.forEach(entry => backlog.add(entry));
-  const slow = setTimeout(() => {
+  const slowNotice = setTimeout(() => {
     if (process.stderr.isTTY) report("waiting for the nodes to send their logs");
   }, SLOW_MS).unref();
 
-  const { history, down, warnings: ofTasks } = await receive<Summary>(script, add);
-  const { kept, warnings: ofNodes } = history?.isKept
-    ? await readKept(session, swarm, { ...wanted, ...history }, add)
+  const { history, down, warnings: taskWarnings } = await receive<Summary>(script, add);
+  const { kept, warnings: nodeWarnings } = history?.isKept
+    ? await readKept(session, swarm, { ...selection, ...history }, add)
     : { kept: [], warnings: down.map(node => `the logs on ${node} are missing: it is down`) };
-  clearTimeout(slow);
+  clearTimeout(slowNotice);
 
   const isKept = (name: string) => kept.some(({ known }) => known.includes(name));
   // A node that has not answered may have any log.
-  const isCertain = ofNodes.length === 0 || !history?.isKept;
+  const isCertain = nodeWarnings.length === 0 || !history?.isKept;
   // This refuses a name that is not that of a removed service either.
   if (isCertain)
     servicesIn(
       swarm,
-      wanted.names.unknown.filter(name => !isKept(name)),
+      selection.names.unknown.filter(name => !isKept(name)),
     );
-  for (const job of wanted.idleJobs.filter(({ name }) => !isKept(name))) {
-    await printLastRun(session.ssh, swarm.from, job, wanted.tail);
+  for (const job of selection.idleJobs.filter(({ name }) => !isKept(name))) {
+    await printLastRun(session.ssh, swarm.from, job, selection.tail);
     if (history && isCertain && job.lastRun !== "")
       report(`note: ${job.name} has only its last run's log: see \`logRetention\``);
   }
   await printer.print(backlog.drain());
 
-  const warnings = [...ofTasks, ...ofNodes];
+  const warnings = [...taskWarnings, ...nodeWarnings];
   const notes = history && isCertain ? reachNotes(history, kept, jobsCreated(swarm)) : [];
   for (const note of notes) report(`note: ${printable(note)}`);
   for (const warning of warnings) report(`warning: ${printable(warning)}`);
   return warnings.length > 0 ? EXIT_PROBLEM : 0;
 }
 
+/** Returns the Unix time at which each job was created, by the job's name. */
 function jobsCreated({ services }: ServiceList): Record<string, number> {
   const jobs = services.filter(({ Spec }) => Spec.Labels?.[JOB_LABEL] !== undefined);
   return Object.fromEntries(
@@ -140,13 +150,16 @@ function jobsCreated({ services }: ServiceList): Record<string, number> {
   );
 }
 
-/** An unknown name may be that of a removed job. */
+/** Returns whether a name selects a job, or is unknown and so may belong to a removed job. */
 function mayBeJob({ services }: ServiceList, name: string): boolean {
-  const found = services.filter(service => isNamed(service, name) || stackOf(service) === name);
-  return found.length === 0 || found.some(({ Spec }) => Spec.Labels?.[JOB_LABEL] !== undefined);
+  const matches = services.filter(service => isNamed(service, name) || stackOf(service) === name);
+  return matches.length === 0 || matches.some(({ Spec }) => Spec.Labels?.[JOB_LABEL] !== undefined);
 }
 
-/** @param tail - A number of lines, or `all`. */
+/**
+ * Prints the log of a job's last run, which is stored in a Docker config.
+ * @param tail - A number of lines, or `all`.
+ */
 async function printLastRun(
   ssh: Ssh,
   manager: string,
@@ -157,6 +170,7 @@ async function printLastRun(
     report(`${name} has not run yet`);
     return;
   }
+
   const script = `set -o pipefail; docker config inspect --format '{{printf "%s" .Spec.Data}}' "$1" | head -n -1 | tail -n "$2"`;
   const { code, stdout, stderr } = await ssh.bash(manager, script, [log, tail === "all" ? "+1" : tail]);
   if (code !== 0) throw new CommandFailed(`the log of ${name} cannot be read: ${stderr.trim()}`);

@@ -7,6 +7,7 @@ import { currentCluster } from "../pulumi/current-cluster";
 
 const NONE = "No release is recorded yet. The next `pulumi up` that changes a stack records one.\n";
 
+/** `releases`: prints the release history of all stacks. */
 export async function main(source: Source, options: Json): Promise<void> {
   const releases = await withView(await currentCluster(source), "releases", (_, view) =>
     Promise.resolve(view.releases),

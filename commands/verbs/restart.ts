@@ -13,6 +13,7 @@ interface Outcome {
   readonly hasHealthCheck?: boolean;
 }
 
+/** `restart`: has a manager restart a service, and prints whether the service is healthy afterwards. */
 export async function main(
   source: Source,
   service: string,
@@ -28,6 +29,7 @@ export async function main(
       manager => manager.response<Outcome>(),
       swarm.from === control ? control : fallbackManager(cluster, swarm),
     );
+
     if (error) report(`error: ${error}`);
     else
       print(
@@ -37,7 +39,10 @@ export async function main(
   });
 }
 
-/** The first manager has the locks of deployments, so another one acts only while that one is down. */
+/**
+ * Returns the first manager, which has the deployment locks. If that manager is not ready, returns the
+ * manager that responded.
+ */
 function fallbackManager({ nodes: [first] }: Cluster, { nodes, from }: ServiceList): string {
   const isReady = nodes.some(({ ID, Status }) => ID === first?.nodeId && Status.State === "ready");
   return first && isReady ? first.name : from;

@@ -37,10 +37,11 @@ interface Outcome {
   readonly release: Rollback;
 }
 
-export async function main(source: Source, named: string | undefined, options: Options): Promise<void> {
+/** `rollback`: rolls back the named stack, or the only stack that has releases. */
+export async function main(source: Source, stackName: string | undefined, options: Options): Promise<void> {
   const cluster = await clusterToChange(source);
   process.exitCode = await withView(cluster, "releases", (session, { releases }, control) => {
-    const stack = stackIn(releases, named);
+    const stack = stackIn(releases, stackName);
     return Manager.with(
       session,
       {
@@ -59,22 +60,26 @@ export async function main(source: Source, named: string | undefined, options: O
 }
 
 /** Returns the stack to roll back. @throws CommandFailed unless exactly one fits. */
-export function stackIn(releases: readonly Release[], named?: string): string {
+export function stackIn(releases: readonly Release[], stackName?: string): string {
   const stacks = [...new Set(releases.map(({ stack }) => stack))];
-  const [found, second] = stacks.filter(stack => (named ?? stack) === stack);
-  if (found && !second) return found;
+  const [match, second] = stacks.filter(stack => (stackName ?? stack) === stack);
+  if (match && !second) return match;
 
   if (stacks.length === 0)
     throw new CommandFailed("no release is recorded yet. Use `git revert` and `pulumi up` instead");
-  const problem = named === undefined ? "several stacks have releases" : `${named} has no releases`;
+  const problem = stackName === undefined ? "several stacks have releases" : `${stackName} has no releases`;
   throw new CommandFailed(`${problem}: name one of ${stacks.join(", ")}`);
 }
 
+/**
+ * Prompts about each possible database, prints the manager's plan, and starts the rollback once the user
+ * confirms. Returns the exit status.
+ */
 async function confirmAndRun(manager: Manager, stack: string, { yes }: Options): Promise<number> {
   let plan = await manager.response<Plan | Question>();
   while ("service" in plan)
     plan = await manager.response<Plan | Question>(await confirmDatabaseRollback(plan));
-  print(textOf(stack, plan));
+  print(formatPlan(stack, plan));
   if (!yes && !(await confirm())) throw new CommandFailed("nothing was changed");
 
   report(
@@ -83,6 +88,7 @@ async function confirmAndRun(manager: Manager, stack: string, { yes }: Options):
   return reportOutcome(stack, await manager.response<Outcome>("go"));
 }
 
+/** Prompts whether to roll back a service that may be a database. */
 async function confirmDatabaseRollback({ service, change }: Question): Promise<"yes" | "no"> {
   print(
     `${service} has data and may be a database, which an older version can damage. The label \`${ROLE_LABEL}\` answers this in advance.\n`,
@@ -91,6 +97,7 @@ async function confirmDatabaseRollback({ service, change }: Question): Promise<"
   return /^y(es)?$/i.test(answer.trim()) ? "yes" : "no";
 }
 
+/** Prints the result of a rollback, and returns the exit status. */
 function reportOutcome(stack: string, { hasPassed, isLive, release }: Outcome): number {
   const { restores = 0 } = release;
   const [partial] = isLive ? ofPartial(stack, release) : [];
@@ -117,7 +124,11 @@ function reportOutcome(stack: string, { hasPassed, isLive, release }: Outcome): 
   return 0;
 }
 
-function textOf(stack: string, { live, target, takesOver, changes, stays, warnings }: Plan): string {
+/**
+ * Formats what a rollback changes and what it keeps. `takesOver` means that it interrupts a running
+ * deployment.
+ */
+function formatPlan(stack: string, { live, target, takesOver, changes, stays, warnings }: Plan): string {
   const section = (title: string, lines: readonly string[]) =>
     lines.length > 0 ? [title, ...lines.map(line => `  ${line}`)] : [];
   return [

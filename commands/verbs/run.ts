@@ -13,6 +13,7 @@ interface Message {
   readonly error?: string;
 }
 
+/** `run`: runs a job and prints its output. With `--dismiss`, only ends the alert for the job's last failure. */
 export async function main(
   source: Source,
   job: string,
@@ -27,6 +28,7 @@ export async function main(
         manager => reportDismissal(manager, name),
         swarm.from,
       );
+
     return Manager.with(
       session,
       { action: "run", name, force: options.force },
@@ -36,6 +38,7 @@ export async function main(
   });
 }
 
+/** Prints whether the manager has ended the alert for a job's failed run. Returns the exit status. */
 async function reportDismissal(manager: Manager, name: string): Promise<number> {
   const { dismissed } = await manager.response<{ dismissed: string }>();
   report(

@@ -6,7 +6,10 @@ import { Ssh } from "../remote/ssh";
 import { CONTROL } from "../remote/ssh-files";
 import { refuseTrailingStack, withStack } from "../usage/options";
 
-/** @param words - May begin with `--stack`. Any other option, such as `-L`, is for the system's `ssh`. */
+/**
+ * `ssh`: connects to the named node, or else to the control endpoint.
+ * @param words - May begin with `--stack`. Any other option, such as `-L`, is for the system's `ssh`.
+ */
 export async function main(
   source: Source,
   name: string | undefined,

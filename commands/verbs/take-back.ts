@@ -26,16 +26,19 @@ export function swapBack(resources: readonly StateResource[]): string[] {
       .map(({ outputs }) => outputs?.ipAddress),
     ...managers.map(({ outputs }) => outputs?.vpcUuid),
   ]);
+
   return resources.flatMap(old => {
     const successor = present.find(({ urn }) => urn === old.urn);
     const isOurs = old.urn.includes("digitalocean-swarm:index:");
     if (!old.delete || !successor || !isOurs || !inUse.has(old.id) || inUse.has(successor.id)) return [];
+
     const [kept, dropped] = [old, successor].map(({ id, inputs, outputs, external }) => ({
       id,
       inputs,
       outputs,
       external,
     }));
+
     Object.assign(successor, kept);
     Object.assign(old, dropped);
     const kind = old.type.endsWith(":Vpc") ? "VPC" : "reserved IP";

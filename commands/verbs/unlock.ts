@@ -26,11 +26,12 @@ const SCRIPT = `main() {
 main; exit
 `;
 
+/** `unlock`: unlocks the managers, and prints the result for each manager. */
 export async function main(source: Source, options: Json): Promise<void> {
   const cluster = await currentCluster(source);
   const managers = await Ssh.within(cluster, ssh => unlock(cluster, ssh));
-  show(options, managers, all =>
-    all
+  show(options, managers, results =>
+    results
       .map(
         ({ name, state, fault }) => `${name}: ${fault ? `could not be unlocked: ${fault}` : String(state)}\n`,
       )
@@ -50,6 +51,7 @@ export async function unlock(cluster: Cluster, ssh: Ssh): Promise<Unlocked[]> {
     throw new CommandFailed(
       "the stack has no output `unlockKey`: managers are only locked if `swarm.autolock` is on",
     );
+
   const managers = nodes.filter(({ role }) => role === "manager");
   return eachOf(managers, managers.length, async ({ name }) => {
     try {

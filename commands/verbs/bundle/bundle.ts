@@ -16,6 +16,7 @@ const SCRIPT = readFileSync(path.join(__dirname, "scripts", "collect.sh"), "utf8
 const AT_A_TIME = 12;
 const SECONDS = 300;
 
+/** `bundle`: prints the cluster's status, configuration and logs for a bug report. */
 export async function main(
   source: Source,
   { lines, config }: { readonly lines: number; readonly config?: string },
@@ -31,17 +32,19 @@ export async function main(
 async function bundle(stack: Stack, config: Config, lines: number): Promise<string> {
   const cluster = clusterOf(stack);
   const entries = Object.entries(config);
-  const open = entries.map(([key, { value, secret }]) => [key, secret ? REDACTED : value]);
+  const redactedEntries = entries.map(([key, { value, secret }]) => [key, secret ? REDACTED : value]);
   const sections = await Ssh.within(cluster, ssh => sectionsOf(cluster, ssh, lines));
-  const text = [...sections, ["configuration", JSON.stringify(Object.fromEntries(open), null, 2)]]
+  const text = [...sections, ["configuration", JSON.stringify(Object.fromEntries(redactedEntries), null, 2)]]
     .map(([title = "", content = ""]) => `==== ${title} ====\n\n${content.trim()}\n`)
     .join("\n");
   const secrets = entries.flatMap(([, { value, secret }]) => (secret ? textsIn(value) : []));
+
   // The stack's outputs may be missing, outdated, or only some of the cluster's.
   const outputs = [stack.outputs, componentOf(cluster, stack.state)?.outputs ?? {}];
   return redactor([...outputs.flatMap(secretsIn), ...secrets])(text);
 }
 
+/** Returns the title and text of each section of the bundle: the cluster's status, and each host's logs. */
 async function sectionsOf(cluster: Cluster, ssh: Ssh, lines: number): Promise<string[][]> {
   const report = reportOn(cluster, await inspectCluster(cluster, ssh));
   const hosts = await eachOf(hostsOf(cluster), AT_A_TIME, async ({ name }) => [
@@ -51,6 +54,7 @@ async function sectionsOf(cluster: Cluster, ssh: Ssh, lines: number): Promise<st
   return [["status", textOf(report)], ["status, in JSON", JSON.stringify(report, null, 2)], ...hosts];
 }
 
+/** Returns a host's logs and state, or the reason why they could not be read. */
 async function collect(ssh: Ssh, name: string, lines: number): Promise<string> {
   try {
     const { stdout, stderr } = await ssh.bash(name, SCRIPT, [String(lines)], { seconds: SECONDS });

@@ -24,7 +24,11 @@ export function discardBaseline(source: Source): void {
   if (existsSync(fileOf(source))) rmSync(fileOf(source), { force: true });
 }
 
-/** Call this after a successful update without targets. */
+/**
+ * Caches the hashes of the settings and of Pulumi's state, so that the next `deploy` can skip its preview.
+ * Call it after a successful update without targets.
+ * @param settings - The hash of the settings.
+ */
 export async function saveBaseline(source: Source, settings: string): Promise<void> {
   if (readBaseline(source, settings)) return;
 
@@ -32,14 +36,14 @@ export async function saveBaseline(source: Source, settings: string): Promise<vo
     discardBaseline(source);
     const exported = await pulumi(source, ["stack", "export"]);
     const { deployment } = JSON.parse(exported) as { deployment: ExportedState };
-    const state = clusterHash(deployment);
+    const stateHash = clusterHash(deployment);
     // Without a stack, the program would never ask for confirmation.
-    if (!state || !deployment.resources?.some(({ urn }) => isOfRelease(urn))) return;
+    if (!stateHash || !deployment.resources?.some(({ urn }) => isOfRelease(urn))) return;
     // The user may have selected another Pulumi stack during the update.
     if (announcedStack() && announcedStack() !== deployment.resources[0]?.urn.split(":")[2]) return;
 
     mkdirSync(path.dirname(fileOf(source)), { recursive: true, mode: 0o700 });
-    writeFileSync(fileOf(source), `${settings} ${state}`);
+    writeFileSync(fileOf(source), `${settings} ${stateHash}`);
   } catch (error) {
     report(`note: the next \`deploy\` runs a preview, because its cache was not saved: ${messageOf(error)}`);
   }

@@ -17,6 +17,10 @@ import { settingsHash } from "./settings-hash";
 const UP = ["up", "--yes", "--skip-preview"];
 const DESCRIBE = { [DESCRIBE_VARIABLE]: "true" };
 
+/**
+ * `deploy`: updates only the Docker stacks if nothing else has changed since the last full update, and
+ * otherwise all resources.
+ */
 export async function main(source: Source, { yes }: { readonly yes?: boolean }): Promise<void> {
   if (source.outputs !== undefined)
     throw new CommandFailed("`deploy` needs the Pulumi stack itself: leave out --outputs");
@@ -25,26 +29,35 @@ export async function main(source: Source, { yes }: { readonly yes?: boolean }):
 
   const screen = new Screen();
   const settings = settingsHash();
-  const state = settings && !yes && readBaseline(source, settings);
-  const status = state ? await releaseInOneRun(source, screen, state) : undefined;
+  const cachedStateHash = settings && !yes && readBaseline(source, settings);
+  const status = cachedStateHash ? await releaseInOneRun(source, screen, cachedStateHash) : undefined;
   process.exitCode = status ?? (await updateEverything(source, screen, settings, yes));
 }
 
-/** Asks during an update that targets only the releases. Returns `undefined`, with nothing changed, if a preview is needed. */
-async function releaseInOneRun(source: Source, screen: Screen, state: string): Promise<number | undefined> {
+/**
+ * Deploys only the Docker stacks, in one run of Pulumi that pauses for the user's confirmation.
+ * @param stateHash - The hash of Pulumi's state after the last full update.
+ * @returns The exit status, or `undefined` if a preview is needed. In that case, nothing was changed.
+ */
+async function releaseInOneRun(source: Source, screen: Screen, stateHash: string): Promise<number | undefined> {
   const narrator = new PromptingNarrator(screen, true);
-  const status = await run(source, narrator, [...UP, ...RELEASE_TARGETS.map(urn => `--target=${urn}`)], {
+  const status = await runPulumi(source, narrator, [...UP, ...RELEASE_TARGETS.map(urn => `--target=${urn}`)], {
     ...DESCRIBE,
     [ANSWER_VARIABLE]: narrator.answerFile,
-    [STATE_VARIABLE]: state,
+    [STATE_VARIABLE]: stateHash,
   });
 
   const { phase } = narrator;
-  if (phase === "declined") return declined();
+  if (phase === "declined") return reportDeclined();
   if (phase === "needs-preview" || (!narrator.isPreview && status !== 0)) discardBaseline(source);
   return phase === "needs-preview" ? undefined : status;
 }
 
+/**
+ * Updates all resources, and returns the exit status. Without `yes`, first runs a preview and prompts for
+ * confirmation.
+ * @param settings - The hash of the settings, which is cached after a success.
+ */
 async function updateEverything(
   source: Source,
   screen: Screen,
@@ -52,39 +65,43 @@ async function updateEverything(
   yes = false,
 ): Promise<number> {
   if (!yes) {
-    const previewStatus = await run(source, new Narrator(screen, true), ["preview"]);
+    const previewStatus = await runPulumi(source, new Narrator(screen, true), ["preview"]);
     if (previewStatus !== 0) return previewStatus;
-    if (!(await confirm())) return declined();
+    if (!(await confirm())) return reportDeclined();
   }
 
-  const status = await run(source, new Narrator(screen, false), UP, yes ? DESCRIBE : {});
+  const status = await runPulumi(source, new Narrator(screen, false), UP, yes ? DESCRIBE : {});
   if (status === 0 && settings && settings === settingsHash()) await saveBaseline(source, settings);
   else discardBaseline(source);
   return status;
 }
 
-async function run(
+/**
+ * Runs Pulumi while `narrator` prints its events, and returns the exit status. Prompts for a missing
+ * passphrase, and then tries again.
+ */
+async function runPulumi(
   source: Source,
   narrator: Narrator,
   args: readonly string[],
   env: NodeJS.ProcessEnv = {},
 ): Promise<number> {
-  const stack = source.stack === undefined ? [] : ["--stack", source.stack];
+  const stackFlag = source.stack === undefined ? [] : ["--stack", source.stack];
   const { status, errors } = await narrator.screen.whileWaiting(
     () => narrator.awaited(),
-    () => runEngine([...args, ...stack], env, narrator),
+    () => runEngine([...args, ...stackFlag], env, narrator),
   );
   if (status !== 0 && !narrator.hasBegun && (await promptIfPassphraseMissing(errors))) {
     narrator.start = Date.now();
-    return run(source, narrator, args, env);
+    return runPulumi(source, narrator, args, env);
   }
 
-  const login = narrator.hasBegun ? undefined : adviceForLogin(errors);
-  narrator.finish(status, login ? `error: ${login}` : errors);
+  const loginAdvice = narrator.hasBegun ? undefined : adviceForLogin(errors);
+  narrator.finish(status, loginAdvice ? `error: ${loginAdvice}` : errors);
   return status;
 }
 
-function declined(): number {
+function reportDeclined(): number {
   report("Nothing was changed.");
   return EXIT_PROBLEM;
 }

@@ -18,7 +18,10 @@ export interface Listener {
   onInterrupt(): void;
 }
 
-/** @returns Pulumi's exit status, and its stderr from the first error on. */
+/**
+ * Runs the Pulumi CLI, passes its events to `listener`, and forwards termination signals to Pulumi.
+ * @returns Pulumi's exit status, and its stderr from the first error on.
+ */
 export async function runEngine(
   args: readonly string[],
   env: NodeJS.ProcessEnv,

@@ -16,13 +16,17 @@ const QUOTATION = /(\(".*")/;
 const isProse = (line: string): boolean => !LOG_LINE.test(line) && !VERBATIM_LINE.test(line);
 const mapLines = (text: string, change: (line: string) => string): string =>
   text.split("\n").map(change).join("\n");
+/** Applies `change` to the parts of a line that do not quote a user's text. */
 const outsideQuotation = (line: string, change: (text: string) => string): string =>
   line
     .split(QUOTATION)
     .map(part => (QUOTATION.test(part) ? part : change(part)))
     .join("");
 
-/** Makes advice name `deploy`, which the user has run, instead of `pulumi up`. */
+/**
+ * Replaces `pulumi up` with `digitalocean-swarm deploy` in a message, except in quoted logs and in a user's
+ * text.
+ */
 export function adviseDeploy(text: string): string {
   return mapLines(text, line =>
     LOG_LINE.test(line)
@@ -42,6 +46,7 @@ export function wrap(text: string, columns: number): string {
   return mapLines(text, line => (isProse(line) ? wrapProse(line, columns) : line));
 }
 
+/** Wraps one line of prose. A command that follows the word "run" gets a separate, indented line. */
 function wrapProse(line: string, columns: number): string {
   const match = COMMAND_TO_RUN.exec(line);
   if (!match || QUOTATION.exec(line)?.[0].includes(match[0])) return wrapLine(line, columns);

@@ -70,15 +70,18 @@ function explainPendingOperations(warning: string): string {
     .map(([, urn = ""]) => urn)
     .filter(urn => !isInPackage(urn) || !urn.includes("$command:"))
     .map(nameOf);
+
   const advice =
     resources.length > 0
       ? `Check whether your account has an unused copy of ${resources.join(", ")}. Then`
       : "To clear them,";
+
   return withStackFlag(
     `an interrupted update has left pending operations. ${advice} run \`pulumi refresh --clear-pending-creates\``,
   );
 }
 
+/** Prints the events of one run of Pulumi as plain lines. */
 export class Narrator implements Listener {
   public hasBegun = false;
   public start = Date.now();
@@ -100,6 +103,7 @@ export class Narrator implements Listener {
     this.runSummary = new RunSummary(screen, this.stacks);
   }
 
+  /** Passes an event of Pulumi's engine to the handler for its type. */
   public onEvent(event: EngineEvent & { readonly progressEvent?: ProgressEvent }): void {
     this.hasBegun = true;
     this.stacks.onEvent(event);
@@ -122,6 +126,7 @@ export class Narrator implements Listener {
     if (line.trim() && this.screen.isNew(line.trim())) this.screen.verbatim(line);
   }
 
+  /** Tells the user what Ctrl-C leaves behind, and how to continue. */
   public onInterrupt(): void {
     const advice = [...this.running.keys()].some(urn => isDeployment(urn) && this.messages.has(urn))
       ? "The deployment continues on the manager. `digitalocean-swarm rollback` stops it, and the next `digitalocean-swarm deploy` takes it over."
@@ -131,10 +136,16 @@ export class Narrator implements Listener {
     this.screen.paragraph(withStackFlag(advice));
   }
 
+  /** Describes the most recently active operation, for the status line. */
   public awaited(): string {
     return [...this.running.values()].at(-1) ?? "running the Pulumi program";
   }
 
+  /**
+   * Prints the collected notes, warnings and errors, and then the result of an update.
+   * @param status - Pulumi's exit status.
+   * @param errors - The errors on Pulumi's stderr.
+   */
   public finish(status: number, errors: string): void {
     if (errors) this.runSummary.add("", { kind: "error", text: errors.trim().replace(/^error: /, "") });
     if (status === 0) this.summarizeChanges();
@@ -148,6 +159,7 @@ export class Narrator implements Listener {
     else this.runSummary.printFailure();
   }
 
+  /** Prints the closing remarks of a successful run, such as the scripts that an update would run. */
   private summarizeChanges(): void {
     if (this.isPreview && this.scripts.size > 0 && !this.isNewCluster)
       this.screen.line(`runs these steps: ${briefly([...this.scripts], MOST_STEPS)}`);
@@ -156,12 +168,17 @@ export class Narrator implements Listener {
       this.screen.line(withStackFlag("`pulumi stack output` prints the outputs."));
   }
 
+  /** Shows the progress of a provider's download or installation. */
   private onDownload({ id, message, received, total, done }: ProgressEvent): void {
     this.screen.once(`  ${message}`);
     if (done) this.running.delete(id);
-    else this.doing(id, total > 0 ? `${message}: ${Math.floor((100 * received) / total)} %` : message);
+    else this.setActivity(id, total > 0 ? `${message}: ${Math.floor((100 * received) / total)} %` : message);
   }
 
+  /**
+   * Prints an operation that Pulumi plans or starts on a resource. Most of this package's scripts appear only
+   * in the status line.
+   */
   private onStep(step: StepEventMetadata): void {
     const { op, urn, type } = step;
     announceStack(urn.split(":")[2] ?? "");
@@ -173,15 +190,15 @@ export class Narrator implements Listener {
     if (!(step.new ?? step.old)?.custom || type.startsWith("pulumi:providers:")) return;
 
     if (isInternal(step)) {
-      const ofStack = STACK_COMMAND.exec(urn);
-      this.doing(urn, ofStack ? "waiting for the manager" : `running ${nameOf(urn)}`);
-      const removed = op === "delete" && ofStack?.groups?.removed;
-      if (!ofStack) this.scripts.add(nameOf(urn));
-      else if (removed) this.screen.line(`${verb} the stack ${removed}`);
+      const stackCommand = STACK_COMMAND.exec(urn);
+      this.setActivity(urn, stackCommand ? "waiting for the manager" : `running ${nameOf(urn)}`);
+      const removedStack = op === "delete" && stackCommand?.groups?.removed;
+      if (!stackCommand) this.scripts.add(nameOf(urn));
+      else if (removedStack) this.screen.line(`${verb} the stack ${removedStack}`);
       else if (op !== "delete" && isDeployment(urn) && isInIngress(urn))
         this.screen.once("deploys the ingress's proxy");
     } else if (!this.isPreview) {
-      this.doing(urn, `${verb} ${titleOf(step)}`);
+      this.setActivity(urn, `${verb} ${titleOf(step)}`);
       this.screen.line(`  ${verb} ${titleOf(step)}`);
     } else if (!this.replaced.has(urn)) {
       if (op === "replace") this.replaced.add(urn);
@@ -190,6 +207,7 @@ export class Narrator implements Listener {
     }
   }
 
+  /** Routes a log message of Pulumi by its severity, and by the resource that logged it. */
   private onDiagnostic({ urn = "", message, severity, ephemeral }: DiagnosticEvent): void {
     const text = message.trimEnd();
     if (!text || (severity as string) === "debug") return;
@@ -203,6 +221,7 @@ export class Narrator implements Listener {
     else this.onProgramMessage(urn, parsed, ephemeral);
   }
 
+  /** Saves the warning of a stack or a script for the summary. Prints any other warning at once. */
   private onWarning(urn: string, text: string): void {
     const message: Message = {
       kind: "warning",
@@ -213,6 +232,10 @@ export class Narrator implements Listener {
     else this.runSummary.printMessage(urn, message);
   }
 
+  /**
+   * Saves an error for the summary. For a failed script, saves only the error messages in the script's
+   * output.
+   */
   private onError(urn: string, text: string): void {
     if (this.runSummary.hasError && /^(update|preview) failed$/.test(text)) return;
 
@@ -230,6 +253,10 @@ export class Narrator implements Listener {
     this.stacks.of(urn)?.fail(error.text);
   }
 
+  /**
+   * Handles a line of output from a script on a node. Shows progress at once, and saves notes, warnings,
+   * errors and the result for the summary.
+   */
   private onScriptLine(urn: string, line: string): void {
     const messages = this.messages.get(urn) ?? [];
     this.messages.set(urn, messages);
@@ -243,15 +270,19 @@ export class Narrator implements Listener {
 
     if (message.kind === "error" && message.source) this.onScriptError(urn, message);
     else if (message.kind === "note" || message.kind === "warning") this.runSummary.add(urn, message);
-    else if (!stack || !isDeployment(urn)) this.doing(urn, line);
+    else if (!stack || !isDeployment(urn)) this.setActivity(urn, line);
     else if (message.kind === "result") stack.summary = message.text;
     else {
       const text = message.source?.startsWith("stack ") ? stack.shorten(message.text) : line;
-      this.doing(urn, text);
+      this.setActivity(urn, text);
       this.screen.line(`  ${this.stacks.prefixOf(stack)}${text}`);
     }
   }
 
+  /**
+   * Handles a message that this package's Pulumi program has logged. Stores a stack's services and URLs, and
+   * prints changes and progress.
+   */
   private onProgramMessage(urn: string, message: Message, isEphemeral = false): void {
     const { source = "", kind, text } = message;
     const stack = this.stacks.of(urn);
@@ -263,14 +294,15 @@ export class Narrator implements Listener {
     else if (kind === "changes") this.screen.once(`${nameOf(urn)}: ${text}`);
     else if (kind === "activity") {
       const [activity = "", details] = text.split(": ");
-      if (details) this.doing(urn, text);
+      if (details) this.setActivity(urn, text);
       else this.running.delete(urn);
       this.screen.once(`  ${prefix}${activity}`);
     } else if (kind !== "plan")
       this.screen.once(`${isEphemeral ? "  " : ""}${prefix}${formatMessage(message)}`);
   }
 
-  private doing(urn: string, text: string): void {
+  /** Sets what a resource is doing, and makes that text the next status line. */
+  private setActivity(urn: string, text: string): void {
     this.running.delete(urn);
     this.running.set(urn, this.stacks.prefixOf(this.stacks.of(urn)) + text);
   }

@@ -18,16 +18,17 @@ export class PromptingNarrator extends Narrator {
   /** The output that would have overwritten the question. */
   private readonly delayed: (() => void)[] = [];
 
+  /** Handles the program's request for a confirmation or for a preview. Prints any other event as usual. */
   public override onEvent(event: EngineEvent): void {
     const { kind } = parseMessage(event.diagnosticEvent?.message.trim() ?? "");
     this.hasChanges ||= kind === "changes";
     if (this.phase === "running" && kind === "needs-preview") this.phase = kind;
     else if (this.phase === "running" && kind === "question") void this.promptUser();
-    else this.show(() => super.onEvent(event));
+    else this.printOrDelay(() => super.onEvent(event));
   }
 
   public override onText(line: string): void {
-    this.show(() => super.onText(line));
+    this.printOrDelay(() => super.onText(line));
   }
 
   public override onInterrupt(): void {
@@ -35,13 +36,18 @@ export class PromptingNarrator extends Narrator {
     else super.onInterrupt();
   }
 
+  /** Closes an open prompt, and prints the summary of the run. */
   public override finish(status: number, errors: string): void {
     // If Pulumi has ended during the question, its last events say why.
     this.prompt.abort();
     if (this.phase === "asking") this.resume();
-    this.show(() => super.finish(status, errors));
+    this.printOrDelay(() => super.finish(status, errors));
   }
 
+  /**
+   * Prompts for confirmation, with a timeout. After a yes, creates the file for which the Pulumi program is
+   * waiting.
+   */
   private async promptUser(): Promise<void> {
     this.phase = "asking";
     super.finish(0, "");
@@ -62,6 +68,7 @@ export class PromptingNarrator extends Narrator {
     this.resume();
   }
 
+  /** Closes the prompt, and removes the answer's folder, which tells the Pulumi program to stop. */
   private decline(): void {
     this.phase = "declined";
     this.prompt.abort();
@@ -73,8 +80,8 @@ export class PromptingNarrator extends Narrator {
     for (const print of this.delayed.splice(0)) print();
   }
 
-  /** Drops the errors of an update that was ended on purpose. */
-  private show(print: () => void): void {
+  /** Calls `print` now, or after an open prompt. Drops the output of an update that was ended on purpose. */
+  private printOrDelay(print: () => void): void {
     if (this.phase === "asking") this.delayed.push(print);
     else if (this.phase === "running") print();
   }

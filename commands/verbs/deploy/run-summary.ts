@@ -4,7 +4,10 @@ import type { Screen } from "./screen";
 import type { Stacks } from "./stacks";
 import { isProgram, nameOf } from "./urns";
 
-/** Copies of a message can differ in their line breaks, and in the `--stack` of their commands. */
+/**
+ * Normalizes a message so that duplicates are equal. Copies of a message can differ in their line breaks, and
+ * in the `--stack` of their commands.
+ */
 const comparable = (text: string): string =>
   text
     .replaceAll(/ --stack ('[^']+'|[^\s`']+)/g, "")
@@ -23,6 +26,7 @@ export class RunSummary {
     return this.entries.some(({ message }) => message.kind === "error");
   }
 
+  /** Saves a resource's message for the summary, unless it repeats an earlier message. */
   public add(urn: string, message: Message): void {
     // For `pulumi up`, the program repeats a script's messages without their source.
     const isRepeated =
@@ -51,6 +55,7 @@ export class RunSummary {
     this.screen.paragraph(`${kind}: ${prefix}${stack?.shorten(text) ?? text}`);
   }
 
+  /** Prints the result of each stack, and the duration of the run. */
   public printSuccess(seconds: number): void {
     const results = this.results();
     this.screen.paragraph(
@@ -60,7 +65,10 @@ export class RunSummary {
     );
   }
 
-  /** With one stack, the error's action is the last line. With several stacks, their results follow the errors. */
+  /**
+   * Prints the errors and the stacks' results. A single stack's result comes first, so that the error's
+   * advice is the last line.
+   */
   public printFailure(): void {
     const [first, second] = this.stacks.applications;
     if (!second && (first?.state === "deployed" || first?.state === "started"))
@@ -70,6 +78,7 @@ export class RunSummary {
     if (second) this.screen.paragraph(this.results().join("\n"));
   }
 
+  /** Returns one line for each stack, with the result of its deployment. */
   private results(): string[] {
     return [...this.stacks.applications]
       .map(stack => this.stacks.prefixOf(stack) + stack.shorten(stack.result()))

@@ -8,6 +8,7 @@ const COLOURS: Readonly<Record<string, number>> = { "error:": 31, "warning:": 33
 /** Output that goes to a file or a pipe is not wrapped. */
 const width = (): number => (process.stdout.isTTY && process.stdout.columns) || Infinity;
 
+/** Colours a leading `error:` or `warning:`, if the terminal supports colours. */
 function coloured(text: string): string {
   if (!process.stdout.isTTY || process.env.NO_COLOR || process.env.TERM === "dumb") return text;
   return text.replace(/^\w+:/, label =>
@@ -36,7 +37,7 @@ export class Screen {
     for (const line of adviseDeploy(text).split("\n")) this.verbatim(wrapLine(line, width()));
   }
 
-  /** An update repeats the lines of its preview. */
+  /** Prints a line unless it was printed before, because an update repeats the lines of its preview. */
   public once(text: string): void {
     if (this.isNew(text.trim())) this.line(text);
   }
@@ -53,12 +54,17 @@ export class Screen {
     return isNew;
   }
 
-  public async whileWaiting<Result>(awaited: () => string, act: () => Promise<Result>): Promise<Result> {
+  /**
+   * Runs `act`. Whenever nothing was printed for `SILENCE_MS`, shows the elapsed time and the current
+   * activity.
+   */
+  public async whileWaiting<Result>(describeActivity: () => string, act: () => Promise<Result>): Promise<Result> {
     this.start = Date.now();
     this.timer = setInterval(
-      () => this.status(`  ${Math.round((Date.now() - this.start) / 1000)} s: ${awaited()}`),
+      () => this.status(`  ${Math.round((Date.now() - this.start) / 1000)} s: ${describeActivity()}`),
       SILENCE_MS,
     );
+
     try {
       return await act();
     } finally {
@@ -68,7 +74,7 @@ export class Screen {
     }
   }
 
-  /** Keeps the status line from overwriting a prompt. */
+  /** Runs `prompt` with the status line turned off, because that line would overwrite the question. */
   public async withoutStatus<Answer>(prompt: () => Promise<Answer>): Promise<Answer> {
     this.clearStatus();
     this.isPrompting = true;
@@ -81,7 +87,7 @@ export class Screen {
     }
   }
 
-  /** In a terminal, the next line replaces this one. */
+  /** Prints a status line, unless a prompt is open. In a terminal, the next output replaces the status line. */
   private status(text: string): void {
     if (this.isPrompting) return;
 

@@ -25,7 +25,10 @@ const readText = (file: string): string => readFileSync(file, "utf8");
 const readTree = (file: string): Tree =>
   treeOf(parse(readText(file), { schema: "failsafe", logLevel: "error" }));
 
-/** Returns the hash for the project in the current folder, or `undefined` if only a preview can tell what changes. */
+/**
+ * Hashes the current project's configuration, program and packages, without the settings that affect only a
+ * Docker stack's release. Returns `undefined` if only a preview can tell what changes.
+ */
 export function settingsHash(): string | undefined {
   try {
     const files = readdirSync(".").filter(file => /^Pulumi\.(.+\.)?(ya?ml|json)$/.test(file));
@@ -51,7 +54,10 @@ export function settingsHash(): string | undefined {
   }
 }
 
-/** If `stacks` is a single string or secret, the result keeps that whole value. */
+/**
+ * Reads a Pulumi settings file, without the keys that affect only a Docker stack's release. If `stacks` is a
+ * single string or secret, the result keeps that whole value.
+ */
 function readWithoutReleases(file: string): Tree {
   const settings = readTree(file);
   const [, stacks] = Object.entries(treeOf(settings.config)).find(([key]) => /(^|:)stacks$/.test(key)) ?? [];
@@ -61,7 +67,10 @@ function readWithoutReleases(file: string): Tree {
   return settings;
 }
 
-/** Lists the project's copy of this package. Returns `undefined` for another version, which might deploy without asking. */
+/**
+ * Lists the source files of the project's copy of this package, with their change times. Returns `undefined`
+ * if that copy is a different version, which might deploy without confirmation.
+ */
 function packageFiles(): string[] | undefined {
   const manifest = createRequire(path.resolve("package.json")).resolve(`${MANIFEST.name}/package.json`);
   const folder = path.join(path.dirname(manifest), "components");

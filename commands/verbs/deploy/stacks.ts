@@ -26,20 +26,24 @@ export class Stack {
 
   public constructor(public readonly name: string) {}
 
-  /** Names services as the compose file does, and built images without the store's address and their digest. */
+  /**
+   * Shortens the names in a message: services lose their stack's prefix, and built images lose their registry
+   * address and digest.
+   */
   public shorten(text: string): string {
     return mapWords(text, word =>
       word.replace(SERVICE_NAME, name => this.services.get(name) ?? name).replace(STORED_IMAGE, "$1"),
     );
   }
 
-  /** The first line of an error says what became of the stack. */
+  /** Marks the stack as failed, with the first line of the error as its summary. */
   public fail(error: string): void {
     const [first = ""] = error.split("\n");
     this.state = "failed";
     this.summary = first.replace(/:$/, ".");
   }
 
+  /** Returns a sentence with the result of the stack's deployment and its URLs. */
   public result(): string {
     const hasEnded = this.state === "deployed" || this.state === "failed";
     const text = (hasEnded ? this.summary : undefined) ?? addStackFlag(RESULTS[this.state], announcedStack());
@@ -55,14 +59,14 @@ export class Stacks {
 
   public of(urn: string): Stack | undefined {
     const name = stackNameOf(urn);
-    return name === undefined ? undefined : this.named(name);
+    return name === undefined ? undefined : this.getOrCreate(name);
   }
 
   public declare(name: string): void {
-    this.applications.add(this.named(name));
+    this.applications.add(this.getOrCreate(name));
   }
 
-  private named(name: string): Stack {
+  private getOrCreate(name: string): Stack {
     const stack = this.byName.get(name) ?? new Stack(name);
     this.byName.set(name, stack);
     return stack;
@@ -73,6 +77,7 @@ export class Stacks {
     return !stack || (this.applications.size === 1 && this.applications.has(stack)) ? "" : `${stack.name}: `;
   }
 
+  /** Updates a stack's state when Pulumi starts, finishes or skips its deployment. */
   public onEvent({ resourcePreEvent, resOutputsEvent }: EngineEvent): void {
     const step = (resourcePreEvent ?? resOutputsEvent)?.metadata;
     const stack = step && this.of(step.urn);

@@ -42,13 +42,14 @@ export async function checkAccount(api: Api, wanted: Wanted, tag?: string): Prom
         todo: "Create a token with read and write access at https://cloud.digitalocean.com/account/api/tokens, then run `pulumi config set --secret digitalocean:token`",
       },
     ];
+
   const account = body.account as Account | undefined;
-  const [rights, places] = await Promise.all([checkRights(api, wanted), checkPlaces(api, wanted)]);
+  const [scopeChecks, availabilityChecks] = await Promise.all([checkScopes(api, wanted), checkAvailability(api, wanted)]);
   return [
     { what: "DigitalOcean accepts the API token" },
     ...(account ? checkStatus(account.status, account.status_message) : []),
-    ...rights,
-    ...places,
+    ...scopeChecks,
+    ...availabilityChecks,
     ...(account
       ? await checkLimits(api, account, wanted, tag)
       : [
@@ -65,12 +66,13 @@ export async function checkAccount(api: Api, wanted: Wanted, tag?: string): Prom
  * Checks the token's create scopes by sending empty POST requests. These create nothing: the API responds with 403 if the
  * token lacks the scope, and otherwise rejects the request as incomplete.
  */
-async function checkRights(api: Api, { extras }: Wanted): Promise<Check[]> {
+async function checkScopes(api: Api, { extras }: Wanted): Promise<Check[]> {
   const responses = await Promise.all(
     Object.entries({ ...REQUIRED_SCOPES, ...extras }).map(
       async ([path, scope]) => [`${scope}:create`, (await api.request("POST", path, {})).status] as const,
     ),
   );
+
   const forbidden = responses.filter(([, status]) => status === 403).map(([scope]) => scope);
   return forbidden.length === 0
     ? [{ what: "the token may create all resources of the cluster" }]
@@ -82,17 +84,18 @@ async function checkRights(api: Api, { extras }: Wanted): Promise<Check[]> {
       ];
 }
 
-async function checkPlaces(api: Api, { region, sizes, images }: Wanted): Promise<Check[]> {
-  const ofSizes = checkSizes(await api.list<Size>("sizes", "sizes"), region, sizes);
-  const ofImages = images.map(async name => {
+/** Checks that the droplet sizes and images are available in the region. */
+async function checkAvailability(api: Api, { region, sizes, images }: Wanted): Promise<Check[]> {
+  const sizeChecks = checkSizes(await api.list<Size>("sizes", "sizes"), region, sizes);
+  const imageChecks = images.map(async name => {
     const path = `images/${encodeURIComponent(name)}`;
     const image = await api.find<{ regions: string[]; min_disk_size: number }>(path, "image");
     // If the size checks failed, the region itself may be wrong. In that case, do not also check that the image is available
     // in the region, because one wrong region would be reported twice.
-    const where = ofSizes.some(({ todo }) => todo) ? undefined : region;
-    return checkImage(name, image && { regions: image.regions, minDiskSize: image.min_disk_size }, where);
+    const validRegion = sizeChecks.some(({ todo }) => todo) ? undefined : region;
+    return checkImage(name, image && { regions: image.regions, minDiskSize: image.min_disk_size }, validRegion);
   });
-  return [...ofSizes, ...(await Promise.all(ofImages))];
+  return [...sizeChecks, ...(await Promise.all(imageChecks))];
 }
 
 /** Checks that a new cluster fits within the account's limits, and that no other cluster has the same name. */
@@ -103,6 +106,7 @@ async function checkLimits(
   tag?: string,
 ): Promise<Check[]> {
   if (droplets === 0) return [];
+
   const [machines, addresses] = await Promise.all([api.droplets(), api.request("GET", "reserved_ips")]);
   return [
     checkFirstDroplets({ managers, droplets }, machines.length, account.droplet_limit),
@@ -113,33 +117,41 @@ async function checkLimits(
   ];
 }
 
+/**
+ * Checks that the configured SSH keys are valid, that `publicKey` is new to the account, and that
+ * `existingKey` exists.
+ */
 async function checkKeys(api: Api, { ssh, droplets }: Wanted): Promise<Check[]> {
   const { publicKey, privateKey, existingKey } = ssh;
   // Skip the SSH key checks if no private key is configured. Also skip them if the cluster already exists and has a
   // configured public key, because that key has already been added to the account.
   if (privateKey === undefined || (publicKey !== undefined && droplets === 0)) return [];
+
   const errors = keyErrors(ssh);
   if (errors.length > 0)
     return errors.map(({ path, reason }) => ({
       what: `${path} ${reason}`,
       todo: "Correct this value in the configuration",
     }));
+
   const keys = await api.list<{ id: number; fingerprint: string; public_key: string }>(
     "account/keys",
     "ssh_keys",
   );
+
   const isSame = (first: string, second: string) => first.split(/\s+/)[1] === second.split(/\s+/)[1];
   if (publicKey !== undefined) {
-    const own = keys.find(key => isSame(key.public_key, publicKey.trim()));
-    return own
+    const duplicate = keys.find(key => isSame(key.public_key, publicKey.trim()));
+    return duplicate
       ? [
           {
             what: "the account already has the key in `ssh.publicKey`, and DigitalOcean rejects duplicate keys",
-            todo: `Set \`ssh.existingKey: ${own.id}\` instead of \`publicKey\`, unless this stack uploaded the key`,
+            todo: `Set \`ssh.existingKey: ${duplicate.id}\` instead of \`publicKey\`, unless this stack uploaded the key`,
           },
         ]
       : [];
   }
+
   const exists = keys.some(({ id, fingerprint }) => [String(id), fingerprint].includes(String(existingKey)));
   return exists
     ? [{ what: "the account has the key that `ssh.existingKey` names" }]

@@ -24,6 +24,7 @@ export interface DoctorOptions {
   readonly address?: string;
 }
 
+/** `doctor`: prints all checks, and fails if a check has found more than a warning. */
 export async function main(source: Source, options: Json & DoctorOptions): Promise<void> {
   const checks = await doctor(source, options);
   show(options, checks, checksText);
@@ -44,6 +45,7 @@ async function doctor(source: Source, options: DoctorOptions): Promise<Check[]> 
   }
 }
 
+/** Checks a Pulumi stack's DigitalOcean account, this machine's SSH access, and the cluster if it exists. */
 async function checkStack(source: Source, { config, address }: DoctorOptions): Promise<Check[]> {
   const values = await readConfig(source, config);
   const wanted = wantedOf(values);
@@ -51,6 +53,7 @@ async function checkStack(source: Source, { config, address }: DoctorOptions): P
     config !== undefined && source.outputs === undefined
       ? { outputs: {}, state: [] }
       : await readStack(source);
+
   // There are no outputs until `pulumi up` has created a cluster.
   const cluster = Object.keys(stack.outputs).length > 0 ? clusterWithStacks(stack) : undefined;
   const account: Check[] = wanted.token
@@ -65,6 +68,7 @@ async function checkStack(source: Source, { config, address }: DoctorOptions): P
           todo: "Run `pulumi config set --secret digitalocean:token`, which prompts for the token",
         },
       ];
+
   return [
     ...account,
     // With a bastion, the nodes see the bastion's address, so this machine's address is not checked.
@@ -75,12 +79,13 @@ async function checkStack(source: Source, { config, address }: DoctorOptions): P
   ];
 }
 
+/** Inspects the cluster, and returns each of its problems as a failed check. */
 async function checkCluster(cluster: Cluster, account: AccountView): Promise<Check[]> {
-  const found = await Ssh.within(cluster, async ssh => {
+  const problems = await Ssh.within(cluster, async ssh => {
     ssh.advisesAccess = false;
     return diagnose(cluster, await inspectCluster(cluster, ssh), new Date(), account);
   });
-  return found.length === 0
+  return problems.length === 0
     ? [{ what: "nothing is wrong with the cluster" }]
-    : found.map(({ what, todo }) => ({ what, todo }));
+    : problems.map(({ what, todo }) => ({ what, todo }));
 }

@@ -16,11 +16,12 @@ const ADDRESS_SERVICE = "https://api.ipify.org";
 /** Checks that the programs needed by `pulumi up` are installed on this machine, in supported versions. */
 export async function checkMachine(): Promise<Check[]> {
   if (process.platform === "win32") return [WINDOWS];
+
   const { node } = process.versions;
   // Other Node.js versions from 20 on usually work, although npm warns about them.
-  const old = { todo: "Install 20.19, 22.13, 24 or later", isWarning: parseInt(node) >= 20 };
+  const upgradeAdvice = { todo: "Install 20.19, 22.13, 24 or later", isWarning: parseInt(node) >= 20 };
   return [
-    { what: `Node.js is ${node}`, ...(SUPPORTED_NODE.test(node) ? {} : old) },
+    { what: `Node.js is ${node}`, ...(SUPPORTED_NODE.test(node) ? {} : upgradeAdvice) },
     await checkPulumi(),
     await checkProgram("OpenSSH's client", "ssh", "-V"),
     ...deadAgent().map(({ path, reason }) => ({
@@ -42,22 +43,24 @@ export async function checkAddress(sshFrom: readonly string[], address?: string)
         todo: `Run \`pulumi config set --path 'firewall.sshFrom[0]' "$(curl -s ${ADDRESS_SERVICE})/32"\``,
       },
     ];
-  const own = address ?? (await fetchPublicAddress());
-  if (own === undefined || !isIP(own))
+
+  const publicIp = address ?? (await fetchPublicAddress());
+  if (publicIp === undefined || !isIP(publicIp))
     return [
       {
-        what: own
-          ? `"${own}" is not an IP address, so \`firewall.sshFrom\` was not checked`
+        what: publicIp
+          ? `"${publicIp}" is not an IP address, so \`firewall.sshFrom\` was not checked`
           : `${ADDRESS_SERVICE} did not respond, so \`firewall.sshFrom\` was not checked`,
         todo: "Pass this machine's public IP address with `--address`",
       },
     ];
-  return isIn(own, sshFrom)
-    ? [{ what: `\`firewall.sshFrom\` has this machine's address, ${own}` }]
+
+  return isIn(publicIp, sshFrom)
+    ? [{ what: `\`firewall.sshFrom\` has this machine's address, ${publicIp}` }]
     : [
         {
-          what: `\`firewall.sshFrom\` has ${sshFrom.join(", ")}, but not this machine's address, ${own}`,
-          todo: `If the cluster exists, \`digitalocean-swarm access allow ${own}\` lets you in. Add ${own}/32 to \`firewall.sshFrom\` for a new cluster, or to keep the address`,
+          what: `\`firewall.sshFrom\` has ${sshFrom.join(", ")}, but not this machine's address, ${publicIp}`,
+          todo: `If the cluster exists, \`digitalocean-swarm access allow ${publicIp}\` lets you in. Add ${publicIp}/32 to \`firewall.sshFrom\` for a new cluster, or to keep the address`,
         },
       ];
 }
@@ -72,10 +75,12 @@ export async function fetchPublicAddress(): Promise<string | undefined> {
   }
 }
 
+/** Checks that the Pulumi CLI is installed, and is recent enough. */
 async function checkPulumi(): Promise<Check> {
   const check = await checkProgram("the Pulumi CLI", "pulumi", "version");
   const version = /\d+\.\d+\.\d+/.exec(check.what)?.[0] ?? MIN_PULUMI;
   const isOld = version.localeCompare(MIN_PULUMI, "en", { numeric: true }) < 0;
+
   return isOld
     ? {
         ...check,
@@ -84,9 +89,10 @@ async function checkPulumi(): Promise<Check> {
     : check;
 }
 
-async function checkProgram(title: string, program: string, flag: string): Promise<Check> {
+/** Checks that a program is installed, and reports its version. */
+async function checkProgram(title: string, program: string, versionFlag: string): Promise<Check> {
   try {
-    const { stdout, stderr } = await run(program, [flag]);
+    const { stdout, stderr } = await run(program, [versionFlag]);
     return { what: `${title} is ${(stdout || stderr).trim()}` };
   } catch (error) {
     return { what: `${title} is missing`, todo: messageOf(error) };

@@ -14,6 +14,7 @@ import { Target } from "./target";
 /** Each connection takes memory on the node, which a client that leaks connections must not use up. */
 const MAX_CONNECTIONS = 50;
 
+/** `forward`: listens on this machine, and forwards each connection to a port of the service, until Ctrl-C. */
 export async function main(source: Source, name: string, port: number): Promise<void> {
   const cluster = await currentCluster(source);
   await withView(cluster, "services", async (session, swarm) => {
@@ -37,6 +38,7 @@ export async function main(source: Source, name: string, port: number): Promise<
   });
 }
 
+/** Forwards one client's connection. A failure is reported, and does not end the tunnel. */
 async function serve(client: Socket, target: Target): Promise<void> {
   // A client may reset its connection at any time, which is no failure of the tunnel.
   client.on("error", () => undefined);

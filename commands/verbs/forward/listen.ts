@@ -28,8 +28,9 @@ async function bind(server: Server, port: number): Promise<number> {
 }
 
 /**
- * Binding can succeed although a local database serves `localhost`: on ::1, by Docker's NAT rules, or on macOS by the
- * wildcard address. Clients would then confuse that database with the cluster's.
+ * Returns whether another program already serves a local port. Binding can succeed although a local database
+ * serves `localhost`: on ::1, by Docker's NAT rules, or on macOS by the wildcard address. Clients would then
+ * confuse that database with the cluster's.
  */
 function isServed(host: string, port: number): Promise<boolean> {
   const socket = connect({ host, port, timeout: PROBE_MS });

@@ -26,7 +26,10 @@ export class Relay {
     this.exit = waitForExit(child);
   }
 
-  /** @throws CommandFailed with the reason, if the port accepts no connection. */
+  /**
+   * Starts the relay on a container's node, and waits until it has connected to the port.
+   * @throws CommandFailed with the reason, if the port accepts no connection.
+   */
   public static async open(ssh: Ssh, { node, id }: Container, port: number): Promise<Relay> {
     const child = ssh.start(node, ["python3", "-BIS", "-c", LOADER, id, String(port), GREETING]);
     const relay = new Relay(child);
@@ -62,7 +65,10 @@ export class Relay {
   }
 }
 
-/** Also skips what the login's shell has printed. Whatever follows the greeting stays in the stream. */
+/**
+ * Discards output up to and including the line with which the relay confirms its connection. Later bytes stay
+ * in the stream.
+ */
 function skipGreeting(output: Readable): Promise<undefined> {
   const line = `${GREETING}\n`;
   let received = Buffer.alloc(0);
@@ -79,7 +85,7 @@ function skipGreeting(output: Readable): Promise<undefined> {
   });
 }
 
-/** When a shared login is full, ssh says so and opens another. That is no reason for a failure. */
+/** Returns the last line of ssh's stderr, ignoring the harmless messages about a full multiplexed connection. */
 function reasonOf({ stderr }: ExitStatus): string {
   const reason = stderr
     .split(/[\r\n]+/)

@@ -25,13 +25,13 @@ export class Target {
     return `${this.service}:${this.port} on ${this.container.node}`;
   }
 
-  /** A shared login ends soon after its last command, so one command stays open until this process exits. */
+  /** Keeps the shared SSH connection open, by running an idle command until this process exits. */
   public keepLogin(): void {
     this.idle?.kill();
     if (!this.session.cluster.bastion) this.idle = this.session.ssh.start(this.container.node, ["cat"]);
   }
 
-  /** Connects to the last known task, or else to the one that runs now. */
+  /** Connects to the last known task. If that fails and the task was replaced, connects to the new task. */
   public async connect(): Promise<Relay> {
     // The login may have been lost, as while a laptop slept.
     if (this.idle && this.idle.exitCode !== null) this.keepLogin();
@@ -49,6 +49,7 @@ export class Target {
     }
   }
 
+  /** Opens one connection to the current container. */
   private open(): Promise<Relay> {
     const { title } = this;
     return Relay.open(this.session.ssh, this.container, this.port).catch((error: unknown) => {
@@ -56,6 +57,7 @@ export class Target {
     });
   }
 
+  /** Looks up the service's running task, and switches to its container if the task has changed. */
   private async findTask(): Promise<void> {
     const { cluster, ssh, report } = this.session;
     const swarm = await inspectSwarm(cluster, ssh, "services");

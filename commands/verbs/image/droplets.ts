@@ -44,32 +44,32 @@ export class Droplets {
    * fails.
    */
   public async snapshot(id: number, name: string): Promise<Snapshot> {
-    if (!(await this.act(id, { type: "shutdown" }))) await this.act(id, { type: "power_off" });
-    const done = await this.act(id, { type: "snapshot", name });
-    const made = done && (await this.api.list<Snapshot>(`droplets/${id}/snapshots`, "snapshots"))[0];
-    if (!made) throw new CommandFailed("DigitalOcean could not take the snapshot: run this command again");
-    return made;
+    if (!(await this.runAction(id, { type: "shutdown" }))) await this.runAction(id, { type: "power_off" });
+    const hasSucceeded = await this.runAction(id, { type: "snapshot", name });
+    const snapshot = hasSucceeded && (await this.api.list<Snapshot>(`droplets/${id}/snapshots`, "snapshots"))[0];
+    if (!snapshot) throw new CommandFailed("DigitalOcean could not take the snapshot: run this command again");
+    return snapshot;
   }
 
   /** Calls `probe` every few seconds until it returns a value. @throws CommandFailed if that takes longer than `seconds`. */
   public async waitFor<T>(what: string, seconds: number, probe: () => Promise<T | undefined>): Promise<T> {
-    const end = Date.now() + seconds * 1000;
-    while (Date.now() < end) {
-      const found = await probe();
+    const deadline = Date.now() + seconds * 1000;
+    while (Date.now() < deadline) {
+      const result = await probe();
       this.signal.throwIfAborted();
-      if (found !== undefined) return found;
+      if (result !== undefined) return result;
       await sleep(PAUSE_MS);
     }
     throw new CommandFailed(`timed out after ${seconds} s waiting for ${what}`);
   }
 
   /** Starts an action on a droplet and waits until the action finishes. @returns whether it succeeded. */
-  private async act(droplet: number, action: { readonly type: string; readonly name?: string }) {
+  private async runAction(droplet: number, action: { readonly type: string; readonly name?: string }) {
     const actions = `droplets/${droplet}/actions`;
     const { id } = await this.api.make<{ id: number }>(actions, action, "action");
     const status = await this.waitFor(`the droplet's ${action.type} to finish`, ACTION_SECONDS, async () => {
-      const now = await this.api.get<{ status: string }>(`${actions}/${id}`, "action");
-      return now.status === "in-progress" ? undefined : now.status;
+      const progress = await this.api.get<{ status: string }>(`${actions}/${id}`, "action");
+      return progress.status === "in-progress" ? undefined : progress.status;
     });
     return status === "completed";
   }

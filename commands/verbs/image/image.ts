@@ -56,23 +56,25 @@ const PREPARE_SECONDS = 900;
  */
 export function makeImage(api: Api, options: ImageOptions, say: Say): Promise<MadeImage> {
   const name = `swarm-image-${Date.now()}`;
-  const login = generatePrivateKey("ed25519");
-  const host = generatePrivateKey("ed25519");
+  const loginKey = generatePrivateKey("ed25519");
+  const hostKey = generatePrivateKey("ed25519");
+
   return interruptible(async signal => {
     const droplets = new Droplets(api, signal);
     // Register the login key with the account. A droplet created without an account SSH key would demand a new root password
     // at the first login.
-    const account = { name, public_key: login.toPublic().toString("ssh") };
-    const key = await api.make<{ id: number }>("account/keys", account, "ssh_key");
+    const accountKey = { name, public_key: loginKey.toPublic().toString("ssh") };
+    const key = await api.make<{ id: number }>("account/keys", accountKey, "ssh_key");
+
     try {
       say(`creating the droplet ${name}: ${options.from}, ${options.size} in ${options.region}`);
-      const id = await droplets.make({ ...requestFor(options, host), name, ssh_keys: [key.id] });
+      const id = await droplets.make({ ...requestFor(options, hostKey), name, ssh_keys: [key.id] });
       try {
-        const cluster = clusterOf(await droplets.address(id), host, login);
+        const cluster = clusterOf(await droplets.address(id), hostKey, loginKey);
         const version = await Ssh.within(cluster, ssh => prepare(ssh, droplets, say), signal);
         say("taking the snapshot, which needs several minutes");
-        const made = await droplets.snapshot(id, `docker-${version}-${options.from}`);
-        return { id: String(made.id), name: made.name, region: options.region };
+        const snapshot = await droplets.snapshot(id, `docker-${version}-${options.from}`);
+        return { id: String(snapshot.id), name: snapshot.name, region: options.region };
       } finally {
         say(`deleting the droplet ${name}`);
         await api.remove(`droplets/${id}`);
@@ -83,7 +85,8 @@ export function makeImage(api: Api, options: ImageOptions, say: Say): Promise<Ma
   });
 }
 
-function requestFor({ region, size, from, ...engine }: ImageOptions, host: PrivateKey): object {
+/** Returns the body of the API request for a droplet that installs Docker at its first boot. */
+function requestFor({ region, size, from, ...engine }: ImageOptions, hostKey: PrivateKey): object {
   const user_data = userData({
     ...engine,
     securityUpdates: "image",
@@ -91,22 +94,22 @@ function requestFor({ region, size, from, ...engine }: ImageOptions, host: Priva
     cloudInit: { config: {}, script: "" },
     ports: swarmPorts(),
     user: "root",
-    hostPrivateKey: host.toString("openssh"),
-    hostPublicKey: host.toPublic().toString("ssh"),
+    hostPrivateKey: hostKey.toString("openssh"),
+    hostPublicKey: hostKey.toPublic().toString("ssh"),
   });
   return { region, size, image: from, user_data };
 }
 
 /** Wraps the droplet in a one-node `Cluster` object, because the `Ssh` class accepts only a cluster. */
-function clusterOf(address: string, host: PrivateKey, login: PrivateKey): Cluster {
-  const facts = { hostname: HOST, publicAddress: address, privateAddress: address };
-  const sshHostKey = host.toPublic().toString("ssh");
+function clusterOf(address: string, hostKey: PrivateKey, loginKey: PrivateKey): Cluster {
+  const addresses = { hostname: HOST, publicAddress: address, privateAddress: address };
+  const sshHostKey = hostKey.toPublic().toString("ssh");
   return {
-    nodes: [{ ...facts, name: HOST, role: "manager", pool: HOST, nodeId: HOST, sshHostKey }],
+    nodes: [{ ...addresses, name: HOST, role: "manager", pool: HOST, nodeId: HOST, sshHostKey }],
     controlEndpoint: address,
     user: "root",
     port: 22,
-    privateKey: login.toString("openssh"),
+    privateKey: loginKey.toString("openssh"),
   };
 }
 
@@ -123,17 +126,19 @@ function progressOfSshError(error: unknown): string {
 async function prepare(ssh: Ssh, droplets: Droplets, say: Say): Promise<string> {
   // This droplet is not behind the cluster's firewall.
   ssh.advisesAccess = false;
-  let last = "";
+  let lastStatus = "";
   await droplets.waitFor("the Docker engine to be installed", PREPARE_SECONDS, async () => {
-    const now = await ssh
+    const status = await ssh
       .bash(HOST, PROVISIONING_STATUS)
       .then(({ stdout }) => stdout.trim(), progressOfSshError);
-    if (now === "ok") return true;
-    if (now.startsWith("while ")) throw new CommandFailed(`the droplet could not be prepared: ${now}`);
-    if (now !== "" && now !== last) say(now);
-    last = now;
+    if (status === "ok") return true;
+    if (status.startsWith("while ")) throw new CommandFailed(`the droplet could not be prepared: ${status}`);
+
+    if (status !== "" && status !== lastStatus) say(status);
+    lastStatus = status;
     return undefined;
   });
+
   const { code, stdout, stderr } = await ssh.bash(HOST, CLEAN, [], { seconds: 120 });
   if (code !== 0) throw new CommandFailed(`the droplet could not be cleaned: ${stderr.trim()}`);
   return stdout.trim();
@@ -144,11 +149,12 @@ interface ImageFlags extends Omit<ImageOptions, "region"> {
   readonly config?: string;
 }
 
+/** `image`: creates a droplet image, and prints its ID. */
 export async function main(source: Source, { region, config, ...options }: Json & ImageFlags): Promise<void> {
   const wanted = wantedOf(await readConfig(source, config));
-  const where = region ?? wanted.region;
-  if (where === undefined) throw new CommandFailed("the configuration has no region: add `--region`");
+  const imageRegion = region ?? wanted.region;
+  if (imageRegion === undefined) throw new CommandFailed("the configuration has no region: add `--region`");
   const api = new Api(wanted.token ?? "", wanted.endpoint);
-  const made = await makeImage(api, { ...options, region: where }, toStderr);
-  show(options, made, ({ id, name }) => `${name} is ready: set a pool's \`image\` to "${id}"\n`);
+  const image = await makeImage(api, { ...options, region: imageRegion }, toStderr);
+  show(options, image, ({ id, name }) => `${name} is ready: set a pool's \`image\` to "${id}"\n`);
 }

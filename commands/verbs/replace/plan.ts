@@ -45,14 +45,16 @@ export function planOf(
     throw new CommandFailed(
       `the replacement of ${savedPlan.target} is unfinished: run \`digitalocean-swarm replace ${savedPlan.target}\` first, or remove ${PLAN_FILE}`,
     );
+
   if (savedPlan) {
-    const [stack, present] = [savedPlan.nodes[0], resources[0]].map(stackOf);
-    if (stack !== present)
+    const [stack, currentStack] = [savedPlan.nodes[0], resources[0]].map(stackOf);
+    if (stack !== currentStack)
       throw new CommandFailed(
         `the replacement of ${target} in the stack ${stack} is unfinished: run \`digitalocean-swarm --stack ${stack} replace ${target}\` first, or remove ${PLAN_FILE}`,
       );
     return { target, nodes: remainingNodes(savedPlan.nodes, resources), all: savedPlan.nodes, begun: true };
   }
+
   const nodes = newPlan(cluster, resources, target);
   return { target, nodes, all: nodes, begun: false };
 }
@@ -60,21 +62,26 @@ export function planOf(
 /** Returns the stack's name in a URN: `dev` in `urn:pulumi:dev::PROJECT::TYPE::NAME`. */
 const stackOf = (resource?: { readonly urn: string }) => resource?.urn.split(":")[2] ?? "";
 
-/** @throws CommandFailed if no pool and no node has this name, or if a node's droplet is not in the Pulumi state. */
+/**
+ * Returns the nodes of the pool `target`, or the node `target`, each with its droplet's ID and URN.
+ * @throws CommandFailed if no pool and no node has this name, or if a node's droplet is not in the Pulumi
+ * state.
+ */
 export function newPlan(
   { nodes }: Cluster,
   resources: readonly StateResource[],
   target: string,
 ): Replacement[] {
-  const ofPool = nodes.filter(({ pool }) => pool === target);
+  const poolNodes = nodes.filter(({ pool }) => pool === target);
   const chosen =
-    ofPool.length > 0 ? ofPool : nodes.filter(({ name, hostname }) => [name, hostname].includes(target));
+    poolNodes.length > 0 ? poolNodes : nodes.filter(({ name, hostname }) => [name, hostname].includes(target));
   if (chosen.length === 0) {
     const names = new Set([...nodes.map(({ pool }) => pool), ...nodes.map(({ name }) => name)]);
     throw new CommandFailed(
       `there is no pool and no node "${target}"; choose one of ${[...names].join(", ")}`,
     );
   }
+
   return chosen.map(({ name, role, dropletId = "" }) => {
     const droplet = resources.find(({ type, id }) => type === DROPLET && id === dropletId);
     if (!droplet)
@@ -121,8 +128,8 @@ export async function replace(
   parallel: number,
   moveData: (nodes: readonly Replacement[]) => Promise<boolean>,
 ): Promise<void> {
-  const which = stack === undefined ? [] : ["--stack", stack];
-  const up = async (what: string, batch: readonly Replacement[]): Promise<void> => {
+  const stackFlag = stack === undefined ? [] : ["--stack", stack];
+  const up = async (description: string, batch: readonly Replacement[]): Promise<void> => {
     const flags = batch.flatMap(({ urn }) => ["--replace", urn]);
     // The Pulumi program cannot see `--replace` flags, so pass it the IDs of the droplets to replace. It needs them to check,
     // before any droplet is deleted, that the account can create the replacements.
@@ -132,25 +139,29 @@ export async function replace(
     const interrupted = new AbortController();
     const onInterrupt = () => interrupted.abort();
     process.on("SIGINT", onInterrupt);
-    const code = await runInTerminal("pulumi", ["up", "--yes", "--skip-preview", ...which, ...flags], env);
+    const code = await runInTerminal("pulumi", ["up", "--yes", "--skip-preview", ...stackFlag, ...flags], env);
     process.off("SIGINT", onInterrupt);
     if (code === 0) return;
-    let why = "";
+
+    let moveError = "";
     const hasMoved =
       !interrupted.signal.aborted &&
       (await moveData(all).catch((error: unknown) => {
-        why = `\nNo data was moved: ${messageOf(error)}`;
+        moveError = `\nNo data was moved: ${messageOf(error)}`;
         return false;
       }));
-    if (hasMoved) return up(what, []);
+    if (hasMoved) return up(description, []);
+
     throw new CommandFailed(
-      `${what} failed, so no further nodes were replaced. Fix the error, then run \`digitalocean-swarm replace ${target}\` again to resume${why}`,
+      `${description} failed, so no further nodes were replaced. Fix the error, then run \`digitalocean-swarm replace ${target}\` again to resume${moveError}`,
     );
   };
+
   if (!begun) writeFileSync(PLAN_FILE, JSON.stringify({ target, nodes } satisfies Plan));
   // When resuming, run a plain `pulumi up` first, because the interrupted run may have created a droplet that has not joined
   // the swarm yet.
   else await up("the `pulumi up` that finishes the interrupted replacement", []);
+
   for (const batch of batchesOf(nodes, parallel))
     await up(`the replacement of ${batch.map(({ name }) => name).join(", ")}`, batch);
   rmSync(PLAN_FILE);

@@ -9,6 +9,7 @@ import { readStack, readState, type StateResource } from "../../pulumi/state";
 import { describeMove, moveToSuccessors, pendingMoves } from "./moves";
 import { batchesOf, planOf, replace } from "./plan";
 
+/** `replace`: prints the planned batches and data moves, prompts for confirmation, and replaces the nodes. */
 export async function main(
   source: Source,
   target: string,
@@ -20,25 +21,28 @@ export async function main(
   batchesOf(plan.nodes, parallel).forEach((batch, i) => {
     print(`${i + 1}. replace ${batch.map(({ name }) => name).join(", ")}\n`);
   });
+
   // Continue if this query fails: the control endpoint may point to the dead node that is being replaced. Skipping the
   // query is safe, because `pulumi up` itself refuses to remove a node that has data.
   const moves = await pendingMoves(cluster, state, plan.nodes).catch((error: unknown) => {
     print(`Could not check whether these nodes have data: ${messageOf(error)}\n`);
     return [];
   });
+
   for (const move of moves) print(`   ${describeMove(state, move)}\n`);
   if (moves.length > 0)
     print(
       "Expect `pulumi up` to refuse to remove a node with data. This command then moves the data and runs `pulumi up` again.\n",
     );
   if (!yes && !(await confirm())) throw new CommandFailed("nothing was replaced");
+
   await replace(plan, source, parallel, async nodes => {
-    const now = await clusterAndState(source);
-    return moveToSuccessors(now.cluster, now.state, nodes);
+    const current = await clusterAndState(source);
+    return moveToSuccessors(current.cluster, current.state, nodes);
   });
 }
 
-/** This command needs the state even with `--outputs`. */
+/** Reads the cluster and Pulumi's state. The state is read from Pulumi even with `--outputs`. */
 async function clusterAndState(
   source: Source,
 ): Promise<{ cluster: Cluster; state: readonly StateResource[] }> {

@@ -24,6 +24,10 @@ const REFRESH = "Run `pulumi up --refresh`";
 const NEW_ADDRESS =
   "Run `pulumi refresh --target '**:ReservedIp::*'`, then `pulumi up`, which creates a new reserved IP. Point your DNS records to the new address";
 
+/**
+ * Returns an API client with the token of the DigitalOcean provider in Pulumi's state, if the state has
+ * exactly one such provider.
+ */
 function apiIn(state: readonly StateResource[]): Api | undefined {
   const [provider, second] = state.filter(({ type }) => type === "pulumi:providers:digitalocean");
   const config = Object.entries(provider?.inputs ?? {}).map(
@@ -42,19 +46,19 @@ export function accountOf(
   state: readonly StateResource[],
   readConfig: () => Promise<Config>,
 ): () => Promise<AccountView> {
-  let wanted: Promise<Wanted> | undefined;
+  let settings: Promise<Wanted> | undefined;
   return async () => {
     if (state.length === 0) return { findings: [] };
     // The configuration would have to be decrypted too, so it is read only if the last update's token does not work.
-    const last = wanted ? undefined : apiIn(state);
+    const apiFromState = settings ? undefined : apiIn(state);
     try {
-      if (last) return await compareAccount(cluster, state, last);
+      if (apiFromState) return await compareAccount(cluster, state, apiFromState);
     } catch (error) {
       if (!(error instanceof CommandFailed)) throw error;
     }
 
     try {
-      const { token, endpoint } = await (wanted ??= readConfig().then(wantedOf));
+      const { token, endpoint } = await (settings ??= readConfig().then(wantedOf));
       if (!token)
         return { findings: [], unasked: "there is no API token in the configuration or the environment" };
       return await compareAccount(cluster, state, new Api(token, endpoint));
@@ -65,7 +69,11 @@ export function accountOf(
   };
 }
 
-/** Compares the account with the state. @throws CommandFailed if DigitalOcean refuses a request. */
+/**
+ * Finds the droplets, block volumes, firewall and reserved IPs that differ between the DigitalOcean account
+ * and Pulumi's state.
+ * @throws CommandFailed if DigitalOcean refuses a request.
+ */
 async function compareAccount(
   cluster: Cluster,
   resources: readonly StateResource[],
@@ -77,7 +85,8 @@ async function compareAccount(
       ([, candidate]) => candidate.controlEndpoint === cluster.controlEndpoint,
     ) ?? [];
   if (name === undefined) return { findings: [] };
-  const last = clusterIn(state, name);
+
+  const saved = clusterIn(state, name);
   const ids = new Set(cluster.nodes.map(({ dropletId }) => dropletId));
   const droplets = new Map(
     (await api.droplets()).filter(({ id }) => ids.has(id)).map(droplet => [droplet.id, droplet]),
@@ -89,39 +98,45 @@ async function compareAccount(
   );
   // The token may belong to another account, in which all other resources would seem deleted too.
   if (droplets.size === 0) return { findings: outages, running: [] };
+
   const [clusterVpcId] = cluster.nodes.flatMap(({ dropletId = "" }) => droplets.get(dropletId)?.vpcId ?? []);
-  const ofNodes = nodes.map(async ({ name: node, dropletId = "", droplet }): Promise<Problem[]> => {
-    const finding = (what: string, todo: string) => ({ about: node, what, todo });
+  const nodeProblems = nodes.map(async ({ name: node, dropletId = "", droplet }): Promise<Problem[]> => {
+    const problem = (what: string, todo: string) => ({ about: node, what, todo });
     if (!droplet) return [];
     if (droplet.vpcId !== clusterVpcId) return [{ about: node, ...inOtherVpc(node) }];
-    const lacking = last.savedNodes
+
+    const missingVolumes = saved.savedNodes
       .get(`${name}-${node}`)
       ?.volumes.filter(({ id }) => !droplet.volumeIds.includes(id));
+
     return Promise.all(
-      (lacking ?? []).map(async ({ id, resource }) => {
+      (missingVolumes ?? []).map(async ({ id, resource }) => {
         const volume = `the block volume ${resource.slice(name.length + 1)}`;
         return (await api.find(`volumes/${id}`, "volume"))
-          ? finding(`${volume} was detached from ${node}`, attachAgain(id, dropletId))
-          : finding(`${volume} of ${node} was deleted`, `${REFRESH}, which explains how to get a new volume`);
+          ? problem(`${volume} was detached from ${node}`, attachAgain(id, dropletId))
+          : problem(`${volume} of ${node} was deleted`, `${REFRESH}, which explains how to get a new volume`);
       }),
     );
   });
+
   const untagged = cluster.nodes
-    .filter(({ dropletId = "" }) => last.tag && droplets.get(dropletId)?.tags.includes(last.tag) === false)
+    .filter(({ dropletId = "" }) => saved.tag && droplets.get(dropletId)?.tags.includes(saved.tag) === false)
     .map(node => node.name);
-  const ofTag = {
+  const tagProblem = {
     about: "firewall",
-    what: withoutTag(String(last.tag), untagged),
+    what: withoutTag(String(saved.tag), untagged),
     todo: REFRESH,
   };
-  const others = await Promise.all([ofFirewall(last, api), ofAddresses(last, api, droplets), ...ofNodes]);
+
+  const others = await Promise.all([firewallProblems(saved, api), reservedIpProblems(saved, api, droplets), ...nodeProblems]);
   return {
     running: nodes.filter(({ droplet }) => droplet?.status === "active").map(node => node.name),
-    findings: [...outages, ...(untagged.length > 0 ? [ofTag] : []), ...others.flat()],
+    findings: [...outages, ...(untagged.length > 0 ? [tagProblem] : []), ...others.flat()],
   };
 }
 
-async function ofFirewall({ firewallId, tag }: LastCluster, api: Api): Promise<Problem[]> {
+/** Returns a problem if the cluster's firewall was deleted, or no longer applies to the cluster's tag. */
+async function firewallProblems({ firewallId, tag }: LastCluster, api: Api): Promise<Problem[]> {
   if (firewallId === undefined || tag === undefined) return [];
   const firewall = await api.find<{ tags: readonly string[] }>(`firewalls/${firewallId}`, "firewall");
   if (firewall?.tags.includes(tag)) return [];
@@ -131,22 +146,26 @@ async function ofFirewall({ firewallId, tag }: LastCluster, api: Api): Promise<P
   ];
 }
 
-/** @param droplets - The cluster's existing droplets, by ID. */
-async function ofAddresses(
+/**
+ * Finds the reserved IPs that were deleted, or are no longer assigned to their droplet.
+ * @param droplets - The cluster's existing droplets, by ID.
+ */
+async function reservedIpProblems(
   { addresses }: LastCluster,
   api: Api,
   droplets: ReadonlyMap<string, unknown>,
 ): Promise<Problem[]> {
-  const findings = addresses.map(async ({ ip, node, dropletId = "" }): Promise<Problem[]> => {
-    const found = await api.find<{ droplet: { id: number; name: string } | null }>(
+  const problems = addresses.map(async ({ ip, node, dropletId = "" }): Promise<Problem[]> => {
+    const reservedIp = await api.find<{ droplet: { id: number; name: string } | null }>(
       `reserved_ips/${ip}`,
       "reserved_ip",
     );
-    if (!found)
+    if (!reservedIp)
       return [{ about: ip, what: `the reserved IP ${ip} of ${node} was deleted`, todo: NEW_ADDRESS }];
-    if (String(found.droplet?.id) === dropletId || !droplets.has(dropletId)) return [];
-    const what = `the reserved IP ${ip} of ${node} leads to ${found.droplet?.name ?? "no droplet"}`;
+    if (String(reservedIp.droplet?.id) === dropletId || !droplets.has(dropletId)) return [];
+
+    const what = `the reserved IP ${ip} of ${node} leads to ${reservedIp.droplet?.name ?? "no droplet"}`;
     return [{ about: ip, what, todo: `${REFRESH} to assign the address back to ${node}` }];
   });
-  return (await Promise.all(findings)).flat();
+  return (await Promise.all(problems)).flat();
 }

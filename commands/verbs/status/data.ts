@@ -29,34 +29,41 @@ export function anonymousOf(cluster: Cluster, inspection: ClusterView): Anonymou
 /** Reports a problem for each container path where a service stores files in an anonymous volume. */
 export function ofAnonymous(cluster: Cluster, inspection: ClusterView): Problem[] {
   if (!("view" in inspection.swarm)) return [];
-  const [{ services }, checked] = [inspection.swarm.view, inspection.swarm.view.data.services];
-  const all = anonymousOf(cluster, inspection);
-  return all.flatMap(volume => {
+
+  const { services } = inspection.swarm.view;
+  const checkedServices = inspection.swarm.view.data.services;
+  const volumes = anonymousOf(cluster, inspection);
+
+  return volumes.flatMap(volume => {
     const { name, service, path, container } = volume;
-    const same = all.filter(other => other.service === service && other.path === path);
-    if (same[0] !== volume) return [];
-    const nodes = [...new Set(same.map(({ hostname }) => nodeName(cluster.nodes, hostname)))];
+    const atSamePath = volumes.filter(other => other.service === service && other.path === path);
+    if (atSamePath[0] !== volume) return [];
+
+    const nodes = [...new Set(atSamePath.map(({ hostname }) => nodeName(cluster.nodes, hostname)))];
     const id = name.slice(0, 12);
-    const save = `\`digitalocean-swarm volumes export ${id} ${toFile(`${id}.tar`)}\``;
-    if (!volume.isCurrent && checked.find(found => found.name === service)?.namedPaths.includes(path))
+    const exportCommand = `\`digitalocean-swarm volumes export ${id} ${toFile(`${id}.tar`)}\``;
+    if (!volume.isCurrent && checkedServices.find(candidate => candidate.name === service)?.namedPaths.includes(path))
       return {
         about: service,
         what: `an earlier task of the service ${service} has left files at ${path} in an anonymous volume on ${nodes.join(", ")}, which the swarm deletes with that task`,
-        todo: `If you need them, save them: ${save}. Then remove them: \`docker rm --volumes ${container}\` on ${nodeName(cluster.nodes, volume.hostname)}`,
+        todo: `If you need them, save them: ${exportCommand}. Then remove them: \`docker rm --volumes ${container}\` on ${nodeName(cluster.nodes, volume.hostname)}`,
       };
-    const listed = services.find(({ Spec }) => Spec.Name === service);
-    const stack = listed && stackOf(listed);
-    const key = `${stack ? service.slice(stack.length + 1) : service}-${basename(path)}`.replaceAll(
+
+    const swarmService = services.find(({ Spec }) => Spec.Name === service);
+    const stack = swarmService && stackOf(swarmService);
+    const volumeName = `${stack ? service.slice(stack.length + 1) : service}-${basename(path)}`.replaceAll(
       /[^\w.-]/g,
       "-",
     );
-    const keep = stack
-      ? `add \`- ${key}:${path}\` to the service's \`volumes\`, and \`${key}:\` to the compose file's top-level \`volumes\`. \`pulumi up\` then copies the running task's files into the volume, or stops and says how to copy them. This saves them now: ${save}`
-      : `run ${save} and \`digitalocean-swarm volumes import ${key} ${nodeName(cluster.nodes, volume.hostname)} <${id}.tar\`. Then run \`docker service update --constraint-add node.labels.digitalocean-swarm.data.volume.${key}==here --mount-add source=${key},target=${path} ${service}\` on a manager`;
+
+    const howToKeep = stack
+      ? `add \`- ${volumeName}:${path}\` to the service's \`volumes\`, and \`${volumeName}:\` to the compose file's top-level \`volumes\`. \`pulumi up\` then copies the running task's files into the volume, or stops and says how to copy them. This saves them now: ${exportCommand}`
+      : `run ${exportCommand} and \`digitalocean-swarm volumes import ${volumeName} ${nodeName(cluster.nodes, volume.hostname)} <${id}.tar\`. Then run \`docker service update --constraint-add node.labels.digitalocean-swarm.data.volume.${volumeName}==here --mount-add source=${volumeName},target=${path} ${service}\` on a manager`;
+
     return {
       about: service,
       what: `the service ${service} has files at ${path} in an anonymous volume on ${nodes.join(", ")}, and each new task starts with an empty volume`,
-      todo: `To keep them, ${keep}. If they do not matter, mount a tmpfs there, or give the service the label digitalocean-swarm.disposable=true`,
+      todo: `To keep them, ${howToKeep}. If they do not matter, mount a tmpfs there, or give the service the label digitalocean-swarm.disposable=true`,
     };
   });
 }

@@ -34,29 +34,31 @@ export function diagnose(
 ): Problem[] {
   const unreachable = ofUnreachable(inspection, account);
   if (unreachable) return [...account.findings, ...unreachable];
+
   const swarm = "view" in inspection.swarm ? inspection.swarm.view : undefined;
   const causes = [...account.findings, ...ofFullDisks(inspection), ...ofDamagedState(inspection)];
   const explained = new Set(causes.map(({ about }) => about));
-  const isExplained =
+  const isOutageExplained =
     !swarm && cluster.nodes.every(({ name, role }) => role !== "manager" || explained.has(name));
+
   return [
     ...causes,
-    ...(isExplained
+    ...(isOutageExplained
       ? []
-      : ofSwarm(
+      : swarmProblems(
           cluster,
           explained.has(cluster.controlEndpoint) ? { ...inspection, controlError: undefined } : inspection,
         )),
     ...cluster.nodes.flatMap(node => {
       const host = inspection.hosts.get(node.name) ?? { error: "the host was not inspected" };
-      const findings =
-        "error" in host ? [] : ofHost(node.name, host.view, now).filter(found => !causes.includes(found));
-      return [...(explained.has(node.name) ? [] : ofNode(node, swarm, host)), ...findings];
+      const problems =
+        "error" in host ? [] : hostProblems(node.name, host.view, now).filter(found => !causes.includes(found));
+      return [...(explained.has(node.name) ? [] : nodeProblems(node, swarm, host)), ...problems];
     }),
     ...(swarm
       ? [
-          ...mixedUp(cluster, swarm),
-          ...foreign(cluster, swarm),
+          ...mixedUpManagers(cluster, swarm),
+          ...undeclaredNodes(cluster, swarm),
           ...ofChecks(swarm, inspection),
           ...ofKilledProcesses(swarm, inspection),
           ...ofAnonymous(cluster, inspection),
@@ -69,7 +71,11 @@ export function diagnose(
   ];
 }
 
-function ofSwarm(
+/**
+ * Returns a problem if no manager responds, the managers are in a different swarm, or the control endpoint
+ * fails.
+ */
+function swarmProblems(
   { clusterId, controlEndpoint, nodes }: Cluster,
   { swarm, controlError, hosts }: ClusterView,
 ): Problem[] {
@@ -84,6 +90,7 @@ function ofSwarm(
           : "More than half of the managers must be up and reach each other: fix the problems reported for each manager. If the managers are permanently lost, raise `swarm.generation` by one",
       },
     ];
+
   const { view } = swarm;
   if (clusterId !== undefined && view.clusterId !== clusterId)
     return [
@@ -94,9 +101,11 @@ function ofSwarm(
       },
     ];
   if (controlError === undefined) return [];
-  const first = hosts.get(nodes[0]?.name ?? "");
+
+  const firstManager = hosts.get(nodes[0]?.name ?? "");
   const isWorkingManager =
-    first !== undefined && "view" in first && first.view.engine?.Swarm?.ControlAvailable;
+    firstManager !== undefined && "view" in firstManager && firstManager.view.engine?.Swarm?.ControlAvailable;
+
   return [
     {
       about,
@@ -108,33 +117,35 @@ function ofSwarm(
   ];
 }
 
-function ofNode(
+/** Returns the first problem with a node's reachability, Docker engine, swarm membership or role. */
+function nodeProblems(
   { name, role, nodeId }: NodeOutput,
   swarm: SwarmView | undefined,
   host: Inspected<HostView>,
 ): Problem[] {
-  const finding = (what: string, todo: string): Problem[] => [{ about: name, what: `${name} ${what}`, todo }];
+  const problem = (what: string, todo: string): Problem[] => [{ about: name, what: `${name} ${what}`, todo }];
   const swarmNode = swarm?.nodes.find(({ ID }) => ID === nodeId);
   if (isLocked(host))
-    return finding(
+    return problem(
       "is locked because its Docker engine has restarted",
       "Unlock it: `digitalocean-swarm unlock`",
     );
   if ("error" in host && host.error === TOO_SLOW)
-    return finding(
+    return problem(
       `may be overloaded: ${host.error}`,
       "Check its CPU and memory graphs in DigitalOcean's control panel, and run `digitalocean-swarm status` again. If it stays unresponsive, reboot its droplet",
     );
   if (swarm && !swarmNode)
-    return finding(
+    return problem(
       `is not in the swarm${"error" in host ? `, and its host does not respond: ${host.error}` : ""}`,
       "Set `swarm.reconcile` to another value and run `pulumi up`: if the host still exists, it rejoins the swarm. If the host was deleted, run `pulumi up --refresh`",
     );
+
   const isDown = swarmNode !== undefined && swarmNode.Status.State !== "ready";
   const hasData = swarm?.data.copies.some(copy => copy.nodeId === nodeId && copy.holdsNode);
   if ("error" in host)
     return isDown || !swarm
-      ? finding(
+      ? problem(
           `is down: its host does not respond (${host.error})`,
           !swarm
             ? "Power on its droplet: no node can be replaced while no manager responds"
@@ -142,25 +153,27 @@ function ofNode(
               ? "Power on its droplet: it has data that no other node has"
               : `Power on its droplet, or replace it: \`digitalocean-swarm replace ${name}\``,
         )
-      : finding(
+      : problem(
           `does not respond to SSH (${host.error}), but is ready in the swarm`,
           `${ALLOW_ACCESS}. Otherwise check that sshd runs on the host`,
         );
   if (!host.view.engine)
-    return finding(
+    return problem(
       "has a Docker engine that does not respond",
       "Run `systemctl restart docker` on that node",
     );
-  const { LocalNodeState: state, NodeID: own } = host.view.engine.Swarm ?? {};
+
+  const { LocalNodeState: state, NodeID: engineNodeId } = host.view.engine.Swarm ?? {};
   const rejoin = "`swarm.reconcile` to another value and run `pulumi up`, which makes the node rejoin";
-  if (isDown && state === "inactive") return finding("has left the swarm", `Set ${rejoin}`);
-  if (isDown && state === "active" && own && !swarm?.nodes.some(({ ID }) => ID === own))
-    return finding("is in another swarm", `If you need nothing from the other swarm, set ${rejoin}`);
+  if (isDown && state === "inactive") return problem("has left the swarm", `Set ${rejoin}`);
+  if (isDown && state === "active" && engineNodeId && !swarm?.nodes.some(({ ID }) => ID === engineNodeId))
+    return problem("is in another swarm", `If you need nothing from the other swarm, set ${rejoin}`);
+
   const unavailable = swarm?.violations.find(violation => violation.nodeId === nodeId);
   if (unavailable)
     return [{ about: name, what: `${unavailable.what}, but its host is up`, todo: unavailable.todo }];
   if (swarmNode && swarmNode.Spec.Role !== role)
-    return finding(
+    return problem(
       `is a ${swarmNode.Spec.Role}, but the program wants a ${role}`,
       "Set `swarm.reconcile` to another value and run `pulumi up`",
     );
@@ -172,37 +185,42 @@ function isLocked(host: Inspected<HostView>): boolean {
   return "view" in host && host.view.engine?.Swarm?.LocalNodeState === "locked";
 }
 
-function ofHost(about: string, { problems, memory, certificate, lacking }: HostView, now: Date): Problem[] {
-  const findings = [...problems];
-  const note = (what: string, todo: string) => findings.push({ about, what, todo });
-  if (lacking !== "")
-    note(
-      `${about} ${lacking}`,
+/** Returns the problems with a host's disks, backups, provisioning, memory and certificate. */
+function hostProblems(nodeName: string, { problems, memory, certificate, lacking: setupProblem }: HostView, now: Date): Problem[] {
+  const allProblems = [...problems];
+  const addProblem = (what: string, todo: string) => allProblems.push({ about: nodeName, what, todo });
+  if (setupProblem !== "")
+    addProblem(
+      `${nodeName} ${setupProblem}`,
       "Set `swarm.reconcile` to another value and run `pulumi up`, which completes the node's setup or reports why it cannot",
     );
+
   if (isShort(memory, MIN_FRACTION.memory))
-    note(
-      `the memory of ${about} is ${percentUsed(memory)} full`,
-      `Set memory limits on the services, or raise the pool's \`size\` and run \`digitalocean-swarm replace ${about}\``,
+    addProblem(
+      `the memory of ${nodeName} is ${percentUsed(memory)} full`,
+      `Set memory limits on the services, or raise the pool's \`size\` and run \`digitalocean-swarm replace ${nodeName}\``,
     );
+
   if (certificate) {
-    const [from, to] = [certificate.from.getTime(), certificate.to.getTime()];
+    const from = certificate.from.getTime();
+    const to = certificate.to.getTime();
     // Report a node certificate that is close to expiry, because Docker should have renewed it long before.
     if (to - now.getTime() < MIN_FRACTION.certificate * (to - from))
-      note(
-        `the certificate of ${about} ${to < now.getTime() ? "has expired" : "is about to expire"} and was not renewed`,
+      addProblem(
+        `the certificate of ${nodeName} ${to < now.getTime() ? "has expired" : "is about to expire"} and was not renewed`,
         "Run `systemctl restart docker` on that node; if that does not help, replace the node",
       );
   }
-  return findings;
+  return allProblems;
 }
 
 /** Finds managers that the swarm lists with another node's hostname: https://github.com/moby/moby/issues/46167. */
-function mixedUp({ nodes }: Cluster, swarm: SwarmView): Problem[] {
+function mixedUpManagers({ nodes }: Cluster, swarm: SwarmView): Problem[] {
   return nodes.flatMap(({ name, role, nodeId, hostname }) => {
-    const shown = swarm.nodes.find(({ ID }) => ID === nodeId)?.Description.Hostname;
-    const other = nodes.find(node => node.hostname === shown);
-    if (role !== "manager" || shown === hostname || !other) return [];
+    const listedHostname = swarm.nodes.find(({ ID }) => ID === nodeId)?.Description.Hostname;
+    const other = nodes.find(node => node.hostname === listedHostname);
+    if (role !== "manager" || listedHostname === hostname || !other) return [];
+
     return {
       about: name,
       what: `${name} has the hostname, resources and engine labels of ${other.name} in the swarm: Docker mixed them up when the leader changed`,
@@ -212,20 +230,20 @@ function mixedUp({ nodes }: Cluster, swarm: SwarmView): Problem[] {
 }
 
 /** Finds swarm nodes that the Pulumi program does not declare. */
-function foreign({ nodes }: Cluster, swarm: SwarmView): Problem[] {
-  const wanted = new Set(nodes.map(({ nodeId }) => nodeId));
+function undeclaredNodes({ nodes }: Cluster, swarm: SwarmView): Problem[] {
+  const declaredIds = new Set(nodes.map(({ nodeId }) => nodeId));
   return swarm.nodes
-    .filter(({ ID }) => !wanted.has(ID))
+    .filter(({ ID }) => !declaredIds.has(ID))
     .map(node => {
       const about = hostnameOf(node);
-      const held = swarm.data.copies
+      const dataNames = swarm.data.copies
         .filter(copy => copy.nodeId === node.ID && copy.holdsNode)
         .map(({ name }) => name);
-      if (held[0] !== undefined)
+      if (dataNames[0] !== undefined)
         return {
           about,
-          what: `${about} is no longer in the program, and has data: ${held.join(", ")}`,
-          todo: `Move the data, as in \`digitalocean-swarm volumes move ${held[0]} NODE\`, then run \`pulumi up\``,
+          what: `${about} is no longer in the program, and has data: ${dataNames.join(", ")}`,
+          todo: `Move the data, as in \`digitalocean-swarm volumes move ${dataNames[0]} NODE\`, then run \`pulumi up\``,
         };
       if (node.Spec.Labels?.["digitalocean-swarm.node"] !== undefined)
         return {
@@ -233,6 +251,7 @@ function foreign({ nodes }: Cluster, swarm: SwarmView): Problem[] {
           what: `${about} is in the swarm (${node.Status.State}), but not in the stack's outputs: a \`pulumi up\` has not finished`,
           todo: "Run `pulumi up`, which continues or reports why it cannot. If the node is still reported afterwards, set `swarm.reconcile` to another value",
         };
+
       const remove = `docker node rm --force ${node.ID}`;
       return {
         about,

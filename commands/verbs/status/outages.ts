@@ -9,7 +9,10 @@ import type { AccountView } from "./account";
 /** Matches an engine's errors about its Raft log and snapshots. components/scripts/shared/damaged.sh has the same pattern. */
 const DAMAGED = /WAL|wal:|walpb:|snap:|snapshot/;
 
-/** If no host responds to SSH, returns what the account does not already explain. Otherwise returns `undefined`. */
+/**
+ * Reports that no host responds to SSH. Returns an empty list if the account's problems already explain the
+ * outage, and `undefined` if a host responds.
+ */
 export function ofUnreachable(
   { hosts }: ClusterView,
   { findings, running }: AccountView,
@@ -20,6 +23,7 @@ export function ofUnreachable(
   const first = errors.find(({ name }) => running?.includes(name)) ?? errors[0];
   if (!first || errors.length < hosts.size) return undefined;
   if (running?.length === 0 && findings.length > 0) return [];
+
   const what = `this machine cannot connect to any node over SSH (${first.name}: ${first.error})`;
   return [
     running?.length
@@ -42,6 +46,7 @@ export function ofDamagedState({ swarm, hosts }: ClusterView): Problem[] {
     const { LocalNodeState: state, Error: error = "" } =
       ("view" in host ? host.view.engine?.Swarm : undefined) ?? {};
     if (state !== "error" || !DAMAGED.test(error) || error.includes("no space left")) return [];
+
     return {
       about,
       what: `the swarm's state on ${about} is damaged: ${error}`,

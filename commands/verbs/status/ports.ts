@@ -57,17 +57,20 @@ export async function checkPorts(
   probe: PortCheck = probeTcp,
 ): Promise<PortStatus[]> {
   if (!("view" in inspection.swarm)) return [];
+
   const swarm = inspection.swarm.view;
-  const ports = publishedIn(swarm, cluster);
+  const ports = publishedPorts(swarm, cluster);
   const targets = ports
     .filter(({ protocol }) => protocol === "tcp")
     .flatMap(port => port.nodes.filter(node => node.publicAddress).map(node => ({ port, node })));
   const isOpen = await eachOf(targets, AT_A_TIME, ({ port, node }) => probe(node.publicAddress, port.number));
   const open = targets.filter((_, i) => isOpen[i]);
+
   return ports.map(published => {
-    const answering = open.filter(({ port }) => port === published).map(({ node }) => node);
-    const answersOn = published.protocol === "tcp" ? answering.map(({ name }) => name) : undefined;
-    const causes = causesOf(published, answersOn, cluster, swarm, inspection);
+    const reachableNodes = open.filter(({ port }) => port === published).map(({ node }) => node);
+    const answersOn = published.protocol === "tcp" ? reachableNodes.map(({ name }) => name) : undefined;
+    const causes = diagnosePort(published, answersOn, cluster, swarm, inspection);
+
     return {
       port: `${published.number}/${published.protocol}`,
       service: published.service.Spec.Name,
@@ -77,6 +80,7 @@ export async function checkPorts(
   });
 }
 
+/** Returns whether a TCP port accepts a connection within the timeout. */
 function probeTcp(host: string, port: number): Promise<boolean> {
   return new Promise(resolve => {
     const end = (isOpen: boolean) => () => {
@@ -88,8 +92,12 @@ function probeTcp(host: string, port: number): Promise<boolean> {
   });
 }
 
-function publishedIn(swarm: SwarmView, cluster: Cluster): Published[] {
-  const up = cluster.nodes.filter(({ nodeId }) =>
+/**
+ * Lists the ports that services publish with a fixed number, each with the nodes on which it should accept
+ * connections.
+ */
+function publishedPorts(swarm: SwarmView, cluster: Cluster): Published[] {
+  const readyNodes = cluster.nodes.filter(({ nodeId }) =>
     swarm.nodes.some(({ ID, Status }) => ID === nodeId && Status.State === "ready"),
   );
   // Skip the ingress proxy if it is behind a load balancer, because only the load balancer can reach its port.
@@ -103,47 +111,53 @@ function publishedIn(swarm: SwarmView, cluster: Cluster): Published[] {
         target: port.TargetPort,
         protocol: port.Protocol,
         isHostMode: port.PublishMode === "host",
-        nodes: up.filter(({ nodeId }) => port.PublishMode !== "host" || nodesWithTasks.has(nodeId)),
+        nodes: readyNodes.filter(({ nodeId }) => port.PublishMode !== "host" || nodesWithTasks.has(nodeId)),
       }));
     })
     .filter(({ number }) => number > 0)
     .sort((first, second) => first.number - second.number);
 }
 
-function causesOf(
+/**
+ * Returns the reasons why a published port is unreachable or drops connections.
+ * @param reachableOn - The nodes on which the port accepted a connection, or `undefined` if it was not
+ * probed.
+ */
+function diagnosePort(
   published: Published,
-  answersOn: readonly string[] | undefined,
+  reachableOn: readonly string[] | undefined,
   cluster: Cluster,
   swarm: SwarmView,
   { hosts }: ClusterView,
 ): ReachabilityProblem[] {
   const { service, number, protocol, isHostMode, nodes } = published;
-  const [name, port] = [service.Spec.Name, `${number}/${protocol}`];
+  const name = service.Spec.Name;
+  const port = `${number}/${protocol}`;
   const causes: ReachabilityProblem[] = [];
-  const note = (mayBeMeant: boolean, what: string, todo: string) =>
-    causes.push({ about: name, what: `the port ${port} of ${name} ${what}`, todo, mayBeMeant });
+  const addCause = (mayBeIntended: boolean, what: string, todo: string) =>
+    causes.push({ about: name, what: `the port ${port} of ${name} ${what}`, todo, mayBeMeant: mayBeIntended });
 
   // Treat the ingress proxy's ports as open to everyone, because a separate firewall opens them.
   const access = service.Spec.Labels?.[INGRESS_LABEL]
     ? "all"
     : cluster.openPorts && accessTo(number, protocol, cluster.openPorts);
-  const open =
+  const howToOpen =
     protocol !== "tcp" || mayBeHttp(number)
       ? `To open it to everyone, add ${port} to \`firewall.publish\`, and run \`pulumi up\``
       : "A database should not be open to everyone. To let a client in, add its address to `firewall.inbound`";
-  if (!answersOn?.length && access === "nobody") note(true, "is closed in the firewall", open);
-  if (answersOn?.length === 0 && access === "some")
-    note(true, "is open only to the sources in `firewall.inbound`", open);
+  if (!reachableOn?.length && access === "nobody") addCause(true, "is closed in the firewall", howToOpen);
+  if (reachableOn?.length === 0 && access === "some")
+    addCause(true, "is open only to the sources in `firewall.inbound`", howToOpen);
 
   if (taskCounts(service, swarm).running === 0)
     // Report the silent port only as a note. Its cause, the service's missing tasks, is already reported as a problem.
-    note(
+    addCause(
       true,
       "does not respond, because the service has no running task",
       `\`docker service ps --no-trunc ${name}\` on a manager says why`,
     );
   else if (isHostMode && !nodes.some(node => node === cluster.nodes[0]))
-    note(
+    addCause(
       true,
       `has \`mode: host\`, so it answers only on ${nodes.map(node => `${node.name} (${node.publicAddress || node.privateAddress})`).join(", ")}, and not at ${cluster.controlEndpoint}`,
       "Without `mode: host` the port is open on every node",
@@ -154,12 +168,12 @@ function causesOf(
     .filter(task => task.serviceId === service.ID)
     .map(task => listenerProblem(published, task.listeners));
   // Report a problem only if none of the tasks listens on the target port. If only some do not, they may still be starting.
-  if (!answersOn?.length && listenerProblems[0] && listenerProblems.every(Boolean))
-    note(false, ...listenerProblems[0]);
+  if (!reachableOn?.length && listenerProblems[0] && listenerProblems.every(Boolean))
+    addCause(false, ...listenerProblems[0]);
 
-  const unreachable = nodes.filter(node => node.publicAddress && answersOn?.includes(node.name) === false);
+  const unreachable = nodes.filter(node => node.publicAddress && reachableOn?.includes(node.name) === false);
   if (causes.length === 0 && unreachable.length > 0)
-    note(
+    addCause(
       access === undefined,
       `is not reachable from this machine on ${unreachable.map(node => node.name).join(", ")}`,
       access === undefined
@@ -170,7 +184,7 @@ function causesOf(
     cutsConnections(swarm.nodes.find(({ ID }) => ID === nodeId)?.Description.Engine?.EngineVersion ?? ""),
   );
   if (!isHostMode && droppingConnections.length > 0)
-    note(
+    addCause(
       true,
       `loses open connections whenever a task stops, as Docker 29.0 or 29.1 runs on ${droppingConnections.map(node => node.name).join(", ")}`,
       "Set `dockerVersion` to 29.2.0 or later",
@@ -184,20 +198,23 @@ function causesOf(
  */
 function listenerProblem(
   { number, target, protocol }: Published,
-  all: readonly Listener[],
+  sockets: readonly Listener[],
 ): [what: string, todo: string] | undefined {
   if (protocol === "sctp") return undefined;
-  const listeners = all.filter(listener => listener.protocol === protocol);
+
+  const listeners = sockets.filter(listener => listener.protocol === protocol);
   const onTarget = listeners.filter(({ port }) => port === target);
   if (onTarget.some(({ isLoopback }) => !isLoopback)) return undefined;
+
   const where = `leads to port ${target} of the container, where`;
   if (onTarget.length > 0)
     return [`${where} the program listens only on localhost`, "Make the program listen on 0.0.0.0"];
-  const other = listeners.find(({ isLoopback }) => !isLoopback)?.port;
+
+  const otherPort = listeners.find(({ isLoopback }) => !isLoopback)?.port;
   return [
     `${where} nothing listens`,
-    other && protocol === "tcp"
-      ? `The container listens on ${other}: if that is your application's port, write "${number}:${other}" in \`ports\``
+    otherPort && protocol === "tcp"
+      ? `The container listens on ${otherPort}: if that is your application's port, write "${number}:${otherPort}" in \`ports\``
       : "Check the service's log to see whether its program has started",
   ];
 }

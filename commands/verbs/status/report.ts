@@ -79,6 +79,7 @@ export interface StatusReport {
   readonly unasked?: string;
 }
 
+/** Combines the results of all inspections and probes into the report of `status`. */
 export function reportOn(
   cluster: Cluster,
   inspection: ClusterView,
@@ -88,11 +89,12 @@ export function reportOn(
   urls: readonly UrlStatus[] = [],
 ): StatusReport {
   const swarm = "view" in inspection.swarm ? inspection.swarm.view : undefined;
-  const nodes = cluster.nodes.map(node => statusOf(node, swarm, inspection));
+  const nodes = cluster.nodes.map(node => nodeStatus(node, swarm, inspection));
   const findings = [
     ...diagnose(cluster, inspection, now, account),
     ...causesOf({ ports, urls }).filter(({ mayBeMeant }) => !mayBeMeant),
   ];
+
   return {
     healthy: findings.length === 0,
     looked: swarm !== undefined || nodes.some(({ answers }) => answers),
@@ -126,6 +128,7 @@ function causesOf({ ports, urls }: Pick<StatusReport, "ports" | "urls">): Reacha
   return [...ports.flatMap(({ causes }) => causes), ...causesOfUrls(urls)];
 }
 
+/** Returns the task counts and the CPU and memory usage of each service that is not a job. */
 function servicesOf(swarm: SwarmView, { hosts }: ClusterView): ServiceStatus[] {
   const usage = new Map([...hosts.values()].flatMap(host => ("view" in host ? [...host.view.usage] : [])));
   return swarm.services
@@ -141,7 +144,8 @@ function servicesOf(swarm: SwarmView, { hosts }: ClusterView): ServiceStatus[] {
     .sort((first, second) => first.name.localeCompare(second.name));
 }
 
-function statusOf(
+/** Combines what the swarm and the host itself report about a node. */
+function nodeStatus(
   { name, role, pool, hostname, nodeId }: NodeOutput,
   swarm: SwarmView | undefined,
   { hosts }: ClusterView,
@@ -149,6 +153,7 @@ function statusOf(
   const swarmNode = swarm?.nodes.find(({ ID }) => ID === nodeId);
   const host = hosts.get(name);
   const view = host && "view" in host ? host.view : undefined;
+
   return {
     name,
     role,
@@ -184,10 +189,11 @@ export function textOf(report: StatusReport, now = new Date()): string {
     node.memory ?? "",
     node.certificateEnds ? span(Date.parse(node.certificateEnds) - now.getTime()) : "",
   ]);
+
   const notes = causesOf(report).filter(({ mayBeMeant }) => mayBeMeant);
   const head = ["NODE", "ROLE", "STATE", "AVAILABILITY", "ENGINE", "DISK", "MEMORY", "CERTIFICATE"];
   return [
-    headOf(report, now),
+    summaryLine(report, now),
     "",
     table(head, rows),
     "",
@@ -260,29 +266,33 @@ function portTable({ ports, nodes }: StatusReport): string {
   return table(["PORT", "SERVICE", "REACHABLE ON"], rows);
 }
 
-function headOf({ nodes, raft, backup, snapshots, backsUp, data }: StatusReport, now: Date): string {
+/** Formats the first line of the report: the numbers of nodes, the quorum, and the age of the backups. */
+function summaryLine({ nodes, raft, backup, snapshots, backsUp, data }: StatusReport, now: Date): string {
   const count = (role: string) => nodes.filter(node => node.role === role).length;
-  const some = (number: number, what: string) => `${number} ${what}${number === 1 ? "" : "s"}`;
+  const plural = (number: number, what: string) => `${number} ${what}${number === 1 ? "" : "s"}`;
   const ago = (time: string) => `${span(now.getTime() - Date.parse(time))} ago`;
-  const members = `${some(count("manager"), "manager")} and ${some(count("worker"), "worker")}.`;
+  const members = `${plural(count("manager"), "manager")} and ${plural(count("worker"), "worker")}.`;
   if (!raft) return members;
-  const state = backup
+
+  const stateBackup = backup
     ? `The swarm's state was backed up ${ago(backup)}.`
     : "No backup of the swarm's state is known.";
   const times = data.flatMap(copy => (copy.backup?.last ? [copy.backup.last] : [])).sort();
-  const volumes = times[0]
-    ? `Volume backups cover ${times.length} of ${some(data.length, "volume")}; the oldest was taken ${ago(times[0])}.`
+  const volumeBackups = times[0]
+    ? `Volume backups cover ${times.length} of ${plural(data.length, "volume")}; the oldest was taken ${ago(times[0])}.`
     : "Volume backups are on, but none is known yet.";
+
   return [
-    ...(backsUp?.volumes ? [volumes] : []),
+    ...(backsUp?.volumes ? [volumeBackups] : []),
     members,
-    quorum(raft),
-    ...(backsUp?.volumes && !backsUp.swarm ? [] : [state]),
+    describeQuorum(raft),
+    ...(backsUp?.volumes && !backsUp.swarm ? [] : [stateBackup]),
     ...(snapshots ? [`The volumes were saved ${ago(snapshots)}.`] : []),
   ].join(" ");
 }
 
-function quorum({ voters, reachable, mayFail }: Raft): string {
+/** Says how many managers are reachable, and how many more may fail. */
+function describeQuorum({ voters, reachable, mayFail }: Raft): string {
   const margin =
     mayFail < 0
       ? "that is not a majority"

@@ -11,7 +11,10 @@ import type { Stack } from "../../pulumi/state";
 
 const MORE_MEMORY = "Raise its memory limit or the node's `size`, or look for a leak";
 
-/** Returns the problems that the manager has found, except unavailable nodes. Adds what only the hosts know about exits. */
+/**
+ * Returns the problems that the manager has found, except unavailable nodes. If a failed container ran out of
+ * memory, adds that cause.
+ */
 export function ofChecks({ violations }: SwarmView, { hosts }: ClusterView): Problem[] {
   return violations
     .filter(({ nodeId }) => !nodeId)
@@ -21,6 +24,7 @@ export function ofChecks({ violations }: SwarmView, { hosts }: ClusterView): Pro
           ([, host]) => "view" in host && host.view.outOfMemory.some(id => containers.includes(id)),
         ) ?? [];
       if (node === undefined) return { about, what, todo };
+
       return {
         about,
         what: `${what}. It ran out of memory on ${node}`,
@@ -36,6 +40,7 @@ export function ofKilledProcesses({ services, tasks }: SwarmView, { hosts }: Clu
     const affected = tasks
       .filter(({ Status }) => Status.State === "running")
       .filter(({ Status }) => containers.includes(Status.ContainerStatus?.ContainerID ?? ""));
+
     return services
       .filter(({ ID }) => affected.some(({ ServiceID }) => ServiceID === ID))
       .map(({ Spec: { Name } }) => ({
@@ -50,8 +55,8 @@ export function ofKilledProcesses({ services, tasks }: SwarmView, { hosts }: Clu
 export function clusterWithStacks(stack: Stack): Cluster {
   const cluster = clusterOf(stack);
   const component = componentOf(cluster, stack.state);
-  const own = stack.state.filter(({ deletedWith }) => component && deletedWith === component.urn);
-  return { ...cluster, stacks: stacksIn(new LastState(byUrn(own))).map(({ name }) => name) };
+  const clusterResources = stack.state.filter(({ deletedWith }) => component && deletedWith === component.urn);
+  return { ...cluster, stacks: stacksIn(new LastState(byUrn(clusterResources))).map(({ name }) => name) };
 }
 
 /** Finds the stacks that Pulumi's state has and the swarm lacks. */

@@ -16,6 +16,7 @@ import { checkUrls } from "./urls";
 /** The pause between two refreshes of `status --watch`, in ms. */
 const REDRAW_MS = 5000;
 
+/** `status`: inspects the cluster and prints the report, repeatedly with `--watch`. */
 export async function main(source: Source, options: Json & { readonly watch?: boolean }): Promise<void> {
   const stack = await readStack(source);
   const cluster = clusterWithStacks(stack);

@@ -21,27 +21,28 @@ export async function checkUrls(
   const address = services.map(({ Spec }) => Spec.Labels?.[ADDRESS_LABEL]).find(Boolean);
   const pages = new Map(releases.flatMap(release => Object.entries(release.pages ?? {})));
   const sorted = routes.toSorted((first, second) => first.url.localeCompare(second.url));
-  const open = ports.filter(({ port }) => openPorts && hasUrl(port, openPorts));
-  const ofPorts = await eachOf(open, AT_A_TIME, async route => {
+  const publicPorts = ports.filter(({ port }) => openPorts && hasUrl(port, openPorts));
+  const portResults = await eachOf(publicPorts, AT_A_TIME, async route => {
     const needsPage = pages.get(urlAt(controlEndpoint, route.port));
-    const found = await checkPort({ ...route, needsPage }, controlEndpoint, REQUESTS);
+    const result = await checkPort({ ...route, needsPage }, controlEndpoint, REQUESTS);
     // ports.ts explains a port that is closed.
-    return found && (found.status ?? route.isHttp) ? [found] : [];
+    return result && (result.status ?? route.isHttp) ? [result] : [];
   });
+
   return [
     ...(await eachOf(sorted, AT_A_TIME, route =>
       checkUrl({ ...route, needsPage: pages.get(route.url) }, address, new Date(), REQUESTS),
     )),
-    ...ofPorts.flat(),
+    ...portResults.flat(),
   ].map(page => withAssetProblem(page, assets));
 }
 
 /** Adds what the manager has found about a page's scripts and styles, unless the page itself fails. */
 export function withAssetProblem(page: UrlStatus, assets: readonly AssetProblem[]): UrlStatus {
-  const found = assets.find(({ url }) => url === page.url);
-  if (!found || page.status === undefined || page.status >= 400) return page;
+  const problem = assets.find(({ url }) => url === page.url);
+  if (!problem || page.status === undefined || page.status >= 400) return page;
 
-  const { mostlyFail, what, todo } = found;
+  const { mostlyFail, what, todo } = problem;
   return { ...page, problems: [...page.problems, { kind: mostlyFail ? "status" : "setup", what, todo }] };
 }
 
@@ -52,7 +53,7 @@ export function withAssetProblem(page: UrlStatus, assets: readonly AssetProblem[
 export function causesOfUrls(urls: readonly UrlStatus[]): ReachabilityProblem[] {
   const reported = new Set<string>();
   return urls.flatMap(({ service, problems, certificateExpires }) => {
-    const leadsHere = problems.every(({ kind }) => kind !== "dns");
+    const resolvesToCluster = problems.every(({ kind }) => kind !== "dns");
     return unreported(problems, reported).map(({ kind, what, todo }) => ({
       about: service,
       what,
@@ -60,7 +61,7 @@ export function causesOfUrls(urls: readonly UrlStatus[]): ReachabilityProblem[] 
       mayBeMeant:
         kind === "dns" ||
         kind === "setup" ||
-        (kind === "trust" && (!leadsHere || certificateExpires !== undefined)),
+        (kind === "trust" && (!resolvesToCluster || certificateExpires !== undefined)),
     }));
   });
 }
@@ -68,9 +69,10 @@ export function causesOfUrls(urls: readonly UrlStatus[]): ReachabilityProblem[] 
 export function urlTable(urls: readonly UrlStatus[], now: Date): string {
   const expiry = (time?: string) => {
     if (!time) return "";
-    const left = Date.parse(time) - now.getTime();
-    return `${time.slice(0, 10)} (${left > 0 ? `in ${span(left)}` : "expired"})`;
+    const remainingMs = Date.parse(time) - now.getTime();
+    return `${time.slice(0, 10)} (${remainingMs > 0 ? `in ${span(remainingMs)}` : "expired"})`;
   };
+
   const rows = urls.map(({ url, service, status, responseMs, certificateExpires }) => [
     url,
     service,

@@ -21,6 +21,7 @@ export function flow(blocks: readonly Block[], width: number, gap: number): Bloc
     rows.at(-1)?.push(block);
     used += gap + block.width;
   }
+
   return stack(
     rows.map(row => beside(row, width, gap)),
     gap,
@@ -46,6 +47,7 @@ export function stack(blocks: readonly Block[], gap: number): Block {
   };
 }
 
+/** Puts blocks in one row, from left to right. */
 function beside(blocks: readonly Block[], width: number, gap: number): Block {
   return {
     width,
@@ -68,6 +70,7 @@ export function at(x: number, y: number, drawn: string): string {
   return x === 0 && y === 0 ? drawn : `<g transform="translate(${round(x)} ${round(y)})">${drawn}</g>\n`;
 }
 
+/** Draws an SVG rectangle with rounded corners. */
 export function rect(
   [x, y, width, height]: readonly [number, number, number, number],
   radius: number,
@@ -82,9 +85,9 @@ export function text(
   words: string,
   { width = Infinity, size = 13, attributes = "" } = {},
 ): string {
-  const most = Math.floor(width / widthOf(" ", size));
-  const cut = words.length > most ? `${words.slice(0, Math.max(1, most - 1))}…` : words;
-  return `<text x="${round(x)}" y="${round(y)}" font-size="${size}" ${attributes}>${escape(cut)}</text>`;
+  const maxLength = Math.floor(width / widthOf(" ", size));
+  const truncated = words.length > maxLength ? `${words.slice(0, Math.max(1, maxLength - 1))}…` : words;
+  return `<text x="${round(x)}" y="${round(y)}" font-size="${size}" ${attributes}>${escape(truncated)}</text>`;
 }
 
 /** Estimates the width of a text. */
@@ -92,6 +95,7 @@ export function widthOf(words: string, size = 13): number {
   return words.length * size * 0.55;
 }
 
+/** Escapes text for XML. */
 export function escape(words: string): string {
   return words
     .replaceAll("&", "&amp;")

@@ -5,6 +5,7 @@ export function mermaid({ services, pools }: Topology): string {
   const ids = new Map(services.map(({ name }, i) => [name, `service${i}`]));
   const nodes = pools.flatMap((pool, i) => pool.nodes.map((node, j) => ({ node, id: `node${i}_${j}` })));
   const isPublic = services.some(({ ports }) => ports.length > 0);
+
   return [
     "flowchart TB",
     ...(isPublic ? ['  outside(["outside"])'] : []),
@@ -22,10 +23,11 @@ export function mermaid({ services, pools }: Topology): string {
   ].join("\n");
 }
 
-function subgraph({ name, nodes }: PoolPicture, i: number): string[] {
+/** Returns the Mermaid lines that draw a pool and its nodes. */
+function subgraph({ name, nodes }: PoolPicture, poolIndex: number): string[] {
   return [
-    `  subgraph pool${i} [${quoted(name)}]`,
-    ...nodes.map((node, j) => `    node${i}_${j}[${nodeLabel(node)}]`),
+    `  subgraph pool${poolIndex} [${quoted(name)}]`,
+    ...nodes.map((node, j) => `    node${poolIndex}_${j}[${nodeLabel(node)}]`),
     "  end",
   ];
 }

@@ -45,21 +45,24 @@ export interface NodePicture {
 
 const AVAILABILITIES = { active: "ready", pause: "paused", drain: "drained" } as const;
 
-export function topologyOf({ nodes: wanted }: Cluster, swarm: SwarmView): Topology {
+/** Returns the content of the diagram: the services, and the swarm's nodes grouped by pool. */
+export function topologyOf({ nodes: declared }: Cluster, swarm: SwarmView): Topology {
   const pools = new Map<string, NodePicture[]>();
-  const known = new Map(wanted.map(node => [node.nodeId, node]));
-  const names = new Map(swarm.services.map(({ ID, Spec }) => [ID, Spec.Name]));
+  const declaredById = new Map(declared.map(node => [node.nodeId, node]));
+  const serviceNames = new Map(swarm.services.map(({ ID, Spec }) => [ID, Spec.Name]));
   const order = (node: EngineNode) => {
-    const place = wanted.findIndex(({ nodeId }) => nodeId === node.ID);
-    return place < 0 ? wanted.length : place;
+    const place = declared.findIndex(({ nodeId }) => nodeId === node.ID);
+    return place < 0 ? declared.length : place;
   };
+
   for (const node of [...swarm.nodes].sort((first, second) => order(first) - order(second))) {
-    const { name = hostnameOf(node), pool = "not in the program" } = known.get(node.ID) ?? {};
+    const { name = hostnameOf(node), pool = "not in the program" } = declaredById.get(node.ID) ?? {};
     const running = swarm.tasks.filter(
       ({ NodeID, Status }) => NodeID === node.ID && Status.State === "running",
     );
-    pools.set(pool, [...(pools.get(pool) ?? []), pictureOf(node, name, running, names)]);
+    pools.set(pool, [...(pools.get(pool) ?? []), pictureOf(node, name, running, serviceNames)]);
   }
+
   return {
     services: swarm.services
       .map(service => serviceOf(service, swarm))
@@ -70,6 +73,10 @@ export function topologyOf({ nodes: wanted }: Cluster, swarm: SwarmView): Topolo
   };
 }
 
+/**
+ * Returns what the diagram shows of a node.
+ * @param names - The services' names, by ID.
+ */
 function pictureOf(
   { Spec, Status, ManagerStatus, Description: { Resources } }: EngineNode,
   name: string,
@@ -81,6 +88,7 @@ function pictureOf(
     const service = names.get(ServiceID) ?? ServiceID;
     tasks.set(service, (tasks.get(service) ?? 0) + 1);
   }
+
   return {
     name,
     role: ManagerStatus?.Leader ? "leader" : Spec.Role === "manager" ? "manager" : "",
@@ -96,6 +104,7 @@ function sizeOf(cpus: number, gib: number): string {
   return `${cpus} CPU${cpus === 1 ? "" : "s"}, ${gib < 1 ? gib.toFixed(1) : Math.round(gib)} GB`;
 }
 
+/** Returns what the diagram shows of a service. */
 function serviceOf(service: EngineService, swarm: SwarmView): ServicePicture {
   const { Spec, Endpoint } = service;
   return {

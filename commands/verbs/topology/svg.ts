@@ -33,43 +33,45 @@ text { font-family: ui-sans-serif, system-ui, -apple-system, "Segoe UI", Roboto,
  * Draws a cluster as SVG. The services and their published ports are at the top, and the nodes and their tasks are below.
  */
 export function svg(topology: Topology): string {
-  const inner = WIDTH - 2 * MARGIN;
+  const innerWidth = WIDTH - 2 * MARGIN;
   const colours = new Map(topology.services.map(({ name }, i) => [name, COLOURS[i % COLOURS.length] ?? ""]));
   const colourOf = (service: string) => colours.get(service) ?? "#888";
-  const column = (inner - (COLUMNS - 1) * GAP) / COLUMNS;
+  const columnWidth = (innerWidth - (COLUMNS - 1) * GAP) / COLUMNS;
   const section = (title: string, note: string, blocks: readonly Block[]) =>
-    blocks.length > 0 ? [stack([heading(title, note), flow(blocks, inner, GAP)], GAP - 2)] : [];
-  const all = stack(
+    blocks.length > 0 ? [stack([heading(title, note), flow(blocks, innerWidth, GAP)], GAP - 2)] : [];
+  const content = stack(
     [
       ...section(
         "Services",
         "published ports are on the upper edge",
-        topology.services.map(service => serviceCard(service, column, colourOf(service.name))),
+        topology.services.map(service => serviceCard(service, columnWidth, colourOf(service.name))),
       ),
       ...section(
         "Nodes",
         summaryOf(topology),
-        topology.pools.map(pool => panel(pool, column, colourOf)),
+        topology.pools.map(pool => panel(pool, columnWidth, colourOf)),
       ),
     ],
     MARGIN,
   );
-  const height = all.height + 2 * MARGIN;
+
+  const height = content.height + 2 * MARGIN;
   return [
     `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 ${WIDTH} ${Math.ceil(height)}" width="${WIDTH}" role="img">`,
     `<title>A Docker Swarm: ${escape(summaryOf(topology))}</title>`,
     `<style>${STYLE}\n</style>`,
     rect([0, 0, WIDTH, height], 12, 'class="page"'),
-    at(MARGIN, MARGIN, all.draw(all.height)),
+    at(MARGIN, MARGIN, content.draw(content.height)),
     "</svg>\n",
   ].join("\n");
 }
 
+/** Counts the nodes, as in `3 managers, 1 worker`. */
 function summaryOf({ pools }: Topology): string {
   const nodes = pools.flatMap(pool => pool.nodes);
   const managers = nodes.filter(({ role }) => role !== "").length;
-  const some = (count: number, what: string) => `${count} ${what}${count === 1 ? "" : "s"}`;
-  return `${some(managers, "manager")}, ${some(nodes.length - managers, "worker")}`;
+  const plural = (count: number, what: string) => `${count} ${what}${count === 1 ? "" : "s"}`;
+  return `${plural(managers, "manager")}, ${plural(nodes.length - managers, "worker")}`;
 }
 
 function heading(title: string, note: string): Block {
@@ -82,6 +84,7 @@ function heading(title: string, note: string): Block {
   };
 }
 
+/** Draws a service's name, image and task count, with its published ports on the upper edge. */
 function serviceCard(
   { name, stack, image, running, desired, ports }: ServicePicture,
   width: number,
@@ -102,6 +105,7 @@ function serviceCard(
         x += length + 6;
         return pill;
       });
+
       return [
         rect([0, 10, width, height - 10], 8, 'class="card"'),
         rect([10, 33, 4, height - 42], 2, `fill="${colour}"`),
@@ -120,26 +124,28 @@ function serviceCard(
   };
 }
 
-function panel({ name, nodes }: PoolPicture, column: number, colourOf: (service: string) => string): Block {
+/** Draws a pool with a card for each node, or with a small tile for each node of a large pool. */
+function panel({ name, nodes }: PoolPicture, columnWidth: number, colourOf: (service: string) => string): Block {
   const columns = nodes.length > MAX_CARDS ? COLUMNS : Math.min(COLUMNS, nodes.length);
-  const width = columns * column + (columns - 1) * GAP;
-  const inner = width - 2 * PADDING;
-  const card = (inner - (columns - 1) * PADDING) / columns;
+  const width = columns * columnWidth + (columns - 1) * GAP;
+  const innerWidth = width - 2 * PADDING;
+  const cardWidth = (innerWidth - (columns - 1) * PADDING) / columns;
   const content =
     nodes.length > MAX_CARDS
-      ? flow(nodes.map(tile), inner, 4)
+      ? flow(nodes.map(tile), innerWidth, 4)
       : flow(
-          nodes.map(node => nodeCard(node, card, colourOf)),
-          inner,
+          nodes.map(node => nodeCard(node, cardWidth, colourOf)),
+          innerWidth,
           PADDING,
         );
+
   const top = 38;
   return {
     width,
     height: top + content.height + PADDING,
     draw: height =>
       rect([0, 0, width, height], 10, 'class="panel"') +
-      text([PADDING + 2, 25], name, { size: 14, width: inner - 30, attributes: 'class="strong"' }) +
+      text([PADDING + 2, 25], name, { size: 14, width: innerWidth - 30, attributes: 'class="strong"' }) +
       text([width - PADDING - 2, 25], String(nodes.length), {
         attributes: 'class="muted" text-anchor="end"',
       }) +
@@ -147,6 +153,7 @@ function panel({ name, nodes }: PoolPicture, column: number, colourOf: (service:
   };
 }
 
+/** Draws a node as a small square in the colour of its state. */
 function tile({ name, state }: NodePicture): Block {
   const colour = STATES[state] ?? WRONG;
   return {
@@ -157,20 +164,22 @@ function tile({ name, state }: NodePicture): Block {
   };
 }
 
+/** Draws a node's name, state and size, with a coloured line for each service that runs on the node. */
 function nodeCard(
   { name, role, state, size, tasks }: NodePicture,
   width: number,
   colourOf: (service: string) => string,
 ): Block {
-  const shown = tasks.length > MAX_CHIPS ? tasks.slice(0, MAX_CHIPS - 1) : tasks;
-  const lines = shown.length + (tasks.length > shown.length ? 1 : 0);
+  const visible = tasks.length > MAX_CHIPS ? tasks.slice(0, MAX_CHIPS - 1) : tasks;
+  const lines = visible.length + (tasks.length > visible.length ? 1 : 0);
   const note = [state === "ready" ? "" : state, size].filter(Boolean).join(", ");
+
   return {
     width,
     height: 50 + Math.max(1, lines) * CHIP + 6,
     draw(height) {
-      const tag = role === "leader" ? widthOf(role, 11) + 12 : 0;
-      const chips = shown.map(({ service, count }, i) => {
+      const badgeWidth = role === "leader" ? widthOf(role, 11) + 12 : 0;
+      const chips = visible.map(({ service, count }, i) => {
         const colour = colourOf(service);
         const words = count > 1 ? `${service} × ${count}` : service;
         return at(
@@ -181,16 +190,17 @@ function nodeCard(
             text([11, 13], words, { size: 12, width: width - 40 }),
         );
       });
-      const rest = tasks.length - shown.length;
-      const last = tasks.length === 0 ? "no tasks" : rest > 0 ? `and ${rest} more services` : "";
+
+      const hiddenCount = tasks.length - visible.length;
+      const footer = tasks.length === 0 ? "no tasks" : hiddenCount > 0 ? `and ${hiddenCount} more services` : "";
       return [
         rect([0, 0, width, height], 8, 'class="card"'),
         `<circle cx="17" cy="19" r="5" fill="${STATES[state] ?? WRONG}"/>`,
-        text([29, 23.5], name, { width: width - 41 - tag, attributes: 'class="strong"' }),
-        ...(tag
+        text([29, 23.5], name, { width: width - 41 - badgeWidth, attributes: 'class="strong"' }),
+        ...(badgeWidth
           ? [
-              rect([width - tag - 10, 10, tag, 18], 9, 'fill="#6e7781"'),
-              text([width - tag / 2 - 10, 23], role, {
+              rect([width - badgeWidth - 10, 10, badgeWidth, 18], 9, 'fill="#6e7781"'),
+              text([width - badgeWidth / 2 - 10, 23], role, {
                 size: 11,
                 attributes: 'class="white" text-anchor="middle"',
               }),
@@ -198,8 +208,8 @@ function nodeCard(
           : []),
         text([12, 41], note, { size: 12, width: width - 24, attributes: 'class="muted"' }),
         ...chips,
-        ...(last
-          ? [text([12, 63 + shown.length * CHIP], last, { size: 12, attributes: 'class="muted"' })]
+        ...(footer
+          ? [text([12, 63 + visible.length * CHIP], footer, { size: 12, attributes: 'class="muted"' })]
           : []),
       ].join("");
     },

@@ -41,20 +41,24 @@ export async function exportData(
     name: requested,
     hostname,
   };
+
   const send = async (origin: Disk, writers: readonly string[], paused: readonly string[] = []) => {
     if (writers.length > 0)
       report(
         `warning: ${writers.join(", ")} may write to ${requested} during the export. For a database, ${ANONYMOUS.test(name) ? "" : "add --stop or "}make a dump`,
       );
+
     const sending = origin.start("send", name, ...paused);
     const done = sending.done.catch((error: unknown) => {
       if (stop || !(error instanceof FilesChanged)) throw error;
       report(`warning: ${error.message}, so the archive may have them in an inconsistent state`);
     });
+
     await transfer({ ...sending, done }, archiveOutput(out), bytes =>
       report(`exporting ${requested} from ${origin.name}: ${bytes}`),
     );
   };
+
   if (source && !(await isReady(session, source))) {
     const origin = new Disk(session, source);
     const writers = await writersOn(origin, name);
@@ -62,6 +66,7 @@ export async function exportData(
     if (stop && writers.length > 0) report(`pausing ${writers.join(", ")}`);
     return stop ? send(origin, [], writers) : send(origin, writers);
   }
+
   await Manager.with(session, { action: "export", name, source, stop }, async manager => {
     const plan = await manager.response<{ from: string; writers: string[]; hold?: VolumeLock }>();
     const origin = new Disk(session, plan.from);
@@ -114,12 +119,14 @@ export async function importData(
   const { cluster, report } = session;
   if (!/^(\/.|[a-z\d][\w.-]+$)/i.test(name))
     throw new CommandFailed(`"${name}" is neither a path nor a volume's name, such as shop_rows`);
+
   const request = {
     action: "import",
     is_upload: true,
     name,
     to: to === undefined ? "" : nodeOf(cluster, to).hostname,
   } as const;
+
   await Manager.with(session, request, async manager => {
     const plan = await manager.response<{ to: string }>();
     const target = new Disk(session, plan.to);
@@ -133,6 +140,7 @@ export async function importData(
         `${messageOf(error)}\nNo service will use the partially imported data. Import ${name} again`,
       );
     });
+
     await manager.response("done");
     report(`${name} is on ${target.name}`);
   });
@@ -144,6 +152,7 @@ async function* completeTar(input: Readable): AsyncGenerator<Buffer> {
   const { value: first = Buffer.alloc(0) } = await chunks.next();
   const plain = first.subarray(0, GZIP.length).equals(GZIP) ? createGunzip() : new PassThrough();
   plain.write(first);
+
   // Errors can be ignored here, because the loop below throws them too.
   pipeline(chunks, plain).catch(() => undefined);
   let end: Buffer = Buffer.alloc(0);

@@ -52,6 +52,7 @@ export async function backUp(session: Session): Promise<void> {
   if (hostnames.length === 0) session.report("no node has data to back up");
   const { nodes, unlisted = [] } = session.cluster;
   const hosts = [...nodes, ...unlisted];
+
   // Nodes without data run too, which clears the error of their last run.
   const failed = await eachOf(hosts, AT_A_TIME, async ({ name, hostname }) => {
     const report = (line: string) => session.report(`${name}: ${line}`);
@@ -61,6 +62,7 @@ export async function backUp(session: Session): Promise<void> {
     lines.forEach(report);
     return hasSucceeded ? [] : name;
   });
+
   const { loss } = await Manager.request<{ loss: string }>(session, { action: "report-loss" });
   if (loss) session.report(`warning: ${loss}. \`digitalocean-swarm volumes backups\` lists what it has now`);
   const names = [
@@ -73,6 +75,10 @@ export async function backUp(session: Session): Promise<void> {
     );
 }
 
+/**
+ * Backs up one node's data. If the node first had to wait for another backup, publishes the list of data
+ * again, and retries once.
+ */
 async function backUpNode(session: Session, node: string, mayWait = true): Promise<NodeResult> {
   const result = await Manager.request<NodeResult | { wasBusy: true }>(
     session,
@@ -80,11 +86,13 @@ async function backUpNode(session: Session, node: string, mayWait = true): Promi
     node,
   );
   if (!("wasBusy" in result)) return result;
+
   await Manager.request(session, { action: "publish" });
   return backUpNode(session, node, false);
 }
 
 /**
+ * Lists the backups in the bucket.
  * @param names - The data to list, together with the paths around it and inside it. Empty for all data.
  * @param prefix - The prefix of another cluster's backups in the same bucket.
  */
@@ -100,18 +108,21 @@ export function describeIncompleteJobs({ doubts = [] }: Backup): string {
   return jobs && `${jobs} had failed, or had not finished`;
 }
 
+/** Returns the text of the column NOTE in the table of backups. */
 function noteOn(backup: Backup): string {
-  const doubt = describeIncompleteJobs(backup);
+  const incompleteJobs = describeIncompleteJobs(backup);
   const notes = [
-    doubt && `${backup.isIncomplete ? "incomplete" : "in doubt"}: ${doubt}`,
+    incompleteJobs && `${backup.isIncomplete ? "incomplete" : "in doubt"}: ${incompleteJobs}`,
     backup.isBeforeShrinking && "kept: the data shrank afterwards",
     backup.isSpare && "spare copy",
   ];
   return notes.filter(Boolean).join("; ");
 }
 
+/** Formats backups as a table. */
 export function backupsText({ prefix, backups }: BackupList): string {
   if (backups.length === 0) return `No backup was found under ${prefix}.\n`;
+
   const rows = backups.map(backup => [
     backup.name,
     backup.time,

@@ -24,14 +24,16 @@ export function chooseBackup(
   options: RestoreOptions,
 ): Backup {
   const { at, from } = options;
-  const listed = "`digitalocean-swarm volumes backups` lists the backups";
-  const all = backups.filter(
+  const listHint = "`digitalocean-swarm volumes backups` lists the backups";
+  const matching = backups.filter(
     backup =>
       backup.name === name && backup.node === (from ?? backup.node) && backup.time <= (at ?? backup.time),
   );
+
   // Only its exact time selects an incomplete backup.
-  const found = all.filter(({ isIncomplete, time }) => !isIncomplete || time === at);
-  const [newest, incomplete] = [found.at(-1), all.at(-1)];
+  const usable = matching.filter(({ isIncomplete, time }) => !isIncomplete || time === at);
+  const newest = usable.at(-1);
+  const incomplete = matching.at(-1);
   if (!newest && incomplete)
     throw new CommandFailed(
       `${name} has only incomplete backups. To get the last one, run ${restoreCommand([name], incomplete.time, options)}`,
@@ -40,20 +42,22 @@ export function chooseBackup(
     throw new CommandFailed(`the backups of ${name} are off. Load its dump: ${DUMP_RECIPE}`);
   if (!newest)
     throw new CommandFailed(
-      `there is no backup of ${name}${from ? ` from ${from}` : ""}${at ? ` until ${at}` : ""} under ${prefix}; ${listed}`,
+      `there is no backup of ${name}${from ? ` from ${from}` : ""}${at ? ` until ${at}` : ""} under ${prefix}; ${listHint}`,
     );
-  const nodes = new Set(new Map(found.map(({ repository, node }) => [repository, node])).values());
+
+  const nodes = new Set(new Map(usable.map(({ repository, node }) => [repository, node])).values());
   if (nodes.size > 1)
     throw new CommandFailed(`${[...nodes].join(" and ")} each had their own ${name}: choose one with --from`);
-  const withFiles = found.findLast(({ size }) => size > 0) ?? newest;
+
+  const withFiles = usable.findLast(({ size }) => size > 0) ?? newest;
   if (withFiles !== newest && at === undefined)
     throw new CommandFailed(
-      `the newest backup of ${name} is empty. To get the last one with files, run ${restoreCommand([name], withFiles.time, options)}; ${listed}`,
+      `the newest backup of ${name} is empty. To get the last one with files, run ${restoreCommand([name], withFiles.time, options)}; ${listHint}`,
     );
   return newest;
 }
 
-/** Returns the command that restores other data or another time, with the same options. */
+/** Formats the `volumes restore` command for these volumes and this time, with the user's other options. */
 export function restoreCommand(
   names: readonly string[],
   at: string,
@@ -65,7 +69,10 @@ export function restoreCommand(
   return `\`digitalocean-swarm volumes restore ${[...names, ...flags].map(quote).join(" ")} --at ${at}\``;
 }
 
-/** Returns the time that selects a backup, and the backups of other data that are closest to it. */
+/**
+ * Returns a value for `--at` that includes the given backup and, for each of `names`, the complete backup
+ * that is closest in time.
+ */
 export function commonTime({ backups }: BackupList, { time }: Backup, names: readonly string[]): string {
   const distance = (backup: Backup) => Math.abs(Date.parse(backup.time) - Date.parse(time));
   const closest = names.flatMap(name =>
@@ -80,18 +87,19 @@ export function commonTime({ backups }: BackupList, { time }: Backup, names: rea
 /** Returns the reasons why the user may want another backup. */
 export function warningsOn({ backups, off }: BackupList, chosen: Backup, options: RestoreOptions): string[] {
   const { name, time, repository } = chosen;
-  const own = backups.filter(backup => backup.repository === repository);
+  const history = backups.filter(backup => backup.repository === repository);
   const command = (backup: Backup) => restoreCommand([name], backup.time, options);
-  const undoubted = own.findLast(
+  const lastComplete = history.findLast(
     backup => backup.time < time && backup.size > 0 && !describeIncompleteJobs(backup),
   );
-  const alternative = undoubted
-    ? `${command(undoubted)} restores the last one without doubt`
+  const alternative = lastComplete
+    ? `${command(lastComplete)} restores the last one without doubt`
     : "No earlier backup is without doubt";
+
   return [
     ...(off.includes(name)
       ? [
-          `the backups of ${name} were turned off after ${own.at(-1)?.time ?? time}. For newer data, load its dump: ${DUMP_RECIPE}`,
+          `the backups of ${name} were turned off after ${history.at(-1)?.time ?? time}. For newer data, load its dump: ${DUMP_RECIPE}`,
         ]
       : []),
     ...(describeIncompleteJobs(chosen)
@@ -99,13 +107,13 @@ export function warningsOn({ backups, off }: BackupList, chosen: Backup, options
           `this backup of ${name} ${chosen.isIncomplete ? "is" : "may be"} incomplete: ${describeIncompleteJobs(chosen)}. ${alternative}`,
         ]
       : []),
-    ...own
+    ...history
       .filter(
         backup => backup.isIncomplete && backup.time > time && backup.time <= (options.at ?? backup.time),
       )
       .slice(-1)
       .map(backup => `${name} has a newer backup, which is incomplete. ${command(backup)} restores that one`),
-    ...own
+    ...history
       .filter(backup => backup.isBeforeShrinking && backup.time < time)
       .map(
         backup =>
@@ -115,25 +123,26 @@ export function warningsOn({ backups, off }: BackupList, chosen: Backup, options
 }
 
 /**
- * Returns why a restore without names leaves out data that no node has, if it does.
- * @param missing - All data that no node has.
- * @param isAwaited - Whether a service waits for the data.
+ * Decides whether `volumes restore` without arguments skips a missing volume or path.
+ * @param missing - The names of all volumes and paths that no node has.
+ * @param isAwaited - Whether a service cannot start without this data.
+ * @returns The reason to show to the user, or `undefined` if the data should be restored.
  */
 export function reasonToSkip(
-  { backups, off, deleted }: BackupList,
+  { backups, off: withBackupsOff, deleted }: BackupList,
   name: string,
   missing: readonly string[],
   isAwaited: boolean,
 ): string | undefined {
-  const newest = (names: readonly string[]) =>
+  const lastBackupTime = (names: readonly string[]) =>
     Math.max(...backups.filter(backup => names.includes(backup.name)).map(({ time }) => Date.parse(time)));
-  if (off.includes(name)) return `its backups are off. Load its dump: ${DUMP_RECIPE}`;
+  if (withBackupsOff.includes(name)) return `its backups are off. Load its dump: ${DUMP_RECIPE}`;
   if (deleted.includes(name)) return "you have deleted it. To restore it, name it";
   if (isAwaited) return undefined;
 
   const isSpare = (data: string) => backups.every(backup => backup.name !== data || backup.isSpare);
   if (isSpare(name)) return "it is a spare copy that an earlier restore has left. To restore it, name it";
-  if (newest([name]) < newest(missing.filter(other => !deleted.includes(other) && !isSpare(other))) - DAY_MS)
+  if (lastBackupTime([name]) < lastBackupTime(missing.filter(other => !deleted.includes(other) && !isSpare(other))) - DAY_MS)
     return "its backups ended earlier than the others. To restore it, name it";
   return undefined;
 }

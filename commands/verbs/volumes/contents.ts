@@ -1,27 +1,33 @@
 /** Tracks what each volume holds during a restore, so that one that ends early can say so. */
 import type { Session } from "../../remote/session";
 
-/** By the name of a volume or path: the rest of a sentence about it. A step updates it before it changes any files. */
+/**
+ * Describes what each volume or path contains, such as "is unchanged". The restore updates an entry before it
+ * changes any files.
+ */
 export type Contents = Map<string, string>;
 
-/** Runs `act`, and reports the contents if it fails, or if a signal such as Ctrl-C ends the process. */
+/**
+ * Runs the restore `act`. If it fails or is interrupted, tells the user what each volume contains at that
+ * moment.
+ */
 export async function reportingContents(
   { report }: Session,
   act: (contents: Contents) => Promise<void>,
 ): Promise<void> {
   const contents: Contents = new Map();
-  const tell = () => {
+  const reportContents = () => {
     const lines = [...contents].map(([name, text]) => `  ${name} ${text}`);
     report(["The restore has not finished:", ...lines].join("\n"));
   };
 
-  process.once("exit", tell);
+  process.once("exit", reportContents);
   try {
     await act(contents);
   } catch (error) {
-    tell();
+    reportContents();
     throw error;
   } finally {
-    process.off("exit", tell);
+    process.off("exit", reportContents);
   }
 }

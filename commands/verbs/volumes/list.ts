@@ -37,23 +37,27 @@ export function inspectData(session: Session): Promise<DataView> {
  */
 export async function listData(session: Session): Promise<DataList> {
   const [view, inventories] = await Promise.all([inspectData(session), inventoriesOf(session)]);
-  const [copies, anonymous] = [withRealNames(view.copies, inventories), anonymousVolumes(view, inventories)];
+  const copies = withRealNames(view.copies, inventories);
+  const anonymous = anonymousVolumes(view, inventories);
   const sizes = new Map<Copy | AnonymousVolume, number | string>();
   await eachOf([...inventories.keys()], AT_A_TIME, async hostname => {
-    const here = [...copies, ...anonymous].filter(data => data.hostname === hostname);
-    if (here.length === 0) return;
+    const dataOnHost = [...copies, ...anonymous].filter(data => data.hostname === hostname);
+    if (dataOnHost.length === 0) return;
+
     try {
-      const printed = await new Disk(session, hostname).run("sizes", ...here.map(({ name }) => name));
+      const printed = await new Disk(session, hostname).run("sizes", ...dataOnHost.map(({ name }) => name));
       const lines = printed.split("\n").map(line => (/^\d+$/.test(line) ? Number(line) : line));
-      here.forEach((data, i) => sizes.set(data, lines[i] ?? "unknown"));
+      dataOnHost.forEach((data, i) => sizes.set(data, lines[i] ?? "unknown"));
     } catch (error) {
       session.report(`warning: ${messageOf(error)}`);
     }
   });
+
   const measured = <Data extends Copy | AnonymousVolume>(data: Data) => ({
     ...data,
     size: sizes.get(data) ?? "unknown",
   });
+
   const { missed, notBackedUp } = view;
   return { copies: copies.map(measured), missed, notBackedUp, anonymous: anonymous.map(measured) };
 }
@@ -84,17 +88,18 @@ export async function findAnonymous(
   from: string,
 ): Promise<{ name: string; hostname: string } | undefined> {
   if (!ANONYMOUS.test(start)) return undefined;
-  const found = [...(await inventoriesOf(session, from ? [from] : undefined))].flatMap(
+
+  const matches = [...(await inventoriesOf(session, from ? [from] : undefined))].flatMap(
     ([hostname, { volumes }]) =>
       volumes
         .filter(name => /^[\da-f]{64}$/.test(name) && name.startsWith(start))
         .map(name => ({ name, hostname })),
   );
-  if (found.length > 1)
+  if (matches.length > 1)
     throw new CommandFailed(
       `several volumes begin with ${start}: give the full name, and select the node with --from`,
     );
-  return found[0];
+  return matches[0];
 }
 
 type Nodes = readonly Pick<Cluster["nodes"][number], "name" | "hostname">[];
@@ -128,6 +133,7 @@ export function dataTable<Listed extends Copy>(
     backupText(copy),
     STATES[copy.state] || (copy.isPinned ? (copy.spare ?? copy.backup?.warning ?? "") : "not pinned"),
   ]);
+
   const gone = missed.map(({ name, services }) => [
     name,
     "none",
@@ -137,6 +143,7 @@ export function dataTable<Listed extends Copy>(
     "",
     "its node is gone",
   ]);
+
   const global = notBackedUp.map(({ name, service }) => [
     name,
     "each",
@@ -146,6 +153,7 @@ export function dataTable<Listed extends Copy>(
     "not backed up",
     "its service is global",
   ]);
+
   return table(
     ["DATA", "NODE", head, "SERVICES", "SURVIVES NODE LOSS", "LAST BACKUP", "NOTE"],
     [...rows, ...gone, ...global],

@@ -32,7 +32,7 @@ export async function move(session: Session, name: string, to: string, from?: st
   const { cluster, report } = session;
   const target = new Disk(session, nodeOf(cluster, to).hostname);
   const source = from === undefined ? "" : nodeOf(cluster, from).hostname;
-  const old = await Manager.with(
+  const oldCopies = await Manager.with(
     session,
     { action: "move", name, to: target.hostname, source },
     async manager => {
@@ -41,16 +41,18 @@ export async function move(session: Session, name: string, to: string, from?: st
         report(`${name} is on ${target.name}`);
         return plan.old.map(hostname => ({ name, disk: new Disk(session, hostname) }));
       }
+
       const origin = new Disk(session, plan.from);
       const { names, uncreated } = plan;
       const lock = await manager.response<VolumeLock>("go");
       const { stopped } = lock;
+
       try {
         await awaitStop(session, origin, [...names, ...uncreated], lock);
         // Check again the volumes that did not exist when the move was planned. If a task has created one since, fail,
         // because its files would not be copied.
-        const found = uncreated.length > 0 ? await origin.inspect(uncreated, false) : {};
-        for (const [absent, { content }] of Object.entries(found)) {
+        const onDisk = uncreated.length > 0 ? await origin.inspect(uncreated, false) : {};
+        for (const [absent, { content }] of Object.entries(onDisk)) {
           if (content !== "missing")
             throw new CommandFailed(
               `${absent} was created while the move was starting: run this command again`,
@@ -63,14 +65,16 @@ export async function move(session: Session, name: string, to: string, from?: st
           `${messageOf(error)}\n${name} stays on ${origin.name}, and its services start there again`,
         );
       }
+
       if (stopped.length > 0) report(`starting ${stopped.join(", ")}`);
       const isDone = reportOutcome(session, await manager.response<Outcome>("done"), name, origin, target);
       return isDone ? names.map(copied => ({ name: copied, disk: origin })) : [];
     },
   );
-  for (const copy of old) await removeCopy(session, copy.name, copy.disk);
+  for (const copy of oldCopies) await removeCopy(session, copy.name, copy.disk);
 }
 
+/** Copies a volume with its labels, or a path, to another node, and compares the checksums of both copies. */
 async function copy({ report }: Session, name: string, origin: Disk, target: Disk): Promise<void> {
   const labels = Object.entries(
     (JSON.parse(await origin.run("labels", name)) ?? {}) as Record<string, string>,
@@ -99,13 +103,14 @@ function reportOutcome(
   target: Disk,
 ): boolean {
   if (failures.length > 0) {
-    const now = wentBack
+    const location = wentBack
       ? `${name} stays on ${origin.name}, and its services start there again`
       : `Other services have started on the new copy, so ${name} is on ${target.name} now. The old copy stays on ${origin.name}`;
     throw new CommandFailed(
-      [`not all services run on ${target.name}:`, ...failures.map(failure => `  ${failure}`), now].join("\n"),
+      [`not all services run on ${target.name}:`, ...failures.map(failure => `  ${failure}`), location].join("\n"),
     );
   }
+
   report(`${name} is on ${target.name}`);
   if (excluded.length > 0)
     report(
@@ -124,6 +129,7 @@ async function removeCopy(session: Session, name: string, disk: Disk): Promise<v
     report(`the old ${name} stays on ${disk.name}: remove it there when you like`);
     return;
   }
+
   const users = await disk.run("remove", name).catch((error: unknown) => {
     throw new CommandFailed(`${name} was moved, but its old copy could not be removed: ${messageOf(error)}`);
   });
@@ -133,6 +139,7 @@ async function removeCopy(session: Session, name: string, disk: Disk): Promise<v
     );
     return;
   }
+
   await Manager.request(session, { action: "forget", name, hostname: disk.hostname });
   report(`removed the old copy on ${disk.name}`);
 }

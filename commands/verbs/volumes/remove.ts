@@ -11,7 +11,10 @@ export interface RemoveOptions {
   readonly yes?: boolean;
 }
 
-/** A host path only loses its record, because other programs on the host may use it. */
+/**
+ * Deletes an unused volume after confirmation. For a host path, removes only the node label that tracks the
+ * path, because other programs on the host may use its files.
+ */
 export async function removeData(
   session: Session,
   name: string,
@@ -27,6 +30,7 @@ export async function removeData(
       : `This deletes ${name} on ${disk.name}. Its backups stay.`,
   );
   if (!yes && !(await confirm())) throw new CommandFailed("nothing was removed");
+
   // The manager checks again, because a deployment may have begun to use the data during the question.
   await Manager.with(session, { ...request, source: disk.hostname }, async manager => {
     await manager.response();

@@ -50,8 +50,10 @@ export async function restore(
   const names = [...new Set(node ? words.slice(0, -1) : words)];
   if (options.as !== undefined && names.length > 1)
     throw new CommandFailed(`--as takes one volume, and ${names.at(-1) ?? ""} is not a node`);
+
   const list = await listBackups(session, names, options.prefix);
   if (list.errors.length > 0) throw new CommandFailed(list.errors.join("\n"));
+
   const items = names.map(name => ({
     backup: chooseBackup(list, name, options),
     name: options.as ?? name,
@@ -63,14 +65,17 @@ export async function restore(
 /** Restores all data that has a backup and that no node has. */
 export async function restoreMissing(session: Session, options: RestoreOptions): Promise<void> {
   if (options.as !== undefined) throw new CommandFailed("--as needs the name of the volume to restore");
+
   const [list, { copies, missed }] = await Promise.all([
     listBackups(session, [], options.prefix),
     inspectData(session),
   ]);
+
   const awaited = missed.map(({ name }) => name);
   const names = [...new Set([...awaited, ...list.backups.map(({ name }) => name), ...list.off])];
   const missing = names.filter(name => awaited.includes(name) || !copies.some(isCopyOf(name)));
-  const [errors, items] = [[...list.errors], [] as Item[]];
+  const errors = [...list.errors];
+  const items: Item[] = [];
   if (list.backups.length === 0)
     errors.push(`there is no backup under ${list.prefix}; for those of another cluster, add --prefix`);
   for (const name of names) {
@@ -84,6 +89,7 @@ export async function restoreMissing(session: Session, options: RestoreOptions):
       errors.push(messageOf(error));
     }
   }
+
   if (items.length > 0)
     await new Restore(session, list, options)
       .run(items)
@@ -101,7 +107,10 @@ class Restore {
     private readonly options: RestoreOptions,
   ) {}
 
-  /** Existing data is replaced first, so that a service that waits for missing data starts with all of it restored. */
+  /**
+   * Restores the items, after printing warnings and prompting before any files are replaced. Existing data is
+   * replaced first, so that a service that waits for missing data starts with all its data restored.
+   */
   public async run(items: readonly Item[]): Promise<void> {
     const { session, list, options } = this;
     const { copies, missed } = await inspectData(session);
@@ -124,7 +133,7 @@ class Restore {
     });
     const warnings = [
       ...items.flatMap(({ backup }) => warningsOn(list, backup, options)),
-      ...(await this.mixedStates(items, effects)),
+      ...(await this.mixedTimeWarnings(items, effects)),
     ];
     for (const warning of warnings) session.report(`warning: ${warning}`);
     for (const { name, disk, backup, kept } of swaps)
@@ -148,70 +157,82 @@ class Restore {
     reportMigrations(session, effects);
   }
 
-  /** Returns a swap if a node has the data, or has a path that lay around it or inside it. */
-  private async swapFor({ backup, name, to }: Item, all: readonly Copy[]): Promise<Swap[]> {
+  /**
+   * Plans the replacement of existing files, if a node has this volume or path, or a parent or child of the
+   * path. Returns an empty list if there are no files to replace.
+   */
+  private async swapFor({ backup, name, to }: Item, allCopies: readonly Copy[]): Promise<Swap[]> {
     // The import decides about a copy on a node that the program no longer has.
     const hostnames = this.session.cluster.nodes.map(({ hostname }) => hostname);
-    const copies = all.filter(({ hostname }) => hostnames.includes(hostname) && [hostname, ""].includes(to));
-    const holders = new Set<string>();
+    const copies = allCopies.filter(({ hostname }) => hostnames.includes(hostname) && [hostname, ""].includes(to));
+    const hostsWithData = new Set<string>();
     for (const { hostname } of copies.filter(isCopyOf(name)))
       if ((await new Disk(this.session, hostname).inspect([name], false))[name]?.content !== "missing")
-        holders.add(hostname);
-    if (holders.size > 1)
+        hostsWithData.add(hostname);
+    if (hostsWithData.size > 1)
       throw new CommandFailed(`several nodes have a ${name}: name the node after the volume`);
+
     const overlapping = copies.find(
       copy =>
         copy.state === "current" &&
         (isInside(copy.name, name) || isInside(name, copy.name)) &&
         this.list.backups.some(other => other.name === copy.name && other.node === backup.node),
     );
-    const [hostname = overlapping?.hostname] = holders;
+
+    const [hostname = overlapping?.hostname] = hostsWithData;
     return hostname ? [await planSwap(new Disk(this.session, hostname), backup, name, copies)] : [];
   }
 
-  /** Returns warnings if the services would get data of different times. */
-  private async mixedStates(items: readonly Item[], { staying }: Effects): Promise<string[]> {
+  /** Returns a warning if the restore would leave a service with volumes from different points in time. */
+  private async mixedTimeWarnings(items: readonly Item[], { staying: notRestored }: Effects): Promise<string[]> {
     const { session, options } = this;
     const names = items.map(({ name }) => name);
     const newest = items.map(({ backup }) => backup).reduce((a, b) => (b.time > a.time ? b : a));
-    if (staying.length === 0) {
+    if (notRestored.length === 0) {
       const time = commonTime(this.list, newest, names);
       return time === newest.time || options.as !== undefined || newest.isIncomplete
         ? []
         : [`${restoreCommand(names, time, options)} selects backups that are closer in time`];
     }
-    const list = await listBackups(session, [...names, ...staying], options.prefix);
-    const more = staying.filter(
+
+    const list = await listBackups(session, [...names, ...notRestored], options.prefix);
+    const restorable = notRestored.filter(
       name => !list.off.includes(name) && list.backups.some(backup => backup.name === name),
     );
-    const all = [...names, ...more];
+    const allNames = [...names, ...restorable];
     const advice =
-      more.length > 0 && options.as === undefined
-        ? `. If they belong together, run this instead: ${restoreCommand(all, commonTime(list, newest, all), options)}`
+      restorable.length > 0 && options.as === undefined
+        ? `. If they belong together, run this instead: ${restoreCommand(allNames, commonTime(list, newest, allNames), options)}`
         : "";
+
     return [
-      `the services of ${names.join(", ")} also write to ${staying.join(", ")}, which will stay at today's state${advice}`,
+      `the services of ${names.join(", ")} also write to ${notRestored.join(", ")}, which will stay at today's state${advice}`,
     ];
   }
 
-  /** Data that shared a node does so again. An inner path goes first, so that no service sees the outer one without it. */
+  /**
+   * Restores data that no node has. Backups from the same node go to one node again. A nested path is
+   * restored before its parent, so that no service sees the parent without it.
+   * @param awaited - The data that a service waits for. The manager chooses the node for that data.
+   */
   private async addMissing(
     items: readonly Item[],
     awaited: readonly string[],
     contents: Contents,
   ): Promise<void> {
     const { session, options } = this;
-    const [errors, places] = [[] as string[], new Map<string, string>()];
+    const errors: string[] = [];
+    const hostByFormerNode = new Map<string, string>();
     const depth = ({ name }: Item) => name.split("/").length;
     for (const item of [...items].sort((a, b) => depth(b) - depth(a))) {
       const { backup, name } = item;
-      const namesake = options.as
+      const sameNamedHost = options.as
         ? undefined
         : session.cluster.nodes.find(node => node.name === backup.node)?.hostname;
-      const to = item.to || (awaited.includes(name) ? "" : (places.get(backup.node) ?? namesake ?? ""));
+      const to = item.to || (awaited.includes(name) ? "" : (hostByFormerNode.get(backup.node) ?? sameNamedHost ?? ""));
       try {
-        const isOuter = items.some(other => isInside(other.name, name));
-        const swaps = isOuter ? await this.swapFor(item, (await inspectData(session)).copies) : [];
+        const hasNestedPath = items.some(other => isInside(other.name, name));
+        const swaps = hasNestedPath ? await this.swapFor(item, (await inspectData(session)).copies) : [];
         if (swaps.length > 0) await replaceData(session, swaps, options, contents);
         else {
           const partial = `may hold a part of ${titleOf(backup)}, which no service gets. Restore it again`;
@@ -219,7 +240,7 @@ class Restore {
             contents.set(name, partial),
           );
           contents.set(name, `holds ${titleOf(backup)}`);
-          places.set(backup.node, hostname);
+          hostByFormerNode.set(backup.node, hostname);
           session.report(`${name} is on ${nodeOf(session.cluster, hostname).name}`);
         }
       } catch (error) {
@@ -230,18 +251,19 @@ class Restore {
   }
 }
 
+/** Lists the one-offs and `pre_start` hooks that the user may have to run again on the restored data. */
 function reportMigrations({ report }: Session, { oneOffs, withPreStart }: Effects): void {
-  const steps = [
+  const commands = [
     ...oneOffs.map(name => `digitalocean-swarm run ${name}`),
     ...withPreStart.map(
       name => `digitalocean-swarm exec ${name} COMMAND, for each command of its \`pre_start\``,
     ),
   ];
-  if (steps.length > 0)
+  if (commands.length > 0)
     report(
       [
         "If the backup is older than your last migration, run that again. `pulumi up` does not repeat these:",
-        ...steps,
+        ...commands,
       ].join("\n  "),
     );
 }

@@ -28,12 +28,17 @@ export interface Swap {
 
 export const isInside = (name: string, folder: string): boolean => name.startsWith(`${folder}/`);
 
+/** Groups the names of the volumes and paths to replace by hostname. */
 export function placesOf(swaps: readonly Swap[]): Places {
   const places: Record<string, string[]> = {};
   for (const { disk, name } of swaps) (places[disk.hostname] ??= []).push(name);
   return places;
 }
 
+/**
+ * Plans the replacement of a volume's or a path's files with a backup. Finds the data in parent and child
+ * paths, and chooses a timestamped name under which the former files are kept.
+ */
 export async function planSwap(
   disk: Disk,
   backup: Backup,
@@ -44,12 +49,14 @@ export async function planSwap(
     .filter(copy => copy.hostname === disk.hostname && copy.state === "current")
     .map(copy => copy.name)
     .sort();
+
   const outer = others.filter(other => isInside(name, other));
   const inner = others.filter(other => isInside(other, name)).map(other => other.slice(name.length + 1));
   // The former files go beside the outermost path, where no service sees them, but must stay on the same file system.
   const mountPoint = outer.length > 0 ? (await disk.inspect([name], false))[name]?.fileSystem : undefined;
   const beside = outer.find(other => other.length > (mountPoint ?? "").length) ?? name;
   const stamp = new Date().toISOString().replaceAll(/[-:]|\.\d+/g, "");
+
   return {
     backup,
     name,
@@ -66,6 +73,10 @@ function originOf(backup: Backup, name: string): Origin {
   return { name, doubts: backup.doubts, spare: name === backup.name ? undefined : titleOf(backup) };
 }
 
+/**
+ * Stores in the swarm where each volume's files came from.
+ * @returns For each volume, the jobs whose output in its former files may be incomplete.
+ */
 function saveOrigins(
   session: Session,
   origins: readonly Origin[],
@@ -98,6 +109,7 @@ export function download(
         );
       },
     );
+
     await saveOrigins(session, [originOf(backup, name)]);
     await manager.response("done");
     return node.hostname;
@@ -118,18 +130,19 @@ export async function replaceData(
       swap.kept,
       swap.disk.hostname,
       { ...options, without: swap.inner },
-      () => track(contents, [swap], "downloading"),
+      () => setStage(contents, [swap], "downloading"),
     );
-    track(contents, [swap], "downloaded");
+    setStage(contents, [swap], "downloaded");
   }
 
   await Manager.with(session, { action: "stop-for-swap", places: placesOf(swaps) }, async manager => {
     const locks = await manager.response<Record<string, VolumeLock>>();
-    for (const [disk, local] of byDisk(swaps)) {
+    for (const [disk, nodeSwaps] of byDisk(swaps)) {
       const lock = locks[disk.hostname];
-      const names = local.flatMap(({ name, outer }) => [name, ...outer]);
+      const names = nodeSwaps.flatMap(({ name, outer }) => [name, ...outer]);
       if (lock) await awaitStop(session, disk, names, lock);
     }
+
     await swapAll(session, swaps, contents);
     await manager.finish();
   });
@@ -137,7 +150,7 @@ export async function replaceData(
   for (const swap of swaps) {
     const isRemoved = await removeIfEmpty(session, swap);
     if (isRemoved) contents.delete(swap.kept);
-    const advice = isRemoved ? "" : `. To delete its former files: ${removal(swap)}`;
+    const advice = isRemoved ? "" : `. To delete its former files: ${removalCommand(swap)}`;
     session.report(`${swap.name} is restored, and its services are starting${advice}`);
   }
 }
@@ -147,17 +160,20 @@ function byDisk(swaps: readonly Swap[]): [Disk, Swap[]][] {
   return [...disks].map(([hostname, disk]) => [disk, swaps.filter(swap => swap.disk.hostname === hostname)]);
 }
 
-/** Swaps the files node by node. If a node fails, those before it are swapped back. */
+/**
+ * Exchanges the current files with the downloaded backups, node by node. If a node fails, the earlier nodes
+ * are swapped back.
+ */
 async function swapAll(session: Session, swaps: readonly Swap[], contents: Contents): Promise<void> {
-  const exchange = async ([disk, local]: [Disk, Swap[]], result: Stage) => {
-    track(contents, local, "swapping");
-    const pairs = local.map(({ name, kept, inner }) => ({ name, kept, inner }));
+  const exchange = async ([disk, nodeSwaps]: [Disk, Swap[]], result: Stage) => {
+    setStage(contents, nodeSwaps, "swapping");
+    const pairs = nodeSwaps.map(({ name, kept, inner }) => ({ name, kept, inner }));
     await Manager.request(session, { action: "swap", swaps: pairs }, disk.name).catch((error: unknown) => {
       throw new CommandFailed(
         `the files on ${disk.name} may not have been swapped: ${messageOf(error)}\nRun the command again`,
       );
     });
-    track(contents, local, result);
+    setStage(contents, nodeSwaps, result);
   };
 
   // This record stays true wherever the command ends.
@@ -187,10 +203,14 @@ async function swapAll(session: Session, swaps: readonly Swap[], contents: Conte
 
 type Stage = "downloading" | "downloaded" | "swapping" | "swapped";
 
-function track(contents: Contents, swaps: readonly Swap[], stage: Stage): void {
+/**
+ * Updates the descriptions of each volume and its spare copy, which the user sees if the restore stops at
+ * this stage.
+ */
+function setStage(contents: Contents, swaps: readonly Swap[], stage: Stage): void {
   for (const swap of swaps) {
     const backup = titleOf(swap.backup);
-    const deletion = `To delete it: ${removal(swap)}`;
+    const deletion = `To delete it: ${removalCommand(swap)}`;
     const texts: Record<Stage, [string, string]> = {
       downloading: ["is unchanged", `may hold a part of ${backup}. ${deletion}`],
       downloaded: ["is unchanged", `holds ${backup}. ${deletion}`],
@@ -200,20 +220,26 @@ function track(contents: Contents, swaps: readonly Swap[], stage: Stage): void {
       ],
       swapped: [`holds ${backup}`, `holds the former files of ${swap.name}. ${deletion}`],
     };
-    const [ofData, ofKept] = texts[stage];
-    contents.set(swap.name, ofData).set(swap.kept, ofKept);
+    const [dataText, keptText] = texts[stage];
+    contents.set(swap.name, dataText).set(swap.kept, keptText);
   }
 }
 
-/** A path that only had other data inside it leaves no files to keep. */
+/**
+ * Removes the folder of a path's former files if it is empty, as when the path contained only nested data.
+ * Returns whether the folder was removed.
+ */
 async function removeIfEmpty(session: Session, { kept, inner, disk }: Swap): Promise<boolean> {
   if (inner.length === 0 || (await disk.run("remove_if_empty", kept))) return false;
   await removeData({ ...session, report: () => undefined }, kept, { yes: true });
   return true;
 }
 
-/** `volumes remove` deletes no files of a host path. */
-function removal({ kept, disk }: Swap): string {
+/**
+ * Returns the command that deletes the spare copy of a restore. A host path also needs `rm`, because `volumes
+ * remove` keeps its files.
+ */
+function removalCommand({ kept, disk }: Swap): string {
   const files = kept.startsWith("/")
     ? ` && digitalocean-swarm ssh ${disk.name} ${quote(`rm -r ${quote(kept)}`)}`
     : "";

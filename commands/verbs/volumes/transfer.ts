@@ -25,6 +25,7 @@ export async function transfer(
   from.stdout.on("data", (chunk: Buffer) => (bytes += chunk.length)).pipe(to.stdin);
   // tar stops reading at the end of the archive, so discard the padding that follows.
   void to.done.then(() => from.stdout.unpipe().resume()).catch(() => undefined);
+
   try {
     await Promise.all([from.done, to.done]);
   } catch (error) {

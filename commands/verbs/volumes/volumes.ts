@@ -18,6 +18,7 @@ export async function main(source: Source, options: Json): Promise<void> {
   show(options, await inSession(cluster, listData), data => listText(cluster, data));
 }
 
+/** `volumes move`: moves a volume or path to another node. */
 export async function move(
   source: Source,
   name: string,
@@ -27,6 +28,7 @@ export async function move(
   await inSession(await clusterToChange(source), session => moveData(session, name, node, from));
 }
 
+/** `volumes export`: writes a volume or path to stdout as a tar archive. */
 export async function exportArchive(source: Source, name: string, options: ExportOptions): Promise<void> {
   if (process.stdout.isTTY)
     throw new CommandFailed(`this command writes a tar archive to stdout: add \`${toFile("data.tar")}\``);
@@ -34,6 +36,7 @@ export async function exportArchive(source: Source, name: string, options: Expor
   await inSession(cluster, session => exportData(session, name, options, process.stdout));
 }
 
+/** `volumes import`: creates a volume or path from the tar archive on stdin. */
 export async function importArchive(source: Source, name: string, node: string | undefined): Promise<void> {
   if (process.stdin.isTTY)
     throw new CommandFailed("this command reads a tar archive from stdin: add `<data.tar`");
@@ -48,22 +51,24 @@ export async function backup(source: Source): Promise<void> {
   await inSession(await clusterToChange(source), backUp);
 }
 
+/** `volumes backups`: lists the backups of one volume or path, or of all data. */
 export async function backups(
   source: Source,
   name: string | undefined,
   options: Json & { readonly prefix?: string },
 ): Promise<void> {
-  const found = await inSession(await currentCluster(source), session =>
+  const list = await inSession(await currentCluster(source), session =>
     listBackups(session, name ? [name] : [], options.prefix),
   );
   show(
     options,
-    { ...found, backups: found.backups.filter(own => own.name === (name ?? own.name)) },
+    { ...list, backups: list.backups.filter(entry => entry.name === (name ?? entry.name)) },
     backupsText,
   );
-  if (found.errors.length > 0) throw new CommandFailed(found.errors.join("\n"));
+  if (list.errors.length > 0) throw new CommandFailed(list.errors.join("\n"));
 }
 
+/** `volumes restore`: restores the named volumes and paths, or else all data that no node has. */
 export async function restore(
   source: Source,
   words: readonly string[],
