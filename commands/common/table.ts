@@ -1,15 +1,13 @@
 /** Formats rows as a table. Each column is as wide as its widest cell, and columns without any value are left out. */
 export function table(head: readonly string[], rows: readonly (readonly string[])[]): string {
-  const columns = head.map((_, i) => i).filter(i => rows.some(row => row[i]));
-  const widths = columns.map(i => Math.max(...[head, ...rows].map(row => (row[i] ?? "").length)));
-  return [head, ...rows]
-    .map(row =>
-      columns
-        .map((column, i) => (row[column] ?? "").padEnd(widths[i] ?? 0))
-        .join("  ")
-        .trimEnd(),
-    )
-    .join("\n");
+  const allRows = [head, ...rows];
+  const hasValue = (column: number) => rows.some(row => row[column]);
+  const widthOf = (column: number) => Math.max(...allRows.map(row => (row[column] ?? "").length));
+  const columns = [...head.keys()].filter(hasValue).map(index => ({ index, width: widthOf(index) }));
+
+  const formatRow = (row: readonly string[]) =>
+    columns.map(({ index, width }) => (row[index] ?? "").padEnd(width)).join("  ");
+  return allRows.map(row => formatRow(row).trimEnd()).join("\n");
 }
 
 /** Formats a number of bytes: `1.5 GiB`. */

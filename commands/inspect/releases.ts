@@ -65,7 +65,7 @@ export const holdSentence = (stack: string, rollback: Rollback): string =>
  * Returns a problem and its fix if a rollback was partial, which means that it left some services on a later
  * version.
  */
-export function ofPartial(
+export function partialRollbackProblems(
   stack: string,
   { restores = 0, partial = [] }: Rollback,
 ): { what: string; todo: string }[] {

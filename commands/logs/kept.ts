@@ -91,7 +91,7 @@ function validated(kept: Kept): Kept {
  * Returns a note for each service whose logs may not reach back to `--since`, with the reason.
  * @param jobs - When each job was created. Docker knows only of a job's current run.
  */
-export function reachNotes(
+export function missingLogNotes(
   { since, isKept, services }: History,
   kept: readonly Kept[],
   jobs: Readonly<Record<string, number>> = {},

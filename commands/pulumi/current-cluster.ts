@@ -45,7 +45,7 @@ export function clusterOf({ outputs, state }: Stack): Cluster {
     throw new CommandFailed(
       'this Pulumi stack has no cluster yet: `pulumi up` creates it. If the cluster exists already, check `pulumi stack ls` and `pulumi whoami --verbose` first, or see "The state is lost" in docs/recovery.md',
     );
-  return withUnlisted(withCurrentNodes(readCluster(hasOutputs ? outputs : { formed: componentOutputs }), state), state);
+  return withUnlisted(withCurrentNodes(readCluster(hasOutputs ? outputs : { componentOutputs }), state), state);
 }
 
 /** Returns the cluster with the outputs of its `SwarmCluster`, which Pulumi saves even if a deployment fails afterwards. */

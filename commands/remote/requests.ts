@@ -8,9 +8,9 @@ export interface Origin {
   readonly name: string;
   /** Describes the files, unless they are a backup under its own name. */
   readonly spare?: string;
-  /** The doubted jobs of the files. */
+  /** The jobs whose output in these files may be incomplete. */
   readonly doubts?: readonly string[];
-  /** Whether the files are yet to be swapped in. Their doubts are then only added to those of the data. */
+  /** Whether the files are yet to be swapped in. If so, `doubts` adds to the volume's list instead of replacing it. */
   readonly isPending?: boolean;
 }
 

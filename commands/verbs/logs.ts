@@ -8,7 +8,7 @@ import { isNamed, servicesIn, withServices } from "../inspect/services";
 import type { JobList, JobStatus, ServiceList } from "../inspect/swarm";
 import { Backlog } from "../logs/backlog";
 import { type Entry, Printer, receive } from "../logs/entries";
-import { type History, reachNotes, readKept, type Selection } from "../logs/kept";
+import { type History, missingLogNotes, readKept, type Selection } from "../logs/kept";
 import { type LogOptions, sinceOf, tailOf } from "../logs/options";
 import type { Source } from "../pulumi/cli";
 import { currentCluster } from "../pulumi/current-cluster";
@@ -120,9 +120,9 @@ async function printBacklog(
   clearTimeout(slowNotice);
 
   const isKept = (name: string) => kept.some(({ known }) => known.includes(name));
-  // A node that has not answered may have any log.
+  // A node that has not responded may have any log.
   const isCertain = nodeWarnings.length === 0 || !history?.isKept;
-  // This refuses a name that is not that of a removed service either.
+  // `servicesIn` throws for an unknown name, so pass it the names for which no node has kept a log.
   if (isCertain)
     servicesIn(
       swarm,
@@ -136,7 +136,7 @@ async function printBacklog(
   await printer.print(backlog.drain());
 
   const warnings = [...taskWarnings, ...nodeWarnings];
-  const notes = history && isCertain ? reachNotes(history, kept, jobsCreated(swarm)) : [];
+  const notes = history && isCertain ? missingLogNotes(history, kept, jobsCreated(swarm)) : [];
   for (const note of notes) report(`note: ${printable(note)}`);
   for (const warning of warnings) report(`warning: ${printable(warning)}`);
   return warnings.length > 0 ? EXIT_PROBLEM : 0;

@@ -4,7 +4,7 @@ import { hasHold, ROLE_LABEL, type Rollback } from "../../components/common/roll
 import { EXIT_PROBLEM, print, report } from "../common/print";
 import { CommandFailed } from "../common/process";
 import { confirm, prompt } from "../common/prompt";
-import { describeRelease, holdSentence, ofPartial, type Release, type Summary } from "../inspect/releases";
+import { describeRelease, holdSentence, partialRollbackProblems, type Release, type Summary } from "../inspect/releases";
 import { withView } from "../inspect/swarm";
 import type { Source } from "../pulumi/cli";
 import { clusterToChange } from "../pulumi/current-cluster";
@@ -100,7 +100,7 @@ async function confirmDatabaseRollback({ service, change }: Question): Promise<"
 /** Prints the result of a rollback, and returns the exit status. */
 function reportOutcome(stack: string, { hasPassed, isLive, release }: Outcome): number {
   const { restores = 0 } = release;
-  const [partial] = isLive ? ofPartial(stack, release) : [];
+  const [partial] = isLive ? partialRollbackProblems(stack, release) : [];
   if (partial) {
     report(`error: ${partial.what}. ${partial.todo}`);
     return EXIT_PROBLEM;

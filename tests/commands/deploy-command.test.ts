@@ -70,7 +70,7 @@ describe("in a terminal", () => {
     expect(output).not.toContain("yes/no");
   });
 
-  test("a missing passphrase is asked for once, and is neither shown nor an argument", async () => {
+  test("a missing passphrase is prompted for once, and is neither shown nor an argument", async () => {
     const check = `[ "$PULUMI_CONFIG_PASSPHRASE" = open-sesame ] ||
       { echo "error: passphrase must be set with PULUMI_CONFIG_PASSPHRASE" >&2; exit 255; }`;
     pulumiDoes("preview", check, step("delete"));

@@ -76,7 +76,7 @@ test.each(["no\r", "\u0003", "\u0004"])("%j ends the update without an error", a
   expect((await deploy()).runs).toEqual(["targeted"]);
 });
 
-test("a missing passphrase is asked for before the question", async () => {
+test("a missing passphrase is prompted for before the question", async () => {
   const check =
     '[ -n "$PULUMI_CONFIG_PASSPHRASE" ] || { echo "error: set PULUMI_CONFIG_PASSPHRASE" >&2; exit 1; }';
   fake.write("asks.sh", `${check}; ${ASKS}`);

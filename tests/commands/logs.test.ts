@@ -2,7 +2,7 @@ import { startPiped } from "../../commands/common/process";
 import type { ServiceList } from "../../commands/inspect/swarm";
 import { Backlog } from "../../commands/logs/backlog";
 import { type Entry, Printer, type Stream } from "../../commands/logs/entries";
-import { type History, type Kept, reachNotes, readKept } from "../../commands/logs/kept";
+import { type History, type Kept, missingLogNotes, readKept } from "../../commands/logs/kept";
 import { sinceOf, tailOf } from "../../commands/logs/options";
 import type { Session } from "../../commands/remote/session";
 
@@ -79,13 +79,13 @@ describe("the note on how far logs reach", () => {
     ["a removed service is complete", {}, [KEPT], /^$/],
     ["another driver", lost, [{ ...KEPT, first: {} }], /json-file/],
   ])("%s", (_, history, kept, note) =>
-    expect(reachNotes({ ...HISTORY, ...history }, kept).join()).toMatch(note),
+    expect(missingLogNotes({ ...HISTORY, ...history }, kept).join()).toMatch(note),
   );
 
   test("a job is older than its kept runs", () => {
     const kept = [{ ...late, first: { web: 4 * HOUR } }];
-    expect(reachNotes(HISTORY, kept, { web: HOUR }).join()).toContain("T03:00:00Z");
-    expect(reachNotes(HISTORY, kept, { web: 4 * HOUR })).toEqual([]);
+    expect(missingLogNotes(HISTORY, kept, { web: HOUR }).join()).toContain("T03:00:00Z");
+    expect(missingLogNotes(HISTORY, kept, { web: 4 * HOUR })).toEqual([]);
   });
 });
 

@@ -86,7 +86,7 @@ test.each<[string, boolean, Partial<EnginePort>, Record<string, unknown>, RegExp
   expect(report.healthy).toBe(healthy);
 });
 
-test("a port is asked by a real connection", async () => {
+test("a port is probed with a real connection", async () => {
   const server = createServer(socket => socket.destroy()).listen(0, "127.0.0.1");
   await once(server, "listening");
   const { port } = server.address() as AddressInfo;

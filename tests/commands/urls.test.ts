@@ -133,7 +133,7 @@ test.each([
   expect(causesOfUrls([page]).map(cause => cause.mayBeMeant)).toEqual(mayBeMeant);
 });
 
-test("a host's problems are reported once, and each path's own", async () => {
+test("a host's problems are reported once, and the problems of each path separately", async () => {
   pointsTo([]);
   answer.status = 500;
   const urls = await Promise.all(

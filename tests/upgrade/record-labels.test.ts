@@ -1,7 +1,7 @@
 /** The commands and the preview read the labels of released commits' records. They parse JSON, so no type checks a key. */
 import { tmpdir } from "node:os";
 
-import { describeRelease, ofPartial, type Release, releaseLines } from "../../commands/inspect/releases";
+import { describeRelease, partialRollbackProblems, type Release, releaseLines } from "../../commands/inspect/releases";
 import type { SwarmView } from "../../commands/inspect/swarm";
 import type { Cluster } from "../../commands/pulumi/cluster";
 import { checkUrls } from "../../commands/verbs/status/urls";
@@ -63,7 +63,7 @@ describe.each(SAMPLED_COMMITS)("the labels of %s", commit => {
     releaseLines(all);
     for (const release of all) {
       describeRelease(release);
-      ofPartial("shop", release);
+      partialRollbackProblems("shop", release);
       for (const hasCommit of [true, false]) warningsInCheckout(release, hasCommit);
       await needsPageAt(url, release);
     }
@@ -88,7 +88,7 @@ describe.each(SAMPLED_COMMITS)("the labels of %s", commit => {
     expect(releaseLines([rolledBack]).join("\n")).toMatch(
       /partly rolled back to release 1, .*shop_web: image, configs.* --to 2/,
     );
-    expect(ofPartial("shop", rolledBack)[0]?.todo).toContain("--include shop_db");
+    expect(partialRollbackProblems("shop", rolledBack)[0]?.todo).toContain("--include shop_db");
   });
 
   test("say which pages `status` requires", async () => {

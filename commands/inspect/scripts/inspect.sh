@@ -3,12 +3,12 @@
 # joined into one line. host.ts prepends the scripts that define what_is_lacking, disk_problems and volume_inventory.
 # $1: the node's name.
 
-# ask PATH SECONDS
-ask() {
+# engine_get PATH SECONDS: prints the response of the Engine API on one line.
+engine_get() {
   curl --silent --max-time "$2" --unix-socket /var/run/docker.sock "http://docker$1" | tr -d '\n'
 }
 
-tell() {
+print_field() {
   printf '%s\t%s\n' "$1" "$2"
 }
 
@@ -43,7 +43,7 @@ listeners() {
 # sample CONTAINER: prints the time, the CPU time in ns, and the memory in bytes if the engine knows it.
 sample() {
   local stats counters memory=
-  stats=$(ask "/containers/$1/stats?stream=false&one-shot=true" 5)
+  stats=$(engine_get "/containers/$1/stats?stream=false&one-shot=true" 5)
   [[ $stats =~ \"read\":\"([^\"]+)\".*\"cpu_stats\":\{\"cpu_usage\":\{\"total_usage\":([0-9]+) ]] || return
   counters="${BASH_REMATCH[1]} ${BASH_REMATCH[2]}"
   [[ ! $stats =~ \"usage\":([0-9]+) ]] || memory=${BASH_REMATCH[1]}
@@ -51,7 +51,7 @@ sample() {
   if [[ $stats =~ \"total_inactive_file\":([0-9]+) || $stats =~ \"inactive_file\":([0-9]+) ]]; then
     ((BASH_REMATCH[1] >= memory)) || memory=$((memory - BASH_REMATCH[1]))
   fi
-  tell sample "$1 $counters $memory"
+  print_field sample "$1 $counters $memory"
 }
 
 # Samples each running container on stdin twice. `docker stats` would take two seconds.
@@ -64,8 +64,8 @@ samples() {
   wait
 }
 
-# tell_host INFO CONTAINERS
-tell_host() {
+# print_host INFO CONTAINERS: prints the fields about disks, memory, tasks, volumes, provisioning and the certificate.
+print_host() {
   local root images
   root=$(sed -n 's/.*"DockerRootDir":"\([^"]*\)".*/\1/p' <<<"$1")
   root=${root:-/var/lib/docker}
@@ -74,27 +74,27 @@ tell_host() {
   images=$root
   [[ $1 != *io.containerd.snapshotter* ]] || images=${CONTAINERD_ROOT:-/var/lib/containerd}
   # Sizes are in KiB. If the data root and the images are on different file systems, report the fuller file system.
-  tell disk "$(df --output=size,avail,pcent "$root" "$images" 2>/dev/null | sed 1d | sort -n -k 3 | tail -n 1)"
-  tell volumes-disk "$(df --output=size,avail "$root/volumes" | tail -n 1)"
-  tell mounts "$(block_volumes | tr '\n' ';')"
+  print_field disk "$(df --output=size,avail,pcent "$root" "$images" 2>/dev/null | sed 1d | sort -n -k 3 | tail -n 1)"
+  print_field volumes-disk "$(df --output=size,avail "$root/volumes" | tail -n 1)"
+  print_field mounts "$(block_volumes | tr '\n' ';')"
   disk_problems "$NODE" "$root"
-  tell out-of-memory "$(echo "$2" | awk '$4 == "true" { printf "%s;", $1 }')"
-  tell memory "$(sed -n 's/^Mem\(Total\|Available\): *\([0-9]*\).*/\2/p' /proc/meminfo | tr '\n' ' ')"
-  tell tasks "$(echo "$2" | listeners 2>/dev/null)"
+  print_field out-of-memory "$(echo "$2" | awk '$4 == "true" { printf "%s;", $1 }')"
+  print_field memory "$(sed -n 's/^Mem\(Total\|Available\): *\([0-9]*\).*/\2/p' /proc/meminfo | tr '\n' ' ')"
+  print_field tasks "$(echo "$2" | listeners 2>/dev/null)"
   [ -z "$1" ] || volume_inventory
-  tell lacking "$(what_is_lacking)"
-  tell certificate "$(base64 --wrap=0 "$root/swarm/certificates/swarm-node.crt" 2>/dev/null)"
+  print_field lacking "$(what_is_lacking)"
+  print_field certificate "$(base64 --wrap=0 "$root/swarm/certificates/swarm-node.crt" 2>/dev/null)"
 }
 
 main() {
   local info='' containers=''
   # A manager without a leader needs 20 s for /info. An engine that hangs is detected sooner.
-  [ -z "$(ask /version 10)" ] || info=$(ask /info 25)
-  tell info "$info"
+  [ -z "$(engine_get /version 10)" ] || info=$(engine_get /info 25)
+  print_field info "$info"
   [ -z "$info" ] || containers=$(task_containers 2>/dev/null)
   # The samples are taken meanwhile, and printed afterwards.
   echo "$containers" | samples | {
-    tell_host "$info" "$containers" </dev/null
+    print_host "$info" "$containers" </dev/null
     cat
   }
 }

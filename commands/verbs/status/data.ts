@@ -27,7 +27,7 @@ export function anonymousOf(cluster: Cluster, inspection: ClusterView): Anonymou
 }
 
 /** Reports a problem for each container path where a service stores files in an anonymous volume. */
-export function ofAnonymous(cluster: Cluster, inspection: ClusterView): Problem[] {
+export function anonymousVolumeProblems(cluster: Cluster, inspection: ClusterView): Problem[] {
   if (!("view" in inspection.swarm)) return [];
 
   const { services } = inspection.swarm.view;

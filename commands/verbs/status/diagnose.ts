@@ -5,14 +5,14 @@ import { hostnameOf, isShort, percentUsed } from "../../inspect/facts";
 import type { Problem } from "../../../components/common/problem";
 import type { HostView } from "../../inspect/host";
 import type { ClusterView } from "../../inspect/inspect";
-import { ofPartial } from "../../inspect/releases";
+import { partialRollbackProblems } from "../../inspect/releases";
 import type { Inspected, SwarmView } from "../../inspect/swarm";
 import type { Cluster } from "../../pulumi/cluster";
 import { TOO_SLOW } from "../../remote/ssh";
 import type { AccountView } from "./account";
-import { ofAnonymous } from "./data";
-import { ofDamagedState, ofFullDisks, ofUnreachable } from "./outages";
-import { ofChecks, ofKilledProcesses, ofMissingStacks } from "./services";
+import { anonymousVolumeProblems } from "./data";
+import { damagedStateProblems, fullDiskProblems, sshOutageProblems } from "./outages";
+import { failedCheckProblems, killedProcessProblems, missingStackProblems } from "./services";
 
 /**
  * The thresholds for reporting a problem: the minimum free fraction of each resource, and the minimum remaining fraction of
@@ -32,11 +32,11 @@ export function diagnose(
   now = new Date(),
   account: AccountView = { findings: [] },
 ): Problem[] {
-  const unreachable = ofUnreachable(inspection, account);
+  const unreachable = sshOutageProblems(inspection, account);
   if (unreachable) return [...account.findings, ...unreachable];
 
   const swarm = "view" in inspection.swarm ? inspection.swarm.view : undefined;
-  const causes = [...account.findings, ...ofFullDisks(inspection), ...ofDamagedState(inspection)];
+  const causes = [...account.findings, ...fullDiskProblems(inspection), ...damagedStateProblems(inspection)];
   const explained = new Set(causes.map(({ about }) => about));
   const isOutageExplained =
     !swarm && cluster.nodes.every(({ name, role }) => role !== "manager" || explained.has(name));
@@ -52,19 +52,19 @@ export function diagnose(
     ...cluster.nodes.flatMap(node => {
       const host = inspection.hosts.get(node.name) ?? { error: "the host was not inspected" };
       const problems =
-        "error" in host ? [] : hostProblems(node.name, host.view, now).filter(found => !causes.includes(found));
+        "error" in host ? [] : hostProblems(node.name, host.view, now).filter(problem => !causes.includes(problem));
       return [...(explained.has(node.name) ? [] : nodeProblems(node, swarm, host)), ...problems];
     }),
     ...(swarm
       ? [
           ...mixedUpManagers(cluster, swarm),
           ...undeclaredNodes(cluster, swarm),
-          ...ofChecks(swarm, inspection),
-          ...ofKilledProcesses(swarm, inspection),
-          ...ofAnonymous(cluster, inspection),
-          ...ofMissingStacks(cluster, swarm),
+          ...failedCheckProblems(swarm, inspection),
+          ...killedProcessProblems(swarm, inspection),
+          ...anonymousVolumeProblems(cluster, inspection),
+          ...missingStackProblems(cluster, swarm),
           ...(swarm.releases ?? []).flatMap(release =>
-            ofPartial(release.stack, release).map(problem => ({ about: release.stack, ...problem })),
+            partialRollbackProblems(release.stack, release).map(problem => ({ about: release.stack, ...problem })),
           ),
         ]
       : []),

@@ -13,7 +13,7 @@ const DAMAGED = /WAL|wal:|walpb:|snap:|snapshot/;
  * Reports that no host responds to SSH. Returns an empty list if the account's problems already explain the
  * outage, and `undefined` if a host responds.
  */
-export function ofUnreachable(
+export function sshOutageProblems(
   { hosts }: ClusterView,
   { findings, running }: AccountView,
 ): Problem[] | undefined {
@@ -41,7 +41,7 @@ export function ofUnreachable(
 }
 
 /** Finds the managers that cannot read their copy of the swarm's state. */
-export function ofDamagedState({ swarm, hosts }: ClusterView): Problem[] {
+export function damagedStateProblems({ swarm, hosts }: ClusterView): Problem[] {
   return [...hosts].flatMap(([about, host]) => {
     const { LocalNodeState: state, Error: error = "" } =
       ("view" in host ? host.view.engine?.Swarm : undefined) ?? {};
@@ -59,7 +59,7 @@ export function ofDamagedState({ swarm, hosts }: ClusterView): Problem[] {
 }
 
 /** Finds the hosts whose disk is too full for Docker. components/scripts/shared/disk-problems.sh words that problem. */
-export function ofFullDisks({ hosts }: ClusterView): Problem[] {
+export function fullDiskProblems({ hosts }: ClusterView): Problem[] {
   return [...hosts.values()].flatMap(host =>
     "view" in host ? host.view.problems.filter(({ what }) => what.endsWith("so Docker cannot run")) : [],
   );

@@ -15,7 +15,7 @@ const MORE_MEMORY = "Raise its memory limit or the node's `size`, or look for a 
  * Returns the problems that the manager has found, except unavailable nodes. If a failed container ran out of
  * memory, adds that cause.
  */
-export function ofChecks({ violations }: SwarmView, { hosts }: ClusterView): Problem[] {
+export function failedCheckProblems({ violations }: SwarmView, { hosts }: ClusterView): Problem[] {
   return violations
     .filter(({ nodeId }) => !nodeId)
     .map(({ about, what, todo, containers = [] }) => {
@@ -34,7 +34,7 @@ export function ofChecks({ violations }: SwarmView, { hosts }: ClusterView): Pro
 }
 
 /** Finds the running tasks that have lost a process, such as a worker of gunicorn, for lack of memory. */
-export function ofKilledProcesses({ services, tasks }: SwarmView, { hosts }: ClusterView): Problem[] {
+export function killedProcessProblems({ services, tasks }: SwarmView, { hosts }: ClusterView): Problem[] {
   return [...hosts].flatMap(([node, host]) => {
     const containers = "view" in host ? host.view.outOfMemory : [];
     const affected = tasks
@@ -60,7 +60,7 @@ export function clusterWithStacks(stack: Stack): Cluster {
 }
 
 /** Finds the stacks that Pulumi's state has and the swarm lacks. */
-export function ofMissingStacks({ stacks = [] }: Cluster, { services, violations }: SwarmView): Problem[] {
+export function missingStackProblems({ stacks = [] }: Cluster, { services, violations }: SwarmView): Problem[] {
   return stacks
     .filter(stack => !violations.some(({ about }) => about === stack))
     .filter(stack => !services.some(service => stackOf(service) === stack))

@@ -142,7 +142,9 @@ export function reasonToSkip(
 
   const isSpare = (data: string) => backups.every(backup => backup.name !== data || backup.isSpare);
   if (isSpare(name)) return "it is a spare copy that an earlier restore has left. To restore it, name it";
-  if (lastBackupTime([name]) < lastBackupTime(missing.filter(other => !deleted.includes(other) && !isSpare(other))) - DAY_MS)
-    return "its backups ended earlier than the others. To restore it, name it";
+
+  const expected = missing.filter(other => !deleted.includes(other) && !isSpare(other));
+  const wasUnusedEarlier = lastBackupTime([name]) < lastBackupTime(expected) - DAY_MS;
+  if (wasUnusedEarlier) return "its backups ended earlier than the others. To restore it, name it";
   return undefined;
 }

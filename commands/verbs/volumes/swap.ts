@@ -176,7 +176,7 @@ async function swapAll(session: Session, swaps: readonly Swap[], contents: Conte
     setStage(contents, nodeSwaps, result);
   };
 
-  // This record stays true wherever the command ends.
+  // These descriptions stay true wherever the command is interrupted.
   const { formerDoubts } = await saveOrigins(
     session,
     swaps.flatMap(({ backup, name, kept }) => [
