@@ -21,8 +21,8 @@ from shared.progress import retry
 # Its value is the stack's name.
 EXPECTED_STACK_LABEL = "digitalocean-swarm.expected-stack"
 EMPTY_TAKEOVER = (
-    "this cluster has taken over another's backups, and runs no application yet.\n  Run `pulumi up`, which"
-    " deploys the stacks or names their data. If the cluster is to stay empty, remove"
+    "this cluster has taken over another cluster's backups, and runs no application yet.\n  Run `pulumi up`,"
+    " which deploys the stacks or lists the data that they need. If the cluster should stay empty, remove"
     " `volumeBackups.takeOver`."
 )
 
@@ -119,7 +119,7 @@ def missing_stacks(swarm: Swarm, stacks: Mapping[str, ExpectedStack]) -> Iterato
                 Rule.STACK,
                 stack,
                 f"the stack {stack} is missing, or waits for its data",
-                "Run `pulumi up`, which deploys it or names the data. If that changes nothing, change"
-                f" `{redeploy_setting(stack)}`. If no program has the stack any more, run `docker config"
-                f" rm {name_of(stack)}` on a manager",
+                "Run `pulumi up`, which deploys the stack or lists the missing data. If that changes"
+                f" nothing, change `{redeploy_setting(stack)}`. If no program declares the stack any more,"
+                f" run `docker config rm {name_of(stack)}` on a manager",
             )

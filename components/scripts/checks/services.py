@@ -153,8 +153,8 @@ def removed_services(swarm: Swarm) -> Iterator[Violation]:
     for stack, names in sorted(expected.items()):
         for name in sorted(names - swarm.services.keys()):
             fix = (
-                f"To create it again, {redeploy(stack)}. If it is a one-off that failed, the rollback has"
-                " removed it: fix it first, because it runs again"
+                f"To create it again, {redeploy(stack)}. If the service is a one-off that failed, a rollback"
+                " has removed it. In that case, fix the one-off first, because it will run again"
             )
             yield Violation(Rule.REMOVED, name, f"the service {name} of the stack {stack} is gone", fix)
 
@@ -169,9 +169,9 @@ def restart_policy(_: Swarm, service: Service) -> Iterator[Violation]:
         yield Violation(
             Rule.RESTART_POLICY,
             spec.name,
-            f"{title_of(service)} is a server that a drain or a restart of its node can stop for good",
-            "It gets the restart policy `any` with its next change. To get it now, set `restart: always`,"
-            " which restarts it",
+            f"{title_of(service)} is a server that a drain or a restart of its node can stop permanently",
+            "The service gets the restart policy `any` with its next change. To apply that policy now, set"
+            " `restart: always`, which restarts the service",
         )
 
 
@@ -223,7 +223,7 @@ def several_copies(service: Service, name: str, nodes: Sequence[Node]) -> Violat
     return Violation(
         Rule.ONE_COPY,
         service.name,
-        f"{title_of(service)} writes to {name}, of which {titles(nodes)} each have their own copy",
+        f"{title_of(service)} writes to {name}, but {titles(nodes)} each have their own copy",
         f"Save each copy with `digitalocean-swarm volumes export {shlex.quote(name)} --from NODE`. Then run"
         f" one replica, give each service its own volume, or use NFS. {IF_A_CACHE}",
     )

@@ -96,7 +96,10 @@ def lost_data(swarm: Swarm) -> Iterator[Violation]:
         is_incoming = any(node.data_labels.get(name) == INCOMING for node in swarm.nodes)
         if is_incoming and any(service.spec.label(COPYING_LABEL) for service in waiting):
             what = f"{names} waits for the copy of its files into {name}"
-            fix = "Run `pulumi up`, unless it still runs. Prune no container before that: one has the files"
+            fix = (
+                "Run `pulumi up`, unless a deployment is still running. Do not prune containers until the"
+                " copy has finished, because the files are in a stopped container"
+            )
         yield Violation(Rule.DATA, name, what, fix)
 
 
@@ -114,5 +117,5 @@ def data_in_use(swarm: Swarm) -> Iterator[Violation]:
                     f" `digitalocean-swarm volumes move {shlex.quote(name)} {node.hostname}`",
                 )
             elif name in swarm.may_be_deleted and writers_on(swarm, node, name):
-                what = f"{name} is in use, and `deleteData` lets any edit delete it"
+                what = f"{name} is in use, and `deleteData` lets any deployment delete it"
                 yield Violation(Rule.DATA, name, what, "Remove it from `deleteData`, and run `pulumi up`")

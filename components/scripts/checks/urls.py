@@ -180,4 +180,4 @@ def certificate_problems(proxy: Proxy, host: str, now: float, responds: bool) ->
         end = f"20{b'-'.join(validity.groups()).decode()}"
         if parse_time(f"{end}T00:00:00") - now < RENEWED_DAYS * 86400:
             fix = "Renew it if you uploaded it. Otherwise check the domain's DNS records, and run `pulumi up`"
-            yield Violation(Rule.CERTIFICATE, host, f"the certificate of {host} ends on {end}", fix)
+            yield Violation(Rule.CERTIFICATE, host, f"the certificate of {host} expires on {end}", fix)

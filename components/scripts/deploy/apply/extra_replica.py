@@ -142,7 +142,10 @@ def remove_extra_replicas(console: Console, swarm: Swarm) -> None:
             save_files(console, swarm, service)
             ExtraReplica(console, name).remove()
         except (EngineError, SpreadError) as error:
-            console.warn(f"{name} may still have an extra replica: {error}")
+            console.warn(
+                f"{name} may still have an extra replica: {error}. The next deployment tries again"
+                " to remove it"
+            )
 
 
 def save_files(console: Console, swarm: Swarm, service: Service) -> None:

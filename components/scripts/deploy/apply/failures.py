@@ -82,7 +82,7 @@ class FailureDetector:
         failures = self.failures(pending, early)
         for name in [] if failures else pending:
             if self.may_resume(name, pending, early):
-                say(f"resumes the update of {name}, whose task has exited without a failure of its own")
+                say(f"resumes the update of {name}, whose task has exited through no fault of the service")
                 update_service(self.monitor.who, name, lambda _: self.monitor.watched[name].spec)
         return failures
 

@@ -65,9 +65,17 @@ def release_for(
         return not any(allocated_ports(monitor, name) & names for name, names in unpublished.items())
 
     if not wait("old tasks to release their volumes", are_volumes_released):
-        raise EngineError(0, f"A task that writes to {', '.join(sorted(data))} has not stopped.")
+        raise EngineError(
+            0,
+            f"A task that writes to {', '.join(sorted(data))} has not stopped. Check `digitalocean-swarm"
+            " status`, and try again when the task has stopped.",
+        )
     if not wait("the swarm to release ports", are_ports_released):
-        raise EngineError(0, f"The swarm has not released one of the ports {', '.join(sorted(ports))}.")
+        raise EngineError(
+            0,
+            f"The swarm has not released one of the ports {', '.join(sorted(ports))}. Check with"
+            " `digitalocean-swarm status` that the swarm has a leader, and try again.",
+        )
 
 
 def written_by(monitor: Monitor, name: str) -> frozenset[str]:

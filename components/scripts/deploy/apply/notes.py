@@ -28,7 +28,7 @@ def half_initialized(monitor: Monitor, plan: Plan) -> Iterator[str]:
             for volume in sorted(watched.spec.data & new_volumes):
                 yield (
                     f"{name} has exited during its first start ({why}), so {volume} may be half initialized."
-                    f" If so, and you need nothing in it, fix that cause, deploy without {name}, and run"
+                    f" To start again with an empty volume, fix the cause, deploy without {name}, and run"
                     f" `digitalocean-swarm volumes remove {shlex.quote(volume)}`"
                 )
 
@@ -38,8 +38,8 @@ def restarting_workers(monitor: Monitor) -> Iterator[str]:
     for name, watched in sorted(monitor.watched.items()):
         if watched.restarts_itself and watched.plan.has_changed:
             yield (
-                f"{name} has exited with status 0, and is restarted. That suits a worker with a limit of"
-                f" jobs. Otherwise `digitalocean-swarm logs {name}` may show why"
+                f"{name} has exited with status 0, and is restarted. That is normal for a worker that exits"
+                f" after a number of jobs. Otherwise `digitalocean-swarm logs {name}` may show why"
             )
 
 

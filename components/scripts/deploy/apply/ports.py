@@ -115,7 +115,7 @@ def describe(problem: PortProblem) -> str:
 def how_to_bind(socket: Socket) -> str:
     """Returns advice for a program that listens on a single address."""
     if socket.address.is_loopback:
-        return "Let the program listen on 0.0.0.0. Many take the address from `HOST` or `HOSTNAME`."
+        return "Let the program listen on 0.0.0.0. Many programs take the address from `HOST` or `HOSTNAME`."
     return (
         "Let the program listen on 0.0.0.0. If it takes the address from `HOSTNAME`, as Next.js does, add"
         " `HOSTNAME: 0.0.0.0` to its `environment`."

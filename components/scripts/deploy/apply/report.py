@@ -100,7 +100,7 @@ def advice_for(console: Console, monitor: Monitor, name: str, task: Task, has_he
     if task.has_no_node and "insufficient resources" in task.error:
         return (
             "Lower `deploy.resources.reservations`, or add a node. If other services of the stack have"
-            " taken its room, let them depend on it."
+            " taken the room, add this service to their `depends_on`, so that it is placed first."
         )
     if monitor.exit_infos.get(task.id, ExitInfo()).ran_out_of_memory:
         return MORE_MEMORY

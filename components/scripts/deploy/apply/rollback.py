@@ -100,8 +100,8 @@ class Rollback:
         restored = {name: spec for name, spec in self.fallback.items() if name in restorable}
         self.lines += [line for name in sorted(one_offs) for line in self.runs_of(name, name in removed)]
         self.lines += [
-            f"{name} keeps its new version. Its new image has started, and the old one may not be able to"
-            " read its data any more."
+            f"{name} keeps its new version. Its new image has started, and the old image may not be able"
+            " to read its data any more."
             for name in sorted(databases)
         ]
         self.lines += [
@@ -179,8 +179,8 @@ class Rollback:
                 self.go_forward(monitor, services[name].spec, final)
                 verb = "fails" if name in working_upgrades else "fails too"
                 (errors or self.lines).append(
-                    f"{name} has its new version again. The old one {verb}, and"
-                    " may not be able to read data that the new one has changed."
+                    f"{name} has its new version again. The old version {verb}, and"
+                    " may not be able to read data that the new version has changed."
                 )
             sharing = self.sharing_images()
             self.keep_with_databases(sharing, services)
@@ -316,8 +316,12 @@ class Rollback:
         count = sum(task.state is not State.REJECTED for task in exits)
         if count:
             times = "once" if count == 1 else f"{count} times"
-            outcome = "is removed" if is_removed and self.has_failed(name) else "is not run again"
-            yield f"{name} has run {times}, and {outcome}. A rollback does not undo what it did."
+            outcome = (
+                " and failed, so its service was removed"
+                if is_removed and self.has_failed(name)
+                else ", and was not run again"
+            )
+            yield f"{name} ran {times}{outcome}. A rollback does not undo its changes."
 
     def predecessor(self, name: str) -> Optional[ServiceSpec]:
         """Returns the previous spec that used a service's data, if the service has since started on that data

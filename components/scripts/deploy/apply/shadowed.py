@@ -147,8 +147,8 @@ def finish(client: StackClient, spec: ServiceSpec, sources: Sequence[Source]) ->
                 f"{paths} could not be copied into {volume} on its node: {printable(str(error))}.\n"
                 f"{spec.name} stays stopped, and its files are in the container {container[:12]}, so do not"
                 " prune containers or restart Docker. Fix that cause, and run `pulumi up` again, which"
-                " repeats the copy. To give the copy up, save the files with `docker cp`, and run"
-                f" `docker rm {container[:12]}` before that"
+                " repeats the copy. To cancel the copy instead, first save the files with `docker cp`, and"
+                f" run `docker rm {container[:12]}`"
             )
 
         set_node_labels(client.who, node_id, {volume: spec.pins[volume] if is_filled else None})

@@ -42,9 +42,9 @@ def killed_task_warning(service: Service, killed: Task) -> str:
         return f"{what}. Its new `stop_grace_period` applies from the next release on"
 
     return (
-        f"{what}. Set its `stop_grace_period` to the time of its longest request or job. That applies from"
-        " the release after the one that sets it. If the program ignores the signal instead, set the"
-        " `stop_signal` that it expects"
+        f"{what}. Set its `stop_grace_period` to the time of its longest request or job. The new value"
+        " applies only to tasks that were started with it. If the program ignores the signal instead, set"
+        " the `stop_signal` that it expects"
     )
 
 

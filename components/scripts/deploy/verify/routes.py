@@ -103,7 +103,10 @@ class RouteCheck:
         if via and not self.is_ingress:
             with suppress(OSError), socket.create_connection((via, 443), SHORT_SECONDS):
                 return via
-        self.console.warn("the routes were not tried, as the first manager is drained and reaches no proxy")
+        self.console.warn(
+            "the routes were not tried, as the first manager is drained and reaches no proxy. Check the URLs"
+            " with `digitalocean-swarm status`"
+        )
         return None
 
     def working_neighbours(self, proxy: Proxy) -> Sequence[Route]:
@@ -193,7 +196,7 @@ class RouteCheck:
 
         read_log = with_command("For the proxy's log, run:", f"digitalocean-swarm logs {proxy.spec.name}")
         reason, advice = {
-            RouteProblem.NO_RESPONSE: ("the proxy gives no answer", read_log),
+            RouteProblem.NO_RESPONSE: ("the proxy does not respond", read_log),
             RouteProblem.NO_ROUTE: ("the proxy has no route for this URL", read_log),
             RouteProblem.OTHER_SERVICE: (
                 f"another service answers in place of {at}",
@@ -231,7 +234,7 @@ class RouteCheck:
         )
 
         return [
-            f"https://{route.url} has reached {route.service} before this deployment, and no longer does;"
+            f"https://{route.url} reached {route.service} before this deployment, and no longer does;"
             " check this stack's `x-ports` and the rules of its routers"
             for routes in overdue
             for route in routes

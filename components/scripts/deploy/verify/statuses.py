@@ -105,7 +105,7 @@ class StatusCheck:
         if url in self.already_failing and not self.plan.services[front].is_unverified:
             return "it was already failing before this release"
         if url in self.working and not self.changes_behind(front):
-            return "this release has changed nothing behind it"
+            return "this release has changed none of the services behind that URL"
         return ""
 
     def errors(self, monitor: Monitor, poll: Callable[[], None]) -> list[Finding]:
@@ -246,7 +246,10 @@ class StatusCheck:
                 return failed
             self.seen.update(usual)
             for url, page in overdue.items():
-                self.console.warn(f"{url.text} works, but sometimes {page.symptom}")
+                self.console.warn(
+                    f"{url.text} works, but sometimes {page.symptom}. `digitalocean-swarm logs"
+                    f" {url.service}` may show why"
+                )
         return {}
 
     def failing_applications(self, monitor: Monitor, fronts: Collection[str]) -> set[str]:
@@ -299,7 +302,7 @@ def advice_for(url: Url, page: Page) -> str:
         )
     if page.status in STARTING_STATUSES:
         return (
-            "If it only needs longer to warm up, set its server's `deploy.update_config.monitor` to that"
+            "If the server only needs longer to warm up, set its `deploy.update_config.monitor` to that"
             f" time. {if_intended(url, page)}."
         )
     return "" if page.status == 500 else f"{if_intended(url, page)}."
