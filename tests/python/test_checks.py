@@ -93,7 +93,7 @@ def test_the_failures_of_an_earlier_version_do_not_count():
     [
         (lambda c: c.set_data_label("n0", "shop_rows", "held:here"), "are stopped while it is copied"),
         (lambda c: c.set_data_label("n0", "shop_rows", None), "shop_db waits for shop_rows"),
-        (lambda c: setattr(c, "may_be_deleted", {"shop_rows"}), "`deleteData` lets any edit delete it"),
+        (lambda c: setattr(c, "may_be_deleted", {"shop_rows"}), "`deleteData` lets any deployment delete it"),
         (lambda c: c.services.pop("shop_web"), "the service shop_web of the stack shop is gone"),
         (lambda c: c.change("n0", is_ready=False), "shop_db of the stack shop runs 0 of 1"),
         (lambda c: c.change("n2", is_ready=False), "n2 is down"),

@@ -154,7 +154,7 @@ describe("a one-off", () => {
   test("stops the deployment if it fails, has run once, and is removed", async () => {
     const { stderr, events, specs, versionOf } = await second(shop(1), shop(2, "fails"));
     expect(stderr).toMatch(
-      /shop_migrate has run once, and is removed[^]*shop_migrate has failed: task: non-zero exit \(3\)\n {2}\| its last words\nFix the error.*\n$/,
+      /shop_migrate ran once and failed, so its service was removed[^]*shop_migrate has failed: task: non-zero exit \(3\)\n {2}\| its last words\nFix the error.*\n$/,
     );
     expect([
       events.slice(0, 2),
@@ -167,7 +167,7 @@ describe("a one-off", () => {
   test("is not run again by a rollback, nor by the next try of the same file", async () => {
     const { stderr, host, specs, versionOf } = await second(shop(1), shop(2, "true", "fails"));
     expect(stderr).toMatch(
-      /error: the deployment failed. The stack was rolled back.\nshop_migrate has run once, and is not run again.*\nshop_web failed in its update.*\n.*last words\n.*\n +digitalocean-swarm logs shop_web --tail all\n$/,
+      /error: the deployment failed. The stack was rolled back.\nshop_migrate ran once, and was not run again.*\nshop_web failed in its update.*\n.*last words\n.*\n +digitalocean-swarm logs shop_web --tail all\n$/,
     );
     expect([versionOf("migrate"), versionOf("web")]).toEqual(["2", "1"]);
     expect(await deploy(host, shop(2))).toMatchObject({ code: 0 });

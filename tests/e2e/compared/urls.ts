@@ -94,7 +94,7 @@ export async function codeInVolume(stack: DirectStack): Promise<void> {
   await stack.deploy(file(200));
   assert.match(
     await stack.fails(file(500), limit(stack)),
-    /was rolled back.\n.*has run once.*\n.*runs the `pre_start` of \S+_a again[^]*\nAfter the rollback, https\S+ still responds with 500.\n.*could write to \S+_code/,
+    /was rolled back.\n.* ran once.*\n.*runs the `pre_start` of \S+_a again[^]*\nAfter the rollback, https\S+ still responds with 500.\n.*could write to \S+_code/,
   );
 
   assert.match(await stack.deploy(file(200)), /plan: run \S+-pre-start-1/);

@@ -110,7 +110,7 @@ export const casesWithTraffic: Cases = at => ({
       /has the same rule as a router of labels_web/,
     );
     const log = await stage.fails(web("test", router(`Host(\`live.${DOMAIN}\`) && PathPrefix(\`/\`)`)));
-    assert.match(log, /was rolled back[^]*live.example.org has reached labels_web before this deployment/);
+    assert.match(log, /was rolled back[^]*live.example.org reached labels_web before this deployment/);
     await prod.world.eventually(30, "production", async () =>
       assert.match(await visit(at("live")), /^200 labels_web/),
     );

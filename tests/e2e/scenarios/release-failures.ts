@@ -96,7 +96,7 @@ async function stopsFailedJob(stack: DirectStack): Promise<void> {
     services: { job: script(`exit ${status}`, { deploy: { mode: "replicated-job" } }), api: sleeper() },
   });
   await stack.deploy(file(0));
-  assert.match(await stack.fails(file(1)), /_job has run 5 times, and is removed/);
+  assert.match(await stack.fails(file(1)), /_job ran 5 times and failed, so its service was removed/);
   assert.deepEqual(await stack.names("service"), ["api"]);
 }
 

@@ -106,14 +106,14 @@ export const RELEASES: readonly Scenario[] = [
     const badMigration = await app.upFails(shop("3", 3, "migrate"));
     assert.match(
       badMigration,
-      /shop_migrate has run once, and is removed[^]*shop_migrate has failed: [^]*relation "boks" does not exist/,
+      /shop_migrate ran once and failed, so its service was removed[^]*shop_migrate has failed: [^]*relation "boks" does not exist/,
     );
     await expect("a migration that fails", badMigration, ["migrate to 3"], "2 ('Swarm', 5)");
 
     const badWeb = await app.upFails(shop("4", 3, "web"));
     assert.match(
       badWeb,
-      /The stack was rolled back.\s+shop_migrate has run once, and is not run again[^]*shop_web failed in its update[^]*a template is missing/,
+      /The stack was rolled back.\s+shop_migrate ran once, and was not run again[^]*shop_web failed in its update[^]*a template is missing/,
     );
     await expect(
       "a web service that fails",
