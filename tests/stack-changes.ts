@@ -143,7 +143,7 @@ export const CHANGES: readonly Change[] = [
     name: "dnsrr beside a port in the mesh",
     from: file({ a: { ports: ["8001:80"] } }),
     to: file({ a: { ports: ["8001:80"], deploy: { endpoint_mode: "dnsrr" } } }),
-    refused: /give its ports `mode: host`/,
+    refused: /give the service's ports `mode: host`/,
     wayOn: [file({ a: { ...host(8001), deploy: { endpoint_mode: "dnsrr" } } })],
   },
   {
@@ -215,14 +215,14 @@ export const CHANGES: readonly Change[] = [
     name: "a volume's driver_opts",
     from: volume(tmpfs("1m")),
     to: volume(tmpfs("2m")),
-    refused: /give it another `name`/,
+    refused: /give the volume another `name`/,
     wayOn: [volume({ ...tmpfs("2m"), name: "resized" })],
   },
   {
     name: "a volume gets a driver",
     from: volume(null),
     to: volume({ driver: "rclone" }),
-    refused: /another `driver`/,
+    refused: /a changed `driver`/,
   },
   {
     name: "a volume's labels",
@@ -264,7 +264,7 @@ export const CHANGES: readonly Change[] = [
     name: "a network with a subnet is renamed (R7)",
     from: subnet(5),
     to: subnet(5, { name: "fifth" }),
-    refused: /its subnet overlaps that of \w+_net; give it another one/,
+    refused: /its subnet overlaps that of \w+_net; choose a different subnet/,
     wayOn: [subnet(6, { name: "sixth" }), subnet(5, { name: "fifth" })],
   },
   {

@@ -28,7 +28,7 @@ test.each([
     { move: "edits1xa_rows", hostname: "swarm-worker-0-1a2b" },
   ],
   [
-    "volumes.uploads: is another stack's; mark it `external: true`",
+    "volumes.uploads: is another stack's; mark the volume `external: true`",
     { file: withExternal(CONSTRAINED, "uploads", true) },
   ],
   ["volumes.assets: is external, but no node has edits1x-assets", { create: "edits1x-assets" }],

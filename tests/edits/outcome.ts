@@ -41,7 +41,8 @@ function readReason(line: string): Reason {
   if (service && line.includes("do not fit on one node")) return { line, kind: "crowded", service };
   if (service && line.includes("there is no room on")) return { line, kind: "full", service };
   if (volume && line.includes("is external, but no node has")) return { line, kind: "absent", volume };
-  if (volume && line.includes("mark it `external: true`")) return { line, kind: "owner", volume };
+  // Released commits, which `--commit` tests, say "mark it".
+  if (volume && /mark (it|the volume) `external: true`/.test(line)) return { line, kind: "owner", volume };
   if (name && hostname) return { line, kind: "move", name, hostname };
   return { line, kind: "other" };
 }

@@ -32,7 +32,7 @@ def test_a_server_is_always_restarted_unless_the_file_has_a_restart_policy(polic
     file = {"app": service(deploy={"restart_policy": policy}, **check)}
     plan = Cluster().plan(request(file, release=declared("server", is_explicit)))
     assert plan.services["shop_app"].spec.template.always_restarts != is_explicit
-    assert any("can stop it for good" in warning.text for warning in plan.warnings) == is_explicit
+    assert any("can stop it permanently" in warning.text for warning in plan.warnings) == is_explicit
 
 
 @given(policies, st.sampled_from([None, State.COMPLETE, State.FAILED, State.SHUTDOWN]))

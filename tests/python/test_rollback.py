@@ -83,7 +83,9 @@ def test_the_version_goes_back_and_secrets_and_replicas_stay():
 
     rollback = shop.roll_back()
     assert rollback.changes == ["shop_web: image, configs, $A, $NEW, command, user"]
-    assert rollback.stays == ["shop_web: the current $KEY, secret file, as secrets never go back"]
+    assert rollback.stays == [
+        "shop_web: the current $KEY, secret file, because secrets are never rolled back"
+    ]
     assert shop.web.environment == [first.environment[0], "KEY=s3cret2", "SAME=s3cret"]
     assert (shop.web.image, shop.web.command, shop.services["shop_web"].wanted) == ("app:1", ["a", "b"], 2)
     assert shop.web.container["Configs"] == first.container["Configs"]
@@ -189,13 +191,13 @@ def test_the_old_version_must_listen_if_it_did(listened):
     ("versions", "reason"),
     [
         ([web(1)], "no earlier release"),
-        ([web(1), web(1, replicas=2)], "no earlier release with another version"),
-        ([web(1, "rows"), web(2, "rows")], "nothing that can go back"),
-        ([web(1, "/etc/app:ro"), web(2)], "other mounts"),
-        ([web(1), web(2, ports=[{"target": 80, "published": 80}])], "other ports"),
+        ([web(1), web(1, replicas=2)], "no earlier release with a different version"),
+        ([web(1, "rows"), web(2, "rows")], "nothing that can be rolled back"),
+        ([web(1, "/etc/app:ro"), web(2)], "different mounts"),
+        ([web(1), web(2, ports=[{"target": 80, "published": 80}])], "different ports"),
         (
             [web(1), web(2, deploy={"labels": {"traefik.http.services.a.loadbalancer.server.port": "1"}})],
-            "other routes",
+            "different routes",
         ),
         ([{**web(1), "queue": service()}, web(2)], "shop_queue, which has been removed"),
         ([web(1, command="s3cret"), web(2)], "command, which is gone"),
@@ -248,7 +250,7 @@ def test_a_global_database_stays(built):
 
 def test_a_migration_of_a_failed_release_is_named():
     rollback = released(web(1), web(2)).roll_back(failed_one_offs=frozenset({"shop_migrate"}))
-    assert rollback.stays == ["the effects of shop_migrate, which a failed release may have run"]
+    assert rollback.stays == ["the effects of shop_migrate, which a failed deployment may have run"]
 
 
 @pytest.mark.parametrize(("answer", "images"), [("go", ["app:1"]), ("", [])])

@@ -135,7 +135,7 @@ test.each<[string, Record<string, NodeState>, RegExp]>([
   [
     "is on two nodes",
     { "web-0": { labels: { [ROWS]: "web-0" } }, "web-1": { labels: { [ROWS]: "web-1" } } },
-    /Choose the right one/,
+    /Choose the node with the right copy/,
   ],
   ["is being copied", { "web-0": { labels: { [ROWS]: "held:here" } } }, /is being copied/],
 ])("a deployment stops if the data %s", async (_, nodes, reason) => {
@@ -151,7 +151,7 @@ test("a stack beside another one gets its own volume", async () => {
 test.each<[object, RegExp]>([
   [
     file({ db: service(["rows:/data"], { replicas: 2, placement: { max_replicas_per_node: 1 } }) }),
-    /warning: services.db is not pinned to shop_rows, because it asks to be spread/,
+    /warning: services.db is not pinned to shop_rows, because its placement settings spread it/,
   ],
   [file({ db: service(["/data"]) }), /warning: services.db has a volume without a name at \/data/],
   [file({ db: service(["rows:/data", "/cache"], { labels: DISPOSABLE }) }), /^(?![^]*warning)/],

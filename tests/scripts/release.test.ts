@@ -405,7 +405,7 @@ test.each<[string, object, string | undefined]>([
     services: { web: service(1, { ports: ["80:80"], ...HEALTHY, ...more }) },
   });
   expect(host.engine.specs.all.get("shop_web")?.Spec.UpdateConfig?.Order).toBe(order);
-  expect(stderr.includes("give it a `healthcheck`")).toBe(name === "no health check");
+  expect(stderr.includes("give the service a `healthcheck`")).toBe(name === "no health check");
 });
 
 test.each([

@@ -44,7 +44,7 @@ test("a service that has left the file is stopped before another one gets its vo
 
 test.each<[string, object, RegExp]>([
   ["a port", { b: { image: "image", ports: ["80:80"] } }, /services.b.ports: shop_a has 80\/tcp/],
-  ["a name", { a: { image: "image" } }, /the swarm has a shop_a that is not this stack's/],
+  ["a name", { a: { image: "image" } }, /the swarm has a service shop_a that is not this stack's/],
 ])("%s that a service outside the stack has is refused", async (_, services, reason) => {
   const host = swarmWith();
   host.engine.specs.add("shop_a", { ports: [80] });

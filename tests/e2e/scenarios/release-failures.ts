@@ -107,7 +107,7 @@ async function endsAtCertainFailure(stack: DirectStack): Promise<void> {
   await stack.deploy({ services: { proxy: version(1, own) } });
   await stack.refuses(
     { services: { api: sleeper({ mem_reservation: "64g" }) } },
-    /services.api: it reserves more memory/,
+    /services.api: the service reserves more memory/,
   );
   const other = new DirectStack(stack.world, "same-port");
   assert.match(

@@ -378,7 +378,7 @@ async function refusesSecondOwner(production: DirectStack): Promise<void> {
   const staging = new DirectStack(production.world, "staging");
   await staging.refuses(
     file(named),
-    /the stack production writes to .* remove its `name`.* `external: true`/,
+    /the stack production writes to .* remove the volume's `name`.* `external: true`/,
   );
   await staging.deploy(file(null));
   assert.equal(await staging.exec("db", "ls /data"), "");

@@ -14,7 +14,7 @@ from nodes.call import call_on_node
 from shared.service_labels import MOVE_FILES_LABEL
 
 NOTHING_TO_MOVE = f"The container has written nothing there outside volumes. Correct `{MOVE_FILES_LABEL}`."
-ALREADY_MOUNTED = f"`{MOVE_FILES_LABEL}` only fills a new volume. Add one at another path."
+ALREADY_MOUNTED = f"`{MOVE_FILES_LABEL}` only fills a new volume. Mount a new volume at another path."
 
 
 def read_shadowed_files(swarm: Swarm, plan: Plan) -> list[ShadowedFiles]:
@@ -51,7 +51,9 @@ def measure_source(swarm: Swarm, plan: Plan, source: Source) -> Optional[Shadowe
                 source, fix=f"{node} is down, so its container is unchecked. Start or remove that node."
             )
         if source.is_moved:
-            return ShadowedFiles(source, fix=f"{node} is unchecked: {error}. Fix that.")
+            return ShadowedFiles(
+                source, fix=f"{node} is unchecked: {error}. Fix that error, and deploy again."
+            )
         return ShadowedFiles(source, error=f"{node} is unchecked: {error}")
 
     content = measurement.content

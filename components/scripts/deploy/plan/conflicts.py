@@ -56,8 +56,8 @@ def conflicts(request: Request, swarm: Swarm, drafts: Sequence[Draft]) -> Iterat
     for name, before, wanted in redeclared_volumes(request, swarm, drafts):
         if (before.driver, before.options) != (wanted.driver, wanted.options):
             yield (
-                f"volumes: {name} has another `driver` or `driver_opts`, but nodes cannot change an existing"
-                " volume; give it another `name`"
+                f"volumes: {name} has a changed `driver` or `driver_opts`, but nodes cannot change an"
+                " existing volume; give the volume another `name`"
             )
 
 
@@ -67,7 +67,10 @@ def invalid_settings(request: Request, draft: Draft) -> Iterator[str]:
     deploy = service.get("deploy", {})
     in_mesh = any(port.get("mode") != "host" for port in service.get("ports", []))
     if in_mesh and deploy.get("endpoint_mode") == "dnsrr":
-        yield ".deploy.endpoint_mode: `dnsrr` has no ports in the routing mesh; give its ports `mode: host`"
+        yield (
+            ".deploy.endpoint_mode: `dnsrr` cannot publish ports in the routing mesh; give the service's"
+            " ports `mode: host`"
+        )
 
     label_sets = [
         draft.spec.labels,
@@ -79,7 +82,7 @@ def invalid_settings(request: Request, draft: Draft) -> Iterator[str]:
 
     for key in ("update_config", "rollback_config"):
         if key in deploy and draft.spec.mode.is_job:
-            yield f".deploy.{key}: a job has no updates; remove it"
+            yield (f".deploy.{key}: a job has no updates; remove this key")
 
 
 def unsupported_settings(swarm: Swarm, spec: ServiceSpec) -> Iterator[str]:
@@ -120,7 +123,7 @@ def unschedulable(swarm: Swarm, spec: ServiceSpec) -> Iterator[str]:
         if 0 < largest < spec.template.reserved(resource):
             amount = f"{largest / 1e9:g}" if resource == "NanoCPUs" else f"{largest // 2**20}m"
             yield (
-                f": it reserves more {word} than any of its nodes has, which is {amount}; lower the"
+                f": the service reserves more {word} than any of its nodes has (at most {amount}); lower the"
                 " reservation, or give a pool a larger `size`"
             )
 
@@ -146,7 +149,9 @@ def too_few_nodes(swarm: Swarm, draft: Draft) -> Iterator[str]:
 def unchangeable(swarm: Swarm, draft: Draft) -> Iterator[str]:
     """Yields an error if a service's name is taken outside the stack, or if its `deploy.mode` changes."""
     if draft.running is None and draft.name in swarm.services:
-        yield f": the swarm has a {draft.name} that is not this stack's; rename one of the two"
+        yield (
+            f": the swarm has a service {draft.name} that is not this stack's; rename one of the two services"
+        )
     if draft.running and draft.running.spec.mode is not draft.spec.mode:
         yield (
             f".deploy.mode: is {draft.running.spec.mode.in_compose} in the swarm, which cannot change a mode;"
@@ -169,7 +174,7 @@ def taken_ports(request: Request, swarm: Swarm, drafts: Sequence[Draft]) -> Iter
             if port.name in swarm.reserved_ports:
                 yield (
                     f"{at}: the nodes need {port.name} for {swarm.reserved_ports[port.name]}, and a service"
-                    " would take it from them; publish another port"
+                    " would take that port from the nodes; publish another port"
                 )
             for name, other in publishers[port.name]:
                 if not (port.is_on_host and other.is_on_host):
@@ -202,4 +207,7 @@ def ignored_volume_labels(request: Request, swarm: Swarm, drafts: Sequence[Draft
     for name, before, wanted in redeclared_volumes(request, swarm, drafts):
         changed = {key for key, _ in before.labels.items() ^ wanted.labels.items()}
         if changed - {STACK_LABEL, DISPOSABLE_LABEL, BACKUP_LABEL}:
-            yield PlanWarning(f"nodes that have the volume {name} keep the labels that it was created with")
+            yield PlanWarning(
+                f"nodes that have the volume {name} keep the labels that it was created with, because Docker"
+                " cannot relabel a volume. If you need the new labels, copy the data into a new volume"
+            )

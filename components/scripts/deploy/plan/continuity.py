@@ -123,9 +123,9 @@ def renamed_with_service(
         if swarm.has_data(name) and name not in swarm.may_be_deleted:
             yield (
                 f"volumes: {name} has data and loses its service, while {', '.join(empty)} would begin"
-                f" empty. To keep the data, {rename_or_copy(name, empty[0])}. If they are unrelated, add the"
-                f" label `{UNMOUNT_LABEL}: {name}` to the `deploy.labels` of any service; the data stays on"
-                " its node"
+                f" empty. To keep the data, {rename_or_copy(name, empty[0])}. If these volumes are"
+                f" unrelated, add the label `{UNMOUNT_LABEL}: {name}` to the `deploy.labels` of any service;"
+                " the data stays on its node"
             )
 
 
@@ -133,8 +133,8 @@ def renamed_stack(request: Request, swarm: Swarm, drafts: Sequence[Draft], forme
     """Refuses a new stack that appears to be `former` under a new name, if `former` has data. former: a stack
     that this `pulumi up` removes after deploying the new stack."""
     advice = (
-        f"If this is {former} under a new name, set `{request.setting('name')}` to {former} on the new stack."
-        f" Otherwise remove {former} in a `pulumi up` of its own"
+        f"If this is {former} under a new name, set `{request.setting('name')}` to {former} on the new"
+        f" stack. Otherwise remove {former} in a separate `pulumi up`"
     )
     written = {name for draft in drafts for name in draft.spec.data}
     for key in request.compose["volumes"]:
@@ -150,7 +150,10 @@ def renamed_stack(request: Request, swarm: Swarm, drafts: Sequence[Draft], forme
     for name, service in swarm.services_of(former).items():
         shared = sorted(needed & {*service.spec.data, *(port.name for port in service.ports)})
         if shared:
-            yield f"{name} has {', '.join(shared)} until this stack is deployed. {advice}"
+            yield (
+                f"{name} has {', '.join(shared)} until this stack is deployed, so this stack cannot use the"
+                f" same data or ports. {advice}"
+            )
 
 
 def continuity_warnings(draft: Draft) -> Iterator[PlanWarning]:
@@ -166,7 +169,8 @@ def continuity_warnings(draft: Draft) -> Iterator[PlanWarning]:
             and (mount.name, mount.target, mount.subpath) not in places
         ):
             yield PlanWarning(
-                f"{at} no longer finds its files of {mount.name} at {mount.target}, as the mount has changed"
+                f"{at} no longer finds its files of {mount.name} at {mount.target}, because the mount has"
+                " changed. If the service still needs the files there, restore the earlier mount"
             )
 
     for mount in spec.template.mounts if spec.may_have_data else []:

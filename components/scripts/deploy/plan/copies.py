@@ -144,7 +144,7 @@ class CopyFinder:
         """Returns the reason to leave a service unpinned despite its mounts, or an empty string if there is
         none."""
         if draft.spec.should_be_spread:
-            return "it asks to be spread over the nodes"
+            return "its placement settings spread it over the nodes"
         if draft.spec.replicas > 1 and any(self.is_scattered(draft, name) for name in draft.spec.data):
             return "it has several replicas, and there are copies on several nodes"
         return ""
@@ -245,7 +245,11 @@ class CopyFinder:
                 continue
             text = f"{draft.name} does not share the {copy.name} on {node.title}, {reason}"
             warnings.append(
-                PlanWarning(f"{text}. The service sees another copy, which may be empty", draft.name)
+                PlanWarning(
+                    f"{text}. The service sees another copy, which may be empty. If the service needs the"
+                    " same files, run it on that node, or use NFS",
+                    draft.name,
+                )
             )
             if copy.name in draft.spec.data:
                 kept.append(Copy(copy.name, Whereabouts.NEW))

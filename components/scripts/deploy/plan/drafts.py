@@ -182,11 +182,15 @@ def settings_warnings(draft: Draft, role: Role) -> Iterator[PlanWarning]:
     spec = draft.spec
     at = f"services.{draft.key}"
     if spec.replicas == 0 and not spec.label(SCALE_LABEL):
-        yield PlanWarning(f"{spec.name} stays at the 0 replicas that were set by hand")
+        yield PlanWarning(
+            f"{spec.name} stays at the 0 replicas that were set by hand. To start the service, set its"
+            " `deploy.replicas`"
+        )
     if draft.lifecycle is Lifecycle.SERVER and spec.label(EXPLICIT_RESTART_LABEL):
         yield PlanWarning(
             f"{at} is a server, and with its `deploy.restart_policy` a drain or a restart of its node can"
-            " stop it for good. Remove `condition` and `max_attempts`, so that it is always restarted"
+            " stop it permanently. Remove `condition` and `max_attempts`, so that the service is always"
+            " restarted"
         )
     if draft.is_unchanged or draft.lifecycle is Lifecycle.ONE_OFF:
         return
@@ -195,4 +199,7 @@ def settings_warnings(draft: Draft, role: Role) -> Iterator[PlanWarning]:
         spec.data or {mount.source for mount in spec.template.mounts if mount.declaration} & spec.disposable
     )
     if spec.starts_first and shared and role is not Role.APPLICATION:
-        yield PlanWarning(f"{at} has `order: start-first`, so two tasks write to {min(shared)} at once")
+        yield PlanWarning(
+            f"{at} has `order: start-first`, so two tasks write to {min(shared)} at once. If that can damage"
+            " the data, set `order: stop-first`"
+        )

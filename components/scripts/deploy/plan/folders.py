@@ -39,7 +39,9 @@ def keep_volumes(
         used = {entry["source"] for service in services.values() for entry in service.get(kind, [])}
         contents[kind] = {key: data for key, data in request.contents[kind].items() if key in used}
 
-    default_advice = "If the service needs them, move them to another folder, and mount that with `:ro`"
+    default_advice = (
+        "If the service needs those files, move them to another folder, and mount that folder with `:ro`"
+    )
     warnings = [
         PlanWarning(
             f"services.{mount['service']}.volumes: {mount['path']} stays the volume"
@@ -70,7 +72,9 @@ def folder_refusals(request: Request, swarm: Swarm, awaited: Collection[str]) ->
     awaited: the lost volumes, which are skipped because local files are no substitute for them."""
     for folder in request.filled:
         if not has_volume(request, swarm, folder["key"]) and request.scoped(folder["key"]) not in awaited:
-            usual = f"If the service only reads them, add `:ro`. Otherwise import them: {folder['command']}"
+            usual = (
+                f"If the service only reads the files, add `:ro`. Otherwise import them: {folder['command']}"
+            )
             yield (
                 f"{folder['at']}: {folder['path']} has files, and its volume {request.scoped(folder['key'])}"
                 f" would begin empty. {folder.get('advice', usual)}"

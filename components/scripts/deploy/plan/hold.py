@@ -199,14 +199,16 @@ def hold_warnings(request: Request, live: ReleaseRecord, hold: KeptHold) -> Iter
     steps = f", and does not run {', '.join(sorted(hold.steps))}" if hold.steps else ""
     is_interrupted = any(held.rejected in live.hold.interrupted.values() for held in hold.services.values())
     undo = (
-        f"To try the interrupted release again, change `{request.setting('redeploy')}`"
+        f"To try the interrupted deployment again, change `{request.setting('redeploy')}`"
         if is_interrupted
-        else f"So does `digitalocean-swarm rollback {request.name} --to {live.summary.last_deployed}`"
+        else f"To undo the rollback now, run `digitalocean-swarm rollback {request.name} --to"
+        f" {live.summary.last_deployed}`"
     )
     yield PlanWarning(
         f"this deployment keeps the rollback of {request.name} to release {live.summary.original}"
-        f" ({parts}){steps}. Its other changes apply. A release that changes what was rolled back"
-        f" ends the rollback. {undo}"
+        f" ({parts}){steps}. Your files still describe the version that was rolled back. Your other changes"
+        " are applied. The next change to a listed image or setting ends the rollback, so make that change"
+        f" a fix. {undo}"
     )
 
 

@@ -89,13 +89,13 @@ def conflicts(
             taken[network.name] = network.subnets
             if other:
                 yield (
-                    f"networks.{key}.ipam: its subnet overlaps that of {other}; give it another one. If"
-                    f" this deployment removes {other}, the next deployment can reuse its subnet"
+                    f"networks.{key}.ipam: its subnet overlaps that of {other}; choose a different subnet."
+                    f" If this deployment removes {other}, the next deployment can reuse its subnet"
                 )
         elif existing.labels.get(STACK_LABEL) != request.name:
             yield (
-                f"networks.{key}: the swarm has a {network.name} that is not this stack's; mark it as"
-                " `external`, or give it another name"
+                f"networks.{key}: the swarm has a network {network.name} that is not this stack's; mark it"
+                " as `external`, or give it another name"
             )
         elif changed := differences(network, existing):
             also = " and another subnet" if overlap(network.subnets, existing.subnets) else ""

@@ -140,6 +140,6 @@ def outage_of(request: Request, service: ServicePlan, front: ServiceSpec, swarm:
         edits.append("`deploy.update_config.order: start-first`")
 
     cause = " and ".join(reasons) or "its old task stops before the new one starts"
-    advice = f"To avoid that, give it {' and '.join(edits)}"
+    advice = f"To avoid that, give the service {' and '.join(edits)}"
     last = [] if spec.starts_first else [accept]
     return ". ".join([f"{outage}, because {cause}", advice, *(risk for _, risk in resources), *last])

@@ -25,10 +25,10 @@ def ownership_refusals(
         owner = next(iter(owners), claims.get(name))
         if owner and owner not in request.removed_stacks:
             yield (
-                f"volumes.{keys[name]}: the stack {owner} writes to {name}, so two stacks would write to the"
-                " same files. For a volume of its own, remove its `name`. If a service moves here from"
-                f" {owner}, remove it there first, in a `pulumi up` of its own. To share the files, mark it"
-                " `external: true`"
+                f"volumes.{keys[name]}: the stack {owner} writes to {name}, so two stacks would write to"
+                " the same files. To give this stack a separate volume, remove the volume's `name`. If"
+                f" a service moves here from {owner}, remove it there first, in a separate `pulumi up`."
+                " To share the files, mark the volume `external: true`"
             )
 
     wanted = {draft.name for draft in drafts}
@@ -64,12 +64,15 @@ def shared_with_other_stacks(swarm: Swarm, draft: Draft, node: Node) -> tuple[li
             refusals.append(
                 f"services.{draft.key}.volumes: {other.name} writes to {name} on {node.title} with the same"
                 " image, so both would use the same files. Give each stack its own path, for example with"
-                f" ${{COMPOSE_PROJECT_NAME}} in it. If they are meant to share it, give the service the"
-                f" label {DISPOSABLE_LABEL}=true, and a constraint for that node"
+                f" ${{COMPOSE_PROJECT_NAME}} in it. If the services are meant to share the path, give the"
+                f" service the label {DISPOSABLE_LABEL}=true, and a constraint for that node"
             )
         else:
             warnings.append(
-                PlanWarning(f"services.{draft.key} and {other.name} both write to {name} on {node.title}")
+                PlanWarning(
+                    f"services.{draft.key} and {other.name} both write to {name} on {node.title}. If that is"
+                    " not intended, give each stack a separate volume or path"
+                )
             )
     return refusals, warnings
 

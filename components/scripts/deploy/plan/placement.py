@@ -243,7 +243,8 @@ class Scheduler:
                 self.result.warnings.append(
                     PlanWarning(
                         f"all {draft.spec.replicas} replicas of {draft.name} run on {node.title}, which has"
-                        f" {', '.join(names)}. A drain or a failure of that node stops them all"
+                        f" {', '.join(names)}. A drain or a failure of that node stops them all. To spread"
+                        " the replicas, keep their files on NFS or in object storage"
                     )
                 )
 

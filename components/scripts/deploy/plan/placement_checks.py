@@ -70,8 +70,8 @@ class PlacementChecks:
                 yield PlacementProblem(self.external_volume_error(name, self.searches[name]))
             elif copy.whereabouts is Whereabouts.AMBIGUOUS:
                 yield PlacementProblem(
-                    f"{at}: there is a {name} on {titles(self.swarm.nodes_with(name))}. Choose the right one:"
-                    f" {MOVE} {quoted} NODE"
+                    f"{at}: there is a {name} on {titles(self.swarm.nodes_with(name))}. Choose the node with"
+                    f" the right copy: {MOVE} {quoted} NODE"
                 )
 
     def external_volume_error(self, name: str, search: VolumeSearch) -> str:
@@ -176,7 +176,8 @@ class PlacementChecks:
             if len(constrained) > 1:
                 yield PlacementProblem(
                     f"{listed(constrained)}: they share {group.copies[0].name}, and no node meets the"
-                    " constraints of all. Change the constraints, or give each service its own volume"
+                    " constraints of all these services. Change the constraints, or give each service its"
+                    " own volume"
                 )
 
         for copy in group.copies:
@@ -209,7 +210,7 @@ class PlacementChecks:
             if node and not node.is_ready:
                 yield PlacementProblem(
                     f"{at}: its {copy.name} is on {node.title}, which is down. Bring that node back{wait}."
-                    " If the node is gone for good, see docs/data.md",
+                    " If the node is permanently gone, see docs/data.md",
                     copy,
                 )
             elif node and not node.takes_tasks:
@@ -291,14 +292,14 @@ def being_copied(group: Group) -> Iterator[str]:
     for copy in group.copies:
         if copy.node and copy.node.is_copying(copy.name):
             yield (
-                f"services.{group.user_of(copy).key}: its {copy.name} is being copied; wait for that. If no"
-                f" `volumes` command runs any more, release it: {MOVE} {shlex.quote(copy.name)}"
-                f" {copy.node.hostname}"
+                f"services.{group.user_of(copy).key}: its {copy.name} is being copied; wait until the copy"
+                f" has finished. If no `volumes` command is still running, unlock the data: {MOVE}"
+                f" {shlex.quote(copy.name)} {copy.node.hostname}"
             )
 
 
 def give_up(name: str) -> str:
-    return f"To start without it, add {shlex.quote(name)} to the cluster's deleteData"
+    return f"To start without that data, add {shlex.quote(name)} to the cluster's deleteData"
 
 
 def listed(drafts: Sequence[Draft]) -> str:

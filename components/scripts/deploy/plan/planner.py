@@ -235,6 +235,7 @@ def blocked_one_offs(
                     and not swarm.active_tasks(other)
                 ):
                     yield (
-                        f"{service.name} needs {name} healthy, which cannot run while the node with its data"
-                        " is not available. Bring that node back, or leave the service unchanged until then"
+                        f"{service.name} needs {name} to be healthy, but {name} cannot run while the"
+                        " node with its data is not available. Bring that node back, or leave"
+                        f" {service.name} unchanged until then"
                     )

@@ -121,7 +121,7 @@ def recovery_advice(targets: Mapping[str, str], off: Sequence[str], facts: Facts
         yield f"  digitalocean-swarm volumes import {quoted}{target} <data.tar"
 
     if targets.keys() - facts.in_bucket:
-        yield "If its old droplet still exists, power that on, and export the data first:"
+        yield ("If the old droplet still exists, power it on, and export the data first:")
         yield f"  digitalocean-swarm volumes export --stop --from DROPLET {quoted} {to_file('data.tar')}"
 
     yield f"{give_up(example)} for one `pulumi up`. That deletes no backup"

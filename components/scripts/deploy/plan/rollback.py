@@ -93,7 +93,7 @@ def require_effect(rollback: RollbackPlan, live: ReleaseRecord) -> None:
     if not (rollback.changes or summary.partial or ends_hold or rollback.plan.kind is Kind.TAKEOVER):
         stays = f" What stays:{as_list(rollback.stays)}" if rollback.stays else ""
         raise NoRollbackError(
-            f"nothing that can go back differs from release {summary.restores}.{stays}\n{CHOOSE}"
+            f"nothing that can be rolled back differs from release {summary.restores}.{stays}\n{CHOOSE}"
         )
 
 
@@ -191,7 +191,7 @@ class RollbackPlanner:
         if any(self.running[database].spec.declared_role for database in databases):
             return line
         flags = " ".join(f"--include {database}" for database in databases)
-        return f"{line}. `{flags}` takes them back together"
+        return f"{line}. `{flags}` rolls these services back together"
 
     def describe(self, spec: ServiceSpec) -> Version:
         """Returns the version that a spec runs, with hashes in place of values that may be secret."""
@@ -220,7 +220,7 @@ class RollbackPlanner:
         if name not in self.target.services:
             is_application = may_be_application(spec, self.live) and not self.is_last_deployed
             warnings = [
-                f"{name} has no old version, and keeps its new one until you remove it"
+                f"{name} has no old version, and keeps its new version until you remove the service"
             ] * is_application
             return replace(unchanged, stays=[f"{name}, which was added later"], warnings=warnings)
 
@@ -245,7 +245,7 @@ class RollbackPlanner:
                 "from {} to {}".format(*images) if IMAGE in parts else "to its old settings"
             )
 
-        why = f"{name}, which has data and may be a database. `--include {name}` takes it back too"
+        why = f"{name}, which has data and may be a database. `--include {name}` rolls it back too"
         return replace(unchanged, stays=[why])
 
     def has_other_image(self, spec: ServiceSpec) -> bool:
@@ -277,8 +277,8 @@ class RollbackPlanner:
         moved = [*(now.moved or ()), *(self.facts.attempted.get(name, now).moved or ())]
         if crosses_move(self.history, self.target, name, replace(now, moved=moved)):
             refusal = (
-                f"{name} had other mounts, and would not find the files that `{MOVE_FILES_LABEL}` has moved"
-                " since. In a revert, keep the new mount and path"
+                f"{name} had different mounts, and would not find the files that `{MOVE_FILES_LABEL}` has"
+                " moved since. In a revert, keep the new mount and path"
             )
             return replace(restored, refusals=[refusal] if restored.spec != self.running[name].spec else [])
         return restored
@@ -364,7 +364,7 @@ class RollbackPlanner:
             yield f"the effects of {one_off}, which has run since. It is neither undone nor run again"
 
         for name in sorted(self.facts.failed_one_offs - one_offs):
-            yield f"the effects of {name}, which a failed release may have run"
+            yield (f"the effects of {name}, which a failed deployment may have run")
 
     def record(self, changed: Collection[str]) -> ReleaseRecord:
         """Returns the release record to store after the rollback. It includes the rolled-back versions, so

@@ -28,7 +28,10 @@ def route_refusals(
 
     ingress = swarm.ingress.spec
     if ingress.stack != request.name and any(spec.label(INGRESS_LABEL) for spec in specs.values()):
-        yield f"the swarm has an ingress already, {ingress.stack}; keep that name"
+        yield (
+            f"the swarm has an ingress already, {ingress.stack}; a swarm can have only one ingress, so keep"
+            " that name"
+        )
 
     owners = {url: other.service for other in others for url in other.urls}
     rules = {rule: other.service for other in others for rule in other.rules}
@@ -106,7 +109,7 @@ def label_warnings(swarm: Swarm, specs: Mapping[str, ServiceSpec]) -> Iterator[P
         routers = ", ".join(router_of(url).name for url in urls_of(spec))
         for name in unmatched_routers(spec):
             yield PlanWarning(
-                f"{at}: {name} has no effect, because it has no rule and is none of the service's routers"
+                f"{at}: {name} has no effect, because it has no rule and is not one of the service's routers"
                 f" ({routers}). If the name depends on the stack, put a variable into it"
             )
         if has_routes and objects_of(spec) and not option(spec.labels, "traefik.enable"):

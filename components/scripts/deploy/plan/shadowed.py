@@ -151,15 +151,15 @@ def refusal(sources: Sequence[Source], problem: str) -> str:
     places = " and ".join(sorted({f"{source.path} of {source.service}" for source in sources}))
     paths = ",".join(sorted({source.path for source in sources}))
     return (
-        f"{sources[0].volume} would not get the files at {places}. {problem}\n    To go on without them, add"
-        f" `{IGNORE_FILES_LABEL}: {paths}` to the service's `deploy.labels`"
+        f"{sources[0].volume} would not get the files at {places}. {problem}\n    To continue without these"
+        f" files, add `{IGNORE_FILES_LABEL}: {paths}` to the service's `deploy.labels`"
     )
 
 
 def manual_copy(swarm: Swarm, shadowed: Sequence[ShadowedFiles], reason: str, targets: Sequence[Node]) -> str:
     """Returns instructions for copying containers' files into their new volume by hand."""
     lines = [
-        f"They cannot be copied automatically, because {reason}.",
+        f"The files cannot be copied automatically, because {reason}.",
         f"To keep them, run {'one of these commands' if shadowed[1:] else 'this command'}, and then `pulumi"
         " up`. So that no write is lost, the container stays paused until then, or until `docker unpause`:",
         *(f"  {import_command(swarm, files.source, targets)}" for files in shadowed),

@@ -32,7 +32,7 @@ def previous_version(history: History, databases: frozenset[str]) -> int:
             return number
         number = record.summary.previous
 
-    raise NoRollbackError(f"it has no earlier release with another version. {REVERT}")
+    raise NoRollbackError(f"the stack has no earlier release with a different version. {REVERT}")
 
 
 def find_release(history: History, number: int) -> ReleaseRecord:
@@ -41,7 +41,7 @@ def find_release(history: History, number: int) -> ReleaseRecord:
     live = history[-1]
     records = {record.summary.number: record for record in history}
     if number not in records:
-        raise NoRollbackError(f"it has no release {number}. {CHOOSE}")
+        raise NoRollbackError(f"the stack has no release {number}. {CHOOSE}")
 
     record = records[number]
     original = records.get(record.summary.original, record)

@@ -144,7 +144,7 @@ def mixed_builds(request: Request, file: compose.File) -> Iterator[PlanWarning]:
         if len(keys.keys() - {""}) > 1:
             yield PlanWarning(
                 f"{' and '.join(keys.values())} run different builds of {tag}. To give all services the"
-                f" newest, change `{request.setting('redeploy')}`"
+                f" newest build, change `{request.setting('redeploy')}`"
             )
 
 
