@@ -44,7 +44,7 @@ export async function withOtherNodes(session: Session, swarm: SwarmView): Promis
  */
 async function fetchContainerReport(session: Session, { id, subjects, probes }: OtherNode): Promise<string> {
   const node = session.cluster.nodes.find(({ nodeId }) => nodeId === id);
-  if (!node) return JSON.stringify({ error: "it is no node of this Pulumi stack" });
+  if (!node) return JSON.stringify({ error: "the node does not belong to this Pulumi stack" });
 
   const result = await requestWithTimeout<{ report: unknown }>(
     untrusted(session, node),

@@ -75,7 +75,7 @@ export function partialRollbackProblems(
   return [
     {
       what: `the rollback of ${stack} to release ${restores} is partial: a later version still runs in ${partial.join(", ")}`,
-      todo: `If the old version can read the present data, run \`digitalocean-swarm rollback ${stack} ${flags}\`. For later rollbacks, set its label \`${ROLE_LABEL}\` to \`application\` or \`database\``,
+      todo: `If the old version can read the present data, run \`digitalocean-swarm rollback ${stack} ${flags}\`. For later rollbacks, set the service's label \`${ROLE_LABEL}\` to \`application\` or \`database\``,
     },
   ];
 }

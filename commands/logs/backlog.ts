@@ -71,7 +71,7 @@ export class Backlog {
       writeFileSync(this.file, text, "latin1");
     } catch (error) {
       throw new CommandFailed(
-        `the log cannot be sorted in ${tmpdir()} (${messageOf(error)}). Ask for less with --tail or --since, or set TMPDIR to a folder with free space`,
+        `the log cannot be sorted in ${tmpdir()} (${messageOf(error)}). Request fewer lines with --tail or --since, or set TMPDIR to a folder with free space`,
       );
     }
 

@@ -64,11 +64,11 @@ export async function readKept(
 
     try {
       if (swarm.nodes.some(({ ID, Status }) => ID === nodeId && Status.State === "down"))
-        throw new CommandFailed("it is down");
+        throw new CommandFailed("the node is down");
       const ssh = session.ssh.until(silence.signal);
       kept.push(validated(await Manager.with({ ...untrusted(session, node), ssh }, request, read, name)));
     } catch (error) {
-      const reason = silence.signal.aborted ? `it sent nothing for ${SILENT_SECONDS} s` : messageOf(error);
+      const reason = silence.signal.aborted ? `the node sent nothing for ${SILENT_SECONDS} s` : messageOf(error);
       warnings.push(`the logs on ${name} are missing: ${reason}`);
     } finally {
       clearTimeout(timer);
@@ -84,7 +84,7 @@ export async function readKept(
 function validated(kept: Kept): Kept {
   const times = [kept.began, ...Object.values(kept.first), ...Object.values(kept.trimmed)];
   if (Array.isArray(kept.known) && times.every(time => new Date(time * 1000).getTime() >= 0)) return kept;
-  throw new CommandFailed("its answer is invalid");
+  throw new CommandFailed("the node's response is invalid");
 }
 
 /**
@@ -115,6 +115,6 @@ export function missingLogNotes(
       return `${note} Docker deletes old logs. To keep them from now on, set \`logRetention.days\``;
     if (trimmed > missingUntil) return `${note} of \`logRetention.days\` or its limit on disk`;
     if (nodes.length > 0) return `${note} its nodes kept no logs until then`;
-    return `${note} no node has kept any. Only the logs of stacks with the driver json-file are kept`;
+    return `${note} no node has kept any of its logs. Only the logs of stacks with the driver json-file are kept`;
   });
 }

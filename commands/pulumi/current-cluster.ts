@@ -27,7 +27,7 @@ export function refuseNewerFormat({ outputs, state }: Stack): void {
   const format = formatIn([outputs, ...state.filter(isCluster).map(cluster => cluster.outputs ?? {})]);
   if (format > STATE_FORMAT)
     throw new CommandFailed(
-      `a newer version of digitalocean-swarm has changed this cluster: its state has format ${format}, and this command knows ${STATE_FORMAT}. Nothing was changed. Update this command, or run the project's own: node_modules/.bin/digitalocean-swarm`,
+      `a newer version of digitalocean-swarm has changed this cluster: its state has format ${format}, and this command supports only format ${STATE_FORMAT}. Nothing was changed. Update this command, or run the project's copy: node_modules/.bin/digitalocean-swarm`,
     );
 }
 
@@ -43,7 +43,7 @@ export function clusterOf({ outputs, state }: Stack): Cluster {
   const hasOutputs = Object.keys(outputs).length > 0;
   if (!hasOutputs && componentOutputs.length === 0)
     throw new CommandFailed(
-      'this Pulumi stack has no cluster yet: `pulumi up` creates it. If the cluster exists already, check `pulumi stack ls` and `pulumi whoami --verbose` first, or see "The state is lost" in docs/recovery.md',
+      'this Pulumi stack has no cluster yet: deploy to create the cluster. If the cluster exists already, check `pulumi stack ls` and `pulumi whoami --verbose` first, or see "The state is lost" in docs/recovery.md',
     );
   return withUnlisted(withCurrentNodes(readCluster(hasOutputs ? outputs : { componentOutputs }), state), state);
 }

@@ -6,8 +6,8 @@ import { CommandFailed } from "../common/process";
 import type { Source } from "../pulumi/cli";
 
 export const STACK_FLAG = [
-  "--stack <name>",
-  "the Pulumi stack, such as prod; by default the selected one",
+  "--stack <pulumi-stack>",
+  "the Pulumi stack, such as prod; by default the selected stack",
 ] as const;
 export const YES_FLAG = ["--yes", "do not ask for confirmation"] as const;
 export const JSON_FLAG = ["--json", "print JSON"] as const;

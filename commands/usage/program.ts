@@ -43,7 +43,7 @@ const root: Command = new Command("digitalocean-swarm")
   .option(...STACK_FLAG)
   .option(
     "--outputs <file>",
-    "read the stack's outputs from a JSON file (- for stdin) instead of from Pulumi",
+    "read the Pulumi stack's outputs from a JSON file (- for stdin) instead of from Pulumi",
   );
 
 /** The same object, with types that follow the declared arguments and options. */
@@ -52,7 +52,7 @@ export const program = root as unknown as TypedCommand;
 program.commandsGroup("Daily commands:");
 program
   .command("deploy")
-  .summary("releases the application, and updates the cluster")
+  .summary("deploys the application, and updates the cluster")
   .description(
     "runs `pulumi up`, and prints what changes, what it waits for, and the URL or the cause of a failure",
   )
@@ -96,7 +96,7 @@ program
   .command("forward")
   .summary("opens a tunnel to a service, such as a database")
   .description(
-    "forwards a port of 127.0.0.1 to a task of a service over SSH, until Ctrl-C; if that port is taken on this machine, it uses another",
+    "forwards a port of 127.0.0.1 to a task of a service over SSH, until Ctrl-C; if that port is taken on this machine, a free port is used",
   )
   .argument("<service>", SERVICE)
   .argument("<port>", "the TCP port in the container, such as 5432", tcpPort)
@@ -108,12 +108,12 @@ program
     "replaces the containers of a service in its update order, and waits until they are healthy; only files in named volumes and host paths are kept",
   )
   .argument("<service>", SERVICE)
-  .option("--force", "restart although that drops files outside volumes")
+  .option("--force", "restart even if that deletes files outside volumes")
   .action(verb("restart"));
 program
   .command("releases")
   .summary("lists who has released which commit")
-  .description("lists the releases of each stack, newest first, with commit, person and time")
+  .description("lists the releases of each stack, newest first, with commit, author and time")
   .option(...JSON_FLAG)
   .action(verb("releases"));
 program
@@ -122,11 +122,11 @@ program
   .description(
     "returns a stack's applications to an earlier release, without a build; databases, volumes and secrets stay as they are",
   )
-  .argument("[app]", "a stack of the swarm, such as shop; needed only if there are several")
+  .argument("[stack]", "a stack of the swarm, such as shop; needed only if there are several")
   .option("--to <number>", "a number from `releases`; by default the previous version", count)
   .option(
     "--include <service>",
-    "also rolls back this service, although it may be a database; can be repeated",
+    "also roll back this service, even if it may be a database; can be repeated",
     collect,
   )
   .option(...YES_FLAG)
@@ -136,8 +136,8 @@ program
   .summary("runs a job or a one-off now")
   .description("runs a job or a one-off now, prints its output, and exits with its status")
   .argument("<job>", "a job or a one-off of a compose file, such as dump or shop_migrate")
-  .option("--dismiss", "runs nothing, and ends the alert for the job's last failed run")
-  .option("--force", "runs a one-off although its release failed or was rolled back")
+  .option("--dismiss", "end the alert for the job's last failed run, without running the job")
+  .option("--force", "run a one-off even if its deployment failed or was rolled back")
   .action(verb("run"));
 addVolumes(program);
 program
@@ -203,7 +203,7 @@ program
   .description("creates a droplet image with Docker preinstalled, so that new nodes are ready sooner")
   .option(
     "--region <slug>",
-    "the region to create the image in; by default the region in the stack's configuration",
+    "the region to create the image in; by default the region in the Pulumi stack's configuration",
   )
   .option("--size <slug>", "the smallest droplet size that will use the image", "s-1vcpu-1gb")
   .option("--from <slug>", "the distribution image to start from", DEFAULT_IMAGE)
@@ -237,7 +237,7 @@ program
 program
   .command("orphans")
   .summary("lists droplets that Pulumi's state lacks")
-  .description("lists droplets that have the cluster's tag but are not in the stack's state")
+  .description("lists droplets that have the cluster's tag but are not in Pulumi's state")
   .option(...JSON_FLAG)
   .action(verb("orphans"));
 program.helpCommand("help [command]", "prints the options of a command");

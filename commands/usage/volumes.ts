@@ -84,13 +84,13 @@ function addBackups(volumes: Command<[], { json?: true }>): void {
 
   volumes
     .command("restore")
-    .description("restores volumes or paths in one stop, and keeps their present files under other names")
+    .description("restores volumes or paths while their services are stopped, and keeps the current files under new names")
     .argument(
       "[names...]",
       "volumes or paths, optionally followed by their node; by default all data that no node has",
       (name: string, earlier?: readonly string[]) => [...(earlier ?? []), NAME[2](name)],
     )
-    .option("--at <time>", "use the last backup until this day or time in UTC, such as 2026-12-24", parseTime)
+    .option("--at <time>", "use the last backup up to this day or time in UTC, such as 2026-12-24", parseTime)
     .option("--as <name>", "restore into this volume or path instead", NAME[2])
     .option(FROM[0], "the node whose backups to use, if several nodes had data of this name")
     .option(...PREFIX)

@@ -101,7 +101,7 @@ async function removeLeftovers(api: Api, cluster: string): Promise<void> {
   print(
     leftovers.length > 0
       ? `The stack has no cluster. Deleted the unused ${leftovers.map(({ name }) => name).join(", ")}.\n`
-      : `The stack has no cluster, and no firewall is left of one named ${cluster}.\n`,
+      : `The stack has no cluster, and no firewall is left from a cluster named ${cluster}.\n`,
   );
 }
 

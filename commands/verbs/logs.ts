@@ -116,7 +116,7 @@ async function printBacklog(
   const { history, down, warnings: taskWarnings } = await receive<Summary>(script, add);
   const { kept, warnings: nodeWarnings } = history?.isKept
     ? await readKept(session, swarm, { ...selection, ...history }, add)
-    : { kept: [], warnings: down.map(node => `the logs on ${node} are missing: it is down`) };
+    : { kept: [], warnings: down.map(node => `the logs on ${node} are missing: the node is down`) };
   clearTimeout(slowNotice);
 
   const isKept = (name: string) => kept.some(({ known }) => known.includes(name));

@@ -5,7 +5,7 @@ import { withView } from "../inspect/swarm";
 import type { Source } from "../pulumi/cli";
 import { currentCluster } from "../pulumi/current-cluster";
 
-const NONE = "No release is recorded yet. The next `pulumi up` that changes a stack records one.\n";
+const NONE = "No release is recorded yet. The next deployment that changes a stack records a release.\n";
 
 /** `releases`: prints the release history of all stacks. */
 export async function main(source: Source, options: Json): Promise<void> {

@@ -66,7 +66,7 @@ export function stackIn(releases: readonly Release[], stackName?: string): strin
   if (match && !second) return match;
 
   if (stacks.length === 0)
-    throw new CommandFailed("no release is recorded yet. Use `git revert` and `pulumi up` instead");
+    throw new CommandFailed("no release is recorded yet. Use `git revert` and deploy instead");
   const problem = stackName === undefined ? "several stacks have releases" : `${stackName} has no releases`;
   throw new CommandFailed(`${problem}: name one of ${stacks.join(", ")}`);
 }
@@ -91,9 +91,9 @@ async function confirmAndRun(manager: Manager, stack: string, { yes }: Options):
 /** Prompts whether to roll back a service that may be a database. */
 async function confirmDatabaseRollback({ service, change }: Question): Promise<"yes" | "no"> {
   print(
-    `${service} has data and may be a database, which an older version can damage. The label \`${ROLE_LABEL}\` answers this in advance.\n`,
+    `${service} has data and may be a database, which an older version can damage. To skip this question in future, set the service's label \`${ROLE_LABEL}\` to \`application\` or \`database\`.\n`,
   );
-  const answer = await prompt(`Take ${service} back too, ${change}? (yes/no) [no] `);
+  const answer = await prompt(`Roll ${service} back too, ${change}? (yes/no) [no] `);
   return /^y(es)?$/i.test(answer.trim()) ? "yes" : "no";
 }
 
@@ -133,7 +133,7 @@ function formatPlan(stack: string, { live, target, takesOver, changes, stays, wa
     lines.length > 0 ? [title, ...lines.map(line => `  ${line}`)] : [];
   return [
     ...section(`Rolls ${stack} back`, [
-      `from ${takesOver ? "a running deployment, whose `pulumi up` will fail" : describeRelease(live)}`,
+      `from ${takesOver ? "a running deployment, which will fail" : describeRelease(live)}`,
       `to   ${describeRelease(target)}`,
     ]),
     ...section(

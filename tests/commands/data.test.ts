@@ -45,7 +45,7 @@ test.each([
     found({ nodes: [...NODES, old], ...having({ nodeId: "old" }) }),
     /has data: shop_rows.*volumes move shop_rows/,
   ],
-  [found({ nodes: [...NODES, old] }), /a `pulumi up` has not finished/],
+  [found({ nodes: [...NODES, old] }), /a deployment has not finished/],
 ])("case %# of data is the only problem, and comes with advice that loses none", (look, text) => {
   const findings = diagnose(CLUSTER, look, NOW).map(({ what, todo }) => `${what}. ${todo}`);
   expect(findings).toEqual([expect.stringMatching(text)]);

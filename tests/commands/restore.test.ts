@@ -43,7 +43,7 @@ test("the newest backup until a time is chosen, also after a move", () => {
 test("the user chooses if the newest backup is empty, or if two nodes had their own copies", () => {
   expect(() => choose({ size: 0 })).toThrow("--at 2026-12-01T00:00:00Z");
   const other = { node: "b", repository: "b" };
-  expect(() => choose(other)).toThrow("choose one with --from");
+  expect(() => choose(other)).toThrow("choose the node with --from");
   expect(choose(other, { from: "a" })).toBe("first");
 });
 
@@ -84,7 +84,7 @@ const daily = (...changes: Partial<Backup>[]) =>
 
 test("the list and the restore say that a backup may be incomplete, and the restore names the last complete backup", () => {
   const list = daily({}, {}, { doubts: ["dump"] }, { doubts: ["dump"] });
-  expect(backupsText(list).match(/in doubt: dump had failed/g)).toHaveLength(2);
+  expect(backupsText(list).match(/possibly incomplete: dump had failed/g)).toHaveLength(2);
   expect(warningsOn(list, chooseBackup(list, "rows", {}), {})).toEqual([
     expect.stringMatching(/may be incomplete: dump had failed.* --at 2026-12-02T00:00:00Z/),
   ]);

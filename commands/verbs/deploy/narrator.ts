@@ -129,7 +129,7 @@ export class Narrator implements Listener {
   /** Tells the user what Ctrl-C leaves behind, and how to continue. */
   public onInterrupt(): void {
     const advice = [...this.running.keys()].some(urn => isDeployment(urn) && this.messages.has(urn))
-      ? "The deployment continues on the manager. `digitalocean-swarm rollback` stops it, and the next `digitalocean-swarm deploy` takes it over."
+      ? "The deployment continues on the manager. `digitalocean-swarm rollback` stops that deployment, and the next `digitalocean-swarm deploy` takes it over."
       : this.isPreview
         ? "Nothing was changed."
         : "What Pulumi has created stays. The next `digitalocean-swarm deploy` goes on from there.";

@@ -60,7 +60,7 @@ export async function checkAddress(sshFrom: readonly string[], address?: string)
     : [
         {
           what: `\`firewall.sshFrom\` has ${sshFrom.join(", ")}, but not this machine's address, ${publicIp}`,
-          todo: `If the cluster exists, \`digitalocean-swarm access allow ${publicIp}\` lets you in. Add ${publicIp}/32 to \`firewall.sshFrom\` for a new cluster, or to keep the address`,
+          todo: `If the cluster exists, \`digitalocean-swarm access allow ${publicIp}\` lets you in. Add ${publicIp}/32 to \`firewall.sshFrom\` for a new cluster, or for permanent access`,
         },
       ];
 }

@@ -26,7 +26,7 @@ export async function main(source: Source, name: string, port: number): Promise<
     const server = createServer({ allowHalfOpen: true, noDelay: true }, client => void serve(client, target));
     server.maxConnections = MAX_CONNECTIONS;
     server.on("drop", () =>
-      report(`A connection was refused, because ${MAX_CONNECTIONS} are open. Close some.`),
+      report(`A connection was refused, because ${MAX_CONNECTIONS} are open. Close some connections.`),
     );
 
     const localPort = await listen(server, port);

@@ -37,7 +37,7 @@ export function describeMove(state: readonly StateResource[], { node, copy }: Pe
     throw new CommandFailed(
       `${node.name} has ${name} on its droplet's own disk, and the droplet is deleted before its successor is created. Move the data to another node first, and back afterwards: \`digitalocean-swarm volumes move ${name} NODE\``,
     );
-  return `${name} moves to the new ${node.name}${services.length > 0 ? `; ${services.join(", ")} is down while it is copied` : ""}`;
+  return `${name} moves to the new ${node.name}${services.length > 0 ? `; ${services.join(", ")} is down while the data is copied` : ""}`;
 }
 
 /** Moves data to the droplets that replace these nodes. Returns whether any data was moved. */

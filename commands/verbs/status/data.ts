@@ -46,7 +46,7 @@ export function anonymousVolumeProblems(cluster: Cluster, inspection: ClusterVie
       return {
         about: service,
         what: `an earlier task of the service ${service} has left files at ${path} in an anonymous volume on ${nodes.join(", ")}, which the swarm deletes with that task`,
-        todo: `If you need them, save them: ${exportCommand}. Then remove them: \`docker rm --volumes ${container}\` on ${nodeName(cluster.nodes, volume.hostname)}`,
+        todo: `If you need the files, save them: ${exportCommand}. Then remove them: \`docker rm --volumes ${container}\` on ${nodeName(cluster.nodes, volume.hostname)}`,
       };
 
     const swarmService = services.find(({ Spec }) => Spec.Name === service);
@@ -57,13 +57,13 @@ export function anonymousVolumeProblems(cluster: Cluster, inspection: ClusterVie
     );
 
     const howToKeep = stack
-      ? `add \`- ${volumeName}:${path}\` to the service's \`volumes\`, and \`${volumeName}:\` to the compose file's top-level \`volumes\`. \`pulumi up\` then copies the running task's files into the volume, or stops and says how to copy them. This saves them now: ${exportCommand}`
+      ? `add \`- ${volumeName}:${path}\` to the service's \`volumes\`, and \`${volumeName}:\` to the compose file's top-level \`volumes\`. The next deployment then copies the running task's files into the volume, or stops and says how to copy them. To save the files now, run ${exportCommand}`
       : `run ${exportCommand} and \`digitalocean-swarm volumes import ${volumeName} ${nodeName(cluster.nodes, volume.hostname)} <${id}.tar\`. Then run \`docker service update --constraint-add node.labels.digitalocean-swarm.data.volume.${volumeName}==here --mount-add source=${volumeName},target=${path} ${service}\` on a manager`;
 
     return {
       about: service,
       what: `the service ${service} has files at ${path} in an anonymous volume on ${nodes.join(", ")}, and each new task starts with an empty volume`,
-      todo: `To keep them, ${howToKeep}. If they do not matter, mount a tmpfs there, or give the service the label digitalocean-swarm.disposable=true`,
+      todo: `To keep the files, ${howToKeep}. If the files do not matter, mount a tmpfs at that path, or give the service the label digitalocean-swarm.disposable=true`,
     };
   });
 }

@@ -97,7 +97,7 @@ function swarmProblems(
       {
         about,
         what: `the managers are in swarm ${view.clusterId}, but the stack's outputs have swarm ${clusterId}`,
-        todo: "If you have raised `swarm.generation`, run `pulumi up` until it succeeds. Otherwise somebody has created a new swarm by hand: to keep using that swarm, raise `swarm.generation` by one",
+        todo: "If you have raised `swarm.generation`, deploy until a deployment succeeds. Otherwise somebody has created a new swarm by hand: to keep using that swarm, raise `swarm.generation` by one",
       },
     ];
   if (controlError === undefined) return [];
@@ -112,7 +112,7 @@ function swarmProblems(
       what: `the control endpoint, ${controlEndpoint}, does not lead to a manager that works: ${controlError}`,
       todo: isWorkingManager
         ? 'The first manager works, so the reserved IP was moved or deleted: see "Changes in the console" in docs/troubleshooting.md'
-        : "`pulumi up` needs the control endpoint. Fix the problem reported for the first manager",
+        : "A deployment needs the control endpoint. Fix the problem reported for the first manager",
     },
   ];
 }
@@ -138,7 +138,7 @@ function nodeProblems(
   if (swarm && !swarmNode)
     return problem(
       `is not in the swarm${"error" in host ? `, and its host does not respond: ${host.error}` : ""}`,
-      "Set `swarm.reconcile` to another value and run `pulumi up`: if the host still exists, it rejoins the swarm. If the host was deleted, run `pulumi up --refresh`",
+      "Set `swarm.reconcile` to another value and deploy: if the host still exists, it rejoins the swarm. If the host was deleted, run `pulumi up --refresh`",
     );
 
   const isDown = swarmNode !== undefined && swarmNode.Status.State !== "ready";
@@ -164,7 +164,7 @@ function nodeProblems(
     );
 
   const { LocalNodeState: state, NodeID: engineNodeId } = host.view.engine.Swarm ?? {};
-  const rejoin = "`swarm.reconcile` to another value and run `pulumi up`, which makes the node rejoin";
+  const rejoin = "`swarm.reconcile` to another value and deploy, which makes the node rejoin";
   if (isDown && state === "inactive") return problem("has left the swarm", `Set ${rejoin}`);
   if (isDown && state === "active" && engineNodeId && !swarm?.nodes.some(({ ID }) => ID === engineNodeId))
     return problem("is in another swarm", `If you need nothing from the other swarm, set ${rejoin}`);
@@ -175,7 +175,7 @@ function nodeProblems(
   if (swarmNode && swarmNode.Spec.Role !== role)
     return problem(
       `is a ${swarmNode.Spec.Role}, but the program wants a ${role}`,
-      "Set `swarm.reconcile` to another value and run `pulumi up`",
+      "Set `swarm.reconcile` to another value and deploy",
     );
   return [];
 }
@@ -192,7 +192,7 @@ function hostProblems(nodeName: string, { problems, memory, certificate, lacking
   if (setupProblem !== "")
     addProblem(
       `${nodeName} ${setupProblem}`,
-      "Set `swarm.reconcile` to another value and run `pulumi up`, which completes the node's setup or reports why it cannot",
+      "Set `swarm.reconcile` to another value and deploy, which completes the node's setup or reports why it cannot",
     );
 
   if (isShort(memory, MIN_FRACTION.memory))
@@ -243,13 +243,13 @@ function undeclaredNodes({ nodes }: Cluster, swarm: SwarmView): Problem[] {
         return {
           about,
           what: `${about} is no longer in the program, and has data: ${dataNames.join(", ")}`,
-          todo: `Move the data, as in \`digitalocean-swarm volumes move ${dataNames[0]} NODE\`, then run \`pulumi up\``,
+          todo: `Move the data, as in \`digitalocean-swarm volumes move ${dataNames[0]} NODE\`, then deploy`,
         };
       if (node.Spec.Labels?.["digitalocean-swarm.node"] !== undefined)
         return {
           about,
-          what: `${about} is in the swarm (${node.Status.State}), but not in the stack's outputs: a \`pulumi up\` has not finished`,
-          todo: "Run `pulumi up`, which continues or reports why it cannot. If the node is still reported afterwards, set `swarm.reconcile` to another value",
+          what: `${about} is in the swarm (${node.Status.State}), but not in the stack's outputs: a deployment has not finished`,
+          todo: "Deploy again to finish that deployment. If the node is still reported afterwards, set `swarm.reconcile` to another value",
         };
 
       const remove = `docker node rm --force ${node.ID}`;

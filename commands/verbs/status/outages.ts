@@ -52,8 +52,8 @@ export function damagedStateProblems({ swarm, hosts }: ClusterView): Problem[] {
       what: `the swarm's state on ${about} is damaged: ${error}`,
       todo:
         "view" in swarm
-          ? "Set `swarm.reconcile` to another value and run `pulumi up`, which makes the node rejoin with its volumes"
-          : `Raise \`swarm.generation\` by one, and run \`pulumi up\`. That keeps the volumes and the damaged files. Unless another manager is intact, it forms a new swarm without what you deployed by hand. ${REVERT_FIRST}; see docs/recovery.md`,
+          ? "Set `swarm.reconcile` to another value and deploy, which makes the node rejoin with its volumes"
+          : `Raise \`swarm.generation\` by one, and deploy. That keeps the volumes and the damaged files. Unless another manager is intact, the deployment forms a new swarm without what you deployed by hand. ${REVERT_FIRST}; see docs/recovery.md`,
     };
   });
 }

@@ -143,7 +143,7 @@ function diagnosePort(
     : cluster.openPorts && accessTo(number, protocol, cluster.openPorts);
   const howToOpen =
     protocol !== "tcp" || mayBeHttp(number)
-      ? `To open it to everyone, add ${port} to \`firewall.publish\`, and run \`pulumi up\``
+      ? `To open the port to everyone, add ${port} to \`firewall.publish\`, and deploy`
       : "A database should not be open to everyone. To let a client in, add its address to `firewall.inbound`";
   if (!reachableOn?.length && access === "nobody") addCause(true, "is closed in the firewall", howToOpen);
   if (reachableOn?.length === 0 && access === "some")

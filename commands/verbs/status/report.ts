@@ -287,7 +287,7 @@ function summaryLine({ nodes, raft, backup, snapshots, backsUp, data }: StatusRe
     members,
     describeQuorum(raft),
     ...(backsUp?.volumes && !backsUp.swarm ? [] : [stateBackup]),
-    ...(snapshots ? [`The volumes were saved ${ago(snapshots)}.`] : []),
+    ...(snapshots ? [`The last snapshots of the block volumes were taken ${ago(snapshots)}.`] : []),
   ].join(" ");
 }
 

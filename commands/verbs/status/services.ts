@@ -46,7 +46,7 @@ export function killedProcessProblems({ services, tasks }: SwarmView, { hosts }:
       .map(({ Spec: { Name } }) => ({
         about: Name,
         what: `the service ${Name} runs, but one of its processes ran out of memory on ${node} and was killed`,
-        todo: `${MORE_MEMORY}. \`digitalocean-swarm restart ${Name}\` replaces its tasks, which ends this finding`,
+        todo: `${MORE_MEMORY}. \`digitalocean-swarm restart ${Name}\` replaces its tasks, which clears this problem`,
       }));
   });
 }
@@ -67,6 +67,6 @@ export function missingStackProblems({ stacks = [] }: Cluster, { services, viola
     .map(stack => ({
       about: stack,
       what: `the stack ${stack} is in Pulumi's state, but has no service in the swarm`,
-      todo: `Run \`pulumi up\`, which deploys it or names the data that it waits for. If that changes nothing, change \`${stack === "ingress" ? "" : "stacks."}${stack}.redeploy\``,
+      todo: `Deploy again, which starts the stack or names the data that the stack is waiting for. If that changes nothing, change \`${stack === "ingress" ? "" : "stacks."}${stack}.redeploy\``,
     }));
 }

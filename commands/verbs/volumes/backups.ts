@@ -64,14 +64,14 @@ export async function backUp(session: Session): Promise<void> {
   });
 
   const { loss } = await Manager.request<{ loss: string }>(session, { action: "report-loss" });
-  if (loss) session.report(`warning: ${loss}. \`digitalocean-swarm volumes backups\` lists what it has now`);
+  if (loss) session.report(`warning: ${loss}. \`digitalocean-swarm volumes backups\` lists the remaining backups`);
   const names = [
     ...failed.flat(),
     ...hostnames.filter(name => !hosts.some(({ hostname }) => hostname === name)),
   ];
   if (names.length > 0)
     throw new CommandFailed(
-      `not all data on ${names.join(", ")} was backed up; \`journalctl -u digitalocean-swarm-volume-backups\` there has the log`,
+      `not all data on ${names.join(", ")} was backed up; \`journalctl -u digitalocean-swarm-volume-backups\` on each of these nodes prints the log`,
     );
 }
 
@@ -112,7 +112,7 @@ export function describeIncompleteJobs({ doubts = [] }: Backup): string {
 function noteOn(backup: Backup): string {
   const incompleteJobs = describeIncompleteJobs(backup);
   const notes = [
-    incompleteJobs && `${backup.isIncomplete ? "incomplete" : "in doubt"}: ${incompleteJobs}`,
+    incompleteJobs && `${backup.isIncomplete ? "incomplete" : "possibly incomplete"}: ${incompleteJobs}`,
     backup.isBeforeShrinking && "kept: the data shrank afterwards",
     backup.isSpare && "spare copy",
   ];

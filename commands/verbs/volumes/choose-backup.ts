@@ -36,7 +36,7 @@ export function chooseBackup(
   const incomplete = matching.at(-1);
   if (!newest && incomplete)
     throw new CommandFailed(
-      `${name} has only incomplete backups. To get the last one, run ${restoreCommand([name], incomplete.time, options)}`,
+      `${name} has only incomplete backups. To restore the last incomplete backup, run ${restoreCommand([name], incomplete.time, options)}`,
     );
   if (!newest && off.includes(name))
     throw new CommandFailed(`the backups of ${name} are off. Load its dump: ${DUMP_RECIPE}`);
@@ -47,12 +47,12 @@ export function chooseBackup(
 
   const nodes = new Set(new Map(usable.map(({ repository, node }) => [repository, node])).values());
   if (nodes.size > 1)
-    throw new CommandFailed(`${[...nodes].join(" and ")} each had their own ${name}: choose one with --from`);
+    throw new CommandFailed(`${[...nodes].join(" and ")} each had their own ${name}: choose the node with --from`);
 
   const withFiles = usable.findLast(({ size }) => size > 0) ?? newest;
   if (withFiles !== newest && at === undefined)
     throw new CommandFailed(
-      `the newest backup of ${name} is empty. To get the last one with files, run ${restoreCommand([name], withFiles.time, options)}; ${listHint}`,
+      `the newest backup of ${name} is empty. To restore the last backup with files, run ${restoreCommand([name], withFiles.time, options)}; ${listHint}`,
     );
   return newest;
 }
@@ -93,8 +93,8 @@ export function warningsOn({ backups, off }: BackupList, chosen: Backup, options
     backup => backup.time < time && backup.size > 0 && !describeIncompleteJobs(backup),
   );
   const alternative = lastComplete
-    ? `${command(lastComplete)} restores the last one without doubt`
-    : "No earlier backup is without doubt";
+    ? `${command(lastComplete)} restores the last backup that no failed or unfinished job affects`
+    : "No earlier backup is known to be complete";
 
   return [
     ...(off.includes(name)
@@ -112,12 +112,12 @@ export function warningsOn({ backups, off }: BackupList, chosen: Backup, options
         backup => backup.isIncomplete && backup.time > time && backup.time <= (options.at ?? backup.time),
       )
       .slice(-1)
-      .map(backup => `${name} has a newer backup, which is incomplete. ${command(backup)} restores that one`),
+      .map(backup => `${name} has a newer backup, which is incomplete. ${command(backup)} restores that backup`),
     ...history
       .filter(backup => backup.isBeforeShrinking && backup.time < time)
       .map(
         backup =>
-          `${name} shrank by more than half after its backup of ${backup.time} (${sizeOf(backup)}). ${command(backup)} restores that one`,
+          `${name} shrank by more than half after its backup of ${backup.time} (${sizeOf(backup)}). ${command(backup)} restores that backup`,
       ),
   ];
 }
@@ -137,14 +137,14 @@ export function reasonToSkip(
   const lastBackupTime = (names: readonly string[]) =>
     Math.max(...backups.filter(backup => names.includes(backup.name)).map(({ time }) => Date.parse(time)));
   if (withBackupsOff.includes(name)) return `its backups are off. Load its dump: ${DUMP_RECIPE}`;
-  if (deleted.includes(name)) return "you have deleted it. To restore it, name it";
+  if (deleted.includes(name)) return "you have deleted it. To restore this data, add its name to the command";
   if (isAwaited) return undefined;
 
   const isSpare = (data: string) => backups.every(backup => backup.name !== data || backup.isSpare);
-  if (isSpare(name)) return "it is a spare copy that an earlier restore has left. To restore it, name it";
+  if (isSpare(name)) return "it is a spare copy that an earlier restore has left. To restore this data, add its name to the command";
 
   const expected = missing.filter(other => !deleted.includes(other) && !isSpare(other));
   const wasUnusedEarlier = lastBackupTime([name]) < lastBackupTime(expected) - DAY_MS;
-  if (wasUnusedEarlier) return "its backups ended earlier than the others. To restore it, name it";
+  if (wasUnusedEarlier) return "its backups ended earlier than the backups of the other data. To restore this data, add its name to the command";
   return undefined;
 }

@@ -57,7 +57,7 @@ export async function move(session: Session, name: string, to: string, from?: st
             throw new CommandFailed(
               `${absent} was created while the move was starting: run this command again`,
             );
-          report(`${absent} was never created on ${origin.name}, so only its record moves`);
+          report(`${absent} was never created on ${origin.name}, so only its node label moves`);
         }
         for (const copied of names) await copy(session, copied, origin, target);
       } catch (error) {
@@ -87,7 +87,7 @@ async function copy({ report }: Session, name: string, origin: Disk, target: Dis
   const [original, copied] = await Promise.all([origin, target].map(disk => disk.run("digest", name)));
   if (original !== copied)
     throw new CommandFailed(
-      `the copy of ${name} differs from the original: something wrote to the data during the move`,
+      `the copy of ${name} differs from the original: something wrote to the data during the move. Stop that program, and run this command again`,
     );
 }
 
@@ -114,7 +114,7 @@ function reportOutcome(
   report(`${name} is on ${target.name}`);
   if (excluded.length > 0)
     report(
-      `${excluded.join(", ")} stays stopped: its constraints exclude ${target.name}. Change them, and run \`pulumi up\`. The old copy stays on ${origin.name}; run this command again afterwards to remove it`,
+      `${excluded.join(", ")} stays stopped: its constraints exclude ${target.name}. Change the constraints, and deploy. The old copy stays on ${origin.name}; run this command again afterwards to remove that copy`,
     );
   return excluded.length === 0;
 }
@@ -126,7 +126,7 @@ function reportOutcome(
 async function removeCopy(session: Session, name: string, disk: Disk): Promise<void> {
   const { report } = session;
   if (name.startsWith("/")) {
-    report(`the old ${name} stays on ${disk.name}: remove it there when you like`);
+    report(`the old ${name} stays on ${disk.name}: delete that folder when you no longer need it`);
     return;
   }
 

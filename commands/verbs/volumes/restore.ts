@@ -77,10 +77,10 @@ export async function restoreMissing(session: Session, options: RestoreOptions):
   const errors = [...list.errors];
   const items: Item[] = [];
   if (list.backups.length === 0)
-    errors.push(`there is no backup under ${list.prefix}; for those of another cluster, add --prefix`);
+    errors.push(`there is no backup under ${list.prefix}; for the backups of another cluster, add --prefix`);
   for (const name of names) {
     const reason = !missing.includes(name)
-      ? "a node has it. To replace its files, name it"
+      ? "a node has it. To replace its files, add its name to the command"
       : reasonToSkip(list, name, missing, awaited.includes(name));
     try {
       if (reason) session.report(`${name} is skipped, because ${reason}`);
@@ -170,7 +170,7 @@ class Restore {
       if ((await new Disk(this.session, hostname).inspect([name], false))[name]?.content !== "missing")
         hostsWithData.add(hostname);
     if (hostsWithData.size > 1)
-      throw new CommandFailed(`several nodes have a ${name}: name the node after the volume`);
+      throw new CommandFailed(`several nodes have a copy of ${name}: name the node after the volume`);
 
     const overlapping = copies.find(
       copy =>
@@ -202,11 +202,11 @@ class Restore {
     const allNames = [...names, ...restorable];
     const advice =
       restorable.length > 0 && options.as === undefined
-        ? `. If they belong together, run this instead: ${restoreCommand(allNames, commonTime(list, newest, allNames), options)}`
+        ? `. If all this data belongs together, run this instead: ${restoreCommand(allNames, commonTime(list, newest, allNames), options)}`
         : "";
 
     return [
-      `the services of ${names.join(", ")} also write to ${notRestored.join(", ")}, which will stay at today's state${advice}`,
+      `the services of ${names.join(", ")} also write to ${notRestored.join(", ")}, which will not be restored${advice}`,
     ];
   }
 
@@ -235,7 +235,7 @@ class Restore {
         const swaps = hasNestedPath ? await this.swapFor(item, (await inspectData(session)).copies) : [];
         if (swaps.length > 0) await replaceData(session, swaps, options, contents);
         else {
-          const partial = `may hold a part of ${titleOf(backup)}, which no service gets. Restore it again`;
+          const partial = `may hold a part of ${titleOf(backup)}, which no service will use. Run the restore again`;
           const hostname = await download(session, backup, name, to, options, () =>
             contents.set(name, partial),
           );
@@ -262,7 +262,7 @@ function reportMigrations({ report }: Session, { oneOffs, withPreStart }: Effect
   if (commands.length > 0)
     report(
       [
-        "If the backup is older than your last migration, run that again. `pulumi up` does not repeat these:",
+        "If the backup is older than your last migration, run that migration again. A deployment does not repeat these commands:",
         ...commands,
       ].join("\n  "),
     );

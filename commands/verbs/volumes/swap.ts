@@ -216,7 +216,7 @@ function setStage(contents: Contents, swaps: readonly Swap[], stage: Stage): voi
       downloaded: ["is unchanged", `holds ${backup}. ${deletion}`],
       swapping: [
         `holds either its former files or ${backup}: its swap was not confirmed`,
-        "holds the other of the two. Keep it until you have looked at the files",
+        "holds either the backup or the former files. Keep it until you have inspected the files",
       ],
       swapped: [`holds ${backup}`, `holds the former files of ${swap.name}. ${deletion}`],
     };

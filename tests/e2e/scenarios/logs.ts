@@ -122,7 +122,7 @@ const STEPS: Record<string, (world: World) => Promise<void>> = {
     await onWorker(world, "systemctl stop docker.socket");
     await world.eventually(120, "the worker to be down", () => world.onControl("docker node ls | grep Down"));
     const log = await run(world, "logs shop --since 1h", 1);
-    assert.match(log, /the logs on worker-0 are missing: it is down/);
+    assert.match(log, /the logs on worker-0 are missing: the node is down/);
     assert.doesNotMatch(log, /note/);
   },
 

@@ -154,7 +154,7 @@ async function importsWithoutVolume(world: World): Promise<void> {
   const [, holder = ""] = /^new_b +(\S+) +missing/m.exec(await command(world, "volumes")) ?? assert.fail();
   await command(world, "volumes import new_a", 0, { input });
   const other = holder === "worker-0" ? "worker-1" : "worker-0";
-  assert.match(await command(world, `volumes move new_b ${other}`), /only its record moves/);
+  assert.match(await command(world, `volumes move new_b ${other}`), /only its node label moves/);
   await deploy(world, "new", file({}));
   await hasFile(world, "new_a");
   assert.equal((await placesOf(world, "new_b"))[0].name, other);

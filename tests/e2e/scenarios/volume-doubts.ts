@@ -120,7 +120,7 @@ async function failedDump(stack: DirectStack): Promise<void> {
   const list = await run(world, "volumes backups");
   say(`${log}\n${list}`);
   assert.match(list, /bank_dumps .* incomplete: bank_dump had failed/);
-  assert.match(list, /bank_shared .* in doubt: bank_dump had failed/);
+  assert.match(list, /bank_shared .* possibly incomplete: bank_dump had failed/);
   assert.match(await run(world, "status", 1), /bank_dumps .* marked as incomplete/);
 }
 

@@ -127,7 +127,7 @@ async function nested(stack: DirectStack): Promise<void> {
   await write("old");
   await tick(world);
   await write("new");
-  assert.match(await restores("/srv/site --yes", "old", "new"), /\/srv\/site\/db, which will stay/);
+  assert.match(await restores("/srv/site --yes", "old", "new"), /\/srv\/site\/db, which will not be restored/);
   await restores("/srv/site/db --yes", "new", "old");
   await restores("/srv/site /srv/site/db --yes", "old", "old");
 
@@ -174,7 +174,7 @@ async function twoVolumes(stack: DirectStack): Promise<void> {
   const question = await command(world, "volumes restore shop_rows", 2);
   const log = await command(
     world,
-    `${advised(question, /shop_space, which will stay.*`digitalocean-swarm (.*)`/)} --yes`,
+    `${advised(question, /shop_space, which will not be restored.*`digitalocean-swarm (.*)`/)} --yes`,
   );
   say(`${question}\n${log}`);
   assert.equal(log.match(/stopping shop_db/g)?.length, 1);

@@ -106,7 +106,7 @@ async function saves(world: World, volume: string, apiEndpoint: string): Promise
   await world.eventually(120, "status to miss the snapshots", async () =>
     assert.match(
       (await swarm(world, ["status"])).stdout,
-      /volumes were saved \d+ minutes? ago[^]*did not take a snapshot of each volume/,
+      /snapshots of the block volumes were taken \d+ minutes? ago[^]*did not take a snapshot of each volume/,
     ),
   );
   const journal = await world.onControl(`journalctl --unit ${UNIT}`);
