@@ -87,7 +87,7 @@ class Cluster:
         for name in plan.removals:
             del self.services[name]
         for planned in plan.services.values():
-            if planned.action is not Action.ADOPT and not planned.spec.is_hook_or_helper:
+            if planned.action is not Action.AWAIT_EARLIER_RUN and not planned.spec.is_hook_or_helper:
                 self.run(planned.spec)
         return plan
 

@@ -95,7 +95,7 @@ def test_a_running_migration_is_adopted_or_awaited(image):
         request({"app": service(image=image), "db": service(), "web": service()}, release=release)
     )
     assert plan.running_one_offs == {"shop_app": {"shop_app", "shop_db"}}
-    assert actions(plan)["app"] is (Action.ADOPT if image == "app:1" else Action.RESTART)
+    assert actions(plan)["app"] is (Action.AWAIT_EARLIER_RUN if image == "app:1" else Action.RESTART)
 
 
 @given(st.lists(st.tuples(st.sampled_from(["app:1", "app:2"]), st.integers(0, 2)), max_size=6))

@@ -237,7 +237,7 @@ class Monitor:
             delay = BEGIN_SECONDS if plan.action.changes_tasks and is_same and not plan.is_forced else 0
             lifecycle = Lifecycle.SERVER if plan.must_listen else plan.lifecycle
             self.watched[plan.name] = Watched(plan, spec, lifecycle, time.monotonic() + delay)
-            if new and plan.action is Action.ADOPT:
+            if new and plan.action is Action.AWAIT_EARLIER_RUN:
                 self.earlier_exits -= {task.id for task in new.stopped_replicas}
         self.observe()
 

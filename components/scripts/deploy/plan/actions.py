@@ -67,7 +67,7 @@ def plan_service(
         needs,
         is_new_version=not draft.is_unchanged,
         is_forced=is_retried or unscheduled is Unscheduled.REPLACE,
-        is_skipped=action is Action.ADOPT or unscheduled is Unscheduled.SKIP_UPDATE,
+        is_skipped=action is Action.AWAIT_EARLIER_RUN or unscheduled is Unscheduled.SKIP_UPDATE,
         runs_once=bool(request.release_of(draft.key).get("once")),
         may_be_one_off=action.changes_tasks and may_be_one_off(spec, lifecycle, running),
         gets_login=running is None or not draft.is_unchanged or survives_new_login(running, spec),
@@ -87,7 +87,7 @@ def choose_action(facts: Facts, draft: Draft, spec: ServiceSpec, is_on_wrong_nod
     if running is None:
         return Action.CREATE
     if has_unchecked_earlier_run(facts, draft, running):
-        return Action.ADOPT
+        return Action.AWAIT_EARLIER_RUN
     if not draft.is_unchanged or spec.mode.is_job or is_on_wrong_node or needs_retry(facts, draft, running):
         return Action.RESTART
     return Action.KEEP if spec.replicas == running.spec.replicas else Action.SCALE

@@ -34,11 +34,11 @@ class Action(Enum):
     KEEP = auto()
     # The service is a one-off that an earlier deployment started. This deployment does not run it again, and
     # uses the outcome of that earlier run instead.
-    ADOPT = auto()
+    AWAIT_EARLIER_RUN = auto()
 
     @property
     def changes_tasks(self) -> bool:
-        return self not in (Action.KEEP, Action.ADOPT)
+        return self not in (Action.KEEP, Action.AWAIT_EARLIER_RUN)
 
 
 class Condition(Enum):

@@ -94,7 +94,7 @@ def plan_hooks(
         action = Action.RESTART if earlier else Action.CREATE
         if earlier and earlier.spec.label(VERSION_LABEL) == version:
             spec = earlier.spec
-            action = Action.ADOPT
+            action = Action.AWAIT_EARLIER_RUN
 
         is_forced = action is Action.RESTART
         plans.append(
@@ -104,7 +104,7 @@ def plan_hooks(
                 Lifecycle.ONE_OFF,
                 needs,
                 is_forced,
-                is_skipped=action is Action.ADOPT,
+                is_skipped=action is Action.AWAIT_EARLIER_RUN,
                 runs_once=True,
             )
         )

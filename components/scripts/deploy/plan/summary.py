@@ -56,7 +56,7 @@ def changed_triggers(plan: Plan, swarm: Swarm) -> Iterator[str]:
 
 def verb_of(service: ServicePlan) -> str:
     """Returns the verb under which the plan's summary lists a service."""
-    if service.action is Action.ADOPT:
+    if service.action is Action.AWAIT_EARLIER_RUN:
         return "wait for"
     if service.spec.defines_job:
         return "define"
