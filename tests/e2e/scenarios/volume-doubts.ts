@@ -119,7 +119,7 @@ async function failedDump(stack: DirectStack): Promise<void> {
   const log = await run(world, "volumes backup", 2);
   const list = await run(world, "volumes backups");
   say(`${log}\n${list}`);
-  assert.match(list, /bank_dumps .* incomplete: bank_dump had failed/);
+  assert.match(list, /bank_dumps .* (?<!possibly )incomplete: bank_dump had failed/);
   assert.match(list, /bank_shared .* possibly incomplete: bank_dump had failed/);
   assert.match(await run(world, "status", 1), /bank_dumps .* marked as incomplete/);
 }
