@@ -7,12 +7,13 @@ import { CommandFailed } from "../common/process";
 import { isMounted, isParsed, whyUnfit, withValueAt } from "./places";
 import type { Entry, Values } from "./values";
 
-/** Without `services`, all that have the name. */
+/** The variable to change. Without `services`, the change applies to every service that has the variable. */
 export interface Target {
   readonly name: string;
   readonly services?: readonly string[];
 }
 
+/** Returns the entries of the target's variable that no service outside the target uses. */
 export function entriesOf(values: Values, { name, services }: Target): Entry[] {
   return values.named(name).filter(entry => {
     if (!services) return true;
@@ -21,7 +22,12 @@ export function entriesOf(values: Values, { name, services }: Target): Entry[] {
   });
 }
 
-/** @throws CommandFailed if the services would not get exactly this value. */
+/**
+ * Returns the stack's values with a variable set for the target's services, and for no other service. The
+ * value is written where the variable is already defined if possible, and otherwise into each service's
+ * `environment`.
+ * @throws CommandFailed if the services would not get exactly this value.
+ */
 export function setValue(start: Values, target: Target, value: string): Values {
   const { name, services = [] } = target;
   if (/[\0\ufffd\p{Surrogate}]/u.test(value))
@@ -30,20 +36,21 @@ export function setValue(start: Values, target: Target, value: string): Values {
     );
 
   const entries = entriesOf(start, target);
-  const covered = entries.flatMap(entry => start.servicesOf(entry));
+  const servicesWithEntry = entries.flatMap(entry => start.servicesOf(entry));
   const receivers = [
     ...entries.flatMap(({ service }) => service ?? []),
-    ...services.filter(service => !covered.includes(service)),
+    ...services.filter(service => !servicesWithEntry.includes(service)),
   ];
-  const lacking = (values: Values) =>
+  const receiversWithoutValue = (values: Values) =>
     receivers.filter(service => values.find({ name, service })?.value !== value);
-  const sparesOthers = (values: Values) => keepsValues(start, values, name, receivers);
+
+  const keepsOtherServices = (values: Values) => keepsValues(start, values, name, receivers);
 
   let values = start;
   for (const place of placesOf(start, entries)) {
     const changed = withValueAt(values, place, value);
     // In `DB_PASS: ${PASSWORD}`, the variable may have further uses.
-    if (sparesOthers(changed) && (place.name === name || values.isEquivalent(changed, name)))
+    if (keepsOtherServices(changed) && (place.name === name || values.isEquivalent(changed, name)))
       values = changed;
   }
 
@@ -52,11 +59,12 @@ export function setValue(start: Values, target: Target, value: string): Values {
     const changed = whyUnfit(value, file, values)
       ? values
       : withValueAt(values, { kind: "line", file, name }, value);
-    if (sparesOthers(changed) && lacking(changed).length === 0) return changed;
+    if (keepsOtherServices(changed) && receiversWithoutValue(changed).length === 0) return changed;
   }
 
-  for (const service of lacking(values))
+  for (const service of receiversWithoutValue(values))
     values = withValueAt(values, { kind: "environment", service, name }, value);
+
   if (entries.some(entry => (values.find(entry)?.value ?? value) !== value))
     throw new CommandFailed(
       `\${${name}} cannot change without the ${name} of other services. Name those too`,
@@ -65,23 +73,29 @@ export function setValue(start: Values, target: Target, value: string): Values {
   return receivers.length > 0 ? withoutOldCopies(values, name, entries, value) : values;
 }
 
-/** `${NAME}` has one value in all compose files, so it cannot change for only some of its services. */
+/**
+ * Throws if a change of `${NAME}` would affect services outside the target. `${NAME}` has a single value in
+ * all compose files.
+ */
 function refuseSharedVariable(start: Values, changed: Values, { name, services }: Target): void {
   const variable = start.find({ name });
   if (!variable || !services) return;
 
   const users = start.servicesOf(variable);
-  const others = users.filter(user => !services.includes(user));
-  const isMeant = services.some(service => users.includes(service) && !start.find({ name, service }));
-  if (others.length > 0 && (isMeant || changed.merged.lookUp(name) !== start.merged.lookUp(name)))
+  const otherServices = users.filter(user => !services.includes(user));
+  const isVariableTargeted = services.some(service => users.includes(service) && !start.find({ name, service }));
+  if (otherServices.length > 0 && (isVariableTargeted || changed.merged.lookUp(name) !== start.merged.lookUp(name)))
     throw new CommandFailed(
-      `\${${name}} is also used by ${others.join(", ")}, and has one value for all. Name those services too`,
+      `\${${name}} is also used by ${otherServices.join(", ")}, and has one value for all. Name those services too`,
     );
 }
 
-/** A replaced value may have leaked, so it does not stay where it has no effect. Nor does a variable that nothing uses. */
+/**
+ * Removes the unused definitions of a variable, and the stored lines that still have its replaced value,
+ * which may have leaked. A definition stays if its removal would affect a service.
+ */
 function withoutOldCopies(start: Values, name: string, replaced: readonly Entry[], value: string): Values {
-  const old = replaced.flatMap(entry => entry.value ?? []).filter(other => other !== value);
+  const oldValues = replaced.flatMap(entry => entry.value ?? []).filter(other => other !== value);
   const places: Place[] = [
     ...start
       .named(name)
@@ -91,17 +105,22 @@ function withoutOldCopies(start: Values, name: string, replaced: readonly Entry[
       .filter(
         file =>
           !isMounted(file, start) &&
-          old.some(text => text === start.merged.disk.storedEntries(file).get(name)),
+          oldValues.some(text => text === start.merged.disk.storedEntries(file).get(name)),
       )
       .map(file => ({ kind: "line", file, name }) as const),
   ];
+
   return places.reduce(
     (values, place) => values.replaceIfEquivalent(withValueAt(values, place, undefined)),
     start,
   );
 }
 
-/** @throws CommandFailed if the stack's settings do not have the value. */
+/**
+ * Returns the stack's values with a variable removed from the target's services. Other services keep their
+ * value.
+ * @throws CommandFailed if the stack's settings do not have the value.
+ */
 export function unsetValue(start: Values, target: Target): Values {
   const { name } = target;
   const entries = entriesOf(start, target);
@@ -113,17 +132,20 @@ export function unsetValue(start: Values, target: Target): Values {
 
   // Removing one definition may uncover another.
   let values = start;
-  const tried: Place[] = [];
+  const triedPlaces: Place[] = [];
+
   for (;;) {
     const current = entries.flatMap(entry => values.find(entry) ?? []);
     const [place] = current
       .flatMap(({ source }) => source.place ?? [])
-      .filter(found => !tried.some(old => isDeepStrictEqual(old, found)));
+      .filter(candidate => !triedPlaces.some(old => isDeepStrictEqual(old, candidate)));
     if (!place) break;
-    tried.push(place);
+    triedPlaces.push(place);
+
     const changed = withValueAt(values, place, undefined);
     if (place.name === name || values.changedServices(changed, name).length === 0) values = changed;
   }
+
   if (values === start)
     throw new CommandFailed(
       `${name} is written in ${first.source.file ? first.source.name : "a compose file"}, which \`env\` does not edit. Remove it there`,
@@ -136,6 +158,7 @@ export function unsetValue(start: Values, target: Target): Values {
   return values;
 }
 
+/** Returns whether a variable is unchanged for all services that are not in `except`. */
 const keepsValues = (before: Values, after: Values, name: string, except: readonly string[]): boolean =>
   before.services.every(
     service =>
@@ -148,7 +171,10 @@ const storedEnvFiles = (values: Values): string[] =>
     file => isParsed(file, values) || (isMounted(file, values) && isEnvFile(file)),
   );
 
-/** A mounted file is kept in agreement with the environment, because its application may prefer either. */
+/**
+ * Returns the places to edit in order to change these entries. The places include lines of mounted env
+ * files, because an application may prefer such a file to its environment.
+ */
 function placesOf(values: Values, entries: readonly Entry[]): Place[] {
   const places = entries.flatMap(({ name, service = "", source, variable }): Place[] => [
     ...(source.place ? [source.place] : variable ? [{ kind: "variable" as const, name: variable }] : []),

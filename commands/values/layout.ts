@@ -4,7 +4,10 @@ import { isTree, mapValues } from "../../components/stack/compose/tree";
 import { isMounted, isParsed, isRaw, parsedLines, whyUnfit, withLine, withValueAt } from "./places";
 import type { Values } from "./values";
 
-/** Moves each variable that outranks a stored line into that line. If a compose file needs the variable, the line refers to it. */
+/**
+ * Removes duplicate definitions: a variable that overrides a line of a stored env file is moved into that
+ * line. If a compose file needs the variable, the variable stays, and the line refers to the variable.
+ */
 export function withSingleDefinitions(start: Values): Values {
   const parsedFiles = Object.keys(start.sources.storedFiles ?? {})
     .filter(file => isParsed(file, start))
@@ -17,36 +20,44 @@ export function withSingleDefinitions(start: Values): Values {
       .map(({ file }) => ({ kind: "line", file, name }) as const);
     if (lines.length === 0) continue;
 
-    const written = (line: (typeof lines)[0]) =>
+    const withValueInLine = (line: (typeof lines)[0]) =>
       whyUnfit(value, line.file, values) ? values : withValueAt(values, line, value);
-    const [only, other] = lines;
-    if (only && !other)
-      values = values.replaceIfEquivalent(withValueAt(written(only), { kind: "variable", name }, undefined));
+    const [firstLine, secondLine] = lines;
+    if (firstLine && !secondLine)
+      values = values.replaceIfEquivalent(withValueAt(withValueInLine(firstLine), { kind: "variable", name }, undefined));
 
     for (const line of Object.hasOwn(values.sources.variables, name) ? lines : [])
       values = values.replaceIfEquivalent(
         isMounted(line.file, values) || isRaw(line.file, values)
-          ? written(line)
+          ? withValueInLine(line)
           : withLine(values, line, `\${${name}}`),
       );
   }
   return values;
 }
 
+/** Matches a name that can be a key in Pulumi's configuration, which reserves `secure` for encrypted values. */
+const IS_CONFIG_KEY = /^(?!secure$)[a-z_][\w.-]*$/i;
+
+const compareNames = ([a]: readonly [string, string], [b]: readonly [string, string]): number =>
+  Number(a > b) - Number(a < b);
+
 /** A stored file's text, or its lines by name. */
 type StoredFile = string | Record<string, string>;
 
-/** A mounted file stays whole. So does one whose values depend on the order of its lines. */
-export function storedFilesOf(values: Values): Record<string, StoredFile> {
+/**
+ * Returns each stored env file as a map of names, so that Git can merge changes. A file stays a single text
+ * if it is mounted, has a name that Pulumi's configuration does not allow, or depends on the order of its
+ * lines.
+ */
+export function toConfigFormat(values: Values): Record<string, StoredFile> {
   const { storedFiles = {} } = values.sources;
   return mapValues(storedFiles, (text, file) => {
     if (!isParsed(file, values) || isMounted(file, values)) return text;
 
-    const lines = Object.fromEntries(
-      parsedLines(file, values).sort(([a], [b]) => Number(a > b) - Number(a < b)),
-    );
+    const lines = Object.fromEntries(parsedLines(file, values).sort(compareNames));
     const names = Object.keys(lines);
-    const fitsMap = names.length > 0 && names.every(name => /^(?!secure$)[a-z_][\w.-]*$/i.test(name));
+    const fitsMap = names.length > 0 && names.every(name => IS_CONFIG_KEY.test(name));
     if (!fitsMap) return text;
 
     const joined = joinLines(lines);

@@ -9,34 +9,41 @@ import type { Place } from "../../components/stack/variable-sources";
 import { CommandFailed } from "../common/process";
 import type { Values } from "./values";
 
-/** @param value - `undefined` removes the name. */
+/**
+ * Returns the stack's values with `value` written into a variable, a service's environment or a stored env
+ * file.
+ * @param value - `undefined` removes the name.
+ */
 export function withValueAt(values: Values, place: Place, value: string | undefined): Values {
   const { variables, environment = {} } = values.sources;
   switch (place.kind) {
     case "variable":
       return values.with({ variables: withKey(variables, place.name, value) });
     case "environment": {
-      const ofService = withKey(getOwnProperty(environment, place.service) ?? {}, place.name, value);
-      const isEmpty = Object.keys(ofService).length === 0;
+      const serviceEnvironment = withKey(getOwnProperty(environment, place.service) ?? {}, place.name, value);
+      const isEmpty = Object.keys(serviceEnvironment).length === 0;
       return values.with({
-        environment: withKey(environment, place.service, isEmpty ? undefined : ofService),
+        environment: withKey(environment, place.service, isEmpty ? undefined : serviceEnvironment),
       });
     }
     case "line":
-      return withLine(values, place, value && spelled(value, place.file, values));
+      return withLine(values, place, value && quoteForFile(value, place.file, values));
   }
 }
 
-/** @param written - The text after "=", or `undefined` to remove the line. */
+/**
+ * Returns the stack's values with a line of a stored env file set or removed.
+ * @param valueText - The text after "=", or `undefined` to remove the line.
+ */
 export function withLine(
   values: Values,
   { file, name }: { file: string; name: string },
-  written: string | undefined,
+  valueText: string | undefined,
 ): Values {
   const { storedFiles = {} } = values.sources;
   const text = isMounted(file, values)
-    ? editMounted(storedFiles[file] ?? "", name, written)
-    : editParsed(parsedLines(file, values), name, written);
+    ? editMounted(storedFiles[file] ?? "", name, valueText)
+    : editParsed(parsedLines(file, values), name, valueText);
   // Swarm refuses an empty secret.
   return values.with({ storedFiles: { ...storedFiles, [file]: text || "\n" } });
 }
@@ -44,6 +51,7 @@ export function withLine(
 export const isMounted = (file: string, { merged }: Values): boolean =>
   merged.disk.stored.mounted.has(path.resolve(file));
 
+/** Returns whether Compose reads a file as an env file. */
 export const isParsed = (file: string, { merged }: Values): boolean =>
   merged.disk.formats.has(path.resolve(file));
 
@@ -66,27 +74,35 @@ export function parsedLines(file: string, values: Values): Line[] {
   return parse(text, refuse).map(({ name, span }) => [name, text.slice(...span)]);
 }
 
-function withKey<T>(all: Readonly<Record<string, T>>, key: string, value: T | undefined): Record<string, T> {
-  const others = Object.fromEntries(Object.entries(all).filter(([other]) => other !== key));
+/** Returns a copy of an object with a key set, or without that key if `value` is `undefined`. */
+function withKey<T>(object: Readonly<Record<string, T>>, key: string, value: T | undefined): Record<string, T> {
+  const others = Object.fromEntries(Object.entries(object).filter(([other]) => other !== key));
   return value === undefined ? others : { ...others, [key]: value };
 }
 
-function editParsed(lines: readonly Line[], name: string, written: string | undefined): string {
-  const replacement = written === undefined ? "" : `${name}=${written}\n`;
-  const text = lines.map(([other, line]) => (other === name ? replacement : `${line}\n`)).join("");
-  return lines.some(([other]) => other === name) ? text : replacement + text;
+/**
+ * Returns an env file's text with the line for `name` replaced or added. Without `valueText`, removes that
+ * line.
+ */
+function editParsed(lines: readonly Line[], name: string, valueText: string | undefined): string {
+  const replacement = valueText === undefined ? "" : `${name}=${valueText}\n`;
+  const text = lines.map(([lineName, line]) => (lineName === name ? replacement : `${line}\n`)).join("");
+  return lines.some(([lineName]) => lineName === name) ? text : replacement + text;
 }
 
-/** An application reads this file by its own rules, so all other characters stay. */
-function editMounted(text: string, name: string, written: string | undefined): string {
-  if (written === undefined) return withoutLines(text, name);
-  if (linesIn(text).has(name)) return replaceLines(text, other => (other === name ? written : undefined));
+/**
+ * Sets or removes the line for `name` in a mounted env file. The rest of the text is preserved exactly,
+ * because the application parses the file itself.
+ */
+function editMounted(text: string, name: string, valueText: string | undefined): string {
+  if (valueText === undefined) return withoutLines(text, name);
+  if (linesIn(text).has(name)) return replaceLines(text, lineName => (lineName === name ? valueText : undefined));
 
   const newline = text.includes("\r\n") ? "\r\n" : "\n";
-  return `${text}${text.endsWith("\n") ? "" : newline}${name}=${written}${newline}`;
+  return `${text}${text.endsWith("\n") ? "" : newline}${name}=${valueText}${newline}`;
 }
 
-/** Says why a stored file cannot have a value, if it cannot. */
+/** Returns why a value cannot be written into a stored env file, or `undefined` if it can. */
 export function whyUnfit(value: string, file: string, values: Values): string | undefined {
   if (isRaw(file, values))
     return /[\r\n]/.test(value)
@@ -99,7 +115,11 @@ export function whyUnfit(value: string, file: string, values: Values): string | 
     : undefined;
 }
 
-function spelled(value: string, file: string, values: Values): string {
+/**
+ * Returns a value with the quotes and escapes that a stored env file needs.
+ * @throws CommandFailed if the file cannot represent the value.
+ */
+function quoteForFile(value: string, file: string, values: Values): string {
   const reason = whyUnfit(value, file, values);
   if (reason)
     throw new CommandFailed(

@@ -7,7 +7,8 @@ export const ADDRESS_VARIABLE = /HOST|UR[LI]|DSN|ORIGIN|DOMAIN|SERVER|ENDPOINT/i
 export const BUILD_VARIABLE = /^((NEXT_|NUXT_)?PUBLIC|VITE|REACT_APP|VUE_APP|GATSBY)_/;
 
 /**
- * Pulumi masks an encrypted value wherever it occurs in a message, so what is plainly no secret stays plain.
+ * Returns whether to encrypt a variable. Host names and common values such as `true` are not encrypted,
+ * because Pulumi would mask them in every message.
  * @param names - The names in the stack's messages, such as those of its services.
  */
 export function isSecret(name: string, value: string, names: readonly string[]): boolean {
@@ -17,5 +18,5 @@ export function isSecret(name: string, value: string, names: readonly string[]):
   return value !== "" && !(isOptional(name) && (isAddress || isCommon));
 }
 
-/** A build argument cannot be encrypted. */
+/** Returns whether a variable's name allows storing its value unencrypted, as a build argument requires. */
 export const mayBePublic = (name: string): boolean => isOptional(name) || BUILD_VARIABLE.test(name);

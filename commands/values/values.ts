@@ -30,10 +30,13 @@ export interface Entry {
 const BUILT_IN = ["COMPOSE_PROJECT_NAME", "COMPOSE_PROFILES", COMMIT_VARIABLE];
 const NOT_SET: Source = { name: "not set" };
 
-const known = (value: unknown): string | undefined =>
+const resolvedText = (value: unknown): string | undefined =>
   typeof value === "string" && !hasErrorMarker(value) ? value : undefined;
 
-/** Immutable. The functions in this folder try a change on a new instance, and compare the results. */
+/**
+ * An immutable view of the variables that a stack's services get. To try a change, create a new instance
+ * and compare the two.
+ */
 export class Values {
   public readonly compose: Compose;
   public readonly merged: Merged;
@@ -70,7 +73,10 @@ export class Values {
     return this.named(name).find(entry => entry.service === service);
   }
 
-  /** Returns the services that have an entry, or whose settings depend on it. */
+  /**
+   * Returns the services that use an entry. For a variable that is used indirectly, changes its value and
+   * sees which services differ.
+   */
   public servicesOf({ name, service, value = "" }: Entry): string[] {
     if (service !== undefined) return [service];
     if (!this.merged.used.has(name)) return [];
@@ -83,6 +89,7 @@ export class Values {
     return users;
   }
 
+  /** Returns whether an entry affects neither a service nor any other part of the compose files. */
   public isUnused(entry: Entry): boolean {
     if (this.servicesOf(entry).length > 0) return false;
     // A variable counts as used if it outranks a line of `.env`, even if services only mount that file.
@@ -115,12 +122,16 @@ export class Values {
     return other.compose.errors.filter(error => !old.has(JSON.stringify(error)));
   }
 
+  /**
+   * Returns whether `other` deploys the same stack, without new errors.
+   * @param ignored - A variable whose value may differ.
+   */
   public isEquivalent(other: Values, ignored?: string): boolean {
-    const shared = ({ compose }: Values) => ({ ...compose.file, services: undefined });
+    const topLevelOf = ({ compose }: Values) => ({ ...compose.file, services: undefined });
     return (
       this.changedServices(other, ignored).length === 0 &&
       this.newErrors(other).length === 0 &&
-      isDeepStrictEqual(shared(this), shared(other))
+      isDeepStrictEqual(topLevelOf(this), topLevelOf(other))
     );
   }
 
@@ -130,8 +141,8 @@ export class Values {
   }
 
   /**
-   * Maps each variable that only the services' environments refer to, to those services. For any other variable,
-   * `servicesOf` must read the stack again with a different value.
+   * Maps variables to the services whose environments refer to them. Leaves out the variables that are also
+   * used elsewhere, for which `servicesOf` must parse the stack again.
    */
   private directUsers(): Map<string, string[]> {
     const uses = this.entries.flatMap(({ name, service }) => {
@@ -151,30 +162,35 @@ export class Values {
     return new Map([...direct].map(([name, group]) => [name, [...new Set(group.map(use => use.service))]]));
   }
 
+  /**
+   * Returns everything that a service is deployed with, for comparisons.
+   * @param ignored - A variable to leave out.
+   */
   private effectOn(service: string, ignored?: string): unknown {
     const { file, builds, contents, release } = this.compose;
     const settings = getOwnProperty(file.services, service);
     const values = this.entries.filter(entry => entry.service === service && entry.name !== ignored);
 
     // The lines of a stored file are among the values.
-    const copies = Object.values(this.sources.storedFiles ?? {}).map(text =>
+    const storedContents = Object.values(this.sources.storedFiles ?? {}).map(text =>
       Buffer.from(text).toString("base64"),
     );
-    const mounted = (["configs", "secrets"] as const)
+    const mountedContents = (["configs", "secrets"] as const)
       .flatMap(kind =>
         listOf(settings?.[kind]).map(mount => contents[kind][String(treeOf(mount).source)] ?? ""),
       )
-      .filter(data => !copies.includes(data));
+      .filter(data => !storedContents.includes(data));
 
     const environment = new Map(values.map(({ name, value }) => [name, value]));
     return [
       { ...settings, environment },
-      mounted,
+      mountedContents,
       getOwnProperty(builds, service),
       getOwnProperty(release, service),
     ];
   }
 
+  /** Returns a service's variables, from its environment and from the stored env files that it mounts. */
   private entriesOf(service: string): Entry[] {
     const environment = treeOf(this.compose.file.services[service]?.environment);
     const declared = treeOf(
@@ -183,38 +199,42 @@ export class Values {
     const inEnvironment = Object.keys({ ...treeOf(declared.environment), ...environment }).map(
       (name): Entry => {
         const { source, variable } = this.origins.definitionOf(service, name);
-        const value = known(getOwnProperty(environment, name));
-        const ofVariable = variable === undefined ? undefined : this.origins.ofVariable(variable);
+        const value = resolvedText(getOwnProperty(environment, name));
+        const variableSource = variable === undefined ? undefined : this.origins.ofVariable(variable);
         return {
           name,
           service,
           value,
           variable,
-          source: ofVariable ?? (variable && value === undefined ? NOT_SET : source),
+          source: variableSource ?? (variable && value === undefined ? NOT_SET : source),
         };
       },
     );
 
     // Libraries that load env files leave the variables alone that are already set.
     const unset = inEnvironment.filter(({ value }) => value === undefined);
-    const all = [
+    const byRisingPrecedence = [
       ...unset,
       ...this.mountedLines(service),
       ...inEnvironment.filter(({ value }) => value !== undefined),
     ];
-    return [...new Map(all.map(entry => [entry.name, entry])).values()];
+    return [...new Map(byRisingPrecedence.map(entry => [entry.name, entry])).values()];
   }
 
-  /** Returns the variables that no service gets under their own name, or that other settings use too. */
+  /**
+   * Returns an entry for each stack variable that the services' `entries` do not already show, or that is
+   * also used outside a service's environment.
+   */
   private variablesBeside(entries: readonly Entry[]): Entry[] {
     const { disk, lookUp } = this.merged;
     // `merged.used` also has the text after each "$" in an env file, which may be part of a password.
     const { used, files } = loadSources(this.sources, new ErrorCollector());
     const inSettings = new Set(this.origins.usedInSettings());
     const referenced = [...used, ...inSettings];
-    const written =
+    const composeText =
       files.composeFiles.map(name => disk.text(name, () => undefined)).join() + this.sources.files.join();
-    const words = new Set(written.match(/\w+/g));
+
+    const words = new Set(composeText.match(/\w+/g));
     const names = new Set([
       ...Object.keys(this.sources.variables),
       ...files.variableFiles.flatMap(name => [...disk.storedEntries(name).keys()]),
@@ -229,7 +249,7 @@ export class Values {
         ?.some(entry => entry.variable === name || (source.place && isDeepStrictEqual(entry.source, source)));
       return isListed && !inSettings.has(name)
         ? []
-        : { name, value: known(lookUp(name)), source, variable: name };
+        : { name, value: resolvedText(lookUp(name)), source, variable: name };
     });
   }
 }

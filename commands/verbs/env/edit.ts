@@ -28,19 +28,23 @@ interface Line {
   readonly services: readonly string[];
 }
 
-/** @param check - Refuses a result. In a terminal, the user can then correct the file. */
+/**
+ * Opens the values in the user's editor, and returns the edited values.
+ * @param check - Throws if the result is invalid. In a terminal, the user can then correct the file.
+ */
 export async function editValues(values: Values, check: (edited: Values) => void): Promise<Values> {
   const before = groupsOf(values).flatMap(({ name, value, services }) =>
     value === undefined ? [] : { name, value, services },
   );
   const folder = new PrivateFolder();
   const file = path.join(folder.path, `${values.sources.name}.env`);
+
   try {
-    writeFileSync(file, textOf(before, values), { mode: 0o600 });
+    writeFileSync(file, formatEditorFile(before, values), { mode: 0o600 });
     for (;;) {
       await openEditor(file);
       try {
-        const edited = apply(values, before, linesOf(readFileSync(file, "utf8"), values));
+        const edited = applyEdits(values, before, parseEditorFile(readFileSync(file, "utf8"), values));
         check(edited);
         return edited;
       } catch (error) {
@@ -67,35 +71,39 @@ async function openEditor(file: string): Promise<void> {
     );
 }
 
-function textOf(lines: readonly Line[], { services }: Values): string {
+/** Returns the text to edit: `NAME=value` lines, under headings that name their services. */
+function formatEditorFile(lines: readonly Line[], { services }: Values): string {
   const headings = new Set([...lines.map(line => line.services.join(", ")), ...services].sort());
   const sections = [...headings].map(heading => {
-    const below = lines.filter(line => line.services.join(", ") === heading);
-    return `\n# Services: ${heading}\n${below.map(({ name, value }) => `${name}=${escaped(value)}\n`).join("")}`;
+    const sectionLines = lines.filter(line => line.services.join(", ") === heading);
+    return `\n# Services: ${heading}\n${sectionLines.map(({ name, value }) => `${name}=${escaped(value)}\n`).join("")}`;
   });
   return HEADER + sections.join("");
 }
 
-function linesOf(saved: string, values: Values): Line[] {
+/** Parses the saved file. Each line applies to the services in the heading above it. */
+function parseEditorFile(saved: string, values: Values): Line[] {
   const text = saved.replaceAll(/\r\n?/g, "\n");
   if (!text.trim()) throw new CommandFailed("the file is empty, so nothing was changed");
+
   const refuse = (line: number, reason: string): never => {
     throw new CommandFailed(`line ${line} ${reason}`);
   };
 
   let heading: string | undefined;
   let line = 1;
-  return parseEnvFile(text, refuse).map(({ name, value, isLiteral, span: [start, end] }, i, all) => {
-    line += text.slice(all[i - 1]?.span[0], start).split("\n").length - 1;
-    heading = [...text.slice(all[i - 1]?.span[1], start).matchAll(HEADING)].at(-1)?.[1] ?? heading;
+  return parseEnvFile(text, refuse).map(({ name, value, isLiteral, span: [start, end] }, i, entries) => {
+    line += text.slice(entries[i - 1]?.span[0], start).split("\n").length - 1;
+    heading = [...text.slice(entries[i - 1]?.span[1], start).matchAll(HEADING)].at(-1)?.[1] ?? heading;
     if (heading === undefined) return refuse(line, 'has no heading such as "# Services: web" above it');
     if (value === undefined) return refuse(line, "is not in the form NAME=value");
 
-    const written = text.slice(start, end).replace(/^[^=:]*.\s*/, "");
-    const isAmbiguous = written.startsWith('"')
-      ? written.replaceAll(/\\[^]/g, "").includes("$")
-      : /\$| #/.test(written);
+    const valueText = text.slice(start, end).replace(/^[^=:]*.\s*/, "");
+    const isAmbiguous = valueText.startsWith('"')
+      ? valueText.replaceAll(/\\[^]/g, "").includes("$")
+      : /\$| #/.test(valueText);
     if (!isLiteral && isAmbiguous) refuse(line, 'has "$" or "#" in its value; put that in single quotes');
+
     return {
       name,
       value: isLiteral ? value : interpolate(value, () => undefined),
@@ -104,41 +112,49 @@ function linesOf(saved: string, values: Values): Line[] {
   });
 }
 
-function apply(start: Values, before: readonly Line[], after: readonly Line[]): Values {
+/**
+ * Sets the variables whose lines the user has added or changed, and unsets the variables whose lines are
+ * gone.
+ */
+function applyEdits(start: Values, before: readonly Line[], after: readonly Line[]): Values {
   const oldLines = byName(before);
   const newLines = byName(after);
 
-  let values = start;
-  for (const line of after.filter(
+  const changedLines = after.filter(
     line => !oldLines.get(line.name)?.some(old => isDeepStrictEqual(old, line)),
-  )) {
+  );
+
+  let values = start;
+  for (const line of changedLines) {
     const { name, services, value } = line;
     checkName(name);
     if (services.length === 0 && start.named(name).length === 0)
       throw new CommandFailed(`the heading above ${name} names no service`);
-    if (
-      newLines
-        .get(name)
-        ?.some(other => other.value !== value && other.services.some(service => services.includes(service)))
-    )
+
+    const hasConflict = newLines
+      .get(name)
+      ?.some(other => other.value !== value && other.services.some(service => services.includes(service)));
+    if (hasConflict)
       throw new CommandFailed(`a service has two lines for ${name}; delete one`);
 
     // If only the heading has changed, the other services keep their references.
-    const same = oldLines.get(name)?.find(old => old.value === value);
-    const added = services.filter(service => !same?.services.includes(service));
-    if (!same || added.length > 0) values = setValue(values, { name, services: added }, value);
+    const oldLineWithValue = oldLines.get(name)?.find(old => old.value === value);
+    const addedServices = services.filter(service => !oldLineWithValue?.services.includes(service));
+    if (!oldLineWithValue || addedServices.length > 0) values = setValue(values, { name, services: addedServices }, value);
   }
 
   for (const { name, services } of before) {
-    const kept = newLines.get(name) ?? [];
+    const remainingLines = newLines.get(name) ?? [];
     const target = {
       name,
-      services: services.filter(service => !kept.some(line => line.services.includes(service))),
+      services: services.filter(service => !remainingLines.some(line => line.services.includes(service))),
     };
     const isUnusedDeleted =
-      kept.every(line => line.services.length > 0) && entriesOf(values, target).length > 0;
-    if (kept.length === 0 && values.named(name).length > 0) values = unsetValue(values, { name });
-    else if (services.length > 0 ? kept.length > 0 && target.services.length > 0 : isUnusedDeleted)
+      remainingLines.every(line => line.services.length > 0) && entriesOf(values, target).length > 0;
+    const hasLostServices = remainingLines.length > 0 && target.services.length > 0;
+
+    if (remainingLines.length === 0 && values.named(name).length > 0) values = unsetValue(values, { name });
+    else if (services.length > 0 ? hasLostServices : isUnusedDeleted)
       values = unsetValue(values, target);
   }
   return values;

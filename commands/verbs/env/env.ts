@@ -23,9 +23,10 @@ interface ForServices extends InStack {
   readonly service?: readonly string[];
 }
 
+/** `env list`: prints each variable with its services and its source, but without its value. */
 export async function list(source: Source, options: InStack & Json): Promise<void> {
   const stacks = options.in === undefined ? await configuredStacks(source) : [await stackOf(source, options)];
-  const all = stacks.flatMap(stack =>
+  const variables = stacks.flatMap(stack =>
     groupsOf(stack.read()).map(({ name, services, sources }) => ({
       stack: stack.name,
       name,
@@ -33,66 +34,76 @@ export async function list(source: Source, options: InStack & Json): Promise<voi
       sources,
     })),
   );
-  const rows = all.map(({ stack, name, services, sources }) => [
+
+  const rows = variables.map(({ stack, name, services, sources }) => [
     stacks.length > 1 ? stack : "",
     name,
     services.join(", ") || "none",
     sources.join("; "),
   ]);
-  show(options, all, () =>
+  show(options, variables, () =>
     rows.length > 0
       ? `${table(["STACK", "NAME", "SERVICES", "SOURCE"], rows)}\n`
       : "No service has a variable. Add one with `digitalocean-swarm env set NAME`.\n",
   );
 }
 
+/** `env get`: prints a variable's value. */
 export async function get(source: Source, name: string, options: ForServices): Promise<void> {
   const values = (await stackOf(source, options)).read();
   const { services } = await existingTarget(values, name, options);
   const entries = values
     .named(name)
     .filter(entry => !services || values.servicesOf(entry).some(user => services.includes(user)));
-  const direct = entries.filter(({ service }) => service !== undefined);
-  const [value, other] = new Set((direct.length > 0 ? direct : entries).flatMap(entry => entry.value ?? []));
+  const serviceEntries = entries.filter(({ service }) => service !== undefined);
+  const [value, differentValue] = new Set((serviceEntries.length > 0 ? serviceEntries : entries).flatMap(entry => entry.value ?? []));
 
   if (value === undefined)
     throw new CommandFailed(`${name} has no value${services ? ` for ${services.join(", ")}` : ""}`);
-  if (other !== undefined)
+  if (differentValue !== undefined)
     throw new CommandFailed(`these services have different values of ${name}: name one of them`);
   process.stdout.write(process.stdout.isTTY ? `${value}\n` : value);
 }
 
+/** `env set`: stores a value from the prompt or from stdin. */
 export async function set(
   source: Source,
   name: string,
   options: ForServices & { readonly raw?: boolean },
 ): Promise<void> {
   checkName(name);
-  await change(await stackOf(source, options), async values => {
+  await changeValues(await stackOf(source, options), async values => {
     const target = await targetOf(values, name, options.service);
     return setValue(values, target, await readValue(name, options.raw ?? false));
   });
 }
 
+/** `env unset`: removes a variable. */
 export async function unset(source: Source, name: string, options: ForServices): Promise<void> {
-  await change(await stackOf(source, options), async values =>
+  await changeValues(await stackOf(source, options), async values =>
     unsetValue(values, await existingTarget(values, name, options)),
   );
 }
 
+/** `env edit`: lets the user change a stack's values in an editor. */
 export async function edit(source: Source, options: InStack): Promise<void> {
-  await change(await stackOf(source, options), values =>
+  await changeValues(await stackOf(source, options), values =>
     editValues(values, edited => refuseNewErrors(values, edited)),
   );
 }
 
+/** Returns the stack that `--in` names, or the only stack of the configuration. */
 async function stackOf(source: Source, options: InStack): Promise<ConfiguredStack> {
-  const all = await configuredStacks(source);
-  const [stack, other] = all.filter(({ name }) => name === (options.in ?? name));
-  if (stack && !other) return stack;
-  throw new CommandFailed(`choose one of the stacks: ${all.map(({ name }) => `--in ${name}`).join(", or ")}`);
+  const stacks = await configuredStacks(source);
+  const [stack, secondMatch] = stacks.filter(({ name }) => name === (options.in ?? name));
+  if (stack && !secondMatch) return stack;
+  throw new CommandFailed(`choose one of the stacks: ${stacks.map(({ name }) => `--in ${name}`).join(", or ")}`);
 }
 
+/**
+ * Returns the variable and the services that a command applies to. Throws if the stack has no such
+ * variable.
+ */
 function existingTarget(values: Values, name: string, { service }: ForServices): Promise<Target> {
   if (values.named(name).length > 0) return targetOf(values, name, service);
   checkName(name);
@@ -111,10 +122,15 @@ function refuseNewErrors(before: Values, after: Values): void {
     throw new CommandFailed(`nothing was changed, because the stack would be invalid:${errorLines(errors)}`);
 }
 
-async function change(stack: ConfiguredStack, act: (values: Values) => Promise<Values>): Promise<void> {
+/**
+ * Applies `transform` to a stack's values, saves the result in the configuration, and prints what has
+ * changed.
+ */
+async function changeValues(stack: ConfiguredStack, transform: (values: Values) => Promise<Values>): Promise<void> {
   const before = stack.read();
-  const after = withSingleDefinitions(await act(withSingleDefinitions(before)));
+  const after = withSingleDefinitions(await transform(withSingleDefinitions(before)));
   refuseNewErrors(before, after);
+
   const changes = await stack.write(after);
   if (changes.length === 0) {
     print("Nothing has changed.\n");
@@ -123,10 +139,13 @@ async function change(stack: ConfiguredStack, act: (values: Values) => Promise<V
 
   const lines = [...describeChanges(before, after)];
   if (lines.length === 0) lines.push("No value in effect has changed. Each is now stored only once.");
+
   for (const { path } of changes.filter(({ isPlain }) => isPlain))
     lines.push(`${path} is not encrypted: see docs/variables.md.`);
+
   print(
     `${lines.join("\n")}\nCommit ${path.basename(stack.config.file)}, and release it with \`digitalocean-swarm deploy\`.\n`,
   );
+
   for (const warning of warningsOf(before, after)) report(`warning: ${warning}`);
 }

@@ -8,6 +8,7 @@ export interface Group {
   readonly sources: readonly string[];
 }
 
+/** Groups the entries that have the same name and value, and sorts the groups by name. */
 export function groupsOf(values: Values, entries: readonly Entry[] = values.entries): Group[] {
   const groups = new Map<string, Group>();
   for (const entry of entries) {
@@ -18,13 +19,14 @@ export function groupsOf(values: Values, entries: readonly Entry[] = values.entr
       name,
       value,
       services: [...new Set([...services, ...values.servicesOf(entry)])].sort(),
-      sources: [...new Set([...sources, sourceOf(entry)])],
+      sources: [...new Set([...sources, describeSource(entry)])],
     });
   }
   return [...groups.values()].sort((a, b) => a.name.localeCompare(b.name, "en"));
 }
 
-function sourceOf({ name, source, variable = name }: Entry): string {
+/** Says where an entry is defined, as in `stored .env`. */
+function describeSource({ name, source, variable = name }: Entry): string {
   const where =
     source.place?.kind === "line"
       ? `stored ${source.place.file}`

@@ -1,4 +1,4 @@
-/** Asks for a value and its services, or reads the value from stdin. */
+/** Prompts for a value and its services, or reads the value from stdin. */
 import { buffer } from "node:stream/consumers";
 
 import { deployedName } from "../../../components/stack/compose/translate/service-names";
@@ -9,7 +9,10 @@ import type { Target } from "../../values/change";
 import type { Values } from "../../values/values";
 import { groupsOf } from "./groups";
 
-/** The error does not quote the text, which may be a value. */
+/**
+ * Throws unless the text is a valid variable name. The error does not quote the text, which may be a
+ * secret.
+ */
 export function checkName(name: string): void {
   if (!/^[a-z_][\w.-]*$/i.test(name) || name === "secure")
     throw new CommandFailed(
@@ -17,41 +20,45 @@ export function checkName(name: string): void {
     );
 }
 
-/** Accepts `web` and `shop_web`, separated by commas or spaces. */
+/** Parses a list of services. Accepts `web` and `shop_web`, separated by commas or spaces. */
 export function servicesNamed(typed: string, { services, sources }: Values): string[] {
-  const named = (typed.match(/[^\s,]+/g) ?? []).map(deployedName).map(name => {
-    const found = services.includes(name)
+  const names = (typed.match(/[^\s,]+/g) ?? []).map(deployedName).map(name => {
+    const match = services.includes(name)
       ? name
       : services.find(service => `${sources.name}_${service}` === name);
-    if (found) return found;
+    if (match) return match;
     // The answer to the question for services may be a value that was pasted too early.
     throw new CommandFailed(`the stack has no such service. Choose from ${services.join(", ")}`);
   });
-  return [...new Set(named)];
+  return [...new Set(names)];
 }
 
-/** Asks for the services if the name is new, or has several values. */
-export async function targetOf(values: Values, name: string, given?: readonly string[]): Promise<Target> {
+/**
+ * Returns the variable and the services that a command applies to. Without `--service`, prompts for the
+ * services if the variable is new or has several values.
+ */
+export async function targetOf(values: Values, name: string, serviceFlags?: readonly string[]): Promise<Target> {
   const groups = groupsOf(
     values,
     values.named(name).filter(entry => entry.value !== undefined && !values.isUnused(entry)),
   );
   const isNew = values.named(name).length === 0;
-  if (!given && !isNew && groups.length <= 1) return { name };
-  if (!given && values.services.length === 1) return { name, services: values.services };
+  if (!serviceFlags && !isNew && groups.length <= 1) return { name };
+  if (!serviceFlags && values.services.length === 1) return { name, services: values.services };
 
   const problem = isNew
     ? `${name} is new. The services are ${values.services.join(", ")}`
     : `${name} has different values for ${groups.map(({ services }) => `(${services.join(", ")})`).join(" and ")}`;
-  if (!given && !(process.stdin.isTTY && process.stdout.isTTY))
+  if (!serviceFlags && !(process.stdin.isTTY && process.stdout.isTTY))
     throw new CommandFailed(`${problem}. Choose with --service`);
-  if (!given) report(`${problem}.`);
+  if (!serviceFlags) report(`${problem}.`);
 
-  const services = servicesNamed(given?.join() ?? (await prompt("Which services? ")), values);
+  const services = servicesNamed(serviceFlags?.join() ?? (await prompt("Which services? ")), values);
   if (services.length === 0) throw new CommandFailed("name at least one service");
   return { name, services };
 }
 
+/** Reads a value from the prompt or from stdin. With `isRaw`, the value is not trimmed, and may be empty. */
 export async function readValue(name: string, isRaw: boolean): Promise<string> {
   const text = process.stdin.isTTY ? await promptForValue(name) : (await buffer(process.stdin)).toString();
   if (isRaw) return text;
@@ -64,11 +71,13 @@ export async function readValue(name: string, isRaw: boolean): Promise<string> {
   return value;
 }
 
+/** Prompts for a value without showing it. Refuses pasted text with several lines, which would be cut off. */
 async function promptForValue(name: string): Promise<string> {
   let typed = "";
-  const record = (chunk: Buffer) => (typed += chunk.toString());
-  process.stdin.prependListener("data", record);
-  const value = await prompt(`Value of ${name}: `, true).finally(() => process.stdin.off("data", record));
+  const collectInput = (chunk: Buffer) => (typed += chunk.toString());
+  process.stdin.prependListener("data", collectInput);
+
+  const value = await prompt(`Value of ${name}: `, true).finally(() => process.stdin.off("data", collectInput));
 
   if (/[\r\n]\s*\S/.test(typed))
     throw new CommandFailed(`the prompt takes one line. Run \`digitalocean-swarm env set ${name} <FILE\``);

@@ -12,7 +12,7 @@ import { CommandFailed, messageOf } from "../../common/process";
 import { promptIfPassphraseMissing, type Source } from "../../pulumi/cli";
 import { type ConfigChange, ConfigFile } from "../../pulumi/config-file";
 import { enterProjectAbove } from "../../pulumi/project-folder";
-import { leavesOf, pathBelow, storedFilesOf } from "../../values/layout";
+import { leavesOf, pathBelow, toConfigFormat } from "../../values/layout";
 import { isParsed, parsedLines } from "../../values/places";
 import { isSecret, mayBePublic } from "../../values/secrecy";
 import { Values } from "../../values/values";
@@ -20,9 +20,11 @@ import { Values } from "../../values/values";
 /** Pulumi passes the whole configuration in one environment variable, which Linux limits to 128 KiB. */
 const MAX_KIB = 110;
 
+/** Returns the stacks that the Pulumi configuration lists, and changes into the project's folder. */
 export async function configuredStacks(source: Source): Promise<ConfiguredStack[]> {
   if (source.outputs !== undefined)
     throw new CommandFailed("`env` needs the Pulumi stack itself: leave out --outputs");
+
   const file = await ConfigFile.of(source);
   const config = await file.read().catch(async (error: unknown) => {
     if (await promptIfPassphraseMissing(messageOf(error))) return file.read();
@@ -30,15 +32,15 @@ export async function configuredStacks(source: Source): Promise<ConfiguredStack[
   });
 
   const key = Object.keys(config).find(name => name.endsWith(":stacks")) ?? "";
-  const all = treeOf(config[key]?.value);
-  if (Object.keys(all).length === 0)
+  const stacks = treeOf(config[key]?.value);
+  if (Object.keys(stacks).length === 0)
     throw new CommandFailed(
       `${path.basename(file.file)} has no \`stacks\`. If your own program creates the \`SwarmStack\`, pass the values as its arguments: see docs/variables.md`,
     );
 
   // The configuration's paths are relative to the project, which Pulumi also finds from a subfolder.
   enterProjectAbove();
-  return Object.keys(all).map(name => new ConfiguredStack(name, file, key, all));
+  return Object.keys(stacks).map(name => new ConfiguredStack(name, file, key, stacks));
 }
 
 export class ConfiguredStack {
@@ -54,20 +56,25 @@ export class ConfiguredStack {
     this.settings = treeOf(all[name]);
   }
 
-  /** @throws CommandFailed if the compose files cannot be read, because no value would then be known. */
+  /**
+   * Returns the stack's values, and warns of missing env files.
+   * @throws CommandFailed if the compose files cannot be read, because no value would then be known.
+   */
   public read(): Values {
     const sources = this.sources();
     const errors = new ErrorCollector();
     const values = new Values(sources);
     loadSources(sources, errors);
-    const blocking = errors.all.filter(
+
+    const blockingErrors = errors.all.filter(
       ({ kind, file = "" }) => kind !== "missing-file" || !isParsed(file, values),
     );
-    if (blocking.length > 0)
-      throw new CommandFailed(`fix the stack ${this.name} first:${errorLines(blocking)}`);
+    if (blockingErrors.length > 0)
+      throw new CommandFailed(`fix the stack ${this.name} first:${errorLines(blockingErrors)}`);
 
     for (const file of Object.keys(sources.storedFiles ?? {}))
       if (isParsed(file, values)) parsedLines(file, values);
+
     for (const file of new Set(values.compose.errors.flatMap(error => error.file ?? [])))
       if (isParsed(file, values))
         report(
@@ -76,29 +83,30 @@ export class ConfiguredStack {
     return values;
   }
 
-  /** Returns the changes that it has made. */
+  /** Saves the values in the Pulumi configuration, and returns the configuration's changes. */
   public async write(values: Values): Promise<ConfigChange[]> {
     const { variables, environment = {} } = values.sources;
-    const wanted = {
+    const desired = {
       variables,
-      storedFiles: storedFilesOf(values),
-      environment: mapValues(environment, ofService =>
-        mapValues(ofService, (value, name) => `${name}=${value}`),
+      storedFiles: toConfigFormat(values),
+      environment: mapValues(environment, serviceEnvironment =>
+        mapValues(serviceEnvironment, (value, name) => `${name}=${value}`),
       ),
     };
-    const bytes = encodedBytes({ ...this.all, [this.name]: { ...this.settings, ...wanted } });
+
+    const bytes = encodedBytes({ ...this.all, [this.name]: { ...this.settings, ...desired } });
     if (bytes > Math.max(MAX_KIB * 1024, encodedBytes(this.all)))
       throw new CommandFailed(
         `the configuration's \`stacks\` would exceed ${MAX_KIB} KiB, which Pulumi cannot pass to its program. Mount a large value from a local file`,
       );
 
-    const at = pathBelow("stacks", this.name);
+    const stackPath = pathBelow("stacks", this.name);
     const variablesByPath = new Map(
-      Object.keys(variables).map(name => [pathBelow(`${at}.variables`, name), name]),
+      Object.keys(variables).map(name => [pathBelow(`${stackPath}.variables`, name), name]),
     );
-    const changes = Object.entries(wanted)
+    const changes = Object.entries(desired)
       .flatMap(([key, tree]) =>
-        differences(this.settings[key], Object.keys(tree).length > 0 ? tree : undefined, `${at}.${key}`),
+        differences(this.settings[key], Object.keys(tree).length > 0 ? tree : undefined, `${stackPath}.${key}`),
       )
       .map(change => {
         const variable = variablesByPath.get(change.path);
@@ -112,40 +120,46 @@ export class ConfiguredStack {
     return this.config.isEncrypted(this.key, this.name, "variables", variable);
   }
 
+  /**
+   * Returns whether to store a variable unencrypted.
+   * @throws CommandFailed if a build argument uses a secret.
+   */
   private staysPlain(name: string, values: Values): boolean {
     const { variables } = values.sources;
     const argsOf = ({ compose }: Values) => mapValues(compose.builds, ({ args }) => args);
-    const isInBuild = !isDeepStrictEqual(
+    const isInBuildArgument = !isDeepStrictEqual(
       argsOf(values),
       argsOf(values.with({ variables: { ...variables, [name]: HIDDEN } })),
     );
-    if (isInBuild && !mayBePublic(name))
+    if (isInBuildArgument && !mayBePublic(name))
       throw new CommandFailed(
         `${name} is in a build argument, which cannot be secret. Pass it with \`build.secrets\``,
       );
 
     return (
-      isInBuild ||
+      isInBuildArgument ||
       !(this.isEncrypted(name) || isSecret(name, variables[name] ?? "", [this.name, ...values.services]))
     );
   }
 
+  /** Converts the stack's configuration to the input of the compose parser. */
   private sources(): Sources {
     const settingPrefix = `stacks.${this.name}.`;
     const settings = fromStoredByName(this.settings, (at, reason) => {
       throw new CommandFailed(`${settingPrefix}${at}: ${reason}`);
     });
-    const variables = texts(settings.variables);
+    const variables = toStringMap(settings.variables);
+
     return {
       name: typeof settings.name === "string" ? settings.name : this.name,
       settingPrefix,
-      files: [String(settings.compose), ...(items(settings.overrides) ?? [])],
-      envFiles: items(settings.envFiles),
-      profiles: items(settings.profiles) ?? [],
+      files: [String(settings.compose), ...(toStringList(settings.overrides) ?? [])],
+      envFiles: toStringList(settings.envFiles),
+      profiles: toStringList(settings.profiles) ?? [],
       variables,
       secrets: Object.entries(variables).flatMap(([name, value]) => (this.isEncrypted(name) ? value : [])),
-      storedFiles: texts(settings.storedFiles),
-      environment: mapValues(treeOf(settings.environment), texts),
+      storedFiles: toStringMap(settings.storedFiles),
+      environment: mapValues(treeOf(settings.environment), toStringMap),
       builds: isTree(settings.build),
     };
   }
@@ -154,15 +168,15 @@ export class ConfiguredStack {
 export const errorLines = (errors: readonly ComposeError[]): string =>
   errors.map(({ path, reason }) => `\n  - ${path}: ${reason}`).join("");
 
-const texts = (tree: unknown): Record<string, string> =>
+const toStringMap = (tree: unknown): Record<string, string> =>
   Object.fromEntries(
     Object.entries(treeOf(tree))
       .filter(([, value]) => value !== null)
       .map(([key, value]) => [key, String(value)]),
   );
 
-/** Like the program, this accepts a list that is written as one text with commas. */
-function items(list: unknown): string[] | undefined {
+/** Reads a list from the configuration. Like the program, this also accepts a comma-separated string. */
+function toStringList(list: unknown): string[] | undefined {
   if (typeof list === "string")
     return list
       .split(",")
@@ -171,18 +185,25 @@ function items(list: unknown): string[] | undefined {
   return Array.isArray(list) ? list.map(String) : undefined;
 }
 
-/** Pulumi encodes it as JSON twice, and escapes the characters of HTML. */
+/**
+ * Returns the size of a configuration value after Pulumi has encoded it as JSON twice, with HTML's
+ * characters escaped.
+ */
 const encodedBytes = (tree: Tree): number =>
   Buffer.byteLength(JSON.stringify(JSON.stringify(tree).replaceAll(/[<>&]/g, "\\u0000")));
 
-function differences(old: unknown, wanted: unknown, at: string): ConfigChange[] {
+/**
+ * Returns the changes that turn `old` into `desired` at the configuration path `at`. A change without a
+ * value is a removal.
+ */
+function differences(old: unknown, desired: unknown, at: string): ConfigChange[] {
   const added =
-    wanted === undefined ? [] : [...leavesOf(wanted, at)].map(([path, value]) => ({ path, value }));
+    desired === undefined ? [] : [...leavesOf(desired, at)].map(([path, value]) => ({ path, value }));
   if (old === undefined || old === null) return added;
-  if (isTree(old) && isTree(wanted))
-    return Object.keys({ ...old, ...wanted }).flatMap(key =>
-      differences(getOwnProperty(old, key), getOwnProperty(wanted, key), pathBelow(at, key)),
+  if (isTree(old) && isTree(desired))
+    return Object.keys({ ...old, ...desired }).flatMap(key =>
+      differences(getOwnProperty(old, key), getOwnProperty(desired, key), pathBelow(at, key)),
     );
-  if (isTree(old) || typeof wanted !== "string") return [{ path: at }, ...added];
-  return texts({ old }).old === wanted ? [] : added;
+  if (isTree(old) || typeof desired !== "string") return [{ path: at }, ...added];
+  return toStringMap({ old }).old === desired ? [] : added;
 }

@@ -6,36 +6,40 @@ import type { Entry, Values } from "../../values/values";
 const MIN_REPEATED_LENGTH = 12;
 
 const inUrl = (password: string): string => `:${password}@`;
-const has = ({ value = "" }: Entry, text: string): boolean => value.includes(text);
+const valueContains = ({ value = "" }: Entry, text: string): boolean => value.includes(text);
 /** Switches and numbers, as in `AUTH_ENABLED=true`, are equal by chance. */
 const isPassword = (name: string, value: string): boolean =>
   !isOptional(name) && value.length > "false".length;
 
+/**
+ * Returns a warning for each changed variable whose old value remains in another variable, or whose new
+ * value breaks a URL.
+ */
 export function warningsOf(before: Values, after: Values): string[] {
   const warnings = new Set<string>();
   for (const entry of after.entries) {
     const { name, value } = entry;
-    const old = before.find(entry)?.value ?? "";
-    if (value === undefined || value === old) continue;
+    const oldValue = before.find(entry)?.value ?? "";
+    if (value === undefined || value === oldValue) continue;
 
-    const othersThat = (matches: (other: Entry) => boolean) => {
+    const otherNamesWhere = (matches: (other: Entry) => boolean) => {
       const others = after.entries.filter(other => other.name !== name && matches(other));
       return [...new Set(others.map(other => other.name))].join(", ");
     };
-    const isDistinct = old.length >= MIN_REPEATED_LENGTH && !value.includes(old);
-    const hasOld = (other: Entry) =>
-      has(other, isDistinct ? old : inUrl(old)) ||
-      has(other, inUrl(encodeURIComponent(old))) ||
-      (other.value === old && isPassword(name, old) && isPassword(other.name, old));
+    const isDistinct = oldValue.length >= MIN_REPEATED_LENGTH && !value.includes(oldValue);
+    const hasOldValue = (other: Entry) =>
+      valueContains(other, isDistinct ? oldValue : inUrl(oldValue)) ||
+      valueContains(other, inUrl(encodeURIComponent(oldValue))) ||
+      (other.value === oldValue && isPassword(name, oldValue) && isPassword(other.name, oldValue));
 
-    const stale = old && othersThat(hasOld);
-    if (stale)
-      warnings.add(`the old value of ${name} is still in ${stale}. If they belong together, change that too`);
+    const staleNames = oldValue && otherNamesWhere(hasOldValue);
+    if (staleNames)
+      warnings.add(`the old value of ${name} is still in ${staleNames}. If they belong together, change that too`);
 
-    const broken = /[\s/?#@]/.test(value) && othersThat(other => has(other, inUrl(value)));
-    if (broken)
+    const brokenUrlNames = /[\s/?#@]/.test(value) && otherNamesWhere(other => valueContains(other, inUrl(value)));
+    if (brokenUrlNames)
       warnings.add(
-        `${name} has characters that break the URL in ${broken}. Choose letters and digits, or set the URL with the value percent-encoded`,
+        `${name} has characters that break the URL in ${brokenUrlNames}. Choose letters and digits, or set the URL with the value percent-encoded`,
       );
   }
   return [...warnings];

@@ -36,6 +36,7 @@ export interface Answers extends Review, Cluster {
   readonly alertUrl: string;
 }
 
+/** Collects and checks everything that `init` needs to write the project. */
 export async function promptForAnswers(questions: Questions): Promise<Answers> {
   const state = await currentState(questions.flags);
   const reviewed = await promptForApplication(questions);
@@ -45,25 +46,26 @@ export async function promptForAnswers(questions: Questions): Promise<Answers> {
   const backend = await promptForBackend(questions, name, state);
   let token = await promptForToken(questions);
   // A token may lack a scope that only a later step needs.
-  const api = async (isRepeated: boolean) => {
+  const getApi = async (isRepeated: boolean) => {
     if (isRepeated) token = (await promptForToken(questions, true)) || token;
     return apiOf(token);
   };
+
   const droplet = await questions.retry(async isRepeated =>
-    promptForDroplet(questions, await api(isRepeated)),
+    promptForDroplet(questions, await getApi(isRepeated)),
   );
   const clusterName = await questions.retry(async isRepeated =>
-    nameCluster(await api(isRepeated), name, backend.stack),
+    nameCluster(await getApi(isRepeated), name, backend.stack),
   );
 
-  const site = await promptForSite(questions, api, reviewed.draft);
+  const site = await promptForSite(questions, getApi, reviewed.draft);
   const { draft, open } = await reviewValues(questions, site, reviewed.open);
   const cluster = { clusterName, droplet, site };
   const config = Object.entries(configOf(cluster)).map(
     ([key, value]) => [key, { value, secret: false }] as const,
   );
   await questions.check(async isRepeated =>
-    requirePassed(await checkAccount(await api(isRepeated), wantedOf(Object.fromEntries(config)))),
+    requirePassed(await checkAccount(await getApi(isRepeated), wantedOf(Object.fromEntries(config)))),
   );
 
   const images = await promptForImages(questions, draft.view.compose);
@@ -73,30 +75,36 @@ export async function promptForAnswers(questions: Questions): Promise<Answers> {
   return { ...cluster, draft, open, backend, token, images, backups, isProtected, alertUrl };
 }
 
-/** Warns of the values that are still doubtful once the domain is known, and offers to set them. */
+/**
+ * Warns of values that do not suit production, and offers to set them. Returns the resulting draft, and the
+ * warnings that still apply.
+ */
 async function reviewValues(
   questions: Questions,
   site: Site,
-  earlier: readonly Suggestion[],
+  earlierWarnings: readonly Suggestion[],
 ): Promise<Review> {
-  const find = (draft: Draft) => [...unsuitableValues(draft, site), ...unreadEnvFiles(draft)];
-  const found = find(site.draft);
-  printWarnings(found);
+  const findWarnings = (draft: Draft) => [...unsuitableValues(draft, site), ...unreadEnvFiles(draft)];
+  const warnings = findWarnings(site.draft);
+  printWarnings(warnings);
 
   const hasSample = site.draft.original().storedFiles.size > 0;
   const isUnconfigured = site.draft.application.newFile !== undefined;
-  const asks = questions.mayChange && (found.length + earlier.length > 0 || hasSample || isUnconfigured);
-  const draft = asks ? await promptForValues(questions, site.draft) : site.draft;
-  const later = draft === site.draft ? found : find(draft);
-  if (earlier.length === 0) return { draft, open: later };
+  const shouldPrompt = questions.mayChange && (warnings.length + earlierWarnings.length > 0 || hasSample || isUnconfigured);
+  const draft = shouldPrompt ? await promptForValues(questions, site.draft) : site.draft;
+  const valueWarnings = draft === site.draft ? warnings : findWarnings(draft);
+  if (earlierWarnings.length === 0) return { draft, open: valueWarnings };
 
   // A value that was set meanwhile may have ended an earlier warning.
   const remaining = [...review(draft, () => false).open, ...unkeptData(draft), ...emptyPasswords(draft)];
-  const open = earlier.filter(suggestion => remaining.map(titleOf).includes(titleOf(suggestion)));
-  return { draft, open: [...open, ...later] };
+  const open = earlierWarnings.filter(suggestion => remaining.map(titleOf).includes(titleOf(suggestion)));
+  return { draft, open: [...open, ...valueWarnings] };
 }
 
-/** Two clusters with one name look like one whose state was lost. */
+/**
+ * Returns the default cluster name, or a name based on the project if the account already uses the default.
+ * A duplicate name would look like a cluster whose state was lost.
+ */
 async function nameCluster(api: Api, project: string, stack: string): Promise<string> {
   const droplets = await api.list<AccountDroplet>("droplets", "droplets");
   if (checkSameName(DEFAULT_CLUSTER, droplets).length === 0) return DEFAULT_CLUSTER;
@@ -108,6 +116,7 @@ async function nameCluster(api: Api, project: string, stack: string): Promise<st
   return name;
 }
 
+/** Returns the cluster's part of the Pulumi configuration. */
 export function configOf({ clusterName, droplet, site }: Cluster): Record<string, unknown> {
   return {
     ...(clusterName !== DEFAULT_CLUSTER && { name: clusterName }),

@@ -23,6 +23,10 @@ import { promptForSigningKeys } from "./values/signing-keys";
 import { promptForVariables } from "./values/variables";
 import { promptForVolumes } from "./volumes";
 
+/**
+ * Prompts for the compose files and for their changes for production. Returns the draft of the stack, and
+ * the remaining warnings.
+ */
 export async function promptForApplication(questions: Questions): Promise<Review> {
   const { flags, isInteractive } = questions;
   if (
@@ -30,16 +34,17 @@ export async function promptForApplication(questions: Questions): Promise<Review
     (!/^[a-z\d][\w-]{0,39}$/i.test(flags.name) || RESERVED.includes(flags.name))
   )
     refuse(`--name: use at most 40 letters, digits, "-" and "_", and none of ${RESERVED.join(", ")}`);
+
   for (const file of flags.envFile ?? []) if (!isFile(file)) refuse(`--env-file: ${file} is not a file`);
 
   const chosen = await promptForFiles(questions);
-  const name = flags.name ?? nameOf(path.dirname(path.resolve(chosen.files[0] ?? "")));
+  const name = flags.name ?? stackNameFor(path.dirname(path.resolve(chosen.files[0] ?? "")));
   const start = firstDraft({ ...chosen, name, flags });
   const hasBuilds = ({ view }: Draft) => view.services.some(({ build }) => build);
   if (hasBuilds(start)) await checkDocker(questions);
 
-  const staged = await promptForStages(questions, start);
-  const review = await promptForChanges(questions, staged, draft => requireValid(draft, isInteractive));
+  const withStages = await promptForStages(questions, start);
+  const review = await promptForChanges(questions, withStages, draft => requireValid(draft, isInteractive));
   // A change of profiles can add the first build.
   if (!hasBuilds(start) && hasBuilds(review.draft)) await checkDocker(questions);
 
@@ -49,15 +54,18 @@ export async function promptForApplication(questions: Questions): Promise<Review
     requireValid(answered);
     return answered;
   });
-  const unkept = [...unkeptData(complete)];
-  printWarnings(unkept);
+  const dataWarnings = [...unkeptData(complete)];
+  printWarnings(dataWarnings);
 
   const draft = await promptForSigningKeys(questions, await promptForPasswords(questions, complete));
-  describe(draft);
-  return { draft, open: [...review.open, ...unkept, ...emptyPasswords(draft)] };
+  printSelection(draft);
+  return { draft, open: [...review.open, ...dataWarnings, ...emptyPasswords(draft)] };
 }
 
-/** `.env` gives values to `${NAME}` only if the compose files use any of them. Otherwise it is the application's own. */
+/**
+ * Returns the draft of the stack before any changes. Without `--env-file`, `.env` is used for interpolation
+ * only if the compose files refer to one of its variables.
+ */
 export function firstDraft(application: Omit<Application, "envFiles">): Draft {
   const { flags } = application;
   if (flags.envFile)
@@ -66,6 +74,7 @@ export function firstDraft(application: Omit<Application, "envFiles">): Draft {
   const { folder, view } = new Draft({ ...application, envFiles: [], flags: { ...flags, profile: ["*"] } });
   const dotEnv = path.join(folder, ".env");
   const names = [...linesIn(textOf(dotEnv)).keys()];
+
   // The parser must get an unreadable file, to report it.
   const isUsed =
     names.length === 0
@@ -74,9 +83,14 @@ export function firstDraft(application: Omit<Application, "envFiles">): Draft {
   return new Draft({ ...application, envFiles: isUsed && isFile(dotEnv) ? [dotEnv] : [] });
 }
 
+/**
+ * Checks that this machine can build images. Without a terminal, a stopped Docker engine only causes a
+ * warning.
+ */
 async function checkDocker(questions: Questions): Promise<void> {
   const missing = await whyNoBuildx();
   if (missing) refuse(`the compose file builds images, but ${missing}`);
+
   const report = questions.isInteractive ? refuse : warn;
   await questions.check(async () => {
     if ((await run("docker", ["version"])).code !== 0)
@@ -86,20 +100,18 @@ async function checkDocker(questions: Questions): Promise<void> {
   });
 }
 
-function describe(draft: Draft): void {
+/** Prints the files and services that will be deployed, and the services and env files that are left out. */
+function printSelection(draft: Draft): void {
   const { services, written } = draft.view;
   say(`Deploying ${draft.application.files.join(" with ")}: ${namesOf(services)}.`);
+
   const inactive = Object.keys(written).filter(name => !services.some(({ keys }) => keys[1] === name));
   if (inactive.length > 0) say(`Not deployed without --profile: ${inactive.join(", ")}.`);
 
-  const used = envFilesOf(draft);
+  const usedEnvFiles = envFilesOf(draft);
+  const suitsProduction = (name: string) => PRODUCTION.test(name) || LOADED_FILES.includes(name);
   for (const file of pathsIn(draft.folder))
-    if (
-      isEnvFile(file) &&
-      (PRODUCTION.test(path.basename(file)) || LOADED_FILES.includes(path.basename(file))) &&
-      isFile(file) &&
-      !used.includes(file)
-    )
+    if (isEnvFile(file) && suitsProduction(path.basename(file)) && isFile(file) && !usedEnvFiles.includes(file))
       say(
         `Not used: ${displayPath(file)}. Name it with --env-file for \`\${NAME}\`, or in a service's \`env_file\`.`,
       );
@@ -108,12 +120,14 @@ function describe(draft: Draft): void {
 /** The ingress's stack, and the namespaces of configuration keys that are not the project's. */
 const RESERVED = ["ingress", "pulumi", "digitalocean", "command", "tls"];
 
-function nameOf(folder: string): string {
+/** Derives a valid stack name from a folder's name. For a folder such as `docker`, uses the parent folder. */
+function stackNameFor(folder: string): string {
   if (COMPOSE_FOLDER.test(path.basename(folder)) && isInside(path.dirname(folder), process.cwd()))
-    return nameOf(path.dirname(folder));
-  const plain = path.basename(folder).normalize("NFD").replaceAll(/\p{M}/gu, "").toLowerCase();
+    return stackNameFor(path.dirname(folder));
+
+  const unaccented = path.basename(folder).normalize("NFD").replaceAll(/\p{M}/gu, "").toLowerCase();
   const name =
-    plain
+    unaccented
       .slice(0, 30)
       .match(/[a-z\d]+/g)
       ?.join("-") ?? "app";

@@ -25,11 +25,15 @@ export interface Backend {
 export const stackName = (typed: string): string =>
   /^\w[\w.-]*$/.test(typed) ? typed : refuse('--stack: use only letters, digits, "-", "_" and "."');
 
-/** Returns the state that Pulumi is logged in to, unless a flag names another. */
+/**
+ * Returns the URL of the backend that Pulumi is logged in to. Returns `undefined` without a login, or with
+ * `--state`.
+ */
 export async function currentState({ state }: Flags): Promise<string | undefined> {
   if (state !== undefined) return undefined;
   const { code, stdout, stderr } = await run("pulumi", ["whoami", "--json", "--non-interactive"]);
   if (code === 0) return (JSON.parse(stdout) as { url: string }).url;
+
   // A team's state that is unreachable for a moment must not be replaced by the default.
   if ([process.env.PULUMI_BACKEND_URL, process.env.PULUMI_ACCESS_TOKEN, savedLogin()].some(Boolean))
     refuse(
@@ -38,30 +42,36 @@ export async function currentState({ state }: Flags): Promise<string | undefined
   return undefined;
 }
 
+/** Returns the backend URL that the last `pulumi login` has saved. */
 function savedLogin(): string | undefined {
   const { PULUMI_CREDENTIALS_PATH, PULUMI_HOME, HOME: home = homedir() } = process.env;
   const folder = PULUMI_CREDENTIALS_PATH ?? PULUMI_HOME ?? path.join(home, ".pulumi");
   return /"current":\s*"([^"]+)/.exec(textOf(path.join(folder, "credentials.json")))?.[1];
 }
 
-/** Logs in if necessary, and puts the passphrase into this process's environment. */
+/**
+ * Chooses the backend, and an unused name for the Pulumi stack. Logs in if necessary, and puts the
+ * passphrase into this process's environment.
+ */
 export async function promptForBackend(
   questions: Questions,
   project: string,
-  current?: string,
+  currentUrl?: string,
 ): Promise<Backend> {
-  const url = current ?? (await logIn(questions));
-  const listed = await questions.retry(() =>
+  const url = currentUrl ?? (await logIn(questions));
+  const stacksJson = await questions.retry(() =>
     pulumi({}, ["stack", "ls", "--all", "--json", "--project", project]),
   );
-  const taken = (JSON.parse(listed) as { name: string }[]).map(({ name }) => name.split("/").at(-1));
+  const takenNames = (JSON.parse(stacksJson) as { name: string }[]).map(({ name }) => name.split("/").at(-1));
   let { stack = "prod" } = questions.flags;
-  while (taken.includes(stack)) {
+
+  while (takenNames.includes(stack)) {
     (questions.isInteractive ? say : refuse)(
       `${withoutPassword(url)} already has the Pulumi stack ${project}/${stack}. Use its project folder, or choose another --name or --stack`,
     );
     stack = await questions.prompt({ text: "Name of the new Pulumi stack", parse: stackName });
   }
+
   const hasPassphrase = !url.startsWith("http");
   if (hasPassphrase && !process.env.PULUMI_CONFIG_PASSPHRASE_FILE)
     process.env.PULUMI_CONFIG_PASSPHRASE ??= await questions.prompt({
@@ -71,6 +81,7 @@ export async function promptForBackend(
       isNew: true,
       parse: String,
     });
+
   return {
     url,
     sharedUrl: sharedUrlOf(url),
@@ -83,6 +94,10 @@ export async function promptForBackend(
 const withoutPassword = (url: string): string =>
   url.replaceAll(/(?<=:)[^/]*(?=@)|(?<=[?&](password|sig|token)=)[^&]*/gi, "[secret]");
 
+/**
+ * Returns the backend URL for Pulumi.yaml. Returns `undefined` if the backend is local, or if its URL has a
+ * password.
+ */
 function sharedUrlOf(url: string): string | undefined {
   if (url.startsWith("file:")) return undefined;
   if (url.startsWith("https://app.pulumi.com")) return CLOUD;
@@ -96,7 +111,10 @@ function sharedUrlOf(url: string): string | undefined {
   return undefined;
 }
 
-/** Pulumi takes an https URL for a Pulumi Cloud, so the address of a bucket is rewritten. */
+/**
+ * Converts the user's answer to a URL for `pulumi login`. A bucket's HTTPS address is rewritten, because
+ * Pulumi would mistake it for a Pulumi Cloud.
+ */
 function stateUrl(typed: string): string {
   const bucket = bucketIn(typed);
   if (bucket === undefined) return typed.replace(/^local$/i, HOME).replace(/^cloud$/i, CLOUD);
@@ -107,6 +125,7 @@ function stateUrl(typed: string): string {
   return `s3://${bucket}?endpoint=${endpoint}&region=${region}`;
 }
 
+/** Returns the sentence about a bucket's credentials that follows a failed login, or "" for other backends. */
 function loginAdvice(url: string): string {
   if (/^gs:|storage\.googleapis\.com/.test(url))
     return ". A bucket at Google needs the URL gs://BUCKET, and `gcloud auth application-default login` or GOOGLE_CREDENTIALS in the environment";
@@ -115,6 +134,7 @@ function loginAdvice(url: string): string {
     : "";
 }
 
+/** Prompts for a backend, runs `pulumi login`, and returns the backend's URL. */
 function logIn(questions: Questions): Promise<string> {
   if (questions.isInteractive && questions.flags.state === undefined)
     say(
@@ -129,6 +149,7 @@ function logIn(questions: Questions): Promise<string> {
       if (!/^\w+:\/\/[^.]/.test(url)) refuse("answer local, cloud, or an absolute URL such as s3://BUCKET");
       if ((process.env.PULUMI_BACKEND_URL ?? url) !== url)
         refuse("PULUMI_BACKEND_URL names another state: unset it");
+
       const flags = questions.isInteractive && url.startsWith("http") ? [] : ["--non-interactive"];
       return (await runInTerminal("pulumi", ["login", url, ...flags])) === 0
         ? url

@@ -9,12 +9,16 @@ import { isInside } from "../../../components/stack/compose/translate/folders";
 import type { Draft } from "./draft/draft";
 import { say } from "./questions";
 
-export function excludeFromBuilds(dir: string, draft: Draft): void {
+/**
+ * Adds the project's folder, the compose files and the draft's excluded files to each build's
+ * `.dockerignore`.
+ */
+export function excludeFromBuilds(projectDir: string, draft: Draft): void {
   // The image may also be built without the compose file.
-  const beside = { context: draft.folder, dockerfile: { path: "Dockerfile" } };
+  const defaultBuild = { context: draft.folder, dockerfile: { path: "Dockerfile" } };
   const builds = [
     ...Object.values(draft.view.compose.builds),
-    ...(existsSync(path.join(beside.context, "Dockerfile")) ? [beside] : []),
+    ...(existsSync(path.join(defaultBuild.context, "Dockerfile")) ? [defaultBuild] : []),
   ];
   const contexts = new Map(builds.map(build => [ignoreFileOf(build), build.context]));
 
@@ -22,37 +26,38 @@ export function excludeFromBuilds(dir: string, draft: Draft): void {
   const composeFiles = [
     ...draft.view.compose.composeFiles,
     ...draft.application.files.map(file => path.resolve(file)),
-  ].filter(file => !draft.view.services.some(({ stage }) => stage && mayName(file, stage)));
-  const unneeded = [...new Set(composeFiles), dir].map(file => ({ file, kept: undefined }));
+  ].filter(file => !draft.view.services.some(({ stage }) => stage && mayBeNamedByBuild(file, stage)));
+  const unneeded = [...new Set(composeFiles), projectDir].map(file => ({ file, kept: undefined }));
 
   for (const [ignoreFile, context] of contexts)
     for (const { file, kept } of [...draft.changes("exclude"), ...unneeded]) {
       if (!isInside(file, context)) continue;
       const lineOf = (local: string) => lineFor(path.relative(context, local));
       // The folder itself stays, because the Dockerfile may set its owner.
-      append(
+      appendIgnoreLines(
         ignoreFile,
         kept ? [`${lineOf(file)}/*`, ...kept.map(local => `!${lineOf(local)}`)] : [lineOf(file)],
       );
     }
 }
 
-/** A `COPY` may also name a file with wildcards. */
-function mayName(file: string, stage: Stage): boolean {
+/** Returns whether a build stage may refer to a file, by its name or through a wildcard in a `COPY`. */
+function mayBeNamedByBuild(file: string, stage: Stage): boolean {
   const matches = (parts: string[]) => parts.length > 1 && parts.every(part => file.includes(part));
   const sources = [...stage.copies, ...stage.inputs].map(({ from }) => from.split(/[*?]|\[.*?]/));
   return buildNames(file, stage) || sources.some(matches);
 }
 
-function append(ignoreFile: string, lines: readonly string[]): void {
-  const before = existsSync(ignoreFile) ? readFileSync(ignoreFile, "utf8") : undefined;
+/** Appends lines to a `.dockerignore`, unless they are already in effect. Creates the file if necessary. */
+function appendIgnoreLines(ignoreFile: string, lines: readonly string[]): void {
+  const oldText = existsSync(ignoreFile) ? readFileSync(ignoreFile, "utf8") : undefined;
   // A line counts only if no exception follows it.
-  const written = before?.split(/\r?\n/) ?? [];
-  const index = written.lastIndexOf(lines.at(-1) ?? "");
-  if (index >= 0 && !written.slice(index + 1).some(line => line.startsWith("!"))) return;
+  const existingLines = oldText?.split(/\r?\n/) ?? [];
+  const index = existingLines.lastIndexOf(lines.at(-1) ?? "");
+  if (index >= 0 && !existingLines.slice(index + 1).some(line => line.startsWith("!"))) return;
 
-  const newline = before?.includes("\r\n") ? "\r\n" : "\n";
-  const start = before === undefined ? ".dockerignore\n" : /[^\n]$/.test(before) ? newline : "";
+  const newline = oldText?.includes("\r\n") ? "\r\n" : "\n";
+  const start = oldText === undefined ? ".dockerignore\n" : /[^\n]$/.test(oldText) ? newline : "";
   appendFileSync(ignoreFile, start + lines.join(newline) + newline);
   say(`Added ${lines[0]} to ${path.relative(".", ignoreFile)}.`);
 }

@@ -21,30 +21,34 @@ import { refuse } from "./questions";
 import { copyIntoImage, hasProject, mountsWithoutImage } from "./review/mounts";
 
 /**
- * @param asksVariables - Whether the user will be asked for the variables that have no value.
+ * Validates a draft as a preview would.
+ * @param allowsUnsetVariables - True if `init` will still prompt for the variables that have no value.
  * @throws CommandFailed with all errors that a preview would report.
  */
-export function requireValid(draft: Draft, asksVariables = false): void {
+export function requireValid(draft: Draft, allowsUnsetVariables = false): void {
   const { compose } = draft.view;
-  const mounts = mountsOfProject(draft);
-  const keys = unsetBuildSecrets(draft);
-  const isRepeated = ({ service, target, variable }: ComposeError) =>
-    keys.some(key => key.variable === variable) ||
-    mounts.some(mount => mount.service === service && mount.target === target);
+  const mountErrors = projectMountErrors(draft);
+  const secretErrors = unsetBuildSecrets(draft);
+  const isDuplicate = ({ service, target, variable }: ComposeError) =>
+    secretErrors.some(error => error.variable === variable) ||
+    mountErrors.some(error => error.service === service && error.target === target);
   const errors: ComposeError[] = [
-    ...mounts,
-    ...keys,
-    ...compose.errors.filter(fault => !isRepeated(fault)),
+    ...mountErrors,
+    ...secretErrors,
+    ...compose.errors.filter(error => !isDuplicate(error)),
     ...reservedPorts(compose, swarmPorts()),
   ];
   if (errors.length === 0) errors.push(...buildErrors(draft));
 
-  const blocking = errors.filter(({ kind }) => !asksVariables || kind !== "unset-variable");
+  const blocking = errors.filter(({ kind }) => !allowsUnsetVariables || kind !== "unset-variable");
   const lines = blocking.map(error => `\n  - ${error.path}: ${reasonOf(error, draft)}`);
   if (lines.length > 0) refuse(`fix ${draft.application.files.join(", ")}, and try again:${lines.join("")}`);
 }
 
-/** The parser's advice names arguments of the stack, which does not exist yet. */
+/**
+ * Returns a compose error's text with advice that suits `init`. The parser's advice names arguments of the
+ * stack, which does not exist yet.
+ */
 function reasonOf({ kind, reason, variable, file = "" }: ComposeError, { view }: Draft): string {
   switch (kind) {
     case "unset-variable":
@@ -68,7 +72,11 @@ function reasonOf({ kind, reason, variable, file = "" }: ComposeError, { view }:
   }
 }
 
-function mountsOfProject(draft: Draft): ComposeError[] {
+/**
+ * Returns an error for each bind mount of a folder that will contain the Pulumi project, and is thus too
+ * large to upload.
+ */
+function projectMountErrors(draft: Draft): ComposeError[] {
   return draft.view.services.flatMap(service =>
     (service.declared.volumes ?? [])
       .filter(mount => isLocal(mount) && hasProject(within(draft.folder, mount.source ?? ""), draft))
@@ -85,7 +93,10 @@ function mountsOfProject(draft: Draft): ComposeError[] {
   );
 }
 
-/** `init` would ask for these variables and encrypt them, and the build would then refuse them. */
+/**
+ * Returns an error for each build argument that uses an unset variable with a secret's name. `init` would
+ * encrypt that variable, and the build would then refuse it.
+ */
 function unsetBuildSecrets(draft: Draft): ComposeError[] {
   const unset = draft.view.compose.errors.flatMap(({ variable }) => variable ?? []);
   const buildArguments = draft.view.services.flatMap(service =>
@@ -107,11 +118,12 @@ function unsetBuildSecrets(draft: Draft): ComposeError[] {
   );
 }
 
+/** Returns the validation errors of the builds, such as a secret in a build argument. */
 function buildErrors({ view, sources, variables }: Draft): ValidationError[] {
-  const masked = mapValues(sources.variables, (value, name) =>
+  const redacted = mapValues(sources.variables, (value, name) =>
     variables.get(name)?.isSecret ? HIDDEN : value,
   );
-  return checkBuilds(view.compose, readCompose({ ...sources, variables: masked }).builds, "", () => undefined)
+  return checkBuilds(view.compose, readCompose({ ...sources, variables: redacted }).builds, "", () => undefined)
     .errors;
 }
 
@@ -120,9 +132,9 @@ export function previewWarnings(draft: Draft, open: readonly string[]): string[]
   const { compose } = draft.values;
   const { services } = draft.view;
   // The review has named these folders, whose code belongs in an image and not in a volume.
-  const code = services.flatMap(service => mountsWithoutImage(service, draft)).map(displayPathOf);
+  const codeFolders = services.flatMap(service => mountsWithoutImage(service, draft)).map(displayPathOf);
   const folders = Object.fromEntries(
-    Object.entries(compose.folders).filter(([, folder]) => !code.includes(folder.path)),
+    Object.entries(compose.folders).filter(([, folder]) => !codeFolders.includes(folder.path)),
   );
 
   const warnings = [
@@ -133,7 +145,7 @@ export function previewWarnings(draft: Draft, open: readonly string[]): string[]
   checkBuilds({ ...compose, folders }, compose.builds, "", warning => warnings.push(warning));
 
   // The configuration names stored files relative to the project.
-  const inProject = (text: string, file: string) =>
+  const withRelativePath = (text: string, file: string) =>
     text.split(JSON.stringify(file)).join(JSON.stringify(path.relative(draft.flags.dir, file)));
-  return warnings.map(warning => [...draft.storedFiles.keys()].reduce(inProject, warning));
+  return warnings.map(warning => [...draft.storedFiles.keys()].reduce(withRelativePath, warning));
 }

@@ -14,48 +14,57 @@ import { itemsOf, type Questions, refuse, say, warn } from "./questions";
 /** In the order in which Docker Compose looks for them. */
 const DEFAULT_NAMES = ["compose.yaml", "compose.yml", "docker-compose.yml", "docker-compose.yaml"];
 
+/**
+ * Returns the compose files to deploy, from `--compose` or from the user's choice. Prints which files are
+ * not used.
+ */
 export async function promptForFiles(questions: Questions): Promise<ComposeFiles> {
-  const found = findFiles();
-  const given = [questions.flags.compose ?? []].flat().map(displayPath);
-  if (given.length > 0) warnOfLoneOverlay(given, found);
-  const chosen = given.length > 0 ? { files: given } : await propose(questions, found);
+  const repositoryFiles = findFiles();
+  const flagFiles = [questions.flags.compose ?? []].flat().map(displayPath);
+  if (flagFiles.length > 0) warnOfLoneOverlay(flagFiles, repositoryFiles);
+
+  const chosen = flagFiles.length > 0 ? { files: flagFiles } : await selectFiles(questions, repositoryFiles);
 
   // A file may be used through `include` or `extends`.
   const text = chosen.files.map(codeOf).join("\n");
-  const unused = found.filter(file => !chosen.files.includes(file) && !text.includes(file));
+  const unused = repositoryFiles.filter(file => !chosen.files.includes(file) && !text.includes(file));
   if (unused.length > 0) say(`Not used: ${unused.join(", ")}.`);
   return chosen;
 }
 
-async function propose(questions: Questions, found: readonly string[]): Promise<ComposeFiles> {
-  const usual = DEFAULT_NAMES.find(name => existsSync(name));
-  const production = found.find(isForProduction);
-  const main = production ?? usual;
-  const written = await offerComposeFile(
+/**
+ * Selects the compose files when `--compose` is absent: a generated file, the user's choice, or Docker
+ * Compose's default file.
+ */
+async function selectFiles(questions: Questions, repositoryFiles: readonly string[]): Promise<ComposeFiles> {
+  const defaultFile = DEFAULT_NAMES.find(name => existsSync(name));
+  const production = repositoryFiles.find(isForProduction);
+  const main = production ?? defaultFile;
+  const generated = await offerComposeFile(
     questions,
-    [...new Set([usual ?? [], found].flat())],
-    main ? withBase(main, found) : [],
+    [...new Set([defaultFile ?? [], repositoryFiles].flat())],
+    main ? withBase(main, repositoryFiles) : [],
   );
-  if (written) return written;
+  if (generated) return generated;
 
-  const only = found.length === 1 ? found.find(file => !DEVELOPMENT.test(file)) : undefined;
-  if (questions.isInteractive && found.some(file => file !== usual))
-    return { files: await choose(questions, found, main ?? only) };
+  const onlyFile = repositoryFiles.length === 1 ? repositoryFiles.find(file => !DEVELOPMENT.test(file)) : undefined;
+  if (questions.isInteractive && repositoryFiles.some(file => file !== defaultFile))
+    return { files: await promptFromList(questions, repositoryFiles, main ?? onlyFile) };
 
-  const flags = production && flagsFor(withBase(production, found));
-  if (!usual) {
-    const other = isFile("Dockerfile")
+  const flags = production && flagsFor(withBase(production, repositoryFiles));
+  if (!defaultFile) {
+    const alternative = isFile("Dockerfile")
       ? "Have `init` write one with --apply-changes"
       : "Run `init` in the folder of your compose file or Dockerfile";
     const advice =
-      found.length > 0
-        ? `Choose from ${found.join(", ")} with ${flags ?? "--compose"}`
-        : `${other}, or name the file with --compose`;
+      repositoryFiles.length > 0
+        ? `Choose from ${repositoryFiles.join(", ")} with ${flags ?? "--compose"}`
+        : `${alternative}, or name the file with --compose`;
     refuse(`${process.cwd()} has no compose.yaml or docker-compose.yml. ${advice}`);
   }
   if (flags)
-    warn(`${usual} is deployed, but ${production} seems to be for production. To deploy that, add ${flags}`);
-  return { files: [usual] };
+    warn(`${defaultFile} is deployed, but ${production} seems to be for production. To deploy that, add ${flags}`);
+  return { files: [defaultFile] };
 }
 
 const flagsFor = (files: readonly string[]): string => files.map(file => `--compose ${file}`).join(" ");
@@ -72,6 +81,10 @@ function findFiles(): string[] {
     .sort((a, b) => a.split("/").length - b.split("/").length || a.length - b.length);
 }
 
+/**
+ * Returns whether a compose file is named for production, and is in the root or in a folder such as
+ * `deploy`.
+ */
 const isForProduction = (file: string): boolean =>
   PRODUCTION.test(file) &&
   !DEVELOPMENT.test(file) &&
@@ -80,7 +93,11 @@ const isForProduction = (file: string): boolean =>
     .slice(0, -1)
     .every(folder => COMPOSE_FOLDER.test(folder));
 
-function servicesIn(...files: string[]) {
+/**
+ * Merges compose files. Returns the services' names, whether the files can be deployed without a further
+ * file, and how many services have ports or labels.
+ */
+function summarizeServices(...files: string[]) {
   const { merged } = inspectCompose({ name: "app", files, variables: {}, profiles: [] });
   const services = Object.values(merged?.written ?? {}).map(treeOf);
   const names = Object.keys(merged?.written ?? {});
@@ -89,75 +106,90 @@ function servicesIn(...files: string[]) {
     typeof source === "string" &&
     !source.includes("\0") &&
     !getOwnProperty(merged?.file.volumes, source);
+
   const isWhole = services.every(
     ({ image, build, depends_on, volumes }) =>
       (image ?? build) &&
       Object.keys(treeOf(depends_on)).every(name => names.includes(name)) &&
       !listOf(volumes).map(treeOf).some(isUndeclared),
   );
-  const withPorts = services.filter(keys => keys.ports ?? keys["x-ports"] ?? keys.expose ?? keys.labels);
+  const withPorts = services.filter(service => service.ports ?? service["x-ports"] ?? service.expose ?? service.labels);
   return { names, isWhole, withPorts: withPorts.length };
 }
 
-/** Returns the file that an overlay adds to, or `undefined` for a whole file. */
-function baseOf(file: string, found: readonly string[]): string | undefined {
+/**
+ * Guesses the compose file over which `file` is meant to be merged. Returns `undefined` if `file` stands
+ * alone.
+ */
+function baseOf(file: string, repositoryFiles: readonly string[]): string | undefined {
   const folder = path.dirname(file);
   const base = [
-    ...found.filter(other => path.dirname(other) === folder && /\b(base|common)\.ya?ml$/.test(other)),
+    ...repositoryFiles.filter(other => path.dirname(other) === folder && /\b(base|common)\.ya?ml$/.test(other)),
     ...DEFAULT_NAMES.map(name => path.join(folder, name)),
     ...DEFAULT_NAMES,
-  ].find(other => found.includes(other));
+  ].find(other => repositoryFiles.includes(other));
   if (!base || base === file) return undefined;
 
-  const alone = servicesIn(file);
-  const below = servicesIn(base);
-  if (!alone.isWhole) return servicesIn(base, file).isWhole ? base : undefined;
+  const inFile = summarizeServices(file);
+  const inBase = summarizeServices(base);
+  if (!inFile.isWhole) return summarizeServices(base, file).isWhole ? base : undefined;
+
   const text = codeOf(file);
   if (text.includes(path.basename(base))) return undefined;
   if (file.includes(".override.") || /\s!(reset|override)\b/.test(text)) return base;
-  const changesBase = alone.names.every(name => below.names.includes(name));
-  return changesBase && (!below.isWhole || (below.withPorts && !alone.withPorts)) ? base : undefined;
+
+  const changesBase = inFile.names.every(name => inBase.names.includes(name));
+  return changesBase && (!inBase.isWhole || (inBase.withPorts && !inFile.withPorts)) ? base : undefined;
 }
 
-const withBase = (file: string, found: readonly string[]): string[] =>
-  [baseOf(file, found) ?? [], file].flat();
+const withBase = (file: string, repositoryFiles: readonly string[]): string[] =>
+  [baseOf(file, repositoryFiles) ?? [], file].flat();
 
-function warnOfLoneOverlay([file = "", ...others]: readonly string[], found: readonly string[]): void {
-  const base = others.length === 0 && baseOf(file, found);
+function warnOfLoneOverlay([file = "", ...others]: readonly string[], repositoryFiles: readonly string[]): void {
+  const base = others.length === 0 && baseOf(file, repositoryFiles);
   if (base) warn(`${file} seems to be an overlay of ${base}. To deploy both, use ${flagsFor([base, file])}`);
 }
 
-function defaultFiles(proposed: string, found: readonly string[]): string | undefined {
-  const files = withBase(proposed, found);
+/**
+ * Returns the prompt's default: the proposed file, and the files that it needs. Returns `undefined` if the
+ * user must decide.
+ */
+function defaultFiles(proposed: string, repositoryFiles: readonly string[]): string | undefined {
+  const files = withBase(proposed, repositoryFiles);
   const withOverrides = [...files, ...overridesBeside(files)];
-  const { isWhole, withPorts } = servicesIn(...files);
+  const { isWhole, withPorts } = summarizeServices(...files);
   if (!isWhole) return withOverrides.join(", ");
 
   // An override file that gives a service its only ports may be for development, or a needed part.
-  return servicesIn(...withOverrides).withPorts > withPorts ? undefined : files.join(", ");
+  return summarizeServices(...withOverrides).withPorts > withPorts ? undefined : files.join(", ");
 }
 
-function choose(questions: Questions, found: readonly string[], proposed?: string): Promise<string[]> {
+/**
+ * Lists the repository's compose files, and prompts for the files to deploy. Adds the base file of an
+ * incomplete overlay.
+ */
+function promptFromList(questions: Questions, repositoryFiles: readonly string[], proposed?: string): Promise<string[]> {
   say("Compose files:");
-  for (const [i, file] of found.entries()) {
-    const base = baseOf(file, found);
+  for (const [i, file] of repositoryFiles.entries()) {
+    const base = baseOf(file, repositoryFiles);
     const note = base && overridesBeside([base]).includes(file) ? ", which `docker compose` would use" : "";
     say(`  ${i + 1}. ${file}${base ? ` (an overlay of ${base}${note})` : ""}`);
   }
 
   return questions.prompt({
     text: "Files to deploy, by name or number",
-    byDefault: proposed && defaultFiles(proposed, found),
+    byDefault: proposed && defaultFiles(proposed, repositoryFiles),
     parse(typed) {
       const names = typed.split(/\s*,\s*/).flatMap(part => (isFile(part) ? part : itemsOf(part)));
-      const named = names.map(
+      const typedFiles = names.map(
         name =>
-          found[Number(name) - 1] ??
+          repositoryFiles[Number(name) - 1] ??
           (isFile(name) ? displayPath(name) : refuse(`${name} is not a file, or a number of the list`)),
       );
-      const [first = refuse("name at least one file")] = named;
-      const chosen = servicesIn(first).isWhole ? named : [...new Set([...withBase(first, found), ...named])];
-      warnOfLoneOverlay(chosen, found);
+      const [first = refuse("name at least one file")] = typedFiles;
+
+      const chosen = summarizeServices(first).isWhole ? typedFiles : [...new Set([...withBase(first, repositoryFiles), ...typedFiles])];
+      warnOfLoneOverlay(chosen, repositoryFiles);
       return chosen;
     },
   });

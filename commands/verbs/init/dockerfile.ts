@@ -20,7 +20,10 @@ const viewOf = (files: readonly string[]) =>
     : undefined;
 const servicesIn = (files: readonly string[]): readonly ServiceView[] => viewOf(files)?.services ?? [];
 
-/** The key of an uploaded folder is taken too, because a volume with that key would replace its files. */
+/**
+ * Returns the volume keys that compose files already use. The key of an uploaded folder is taken too,
+ * because a volume with that key would replace its files.
+ */
 function takenVolumesIn(files: readonly string[]): string[] {
   const compose = viewOf(files)?.compose;
   return compose ? [...Object.keys(compose.file.volumes), ...compose.uploaded.map(({ key }) => key)] : [];
@@ -31,72 +34,81 @@ type Build = string | { context: string; dockerfile: string };
 const serviceOf = (build: Build): ServiceView | undefined =>
   servicesIn([JSON.stringify({ services: { web: { build } } })])[0];
 
-/** @param looksBelow - Whether the only Dockerfile in a subfolder counts too. */
-function findBuild(looksBelow: boolean): Build | undefined {
+/**
+ * Returns the compose `build` for the current folder's Dockerfile, if there is one.
+ * @param includesSubfolders - Whether a single Dockerfile in a subfolder counts too.
+ */
+function findBuild(includesSubfolders: boolean): Build | undefined {
   if (isFile("Dockerfile")) return ".";
-  const [dockerfile, other] = pathsIn(".", 2).filter(file => path.basename(file) === "Dockerfile");
-  if (!looksBelow || !dockerfile || other) return undefined;
+  const [dockerfile, secondDockerfile] = pathsIn(".", 2).filter(file => path.basename(file) === "Dockerfile");
+  if (!includesSubfolders || !dockerfile || secondDockerfile) return undefined;
 
   // Its context is the folder that has the files which it copies.
-  const beside = path.dirname(dockerfile);
-  const { copies = [], inputs = [] } = serviceOf(beside)?.stage ?? {};
+  const dockerfileFolder = path.dirname(dockerfile);
+  const { copies = [], inputs = [] } = serviceOf(dockerfileFolder)?.stage ?? {};
   const isComplete =
-    hasCode(beside) && [...copies, ...inputs].every(({ from }) => from.includes("*") || existsSync(from));
-  return isComplete ? beside : { context: ".", dockerfile };
+    hasCode(dockerfileFolder) && [...copies, ...inputs].every(({ from }) => from.includes("*") || existsSync(from));
+  return isComplete ? dockerfileFolder : { context: ".", dockerfile };
 }
 
 /**
- * Returns the files to deploy if the user accepts.
- * @param found - All compose files of the repository.
- * @param main - The files that would be deployed otherwise, if any has the usual name or one for production.
+ * Offers to write a compose file for a Dockerfile that no compose file builds. Returns the files to deploy
+ * if the user accepts.
+ * @param repositoryFiles - All compose files of the repository.
+ * @param mainFiles - The files that would be deployed otherwise.
  */
 export async function offerComposeFile(
   questions: Questions,
-  found: readonly string[],
-  main: readonly string[],
+  repositoryFiles: readonly string[],
+  mainFiles: readonly string[],
 ): Promise<ComposeFiles | undefined> {
   const buildsHere = ({ build }: ServiceView) => build?.context === process.cwd();
-  const build = findBuild(found.length === 0);
-  if (!build || found.some(file => servicesIn([file]).some(buildsHere))) return undefined;
+  const build = findBuild(repositoryFiles.length === 0);
+  if (!build || repositoryFiles.some(file => servicesIn([file]).some(buildsHere))) return undefined;
 
   const isApplication = (service: ServiceView) => !isDataStore(service) && !isTool(service);
-  const hasApplication = servicesIn(main).some(isApplication);
+  const hasApplication = servicesIn(mainFiles).some(isApplication);
   const isWholeStack = (services: readonly ServiceView[]) =>
     services.length > 1 && services.some(isApplication);
   const hasAlternative =
-    hasApplication || (main.length === 0 && found.some(file => isWholeStack(servicesIn([file]))));
+    hasApplication || (mainFiles.length === 0 && repositoryFiles.some(file => isWholeStack(servicesIn([file]))));
   const { isInteractive, flags } = questions;
-  if (!isInteractive && (found.length > 0 || !flags.applyChanges)) {
+  if (!isInteractive && (repositoryFiles.length > 0 || !flags.applyChanges)) {
     warn("no compose file builds this folder's Dockerfile. In a terminal, `init` offers to write one");
     return undefined;
   }
+
   const text = "No compose file builds this folder's Dockerfile. Write one";
   if (!(await questions.confirm(text, !hasAlternative))) return undefined;
 
   // A file with only databases is what the application runs beside.
-  const isAdded = !hasApplication && main.every(file => path.dirname(file) === ".");
-  const name = main.length > 0 ? "compose.app.yaml" : "compose.yaml";
+  const extendsMainFiles = !hasApplication && mainFiles.every(file => path.dirname(file) === ".");
+  const name = mainFiles.length > 0 ? "compose.app.yaml" : "compose.yaml";
   if (existsSync(name))
     refuse(`${name} already exists. Add a service with \`build: .\` to it, and name it with --compose`);
 
-  const others = isAdded ? main : [];
-  const newFile = { name, text: await composeText(questions, build, takenVolumesIn(others)) };
+  const baseFiles = extendsMainFiles ? mainFiles : [];
+  const newFile = { name, text: await composeText(questions, build, takenVolumesIn(baseFiles)) };
   say(`\n# ${name}\n${newFile.text}`);
-  return { files: [...others, name], newFile };
+  return { files: [...baseFiles, name], newFile };
 }
 
+/**
+ * Prompts for the application's port, and returns a compose file with a service `web` and a volume for each
+ * `VOLUME`.
+ */
 async function composeText(
   questions: Questions,
   build: Build,
   takenVolumes: readonly string[],
 ): Promise<string> {
   const service = serviceOf(build);
-  const [exposed, other] = service ? imagePorts(service) : [];
+  const [exposed, secondExposed] = service ? imagePorts(service) : [];
   const port = await questions.prompt({
     text: "The port on which the application listens in its container",
     byDefault:
       questions.flags.service?.split(":")[1] ??
-      (other ? undefined : (exposed?.toString() ?? service?.stage?.environment.PORT)),
+      (secondExposed ? undefined : (exposed?.toString() ?? service?.stage?.environment.PORT)),
     parse: typed =>
       /^[1-9]\d*$/.test(typed) && Number(typed) <= 65_535 ? typed : refuse("write a port such as 8000"),
   });

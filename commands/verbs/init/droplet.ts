@@ -1,4 +1,4 @@
-/** Asks for the DigitalOcean account, and for the one droplet of a new cluster. */
+/** Prompts for the DigitalOcean account, and for the one droplet of a new cluster. */
 import { isIPv4 } from "node:net";
 
 import { checkSizes, type Size } from "../../../components/account/checks";
@@ -20,6 +20,10 @@ export interface Droplet {
 
 export const apiOf = (token: string): Api => new Api(token, process.env.DIGITALOCEAN_API_URL);
 
+/**
+ * Returns an API token that DigitalOcean accepts. On a repeated prompt, returns "" if the user keeps the
+ * previous token.
+ */
 export function promptForToken(questions: Questions, isRepeated = false): Promise<string> {
   const { DIGITALOCEAN_TOKEN, DIGITALOCEAN_ACCESS_TOKEN } = process.env;
   const variable =
@@ -49,6 +53,7 @@ export async function promptForDroplet(questions: Questions, api: Api): Promise<
     parse: typed =>
       regions.find(slug => slug === typed.toLowerCase()) ?? refuse(`the regions are ${regions.join(", ")}`),
   });
+
   const size = await questions.prompt({
     text: "Droplet size",
     flag: "size",
@@ -58,16 +63,19 @@ export async function promptForDroplet(questions: Questions, api: Api): Promise<
       return typed.toLowerCase();
     },
   });
+
   const { price_monthly: monthlyPrice = NaN, memory = NaN } = sizes.find(({ slug }) => slug === size) ?? {};
   return { region, size, monthlyPrice, memory, sshFrom: `${await promptForAddress(questions)}/32` };
 }
 
+/** Looks up this machine's public IPv4 address, unless `--address` is given. Prompts if the lookup fails. */
 async function promptForAddress(questions: Questions): Promise<string> {
   if (questions.flags.address === undefined) {
     say("Asking api.ipify.org for this machine's address, the only one that may use SSH.");
-    const found = await fetchPublicAddress();
-    if (found && isIPv4(found)) return found;
+    const publicAddress = await fetchPublicAddress();
+    if (publicAddress && isIPv4(publicAddress)) return publicAddress;
   }
+
   return questions.prompt({
     text: "This machine's public IPv4 address",
     flag: "address",

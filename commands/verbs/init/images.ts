@@ -16,41 +16,51 @@ export interface Images {
   readonly logins: readonly Login[];
 }
 
+/**
+ * Prompts for the repository of the built images, and for a login to each registry with a private image.
+ * Warns if the built images would be public.
+ */
 export async function promptForImages(questions: Questions, compose: Compose): Promise<Images> {
   const { file, builds } = compose;
-  const built = Object.keys(builds).map(name => file.services[name]?.image);
-  const repository = built.length > 0 ? await promptForRepository(questions, compose) : undefined;
+  const builtImages = Object.keys(builds).map(name => file.services[name]?.image);
+  const repository = builtImages.length > 0 ? await promptForRepository(questions, compose) : undefined;
   const pushed = repository && repository !== CLUSTER_REPOSITORY ? [repository] : [];
-  const pulled = Object.values(file.services).flatMap(({ image }) =>
-    built.includes(image) ? [] : String(image),
+  const pulledImages = Object.values(file.services).flatMap(({ image }) =>
+    builtImages.includes(image) ? [] : String(image),
   );
+
   const logins: Login[] = [];
-  for (const image of new Set([...pushed, ...pulled])) {
-    const wanted = repositoryOf(image);
-    if (wanted.server === DOCKER_HUB && wanted.path.startsWith("library/")) continue;
-    const known = logins.find(({ server }) => server === wanted.server);
+  for (const image of new Set([...pushed, ...pulledImages])) {
+    const imageRepository = repositoryOf(image);
+    if (imageRepository.server === DOCKER_HUB && imageRepository.path.startsWith("library/")) continue;
+
+    const existingLogin = logins.find(({ server }) => server === imageRepository.server);
     // A registry may be reachable only from the droplet.
-    const isReadable = await mayPull(wanted, known).catch((error: unknown) => warn(messageOf(error)));
+    const isReadable = await mayPull(imageRepository, existingLogin).catch((error: unknown) => warn(messageOf(error)));
     if (image === repository && isReadable)
       warn(
         `${image} can be read without a login, so your built images, with their code, are public. Make it private, and add a login to the stack's \`registries\``,
       );
-    else if (image === repository && wanted.server === DOCKER_HUB)
+    else if (image === repository && imageRepository.server === DOCKER_HUB)
       warn(
-        `Docker Hub makes a new repository public by default. Create ${wanted.path} as a private one before \`pulumi up\` pushes your code`,
+        `Docker Hub makes a new repository public by default. Create ${imageRepository.path} as a private one before \`pulumi up\` pushes your code`,
       );
     if (isReadable !== false) continue;
-    if (known) {
-      const reason = `${known.username} may not pull ${image}. Check the image's name, and that user's permissions`;
-      await questions.check(async () => (await mayPull(wanted, known)) || refuse(reason));
+    if (existingLogin) {
+      const reason = `${existingLogin.username} may not pull ${image}. Check the image's name, and that user's permissions`;
+      await questions.check(async () => (await mayPull(imageRepository, existingLogin)) || refuse(reason));
       continue;
     }
     say(`The droplet needs a login to pull ${image}. Use a read-only one that does not expire.`);
-    logins.push(...(await promptForLogin(questions, wanted, logins.length === 0)));
+    logins.push(...(await promptForLogin(questions, imageRepository, logins.length === 0)));
   }
   return { repository, logins };
 }
 
+/**
+ * Returns the repository for the built images, which is the cluster's image store by default. For a
+ * registry, checks that this machine is logged in.
+ */
 async function promptForRepository(questions: Questions, compose: Compose): Promise<string> {
   let name = CLUSTER_REPOSITORY;
   if (questions.flags.repository === undefined && errorsInStore(compose).length === 0) return name;
@@ -61,13 +71,13 @@ async function promptForRepository(questions: Questions, compose: Compose): Prom
       flag: isRepeated ? undefined : "repository",
       byDefault: name,
       parse(typed) {
-        const written = typed
+        const normalized = typed
           .toLowerCase()
           .replaceAll(/^https:\/\/|\/$/g, "")
           .replace(/^hub\.docker\.com\/(?:r|repository\/docker)\/([^/]+\/[^/]+).*/, "$1");
-        for (const { reason } of repositoryErrors(written)) refuse(`it ${reason}`);
-        if (written === CLUSTER_REPOSITORY) requireFitForStore(compose);
-        return written;
+        for (const { reason } of repositoryErrors(normalized)) refuse(`it ${reason}`);
+        if (normalized === CLUSTER_REPOSITORY) requireFitForStore(compose);
+        return normalized;
       },
     });
     if (name === CLUSTER_REPOSITORY) return;
@@ -75,6 +85,7 @@ async function promptForRepository(questions: Questions, compose: Compose): Prom
     const { server } = repositoryOf(name);
     // Without a terminal, `docker login` tries the stored login, and prompts for nothing.
     if ((await run("docker", ["login", server])).code === 0) return;
+
     const advice = `this machine is not logged in to ${server}. Run \`docker login ${server}\` as a user who may push`;
     // A registry that lets everybody read may also let everybody push.
     if (!(await mayPull(repositoryOf(name)))) refuse(advice);
@@ -83,6 +94,7 @@ async function promptForRepository(questions: Questions, compose: Compose): Prom
   return name;
 }
 
+/** Returns the reasons why a stack cannot use the cluster's image store. */
 const errorsInStore = (compose: Compose): ValidationError[] => [
   ...storeErrors(compose.builds),
   ...reservedPorts(compose, { store: STORE_PORT }),
@@ -94,8 +106,9 @@ function requireFitForStore(compose: Compose): void {
 }
 
 /**
- * Returns one login, or none if the user skips it.
- * @param isFirst - The flag and the variable are for one registry, so that no other gets its password.
+ * Prompts for a login that can pull from a repository. Returns an empty list if the user skips the login.
+ * @param isFirst - Only the first registry uses `--registry-user` and REGISTRY_PASSWORD, so that no other
+ * registry gets that password.
  */
 async function promptForLogin(
   questions: Questions,
@@ -103,7 +116,7 @@ async function promptForLogin(
   isFirst: boolean,
 ): Promise<Login[]> {
   const { server, path } = repository;
-  const kind = server === GHCR ? "Classic token with read:packages" : "Password or token";
+  const passwordLabel = server === GHCR ? "Classic token with read:packages" : "Password or token";
   const login = { server, username: "", password: "" };
   await questions.check(async isRepeated => {
     const variable = isFirst && !isRepeated ? "REGISTRY_PASSWORD" : undefined;
@@ -116,16 +129,17 @@ async function promptForLogin(
     if (login.username === "none") return;
     login.password =
       (await questions.prompt({
-        text: isRepeated ? `${kind} (Enter for the same)` : kind,
+        text: isRepeated ? `${passwordLabel} (Enter for the same)` : passwordLabel,
         variable,
         isSecret: true,
         byDefault: isRepeated ? "" : undefined,
         parse: String,
       })) || login.password;
+
     const isFineGrained = server === GHCR && login.password.startsWith("github_pat_");
     if (isFineGrained || !(await mayPull(repository, login)))
       refuse(
-        `${server} does not let ${login.username} pull ${path}. Check these names, and the ${kind.toLowerCase()}${variable && process.env[variable] ? ` in ${variable}` : ""}. Some registries also refuse a repository that does not exist yet`,
+        `${server} does not let ${login.username} pull ${path}. Check these names, and the ${passwordLabel.toLowerCase()}${variable && process.env[variable] ? ` in ${variable}` : ""}. Some registries also refuse a repository that does not exist yet`,
       );
   });
   return login.username === "none" ? [] : [login];

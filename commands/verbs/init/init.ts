@@ -3,7 +3,7 @@ import { writeFileSync } from "node:fs";
 import * as path from "node:path";
 
 import type { Source } from "../../pulumi/cli";
-import { leavesOf, storedFilesOf } from "../../values/layout";
+import { leavesOf, toConfigFormat } from "../../values/layout";
 import { checkMachine } from "../doctor/machine";
 import { type Answers, promptForAnswers, configOf } from "./answers";
 import { stackName } from "./backend";
@@ -18,6 +18,7 @@ import { summary } from "./summary";
 
 export const main = ({ stack }: Source, flags: Flags): Promise<void> => init({ ...flags, stack });
 
+/** Prompts for all settings, validates the stack, creates the Pulumi project, and prints a summary. */
 export async function init(flags: Flags): Promise<void> {
   if (flags.stack !== undefined) stackName(flags.stack);
   refuseExisting(flags.dir);
@@ -36,12 +37,17 @@ export async function init(flags: Flags): Promise<void> {
   say(summary(project, answers));
 }
 
+/**
+ * Makes the edits outside the project's folder: extends `.dockerignore`, and writes the generated compose
+ * file, if any.
+ */
 function editRepository(dir: string, draft: Draft): void {
   const { newFile } = draft.application;
   excludeFromBuilds(dir, draft);
   if (newFile) writeFileSync(newFile.name, newFile.text, { flag: "wx" });
 }
 
+/** Converts the user's answers to the configuration, secrets and files of the new project. */
 function projectOf(dir: string, answers: Answers): Project {
   const { draft, backend, backups } = answers;
   const { name } = draft.application;
@@ -73,10 +79,15 @@ function projectOf(dir: string, answers: Answers): Project {
   };
 }
 
+/**
+ * Returns the unencrypted part of the stack's configuration, with paths relative to the project's folder
+ * `dir`.
+ */
 function stackConfig(dir: string, { draft, images: { repository, logins } }: Answers): object {
   const [compose, ...overrides] = draft.application.files.map(file => path.relative(dir, file));
   if (draft.override) overrides.push(OVERRIDE_FILE);
-  const plain = draft.variablesOutsideFiles(false);
+
+  const plainVariables = draft.variablesOutsideFiles(false);
 
   return {
     compose,
@@ -84,16 +95,17 @@ function stackConfig(dir: string, { draft, images: { repository, logins } }: Ans
     profiles: draft.profiles.length > 0 ? draft.profiles : undefined,
     // Without this key, a release would read any `.env` that a colleague has.
     envFiles: draft.envFiles.map(file => path.relative(dir, file)),
-    variables: plain.length > 0 ? Object.fromEntries(plain) : undefined,
+    variables: plainVariables.length > 0 ? Object.fromEntries(plainVariables) : undefined,
     readinessCheck: true,
     build: repository && { repository },
     registries: logins.length > 0 ? logins.map(({ server, username }) => ({ server, username })) : undefined,
   };
 }
 
+/** Yields each secret of the stack, with its path in the stack's configuration. */
 function* stackSecrets(dir: string, { draft, images }: Answers): Generator<[path: string, value: string]> {
   for (const [i, { password }] of images.logins.entries()) yield [`registries[${i}].password`, password];
   for (const [name, value] of draft.variablesOutsideFiles(true)) yield [`variables.${name}`, value];
-  for (const [file, copy] of Object.entries(storedFilesOf(draft.values)))
+  for (const [file, copy] of Object.entries(toConfigFormat(draft.values)))
     yield* leavesOf(copy, `storedFiles[${JSON.stringify(path.relative(dir, file))}]`);
 }

@@ -39,7 +39,10 @@ export function refuseExisting(dir: string): void {
     refuse(`${dir} already exists. Name a new folder with --dir`);
 }
 
-/** After a failure or Ctrl-C, removes the folder and the Pulumi stack again. `finish` runs last. */
+/**
+ * Creates the project's folder and its Pulumi stack, stores the secrets, and then calls `finish`. After a
+ * failure or Ctrl-C, removes the folder and the Pulumi stack again.
+ */
 export function createProject(project: Project, finish: () => void): Promise<void> {
   const { dir, stack } = project;
   refuseExisting(dir);
@@ -51,7 +54,8 @@ export function createProject(project: Project, finish: () => void): Promise<voi
       if (code !== 0)
         refuse(`\`${program} ${args[0]}\` has failed. Fix this, and try again:\n${stderr.trim()}`);
     };
-    const created = fs.mkdirSync(dir, { recursive: true }) ?? dir;
+
+    const createdFolder = fs.mkdirSync(dir, { recursive: true }) ?? dir;
     let mayHaveStack = false;
     try {
       await install(dir, runProgram);
@@ -59,22 +63,24 @@ export function createProject(project: Project, finish: () => void): Promise<voi
       mayHaveStack = true;
       await runProgram("pulumi", ["stack", "init", stack, "--non-interactive"]);
       say("Encrypting the secrets with Pulumi.");
-      const set = ["config", "set", "--stack", stack, "--secret", "--path"];
+
+      const setSecretArgs = ["config", "set", "--stack", stack, "--secret", "--path"];
       const secrets = Object.entries(project.secrets).flatMap(([key, value]) =>
         value ? { path: key, value } : [],
       );
-      const done = await encryptTogether(
+      const encrypted = await encryptTogether(
         { stack, file: path.join(dir, `Pulumi.${stack}.yaml`), cwd: dir },
         secrets,
       );
       signal.throwIfAborted();
-      for (const { path: key, value } of secrets.filter(secret => !done.includes(secret)))
-        await runProgram("pulumi", [...set, key], configInput(value));
+
+      for (const { path: key, value } of secrets.filter(secret => !encrypted.includes(secret)))
+        await runProgram("pulumi", [...setSecretArgs, key], configInput(value));
       finish();
     } catch (error) {
       // Without --force, Pulumi removes only a stack that has no resources.
       if (mayHaveStack) await run("pulumi", ["stack", "rm", "--yes", stack], { cwd: dir });
-      fs.rmSync(created, { recursive: true, force: true });
+      fs.rmSync(createdFolder, { recursive: true, force: true });
       throw error;
     }
   });
@@ -82,11 +88,15 @@ export function createProject(project: Project, finish: () => void): Promise<voi
 
 const template = (name: string): string => fs.readFileSync(path.join(PACKAGE_ROOT, "template", name), "utf8");
 
-/** The project gets its own tarball of this package, so that `npm ci` needs no access to the package's repository. */
+/**
+ * Packs this package into a tarball in the project, and installs the tarball. A later `npm ci` then needs
+ * no access to the package's repository.
+ */
 async function install(dir: string, runProgram: RunProgram): Promise<void> {
   say("Installing the project's packages with npm.");
   fs.writeFileSync(path.join(dir, "package.json"), template("package.json"));
   fs.writeFileSync(path.join(dir, ".npmrc"), NPMRC);
+
   // --prefix keeps npm away from the application's own workspaces.
   const npm = (...args: string[]) => runProgram("npm", [...args, "--prefix", dir, "--loglevel=error"]);
   if (fs.existsSync(path.join(PACKAGE_ROOT, "tools/build.ts")))
@@ -105,9 +115,10 @@ async function install(dir: string, runProgram: RunProgram): Promise<void> {
   await npm("install", "--package-lock", "--no-audit", `./${TARBALL}`);
 }
 
+/** Writes the project's program, its unencrypted configuration and its additional files. */
 function writeFiles({ dir, name, stack, backendUrl, config, files }: Project): void {
-  const keys = Object.entries(config).map(([key, value]) => [`${name}:${key}`, value as unknown] as const);
-  const all = {
+  const configEntries = Object.entries(config).map(([key, value]) => [`${name}:${key}`, value as unknown] as const);
+  const textsByName = {
     ...files,
     ".gitignore": `node_modules/\n!${MANIFEST.name}-*.tgz\n!index.js\n!package-lock.json\n`,
     "index.js": template("index.js"),
@@ -115,7 +126,8 @@ function writeFiles({ dir, name, stack, backendUrl, config, files }: Project): v
       .replace("${PROJECT}", JSON.stringify(name))
       .replace(/^template:[^]*/m, () => (backendUrl ? stringify({ backend: { url: backendUrl } }) : "")),
     // Pulumi reads YAML 1.1, in which `no` and `012` need quotes.
-    [`Pulumi.${stack}.yaml`]: stringify({ config: Object.fromEntries(keys) }, { version: "1.1" }),
+    [`Pulumi.${stack}.yaml`]: stringify({ config: Object.fromEntries(configEntries) }, { version: "1.1" }),
   };
-  for (const [file, text] of Object.entries(all)) fs.writeFileSync(path.join(dir, file), text);
+
+  for (const [file, text] of Object.entries(textsByName)) fs.writeFileSync(path.join(dir, file), text);
 }

@@ -17,7 +17,11 @@ const SYSTEM_PATH = /^\/(dev|proc|sys|run|tmp|var\/(run|log))(\/|$)/;
 type Key = "bucket" | "endpoint" | "accessKeyId" | "secretAccessKey" | "password";
 export type Backups = Readonly<Record<Key, string>> & { readonly region?: string };
 
-/** @param state - The URL of Pulumi's state. */
+/**
+ * Prompts for the bucket and the credentials of volume backups. Returns `undefined` if the user wants no
+ * backups.
+ * @param state - The URL of Pulumi's state.
+ */
 export async function promptForBackups(questions: Questions, state: string): Promise<Backups | undefined> {
   const answers: Record<Key, string> & { region?: string } = {
     bucket: "",
@@ -26,6 +30,7 @@ export async function promptForBackups(questions: Questions, state: string): Pro
     secretAccessKey: "",
     password: "",
   };
+
   const prompt = (key: keyof Backups, question: Partial<Question<string>> & { text: string }) =>
     questions.prompt({
       ...question,
@@ -36,17 +41,18 @@ export async function promptForBackups(questions: Questions, state: string): Pro
         return typed;
       },
     });
+
   const { backupEndpoint, backupRegion, backupAccessKey } = questions.flags;
-  const isWanted = backupEndpoint ?? backupRegion ?? backupAccessKey;
-  let pasted: string | undefined;
+  const backupFlag = backupEndpoint ?? backupRegion ?? backupAccessKey;
+  let pastedEndpoint: string | undefined;
   const bucket = await prompt("bucket", {
-    text: `S3 bucket for daily backups of your volumes${isWanted ? "" : " (Enter for none)"}`,
+    text: `S3 bucket for daily backups of your volumes${backupFlag ? "" : " (Enter for none)"}`,
     flag: "backupBucket",
-    byDefault: isWanted ? undefined : "",
+    byDefault: backupFlag ? undefined : "",
     parse(typed) {
-      if (!isWanted && isNone(typed)) return "";
+      if (!backupFlag && isNone(typed)) return "";
       const { name, endpoint } = readBucket(typed);
-      pasted = endpoint;
+      pastedEndpoint = endpoint;
       if (/^\w+:\/\/([^/?]+)/.exec(state)?.[1] === name)
         (questions.isInteractive ? refuse : warn)(
           `${name} has Pulumi's state, which the droplet could then overwrite. Use another bucket for backups, with its own key`,
@@ -58,7 +64,7 @@ export async function promptForBackups(questions: Questions, state: string): Pro
   await prompt("endpoint", {
     text: "Its endpoint, such as https://ams3.digitaloceanspaces.com",
     flag: "backupEndpoint",
-    byDefault: pasted,
+    byDefault: pastedEndpoint,
     parse: typed =>
       /[.:]/.test(typed)
         ? typed
@@ -66,6 +72,7 @@ export async function promptForBackups(questions: Questions, state: string): Pro
             `"${typed}" is not an address. For that region of Spaces, write https://${typed.toLowerCase()}.digitaloceanspaces.com`,
           ),
   });
+
   const derived = readEndpoint(answers, refuse);
   if (backupRegion ?? !derived.region)
     await prompt("region", {
@@ -85,21 +92,22 @@ export async function promptForBackups(questions: Questions, state: string): Pro
     isSecret: true,
     isNew: true,
   });
+
   const { endpoint, region } = readEndpoint(answers, refuse);
   return { ...answers, endpoint, region: region === DEFAULT_REGION ? answers.region : region };
 }
 
 /** Reads a bucket's name, its `s3://` URL, its ARN, or its address at a provider. */
 function readBucket(typed: string): { name: string; endpoint?: string } {
-  const page =
+  const nameInConsoleUrl =
     /^https:\/\/(?:cloud\.digitalocean\.com\/spaces|[\w.-]*(?:console\.aws\.amazon|dash\.cloudflare)\.com\/.*buckets)\/([^/?#]+)/.exec(
       typed,
     )?.[1];
-  const inAddress = page ? undefined : (bucketIn(typed) ?? /^https:\/\/[^/]+\/([^/?]+)\/?$/.exec(typed)?.[1]);
-  const name = page ?? inAddress ?? typed.replaceAll(/^s3:\/\/|^arn:aws:s3:::|\/$/gi, "");
+  const nameInAddress = nameInConsoleUrl ? undefined : (bucketIn(typed) ?? /^https:\/\/[^/]+\/([^/?]+)\/?$/.exec(typed)?.[1]);
+  const name = nameInConsoleUrl ?? nameInAddress ?? typed.replaceAll(/^s3:\/\/|^arn:aws:s3:::|\/$/gi, "");
   if (/^(yes|y)?$|[/:]/i.test(name))
     refuse("write only the bucket's name, such as shop-volumes. Its endpoint is the next question");
-  return { name, endpoint: inAddress && readEndpoint({ endpoint: typed, bucket: name }, refuse).endpoint };
+  return { name, endpoint: nameInAddress && readEndpoint({ endpoint: typed, bucket: name }, refuse).endpoint };
 }
 
 /** Returns the region to propose for an endpoint that implies none. */
@@ -142,6 +150,7 @@ export function promptForAlerts(questions: Questions): Promise<string> {
   });
 }
 
+/** Runs the cluster's validation `resolve`, and throws if it reports an error for the argument at `path`. */
 function validate(path: string, resolve: (reader: Reader) => unknown): void {
   const reader = new Reader("init");
   resolve(reader);

@@ -67,12 +67,15 @@ export const isNone = (typed: string): boolean => /^(none|no|n|skip|-|)$/i.test(
 const alternatives = (choices: readonly string[]): string =>
   `${choices.slice(0, -1).join(", ")} or ${choices.at(-1)}`;
 
-/** Accepts a choice, or its first letters. */
+/**
+ * Returns the choice that the user has typed in full, or as an unambiguous prefix. Throws for any other
+ * answer.
+ */
 function oneOf<Choice extends string>(choices: readonly Choice[], typed: string): Choice {
-  const start = typed.toLowerCase();
-  const [first, other] = choices.filter(choice => choice.startsWith(start));
-  const only = other ? choices.find(choice => choice === start) : first;
-  return only ?? refuse(`answer ${alternatives(choices)}`);
+  const prefix = typed.toLowerCase();
+  const [first, second] = choices.filter(choice => choice.startsWith(prefix));
+  const match = second ? choices.find(choice => choice === prefix) : first;
+  return match ?? refuse(`answer ${alternatives(choices)}`);
 }
 
 /** Prints the warnings among the checks. @throws CommandFailed if a check has failed. */
@@ -90,22 +93,31 @@ export class Questions {
     return process.stdin.isTTY && !this.flags.yes;
   }
 
-  /** Whether to ask about changes that have no flag. With `--yes` or `--[no-]apply-changes`, they are not made. */
+  /**
+   * Whether `init` may prompt for optional changes. With `--yes` or `--[no-]apply-changes`, such changes are
+   * not made.
+   */
   public get mayChange(): boolean {
     return this.isInteractive && this.flags.applyChanges === undefined;
   }
 
-  /** Repeats a question until the typed answer is valid. @throws CommandFailed if another answer is missing or invalid. */
+  /**
+   * Returns the parsed answer from the question's flag or environment variable, from the terminal, or from
+   * its default.
+   * @throws CommandFailed if the answer is missing or invalid, and the user cannot be prompted.
+   */
   public async prompt<T>(question: Question<T>): Promise<T> {
     const { text, flag, variable = "", byDefault } = question;
-    const given = flag ? this.flags[flag]?.toString() : process.env[variable];
-    if (given === undefined && this.isInteractive) return promptUser(question);
+    const preset = flag ? this.flags[flag]?.toString() : process.env[variable];
+    if (preset === undefined && this.isInteractive) return promptUser(question);
+
     const source = flag ? `--${flag.replaceAll(/[A-Z]/g, "-$&").toLowerCase()}` : variable;
-    if (!given && byDefault === undefined)
+    if (!preset && byDefault === undefined)
       refuse(
         `"${text}" needs an answer: ${source ? `set ${source}, or ` : ""}run \`init\` in a terminal without --yes`,
       );
-    const answer = await parsed(question, given ?? "");
+
+    const answer = await parseAnswer(question, preset ?? "");
     if (!(answer instanceof CommandFailed)) return answer;
     if (!this.isInteractive) refuse(`${source}: ${answer.message}`);
     say(`${source}: ${answer.message}`);
@@ -129,18 +141,20 @@ export class Questions {
   }
 
   /**
-   * In a terminal, repeats a failed step, so that the user can fix the cause without losing earlier answers.
-   * @param skip - If given, the user may also skip the step, and this returns its result.
+   * Runs an action. In a terminal, offers to repeat a failed action, so that the user can fix the cause
+   * without losing earlier answers.
+   * @param skip - If given, the user may skip the action, and the result of `skip` is returned.
    */
-  public async retry<T>(step: (isRepeated: boolean) => T | Promise<T>, skip?: () => T): Promise<T> {
+  public async retry<T>(action: (isRepeated: boolean) => T | Promise<T>, skip?: () => T): Promise<T> {
     const choices = skip ? ["retry", "skip", "quit"] : ["retry", "quit"];
     for (let isRepeated = false; ; isRepeated = true)
       try {
-        return await step(isRepeated);
+        return await action(isRepeated);
       } catch (error) {
         if (!this.isInteractive || !(error instanceof CommandFailed) || error instanceof Interrupted)
           throw error;
         say(`  ${error.message}`);
+
         const answer = await promptUser({
           text: `Your answers are kept. Type ${skip ? "retry, skip (this check)" : "retry"} or quit`,
           byDefault: "retry",
@@ -152,23 +166,28 @@ export class Questions {
   }
 
   /** Runs a check that may be mistaken. In a terminal, the user can repeat or skip it. */
-  public async check(step: (isRepeated: boolean) => unknown): Promise<void> {
-    await this.retry(step, () => undefined);
+  public async check(runCheck: (isRepeated: boolean) => unknown): Promise<void> {
+    await this.retry(runCheck, () => undefined);
   }
 }
 
+/** Prompts until the answer is valid. A new secret must be typed twice. */
 async function promptUser<T>(question: Question<T>): Promise<T> {
   const { text, byDefault, isSecret, isNew } = question;
   for (;;) {
     const typed = await prompt(`${text}${byDefault ? ` [${byDefault}]` : ""}: `, isSecret);
-    const answer = await parsed(question, typed);
+    const answer = await parseAnswer(question, typed);
     if (answer instanceof CommandFailed) say(`  ${answer.message}`);
     else if (isNew && (await prompt("Type it again: ", true)) !== typed) say("  the two do not match");
     else return answer;
   }
 }
 
-async function parsed<T>(
+/**
+ * Parses an answer, or the default if the answer is empty. Returns a validation error instead of throwing
+ * it.
+ */
+async function parseAnswer<T>(
   { byDefault, isNew, parse }: Question<T>,
   typed: string,
 ): Promise<T | CommandFailed> {

@@ -15,6 +15,7 @@ export interface Login {
   readonly password: string;
 }
 
+/** Splits an image reference into its registry and repository path, with Docker Hub's defaults. */
 export function repositoryOf(image: string): Repository {
   const name = image.replace(/@.*/, "").replace(/:[^/]*$/, "");
   const [, host = DOCKER_HUB, path = name] = /^(localhost|[^/]*[.:][^/]*)\/(.*)/.exec(name) ?? [];
@@ -24,7 +25,7 @@ export function repositoryOf(image: string): Repository {
 
 /**
  * Returns whether the registry lets this login read a repository, which need not exist yet.
- * @throws CommandFailed if the registry gives no answer to that.
+ * @throws CommandFailed if the registry is unreachable, or sends an unexpected response.
  */
 export async function mayPull({ server, path }: Repository, login?: Login): Promise<boolean> {
   const url = `https://${server === DOCKER_HUB ? "registry-1.docker.io" : server}/v2/${path}/tags/list?n=1`;
@@ -48,6 +49,10 @@ export async function mayPull({ server, path }: Repository, login?: Login): Prom
   }
 }
 
+/**
+ * Returns the URL that issues a pull token for the repository `path`, from a registry's `WWW-Authenticate`
+ * header.
+ */
 function tokenUrl(challenge: string, path: string): URL {
   const field = (name: string) => new RegExp(`${name}="([^"]*)"`).exec(challenge)?.[1] ?? "";
   const url = new URL(field("realm"));

@@ -12,6 +12,7 @@ import { displayPath } from "./local-files";
 import type { Project } from "./project";
 import { BALANCER_PRICE } from "./site/site";
 
+/** Returns the text that `init` prints at its end: what was configured, what to check, and the next command. */
 export function summary({ dir, name, stack }: Project, answers: Answers): string {
   const { draft, droplet, site, backups, alertUrl, backend, clusterName } = answers;
   const { files, newFile } = draft.application;
@@ -28,7 +29,7 @@ Wrote ${newFile ? `${newFile.name} and ` : ""}${folder}/. Commit it, unless a se
   Service  ${site.services.join(", ") || "none is public"}
   Open     ${ports.join(", ") || "no port"}
   Files    ${[...files, ...(draft.override ? [path.join(folder, OVERRIDE_FILE)] : [])].join(", ")}
-  Values   ${valuesOf(draft).join("\n           ") || "only those in the compose files"}
+  Values   ${describeValueSources(draft).join("\n           ") || "only those in the compose files"}
   SSH      from ${droplet.sshFrom}
   Backups  ${backups ? `daily, to ${backups.bucket} with the prefix ${name}/${stack}/${clusterName}` : "none: your data is lost with the droplet"}
   Alerts   ${alertUrl ? "to your ping URL" : "none: nobody is told of a failure"}
@@ -38,23 +39,26 @@ ${[...reminders(answers)].join("\n")}
 Next: cd ${/^[\w./-]+$/.test(folder) ? folder : quote(folder)} && digitalocean-swarm deploy`;
 }
 
-function valuesOf(draft: Draft): string[] {
+/** Returns the summary's lines that list variables and env files by how they are stored. */
+function describeValueSources(draft: Draft): string[] {
   const variables = (isSecret: boolean) => draft.variablesOutsideFiles(isSecret).map(([name]) => name);
-  const local = envFilesOf(draft).filter(file => !draft.isStored(file));
+  const localFiles = envFilesOf(draft).filter(file => !draft.isStored(file));
   const kinds = {
     encrypted: [
       ...[...draft.storedFiles.keys()].map(file => `a copy of ${displayPath(file)}`),
       ...variables(true),
     ],
     "not encrypted": variables(false),
-    "from the repository": local.filter(isCommitted).map(displayPath),
-    "from this machine at each release": local.filter(file => !isCommitted(file)).map(displayPath),
+    "from the repository": localFiles.filter(isCommitted).map(displayPath),
+    "from this machine at each release": localFiles.filter(file => !isCommitted(file)).map(displayPath),
   };
+
   return Object.entries(kinds).flatMap(([kind, names]) =>
     names.length > 0 ? `${kind}: ${names.join(", ")}` : [],
   );
 }
 
+/** Yields the summary's sentences about what the user must still check or keep safe. */
 function* reminders(answers: Answers): Generator<string> {
   const { draft, open, site, droplet, backend, backups, isProtected } = answers;
   if (open.length > 0)
@@ -63,6 +67,7 @@ function* reminders(answers: Answers): Generator<string> {
 
   if (site.ingress)
     yield "The application runs behind a proxy. Set it to trust X-Forwarded-Proto, or its links and logins may use http://.";
+
   for (const target of new Set(draft.changes("mount-file").map(change => change.target)))
     yield `${target} is read-only, so an installer cannot save settings in it. Set them with \`env\`.`;
   yield `\`digitalocean-swarm env\` shows and changes production's values${draft.storedFiles.size > 0 ? "; edits of your local env files do not reach its copies" : ""}.`;

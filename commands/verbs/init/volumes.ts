@@ -27,17 +27,19 @@ import {
 import { pathInImage } from "./review/mounts";
 import { announce } from "./review/review";
 
+/** Prompts for the folders in which the application writes data, and mounts a named volume at each folder. */
 export async function promptForVolumes(questions: Questions, start: Draft): Promise<Draft> {
-  const isNew = start.application.newFile !== undefined;
-  const removed = unmounted(start);
+  const isGeneratedFile = start.application.newFile !== undefined;
+  const unmountedCode = unmountedFolders(start);
   const lacksVolume = (code: CodeFolder) =>
     unkeptFolders(code.service, start).length > 0 || databaseFolderOf(code, start) !== undefined;
   const mayAdd = questions.mayChange || Boolean(questions.flags.volumes ?? questions.flags.applyChanges);
-  const built = start.view.services
-    .filter(service => service.keys[0] !== "jobs" && !removed.some(code => code.service === service))
+  const builtCode = start.view.services
+    .filter(service => service.keys[0] !== "jobs" && !unmountedCode.some(code => code.service === service))
     .flatMap(service => codeFolderOf(service) ?? [])
-    .filter(code => isNew || (mayAdd && lacksVolume(code)));
-  const folders = [...removed, ...built];
+    .filter(code => isGeneratedFile || (mayAdd && lacksVolume(code)));
+
+  const folders = [...unmountedCode, ...builtCode];
   const [first] = folders;
   if (!first) {
     if (questions.flags.volumes)
@@ -45,16 +47,17 @@ export async function promptForVolumes(questions: Questions, start: Draft): Prom
     return start;
   }
 
-  const draft = await promptForRemainingVolumes(questions, removed, start);
+  const draft = await promptForRemainingVolumes(questions, unmountedCode, start);
   const isShared = new Set(folders.map(({ folder }) => folder)).size === 1;
   const proposed = folders.flatMap(code =>
     dataFoldersIn(code, draft)
-      .filter(local => removed.includes(code) || hasSamePath(local, code))
+      .filter(local => unmountedCode.includes(code) || hasSamePath(local, code))
       .filter(
         local => !hasShippedFiles(local) && !isCode(local) && !/[\s,;"']/.test(inContainer(local, code)),
       )
       .map(local => `${isShared ? "" : `${code.service.name}:`}${inContainer(local, code)}`),
   );
+
   const databases = folders.flatMap(code => databaseFolderOf(code, draft) ?? []);
 
   for (const { service } of questions.isInteractive ? folders : [])
@@ -65,21 +68,22 @@ export async function promptForVolumes(questions: Questions, start: Draft): Prom
     flag: "volumes",
     byDefault: [...new Set([...proposed, ...databases])].join(", ") || "none",
     parse(typed) {
-      const wanted = isNone(typed) ? [] : itemsOf(typed).flatMap(item => foldersAt(item, folders));
-      return addVolumes(wanted, draft);
+      const chosenFolders = isNone(typed) ? [] : itemsOf(typed).flatMap(item => parseDataFolder(item, folders));
+      return addVolumes(chosenFolders, draft);
     },
   });
   return announce(draft, changed);
 }
 
 /** Returns the folders of the source mounts that were removed. */
-function unmounted(draft: Draft): CodeFolder[] {
+function unmountedFolders(draft: Draft): CodeFolder[] {
   return draft.view.services.flatMap(service => {
     const volumes = draft
       .changes("remove-mount")
       .filter(({ keys }) => keys.join() === service.keys.join())
       .map(({ mount }) => mount);
     const sources = sourceMountsOf({ ...service.declared, volumes }, service.build, draft.folder);
+
     return [...sources].map(([{ target = "" }, folder]) => ({
       service,
       folder,
@@ -88,7 +92,10 @@ function unmounted(draft: Draft): CodeFolder[] {
   });
 }
 
-/** In development, a volume often caches dependencies. Its name cannot tell that from data. */
+/**
+ * Prompts whether to keep each named volume of the services whose source mounts were removed. Such a volume
+ * may contain data, or only cache dependencies for development.
+ */
 async function promptForRemainingVolumes(
   questions: Questions,
   folders: readonly CodeFolder[],
@@ -122,14 +129,21 @@ async function promptForRemainingVolumes(
   return draft;
 }
 
-/** Services that had the same local folder share its volume. */
-function addVolumes(wanted: readonly CodeFolder[], draft: Draft): Draft {
+/**
+ * Returns the draft with a named volume at each folder. Services that had the same local folder share its
+ * volume.
+ */
+function addVolumes(folders: readonly CodeFolder[], draft: Draft): Draft {
   const pathOf = ({ folder }: CodeFolder) => path.relative(draft.folder, folder);
-  const keys = volumeKeys(wanted.map(pathOf), Object.keys(draft.view.compose.file.volumes));
-  return wanted.map(data => volumeAt(data, keys.get(pathOf(data)) ?? "", draft)).reduce(apply, draft);
+  const keys = volumeKeys(folders.map(pathOf), Object.keys(draft.view.compose.file.volumes));
+  return folders.map(data => suggestVolume(data, keys.get(pathOf(data)) ?? "", draft)).reduce(apply, draft);
 }
 
-function volumeAt({ service, folder, target }: CodeFolder, source: string, draft: Draft): Suggestion {
+/**
+ * Returns the suggestion to mount the named volume `source` at a data folder, and to keep that folder's
+ * untracked local files out of the image.
+ */
+function suggestVolume({ service, folder, target }: CodeFolder, source: string, draft: Draft): Suggestion {
   const fix = [`Mount the volume ${draft.application.name}_${source} at ${target}`];
   const changes: Change[] = [
     { kind: "add-mount", keys: service.keys, mount: { type: "volume", source, target } },
@@ -148,16 +162,21 @@ function volumeAt({ service, folder, target }: CodeFolder, source: string, draft
   return { where: service.name, what: `keeps its files in ${target}`, fix: fix.join(". "), changes };
 }
 
-/** @param typed - `[SERVICE:]PATH`, where the path is in the container, or relative to the code's folder. */
-function foldersAt(typed: string, folders: readonly CodeFolder[]): CodeFolder[] {
-  const [, name, written = ""] = /^(?:([\w.-]+):)?(.*)$/.exec(typed) ?? [];
+/**
+ * Resolves a typed path to a data folder in each matching service that has no volume there yet. Refuses a
+ * file, and a folder with code.
+ * @param typed - `[SERVICE:]PATH`, where the path is in the container, or relative to the code's folder.
+ */
+function parseDataFolder(typed: string, codeFolders: readonly CodeFolder[]): CodeFolder[] {
+  const [, serviceName, typedPath = ""] = /^(?:([\w.-]+):)?(.*)$/.exec(typed) ?? [];
   if (/^y(es)?$/i.test(typed)) refuse("name the folders, or answer none");
-  const isOnly = new Set(folders.map(({ service }) => service)).size === 1;
 
-  const found = folders.flatMap(({ service, folder, target: root }) => {
-    const isLocalPath = !path.isAbsolute(written) && isInside(path.resolve(written), folder);
-    const target = path.resolve(root, isLocalPath ? path.relative(folder, written) : written);
-    if (name ? name !== service.name : !isOnly && !isInside(target, root)) return [];
+  const hasSingleService = new Set(codeFolders.map(({ service }) => service)).size === 1;
+
+  const matches = codeFolders.flatMap(({ service, folder, target: root }) => {
+    const isLocalPath = !path.isAbsolute(typedPath) && isInside(path.resolve(typedPath), folder);
+    const target = path.resolve(root, isLocalPath ? path.relative(folder, typedPath) : typedPath);
+    if (serviceName ? serviceName !== service.name : !hasSingleService && !isInside(target, root)) return [];
 
     // A path outside the code has no local folder, but needs a name for its volume.
     const local = path.join(
@@ -175,16 +194,19 @@ function foldersAt(typed: string, folders: readonly CodeFolder[]): CodeFolder[] 
     return { service, folder: local, target };
   });
 
-  if (found.length === 0)
+  if (matches.length === 0)
     refuse(
-      `${typed} is not below a service's code. Write SERVICE:PATH, such as ${folders[0]?.service.name}:/data`,
+      `${typed} is not below a service's code. Write SERVICE:PATH, such as ${codeFolders[0]?.service.name}:/data`,
     );
-  return [...new Map(found.map(data => [data.service, data])).values()].filter(
+  return [...new Map(matches.map(data => [data.service, data])).values()].filter(
     ({ service, target }) =>
       !service.declared.volumes?.some(mount => mount.source && mount.target === target),
   );
 }
 
-/** Frameworks cache generated code deeper in their data folders, so only the top level of those counts. */
+/**
+ * Returns whether a folder contains source code. In a folder such as `storage`, only the top level counts,
+ * because frameworks cache generated code below it.
+ */
 const isCode = (folder: string): boolean =>
   DATA_FOLDER.test(path.basename(folder)) ? pathsIn(folder).filter(isFile).some(hasCode) : hasCode(folder);

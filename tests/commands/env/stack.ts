@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import * as path from "node:path";
 
-import { storedFilesOf } from "../../../commands/values/layout";
+import { toConfigFormat } from "../../../commands/values/layout";
 import { Values } from "../../../commands/values/values";
 import { readCompose, type Sources } from "../../../components/stack/compose/compose";
 import { mapValues } from "../../../components/stack/compose/tree";
@@ -38,7 +38,7 @@ export function stackWith(
 
 /** Returns the services' environments after a round trip through the configuration's format. */
 export function deployedWith(values: Values): Record<string, unknown> {
-  const { storedFiles } = fromStoredByName({ storedFiles: storedFilesOf(values) }, (at, reason) => {
+  const { storedFiles } = fromStoredByName({ storedFiles: toConfigFormat(values) }, (at, reason) => {
     throw new Error(`${at}: ${reason}`);
   });
   const { file, errors } = readCompose({

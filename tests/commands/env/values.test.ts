@@ -4,7 +4,7 @@ import fc from "fast-check";
 
 import { messageOf } from "../../../commands/common/process";
 import { setValue, unsetValue } from "../../../commands/values/change";
-import { storedFilesOf, withSingleDefinitions } from "../../../commands/values/layout";
+import { toConfigFormat, withSingleDefinitions } from "../../../commands/values/layout";
 import type { Values } from "../../../commands/values/values";
 import { editValues } from "../../../commands/verbs/env/edit";
 import { groupsOf } from "../../../commands/verbs/env/groups";
@@ -92,13 +92,13 @@ test("references survive the order of a map, and follow a new value", () => {
     KEY,
     "new",
   );
-  expect(Object.keys(storedFilesOf(changed)[inStack("app.env")] ?? "")).toEqual(["A_URL", "KEY"]);
+  expect(Object.keys(toConfigFormat(changed)[inStack("app.env")] ?? "")).toEqual(["A_URL", "KEY"]);
   expect(deployedWith(changed)).toEqual({ web: { KEY: "new", A_URL: "db://new@db" } });
 });
 
 test("a file whose order matters stays whole", () => {
   const text = "A=${B:-none}\nB=1\n";
-  expect(Object.values(storedFilesOf(stackWith({ web: LISTED }, { "app.env": text })))).toEqual([text]);
+  expect(Object.values(toConfigFormat(stackWith({ web: LISTED }, { "app.env": text })))).toEqual([text]);
 });
 
 test("a line that was stored without its name is refused", () => {

@@ -26,13 +26,16 @@ export function newValue(setting: Setting, value: string): NewValue {
   return { service: setting.service.name, label: labelOf(setting), value };
 }
 
-/** Sets a value in compose.swarm.yaml, where it outranks all env files. */
+/** Returns the change that sets a value in compose.swarm.yaml, where it overrides all env files. */
 export function overriding({ service, place, name }: Setting, template: string): Change {
   const section = place === "argument" ? ["build", "args"] : ["environment"];
   return { kind: "set", keys: [...service.keys, ...section, name], value: template };
 }
 
-/** Returns the variable for a setting's new value. If its name stands for another value too, it gets the service's name. */
+/**
+ * Returns the name of the stack variable that will store a setting's new value. The name is `SERVICE__NAME`
+ * if the plain name is invalid, or is in use for a different value.
+ */
 export function variableFor(setting: Setting, draft: Draft): string {
   const { service, value, name, variable = name } = setting;
   const { used, lookUp } = draft.view;
@@ -54,11 +57,16 @@ export function openedCopies(draft: Draft): string[] {
 export const isInOpenedCopy = ({ place, line }: Setting, draft: Draft): boolean =>
   place === "file" && draft.isStored(line?.file);
 
+/** Returns the edit that gives all of these settings a new value. */
 export function assign(settings: readonly Setting[], value: Value, draft: Draft): Edit {
-  return combine(settings.map(setting => assignOne(setting, value, draft)));
+  return combine(settings.map(setting => assignSetting(setting, value, draft)));
 }
 
-function assignOne(setting: Setting, { value, isSecret }: Value, draft: Draft): Edit {
+/**
+ * Returns the edit that gives a setting a new value, through a stack variable or in the env file that the
+ * application reads.
+ */
+function assignSetting(setting: Setting, { value, isSecret }: Value, draft: Draft): Edit {
   const changes = editOpenedCopy(setting, () => quoted(value), draft);
   if (isInOpenedCopy(setting, draft)) return { changes, values: [] };
 
@@ -73,7 +81,8 @@ function assignOne(setting: Setting, { value, isSecret }: Value, draft: Draft): 
 }
 
 /**
- * Keeps a file that the application reads itself in agreement with its environment.
+ * Returns the changes that rewrite a setting's line in the stored env files that the application reads
+ * itself, so that those files agree with its environment.
  * @param rewrite - Gets the line's value as written, with its quotes and references.
  */
 export function editOpenedCopy(
@@ -82,23 +91,26 @@ export function editOpenedCopy(
   draft: Draft,
 ): Change[] {
   const { name } = setting.line ?? setting;
-  const ofService = openedFilesOf(setting.service, draft).map(({ file }) => file);
+  const serviceFiles = openedFilesOf(setting.service, draft).map(({ file }) => file);
 
   return openedCopies(draft).flatMap((file): Change[] => {
     const written = linesIn(draft.textOf(file)).get(name);
     if (written === undefined) return [];
     const hasValue =
-      file === setting.line?.file || (ofService.includes(file) && unquoted(written) === setting.value);
+      file === setting.line?.file || (serviceFiles.includes(file) && unquoted(written) === setting.value);
     return hasValue ? [{ kind: "edit-line", file, name, text: rewrite(written) }] : [];
   });
 }
 
-/** Replaces a part of a value, such as a URL's host. The rest keeps its references, and stays as secret as it is. */
+/**
+ * Returns the edit that replaces a part of a value, such as a URL's host. The rest of the value keeps its
+ * references to variables, and a secret value stays secret.
+ */
 export function replacePart(setting: Setting, from: string, to: string, draft: Draft): Edit {
   const { line, template = "", place, references } = setting;
   const replace = (text: string) => text.replace(from, () => to);
   const value = replace(setting.value);
-  if (value === to) return assignOne(setting, { value, isSecret: false }, draft);
+  if (value === to) return assignSetting(setting, { value, isSecret: false }, draft);
 
   const values = place === "file" ? [] : [newValue(setting, value)];
   if (line && draft.isStored(line.file) && line.written.includes(from))
@@ -109,5 +121,5 @@ export function replacePart(setting: Setting, from: string, to: string, draft: D
   if (!line && template.includes(from)) return { changes: [overriding(setting, replace(template))], values };
 
   const isPublic = line ? isCommitted(line.file) && !line.written.includes("$") : references.length === 0;
-  return assignOne(setting, { value, isSecret: !isPublic }, draft);
+  return assignSetting(setting, { value, isSecret: !isPublic }, draft);
 }

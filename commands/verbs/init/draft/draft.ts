@@ -35,7 +35,10 @@ export class Draft {
     public readonly applied: readonly Suggestion[] = [],
   ) {}
 
-  /** Adds findings without a check. `apply` in verify.ts checks them. */
+  /**
+   * Returns a draft with these suggestions applied, without a check. `apply` in verify.ts checks a
+   * suggestion.
+   */
   public with(...suggestions: Suggestion[]): Draft {
     return new Draft(this.application, [...this.applied, ...suggestions]);
   }
@@ -46,6 +49,7 @@ export class Draft {
     return new Draft(this.application, inputs);
   }
 
+  /** Returns the applied changes of one kind, in order. */
   public changes<Kind extends Change["kind"]>(kind: Kind): (Change & { kind: Kind })[] {
     return this.applied
       .flatMap(({ changes = [] }) => changes)
@@ -70,7 +74,7 @@ export class Draft {
     return new Map(this.changes("variable").map(variable => [variable.name, variable]));
   }
 
-  /** The texts of the stack's own copies of env files. */
+  /** The env files that the configuration will store: their texts after all edits, by path. */
   public get storedFiles(): Map<string, string> {
     const edits = this.changes("edit-line");
     return new Map(
@@ -92,6 +96,7 @@ export class Draft {
     return overrideText(this.applied, this.folder);
   }
 
+  /** The input with which the compose parser reads this draft. */
   public get sources(): Sources {
     const { name, files, newFile } = this.application;
     return {
@@ -120,7 +125,7 @@ export class Draft {
     return (this.cachedValues ??= withSingleDefinitions(new Values(this.sources)));
   }
 
-  /** Returns the variables that no stored file takes. */
+  /** Returns either the secret or the plain variables, except those that were moved into a stored env file. */
   public variablesOutsideFiles(areSecret: boolean): [name: string, value: string][] {
     return Object.entries(this.values.sources.variables).filter(
       ([name]) => this.variables.get(name)?.isSecret === areSecret,

@@ -20,18 +20,24 @@ export interface OpenedFile {
   readonly mount?: Mount;
 }
 
+/** Returns the existing files of a service's `env_file`. */
 export const listedFilesOf = ({ declared }: ServiceView, draft: Draft): string[] =>
   (declared.env_file ?? []).map(entry => path.resolve(entry.path ?? "")).filter(file => draft.has(file));
 
+/**
+ * Returns the env files in a service's container, which the application can open itself. The first file at
+ * each path wins.
+ */
 export function openedFilesOf(service: ServiceView, draft: Draft): OpenedFile[] {
-  const all = [
+  const candidates = [
     ...mountedFiles(service, draft),
     ...imageFiles(service, draft),
     ...sourceFiles(service, draft),
   ];
-  return all
+
+  return candidates
     .filter(({ file }) => isEnvFile(file) && draft.has(file))
-    .filter(({ target }, i, found) => found.findIndex(other => other.target === target) === i);
+    .filter(({ target }, i, envFiles) => envFiles.findIndex(other => other.target === target) === i);
 }
 
 /** Returns all env files that the stack uses. */
@@ -43,6 +49,7 @@ export function envFilesOf(draft: Draft): string[] {
   return [...new Set([...draft.envFiles, ...ofServices])];
 }
 
+/** Yields the local files that a service gets as secrets or as bind mounts. */
 function* mountedFiles({ declared }: ServiceView, { view, folder }: Draft): Generator<OpenedFile> {
   for (const { source = "", target = source } of declared.secrets ?? []) {
     const file = getOwnProperty(view.file.secrets, source)?.file;
@@ -53,6 +60,7 @@ function* mountedFiles({ declared }: ServiceView, { view, folder }: Draft): Gene
     yield { file: within(folder, mount.source ?? ""), target: mount.target ?? "", via: "mount", mount };
 }
 
+/** Yields the env files that the Dockerfile copies into a service's image. */
 function* imageFiles({ build, stage, software }: ServiceView, draft: Draft): Generator<OpenedFile> {
   if (!build || !stage) return;
   const excluded = draft.changes("exclude").map(({ file }) => file);
@@ -71,6 +79,7 @@ function* imageFiles({ build, stage, software }: ServiceView, draft: Draft): Gen
   }
 }
 
+/** Yields the paths at which a service's mounted source code may have an env file. */
 function* sourceFiles({ declared, build }: ServiceView, { folder }: Draft): Generator<OpenedFile> {
   // A `.env.local` that the image leaves out would outrank `.env.production`.
   const names = LOADED_FILES.filter(name => name !== ".env.local");

@@ -38,37 +38,44 @@ export const literal = (text: string): string => text.split("$").join("$$");
 
 const item = (keys: Keys, value: unknown): Entry => ({ keys, yaml: literal(inline(value)), isItem: true });
 
-/** Returns the file's contents, or `undefined` if nothing is changed. @param folder - That of the first compose file. */
+/**
+ * Returns the text of compose.swarm.yaml, or `undefined` if nothing is changed.
+ * @param folder - The folder of the first compose file.
+ */
 export function overrideText(suggestions: readonly Suggestion[], folder: string): string | undefined {
   const entries: Entry[] = [];
   const secretOf = secretNamer(folder);
   for (const suggestion of suggestions)
     for (const entry of (suggestion.changes ?? []).flatMap(change => entriesOf(change, secretOf))) {
       const { keys, yaml } = entry.cancels ?? {};
-      const added = entries.findIndex(other => other.yaml === yaml && other.keys.join() === keys?.join());
-      if (added >= 0) entries.splice(added, 1);
+      const cancelledIndex = entries.findIndex(other => other.yaml === yaml && other.keys.join() === keys?.join());
+      if (cancelledIndex >= 0) entries.splice(cancelledIndex, 1);
       else entries.push({ ...entry, comment: `${titleOf(suggestion)}.` });
     }
 
-  return entries.length > 0 ? [HEADER, ...linesOf(entries), ""].join("\n") : undefined;
+  return entries.length > 0 ? [HEADER, ...yamlLinesOf(entries), ""].join("\n") : undefined;
 }
 
 /** Returns the name of the secret that mounts a file, and the file's relative path. */
 type SecretOf = (file: string) => { source: string; file: string };
 
-/** Paths such as `a/.env` and `a-env` have the same key, so the later one gets a number. */
+/**
+ * Returns a function that gives each file a unique secret name. If two paths, such as `a/.env` and `a-env`,
+ * lead to the same name, the second name gets a number.
+ */
 function secretNamer(folder: string): SecretOf {
-  const files = new Map<string, string>();
+  const filesBySecret = new Map<string, string>();
   return absolute => {
     const file = path.relative(folder, absolute);
     const key = `stored-${keyOf(file.replaceAll("../", "parent/"))}`;
     let source = key;
-    for (let number = 2; (files.get(source) ?? file) !== file; number++) source = `${key}-${number}`;
-    files.set(source, file);
+    for (let number = 2; (filesBySecret.get(source) ?? file) !== file; number++) source = `${key}-${number}`;
+    filesBySecret.set(source, file);
     return { source, file };
   };
 }
 
+/** Returns the YAML entries that express a change in compose.swarm.yaml. */
 function entriesOf(change: Change, secretOf: SecretOf): Entry[] {
   switch (change.kind) {
     case "set":
@@ -103,29 +110,31 @@ function entriesOf(change: Change, secretOf: SecretOf): Entry[] {
 
 const shortPort = (port: Port): string | Port => ((port.host_ip ?? port.mode) ? port : portText(port));
 
+/** Returns a mount in Compose's short syntax, unless the mount needs the long syntax. */
 function shortMount(mount: Mount): string | Mount {
   const { type, source, target, read_only, ...options } = mount;
   if (type === "tmpfs" || Object.keys(options).length > 0) return mount;
   return [source, target, read_only && "ro"].filter(Boolean).join(":");
 }
 
-function linesOf(entries: readonly Entry[]): string[] {
-  let previous: string | undefined;
+/** Formats entries as nested YAML. Consecutive entries with the same comment share that comment. */
+function yamlLinesOf(entries: readonly Entry[]): string[] {
+  let previousComment: string | undefined;
   const withComment = ({ comment = "" }: Entry, yaml: string) => {
-    const comments = comment === previous ? [] : comment.split(/[\r\n]/).map(line => `# ${line}`);
-    previous = comment;
+    const comments = comment === previousComment ? [] : comment.split(/[\r\n]/).map(line => `# ${line}`);
+    previousComment = comment;
     return [...comments, ...yaml.split("\n")];
   };
 
   return [...new Set(entries.map(({ keys }) => keys[0]))].flatMap(key => {
-    const below = entries
+    const children = entries
       .filter(({ keys }) => keys[0] === key)
       .map(entry => ({ ...entry, keys: entry.keys.slice(1) }));
-    const value = below.findLast(({ keys, isItem }) => keys.length === 0 && !isItem);
+    const value = children.findLast(({ keys, isItem }) => keys.length === 0 && !isItem);
     if (value) return withComment(value, `${inline(key)}: ${value.yaml}`);
 
-    const isList = below.every(({ keys }) => keys.length === 0);
-    const lines = isList ? below.flatMap(entry => withComment(entry, `- ${entry.yaml}`)) : linesOf(below);
+    const isList = children.every(({ keys }) => keys.length === 0);
+    const lines = isList ? children.flatMap(entry => withComment(entry, `- ${entry.yaml}`)) : yamlLinesOf(children);
     return [`${inline(key)}:`, ...lines.map(line => `  ${line}`)];
   });
 }

@@ -10,6 +10,7 @@ import type { Draft } from "./draft";
 import { listedFilesOf, openedFilesOf } from "./env-files";
 import type { ServiceView } from "./view";
 
+/** An environment variable or a build argument of one service, with the origin of its value. */
 export interface Setting {
   readonly service: ServiceView;
   readonly name: string;
@@ -44,7 +45,7 @@ export const settingsOf = (draft: Draft): Setting[] =>
   allSettingsOf(draft).filter(({ value }) => !hasErrorMarker(value));
 
 export const allSettingsOf = (draft: Draft): Setting[] =>
-  draft.view.services.flatMap(service => [...fromCompose(service, draft), ...fromContainer(service, draft)]);
+  draft.view.services.flatMap(service => [...composeSettings(service, draft), ...containerSettings(service, draft)]);
 
 /** Returns whether a value is empty only because its variable has neither a value nor a default. */
 export const isUnset = ({ value, variable, template }: Setting, { view }: Draft): boolean =>
@@ -68,7 +69,7 @@ export const servicesOf = (settings: readonly Setting[]): ServiceView[] => [
   ...new Set(settings.map(({ service }) => service)),
 ];
 
-/** Of several lines with one name, that of the last file counts. */
+/** Returns the lines of env files by variable name. A later file overrides an earlier file. */
 function linesOf(files: readonly string[], draft: Draft): Lines {
   const lines = files.flatMap(file =>
     [...linesIn(draft.textOf(file))].map(([name, written]) => ({ file, name, written })),
@@ -76,20 +77,24 @@ function linesOf(files: readonly string[], draft: Draft): Lines {
   return new Map(lines.map(line => [line.name, line]));
 }
 
-function* fromCompose(service: ServiceView, draft: Draft): Generator<Setting> {
+/**
+ * Yields the environment variables and build arguments that Compose gives a service, with the origin of
+ * each value.
+ */
+function* composeSettings(service: ServiceView, draft: Draft): Generator<Setting> {
   const { variables, view } = draft;
-  const interpolated = linesOf(draft.envFiles, draft);
-  const listed = linesOf(listedFilesOf(service, draft), draft);
-  const definitions = new Map([...listed, ...interpolated].filter(([name]) => !variables.has(name)));
+  const interpolationLines = linesOf(draft.envFiles, draft);
+  const envFileLines = linesOf(listedFilesOf(service, draft), draft);
+  const definitions = new Map([...envFileLines, ...interpolationLines].filter(([name]) => !variables.has(name)));
 
-  const inComposeFile = (name: string, written: unknown) => {
+  const originInComposeFile = (name: string, written: unknown) => {
     const template = typeof written === "string" ? written : `\${${name}}`;
     const variable = onlyVariable(template);
-    const line = variable && !variables.has(variable) ? interpolated.get(variable) : undefined;
+    const line = variable && !variables.has(variable) ? interpolationLines.get(variable) : undefined;
     return { template, variable, line, references: referencesIn(template, definitions) };
   };
-  const inEnvFile = (name: string, value: string) => {
-    const line = listed.get(name);
+  const originInEnvFile = (name: string, value: string) => {
+    const line = envFileLines.get(name);
     const variable = !line || draft.isStored(line.file) ? name : undefined;
     const isVariable = variable && view.lookUp(name) === value;
     return {
@@ -101,20 +106,23 @@ function* fromCompose(service: ServiceView, draft: Draft): Generator<Setting> {
 
   for (const [name, value] of Object.entries(service.environment)) {
     const written = getOwnProperty(treeOf(service.templates.environment), name);
-    const origin = written === undefined ? inEnvFile(name, value) : inComposeFile(name, written);
+    const origin = written === undefined ? originInEnvFile(name, value) : originInComposeFile(name, written);
     yield { service, name, value, place: "environment", ...origin };
   }
 
   for (const [name, value] of Object.entries(getOwnProperty(view.compose.builds, service.name)?.args ?? {})) {
     const written = getOwnProperty(treeOf(treeOf(service.templates.build).args), name);
-    yield { service, name, value, place: "argument", ...inComposeFile(name, written) };
+    yield { service, name, value, place: "argument", ...originInComposeFile(name, written) };
   }
 }
 
-/** Libraries that load env files leave the variables alone that are already set. */
-function* fromContainer(service: ServiceView, draft: Draft): Generator<Setting> {
-  const inImage = service.stage?.environment ?? {};
-  for (const [name, value] of Object.entries(inImage))
+/**
+ * Yields the variables from the image's `ENV`, and then from the env files that the application loads
+ * itself. Neither source overrides a variable that is already set.
+ */
+function* containerSettings(service: ServiceView, draft: Draft): Generator<Setting> {
+  const imageEnvironment = service.stage?.environment ?? {};
+  for (const [name, value] of Object.entries(imageEnvironment))
     if (!Object.hasOwn(service.environment, name))
       yield { service, name, value, place: "image", references: [] };
 
@@ -122,16 +130,16 @@ function* fromContainer(service: ServiceView, draft: Draft): Generator<Setting> 
     ({ file, via }) => via !== "image" || path.dirname(file) === service.build?.context,
   );
   const loaded = LOADED_FILES.flatMap(name => opened.filter(({ target }) => path.basename(target) === name));
-  for (const [name, line] of linesOf(
-    loaded.map(({ file }) => file),
-    draft,
-  ))
-    if (!Object.hasOwn(service.environment, name) && !Object.hasOwn(inImage, name))
+
+  const loadedFiles = loaded.map(({ file }) => file);
+  for (const [name, line] of linesOf(loadedFiles, draft))
+    if (!Object.hasOwn(service.environment, name) && !Object.hasOwn(imageEnvironment, name))
       yield { service, name, value: unquoted(line.written), place: "file", line, references: [] };
 }
 
 const templateOf = (line?: Line): string => (line && !line.written.startsWith("'") ? line.written : "");
 
+/** Returns the variables that a text refers to, directly or through the definitions of other variables. */
 function referencesIn(template: string, definitions: Lines): string[] {
   const references = new Set(referencedNames(template));
   for (const name of references)

@@ -24,7 +24,7 @@ export type Change =
   // In .dockerignore. With `kept`, the path is a folder, of which only these files stay.
   | { readonly kind: "exclude"; readonly file: string; readonly kept?: readonly string[] };
 
-/** A value that a service gets once a finding is applied. */
+/** A value that a service gets once a suggestion is applied. */
 export interface NewValue {
   readonly service: string;
   /** The name of an environment variable, or a label such as `the build argument NAME`. */
@@ -58,7 +58,7 @@ export const combine = (edits: readonly Edit[]): Edit => ({
   values: edits.flatMap(({ values }) => values),
 });
 
-export const namesOf = (all: readonly { name: string }[]): string =>
-  [...new Set(all.map(({ name }) => name))].join(", ");
+export const namesOf = (items: readonly { name: string }[]): string =>
+  [...new Set(items.map(({ name }) => name))].join(", ");
 
 export const mountText = ({ source, target }: Mount): string => [source, target].filter(Boolean).join(":");

@@ -28,25 +28,32 @@ interface Effective {
 
 export type Outcome = { readonly draft: Draft } | { readonly unlisted: readonly string[] };
 
-/** Applies a finding, unless that changes more than it lists. Values that refer to a changed variable are added to it. */
+/**
+ * Returns the draft with a suggestion applied. If the suggestion would change more than it lists, returns
+ * those side effects instead. Values that refer to a changed variable are added to the suggestion's list
+ * first.
+ */
 export function tryToApply(draft: Draft, suggestion: Suggestion): Outcome {
   const changed = draft.with(suggestion);
   if (suggestion.isInput) return { draft: changed };
 
-  const followers = followersOf(suggestion, draft, changed);
-  const labels = [...new Set(followers.map(({ label }) => label))].join(", ");
-  const complete = {
+  const dependentValues = dependentValuesOf(suggestion, draft, changed);
+  const labels = [...new Set(dependentValues.map(({ label }) => label))].join(", ");
+  const withDependents = {
     ...suggestion,
     fix: `${suggestion.fix}. This also changes ${labels}`,
-    values: [...followers, ...(suggestion.values ?? [])],
+    values: [...dependentValues, ...(suggestion.values ?? [])],
   };
 
-  const unlisted = unlistedChanges(draft, changed, [complete]);
+  const unlisted = unlistedChanges(draft, changed, [withDependents]);
   if (unlisted.length > 0) return { unlisted };
-  return { draft: followers.length > 0 ? draft.with(complete) : changed };
+  return { draft: dependentValues.length > 0 ? draft.with(withDependents) : changed };
 }
 
-/** @throws CommandFailed if the finding changes more than it lists. */
+/**
+ * Returns the draft with a suggestion applied.
+ * @throws CommandFailed if the suggestion changes more than it lists.
+ */
 export function apply(draft: Draft, suggestion: Suggestion): Draft {
   const outcome = tryToApply(draft, suggestion);
   if ("draft" in outcome) return outcome.draft;
@@ -55,7 +62,10 @@ export function apply(draft: Draft, suggestion: Suggestion): Draft {
   );
 }
 
-/** @throws CommandFailed if the draft differs from the user's files in a way that was not shown. */
+/**
+ * Compares the final draft with the user's files, which are read again.
+ * @throws CommandFailed if the draft differs from the user's files in a way that was not shown.
+ */
 export function verify(draft: Draft): void {
   const listed = draft.applied.filter(({ isInput }) => !isInput);
   const unlisted = unlistedChanges(draft.original(), draft.with(), listed);
@@ -65,9 +75,11 @@ export function verify(draft: Draft): void {
     );
 }
 
-function followersOf({ changes = [], values = [] }: Suggestion, before: Draft, after: Draft): NewValue[] {
+/** Returns the values that a suggestion changes indirectly, because they refer to a variable that it sets. */
+function dependentValuesOf({ changes = [], values = [] }: Suggestion, before: Draft, after: Draft): NewValue[] {
   const variables = changes.flatMap(change => ("name" in change ? change.name : []));
   if (variables.length === 0) return [];
+
   const actual = effectiveOf(after);
 
   return allSettingsOf(before)
@@ -81,6 +93,7 @@ function followersOf({ changes = [], values = [] }: Suggestion, before: Draft, a
     });
 }
 
+/** Describes each difference between two drafts that the suggestions do not account for. */
 function unlistedChanges(before: Draft, after: Draft, suggestions: readonly Suggestion[]): string[] {
   const expected = effectiveOf(before);
   for (const { changes = [], values = [] } of suggestions) {
@@ -98,6 +111,7 @@ const keysOf = (...maps: ReadonlyMap<string, unknown>[]): string[] => [
   ...new Set(maps.flatMap(map => [...map.keys()])),
 ];
 
+/** Names the values, mounts, ports and env files in which a service differs from what was expected. */
 function differences(expected?: Effective, actual?: Effective): string[] {
   if (!expected || !actual) return ["the presence"];
 
@@ -115,7 +129,10 @@ const mountLabel = ({ target }: Mount): string => `the mount at ${target}`;
 const mountValue = (mount: Mount): string => `${mount.type} ${mountText(mount)} ${mount.read_only ?? false}`;
 const portLabel = (port: Port): string => `the port ${portText(port)}`;
 
-/** Applies a change to the model, independently of how compose.swarm.yaml expresses it. */
+/**
+ * Updates `services` with the expected effect of a change, independently of how compose.swarm.yaml
+ * expresses the change.
+ */
 function predict(change: Change, services: Map<string, Effective>): void {
   if (change.kind === "edit-line")
     for (const { files } of services.values()) {
@@ -124,15 +141,16 @@ function predict(change: Change, services: Map<string, Effective>): void {
       if (text) files.set(change.file, replaceLines(text, replace));
     }
 
-  const [section = "", name = "", key, inner] = "keys" in change ? change.keys : [];
+  const [section = "", name = "", key, nestedKey] = "keys" in change ? change.keys : [];
   const service = ["services", "jobs"].includes(section) && services.get(deployedName(name));
   if (!service) return;
 
   if (change.kind === "remove" && !key) services.delete(deployedName(name));
-  if (key === "build" && inner !== "args") service.isRebuilt = true;
+  if (key === "build" && nestedKey !== "args") service.isRebuilt = true;
   predictItems(change, service.items);
 }
 
+/** Updates a service's expected mounts and ports with the effect of a change. */
 function predictItems(change: Change, items: Map<string, string>): void {
   if (change.kind === "add-mount") items.set(mountLabel(change.mount), mountValue(change.mount));
   if (change.kind === "remove-mount") items.delete(mountLabel(change.mount));
@@ -140,6 +158,7 @@ function predictItems(change: Change, items: Map<string, string>): void {
   if (change.kind === "remove-port") items.delete(portLabel(change.port));
 }
 
+/** Returns the values, mounts, ports and env files that each service gets, by service name. */
 function effectiveOf(draft: Draft): Map<string, Effective> {
   return new Map(
     draft.view.services.map(service => [
@@ -149,6 +168,7 @@ function effectiveOf(draft: Draft): Map<string, Effective> {
   );
 }
 
+/** Yields a label and a value for a service's image, and for each variable, build argument, mount and port. */
 function* itemsOf(
   { name, environment, declared }: ServiceView,
   { view }: Draft,
@@ -161,6 +181,7 @@ function* itemsOf(
   for (const port of declared.ports ?? []) yield [portLabel(port), ""];
 }
 
+/** Yields the local path and the text of each env file with variables in a service's container. */
 function* filesOf(service: ServiceView, draft: Draft): Generator<[string, string]> {
   for (const { file, via } of openedFilesOf(service, draft)) {
     // An image has the local file, even if the stack has its own copy.

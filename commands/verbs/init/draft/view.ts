@@ -38,9 +38,11 @@ export interface View extends Merged {
   readonly services: readonly ServiceView[];
 }
 
+/** Parses and merges the compose files, and adds each service's build, Dockerfile stage and environment. */
 export function readView(sources: Sources): View {
   const { compose, merged } = inspectCompose(sources);
   if (!merged) return refuse(`${sources.files[0]}: ${compose.errors[0]?.reason}`);
+
   const templates = uninterpolated(sources);
 
   const services = Object.entries(merged.file.services ?? {}).map(([name, declared]): ServiceView => {
@@ -49,6 +51,7 @@ export function readView(sources: Sources): View {
     const build = buildFor(name, merged.file, compose.builds);
     const stage = build && imageOf(build);
     const environment = Object.entries(treeOf(compose.file.services[name]?.environment));
+
     return {
       name,
       keys: [section, key],
@@ -66,6 +69,7 @@ export function readView(sources: Sources): View {
   return { ...merged, compose, services };
 }
 
+/** Guesses the software that a service runs, such as `nginx`, from the name of its image or base image. */
 function softwareOf({ image = "", volumes = [] }: Service, stage?: Stage): string {
   // Many images are derived from PostgreSQL's.
   if (volumes.some(({ target = "", read_only }) => target.startsWith("/var/lib/postgresql") && !read_only))

@@ -17,14 +17,18 @@ interface Counterpart {
   readonly needsChoice?: boolean;
 }
 
-const fileOf = (build?: Build): string => (build && "path" in build.dockerfile ? build.dockerfile.path : "");
+const dockerfileOf = (build?: Build): string => (build && "path" in build.dockerfile ? build.dockerfile.path : "");
 
 /** Names a service's stage or Dockerfile, if that is for development. */
 export function developmentBuildOf({ build, stage }: ServiceView): string | undefined {
   if (stage && DEVELOPMENT.test(stage.name)) return `the stage ${stage.name}`;
-  return DEVELOPMENT.test(fileOf(build)) ? `the file ${fileOf(build)}` : undefined;
+  return DEVELOPMENT.test(dockerfileOf(build)) ? `the file ${dockerfileOf(build)}` : undefined;
 }
 
+/**
+ * Suggests building each service from its Dockerfile or stage for production. Only warns if the stage is
+ * ambiguous.
+ */
 export function* developmentBuilds({ view }: Draft): Generator<Suggestion> {
   for (const service of view.services) {
     const { file = "", targets = [], needsChoice } = counterpartOf(service) ?? {};
@@ -32,13 +36,13 @@ export function* developmentBuilds({ view }: Draft): Generator<Suggestion> {
       yield {
         where: service.name,
         what: `is not built from a stage of ${file} that may be for production: ${targets.join(", ")}`,
-        fix: `If such a stage is for this service, set \`build.target\` to that stage${file === fileOf(service.build) ? "" : `, and \`build.dockerfile\` to ${file}`}`,
+        fix: `If such a stage is for this service, set \`build.target\` to that stage${file === dockerfileOf(service.build) ? "" : `, and \`build.dockerfile\` to ${file}`}`,
       };
-    else if (targets.length > 0) yield rebuild(service, file, targets[0]);
+    else if (targets.length > 0) yield suggestBuild(service, file, targets[0]);
   }
 }
 
-/** Asks for the stage of each service whose stage for production is not evident. */
+/** Prompts for the stage of each service whose stage for production is not evident. */
 export async function promptForStages(questions: Questions, start: Draft): Promise<Draft> {
   let draft = start;
   for (const service of questions.mayChange ? start.view.services : []) {
@@ -47,7 +51,7 @@ export async function promptForStages(questions: Questions, start: Draft): Promi
 
     const choices = [...targets.map(String), "none"];
     const target = await questions.choose(`Which stage of ${file} builds ${service.name}`, choices, "none");
-    if (target !== "none") draft = apply(draft, rebuild(service, file, target, true));
+    if (target !== "none") draft = apply(draft, suggestBuild(service, file, target, true));
   }
   return draft;
 }
@@ -55,59 +59,67 @@ export async function promptForStages(questions: Questions, start: Draft): Promi
 const commandOf = (stage?: Stage): string =>
   [stage?.entrypoint, stage?.command].filter(Boolean).join(" ") || `(that of ${stage?.base})`;
 
-/** @param isChosen - Whether the user has named the stage as this service's own. */
-function rebuild(service: ServiceView, file: string, target?: string, isChosen = false): Suggestion {
+/**
+ * Returns the suggestion to build a service from the Dockerfile `file` and the stage `target`.
+ * @param isChosen - Whether the user has chosen the stage for this service.
+ */
+function suggestBuild(service: ServiceView, file: string, target?: string, isChosen = false): Suggestion {
   const { name, keys, build, stage, declared, written } = service;
-  const wanted = Object.entries({
-    ...(file !== fileOf(build) && { dockerfile: file }),
+  const buildSettings = Object.entries({
+    ...(file !== dockerfileOf(build) && { dockerfile: file }),
     ...(target && target !== build?.target && { target }),
   });
-  const changes = wanted.map(([key, value]): Change => ({
+  const changes = buildSettings.map(([key, value]): Change => ({
     kind: "set",
     keys: [...keys, "build", key],
     value: literal(value),
   }));
 
-  const next = build && imageOf({ ...build, dockerfile: { path: file }, target });
+  const newStage = build && imageOf({ ...build, dockerfile: { path: file }, target });
   // A stage's command may also choose a profile or a database.
-  const commands =
-    !declared.command && !declared.entrypoint && commandOf(next) !== commandOf(stage)
-      ? `. Its command changes, so check that it keeps the settings that production needs:\n       from \`${commandOf(stage)}\`\n       to   \`${commandOf(next)}\``
+  const commandNote =
+    !declared.command && !declared.entrypoint && commandOf(newStage) !== commandOf(stage)
+      ? `. Its command changes, so check that it keeps the settings that production needs:\n       from \`${commandOf(stage)}\`\n       to   \`${commandOf(newStage)}\``
       : "";
 
   // A worker would be killed for failing the health check of the image's own command.
-  const gainsCheck = !stage?.hasHealthCheck && next?.hasHealthCheck;
+  const gainsCheck = !stage?.hasHealthCheck && newStage?.hasHealthCheck;
   const isWorker = declared.command && !(written.ports ?? written.expose ?? written["x-ports"]);
   const dropsCheck = gainsCheck && isWorker && !declared.healthcheck && !isChosen;
   if (dropsCheck) changes.push({ kind: "set", keys: [...keys, "healthcheck", "disable"], value: true });
 
   return {
     where: name,
-    what: `is built from ${developmentBuildOf(service) ?? `the file ${fileOf(build)}`}`,
-    fix: `Build it from ${wanted.map(([, value]) => value).join(", ")}${dropsCheck ? ", without that image's health check" : ""}${commands}`,
+    what: `is built from ${developmentBuildOf(service) ?? `the file ${dockerfileOf(build)}`}`,
+    fix: `Build it from ${buildSettings.map(([, value]) => value).join(", ")}${dropsCheck ? ", without that image's health check" : ""}${commandNote}`,
     changes,
   };
 }
 
+/**
+ * Returns the Dockerfile and the candidate stages that production should use instead of a service's current
+ * build, if any. An `undefined` target means the last stage.
+ */
 export function counterpartOf({ build, stage, declared }: ServiceView): Counterpart | undefined {
   if (!build || !stage || !declared.build) return undefined;
   const target = DEVELOPMENT.test(stage.name) && productionStage(stage.name, build);
-  if (target) return { file: fileOf(build), targets: [target] };
+  if (target) return { file: dockerfileOf(build), targets: [target] };
 
   const file = productionFile(build);
   if (!file) return DEVELOPMENT.test(stage.name) ? possibleStages(stage.name, build) : undefined;
   if (build.target) return { file, targets: [build.target] };
 
   const stages = stagesOf({ ...build, dockerfile: { path: file } });
-  const final = stages.filter(
+  const finalStages = stages.filter(
     ({ name, isIntermediate }) => name && !isIntermediate && !DEVELOPMENT.test(name),
   );
-  const isLast =
-    final.length === 0 || (final.length === 1 && final[0] === stages.at(-1)) || !stages.at(-1)?.name;
+  const usesLastStage =
+    finalStages.length === 0 || (finalStages.length === 1 && finalStages[0] === stages.at(-1)) || !stages.at(-1)?.name;
+
   return {
     file,
-    targets: isLast ? [undefined] : final.map(({ name }) => name),
-    needsChoice: !isLast && final.length > 1,
+    targets: usesLastStage ? [undefined] : finalStages.map(({ name }) => name),
+    needsChoice: !usesLastStage && finalStages.length > 1,
   };
 }
 
@@ -124,27 +136,31 @@ function possibleStages(current: string, build: Build): Counterpart {
         PRODUCTION.test(name) &&
         baseStageName(name, PRODUCTION).includes(baseStageName(current, DEVELOPMENT)),
     );
-  return { file: fileOf(build), targets, needsChoice: targets.length > 0 };
+  return { file: dockerfileOf(build), targets, needsChoice: targets.length > 0 };
 }
 
-/** `api-dev` only leads to a stage such as `api-prod`, because one Dockerfile may build several services. */
+/**
+ * Returns the production stage that corresponds to a development stage, such as `api-prod` for `api-dev`.
+ * The rest of the name must match, because one Dockerfile may build several services.
+ */
 function productionStage(current: string, build: Build): string | undefined {
   const names = stagesOf(build).map(({ name }) => name);
-  const wanted = baseStageName(current, DEVELOPMENT);
-  const found = [PRODUCTION, FINAL_STAGE].flatMap(pattern =>
-    names.filter(name => pattern.test(name) && baseStageName(name, pattern) === wanted),
+  const baseName = baseStageName(current, DEVELOPMENT);
+  const matches = [PRODUCTION, FINAL_STAGE].flatMap(pattern =>
+    names.filter(name => pattern.test(name) && baseStageName(name, pattern) === baseName),
   );
-  return found[0] ?? names.find(name => wanted && name === wanted);
+  return matches[0] ?? names.find(name => baseName && name === baseName);
 }
 
+/** Returns the production variant of a build's Dockerfile, such as `Dockerfile.prod`, if that file exists. */
 function productionFile(build: Build): string | undefined {
-  const current = fileOf(build);
-  const names = DEVELOPMENT.test(current)
+  const current = dockerfileOf(build);
+  const candidates = DEVELOPMENT.test(current)
     ? [
         current.replace(DEVELOPMENT, "prod"),
         current.replace(DEVELOPMENT, "production"),
         current.replace(DEVELOPMENT, "\0").replace(/[._-]\0|\0[./_-]?/, ""),
       ]
     : [`${current}.prod`, `${current}.production`];
-  return names.find(name => imageOf({ ...build, dockerfile: { path: name } }).base);
+  return candidates.find(name => imageOf({ ...build, dockerfile: { path: name } }).base);
 }

@@ -17,6 +17,7 @@ const lineOf = (command?: string | readonly string[]): string => [command ?? []]
 function withScripts(command: string, service: ServiceView, readsFiles = true, depth = 2): string {
   const { build, stage, declared } = service;
   if (!build || !stage || depth === 0) return command;
+
   const localFile = (word: string) => {
     const inImage = path.resolve(declared.working_dir ?? stage.workdir, word);
     const copied = stage.copies
@@ -25,6 +26,7 @@ function withScripts(command: string, service: ServiceView, readsFiles = true, d
     const onPath = stage.copies.filter(({ to }) => to.endsWith(`bin/${word}`)).map(({ from }) => from);
     return [...copied.reverse(), ...onPath, path.join(build.context, word)].find(isFile) ?? "";
   };
+
   const scripts = [...command.matchAll(/\b(?:npm|yarn|pnpm|bun)(?: run)? ([\w:-]+)/g)].flatMap(
     ([, name]) =>
       new RegExp(`"${name}":\\s*"((?:\\\\.|[^"\\\\])*)"`).exec(textOf(localFile("package.json")))?.[1] ?? [],
@@ -33,16 +35,24 @@ function withScripts(command: string, service: ServiceView, readsFiles = true, d
     .filter(word => readsFiles && /^[\w/.-]+$/.test(word) && ["", ".sh", ".py"].includes(path.extname(word)))
     .map(localFile)
     .filter(Boolean);
+
   return [
     command,
     ...[...scripts, ...files.map(codeOf)].map(text => withScripts(text, service, readsFiles, depth - 1)),
   ].join("\n");
 }
 
-/** A script file may mention a server that it does not start, so only the files that `searched` runs are read. */
-const serverIn = (line: string, service: ServiceView, searched = ""): string | undefined =>
+/**
+ * Returns the development server that a command line starts, if any. A script file may mention a server
+ * that it does not start, so only the files that `searched` runs are read.
+ */
+const developmentServerIn = (line: string, service: ServiceView, searched = ""): string | undefined =>
   DEVELOPMENT_SERVER.exec(`${withScripts(line, service, false)}\n${withScripts(searched, service)}`)?.[0];
 
+/**
+ * Returns the entrypoint and command with which a service's container starts, from the compose file or else
+ * from the image.
+ */
 function startLineOf({ declared: { entrypoint, command }, stage }: ServiceView): string {
   const start = [entrypoint ?? stage?.entrypoint, command ?? (entrypoint ? "" : stage?.command)];
   return start.map(lineOf).join(" ").trim();
@@ -51,6 +61,10 @@ function startLineOf({ declared: { entrypoint, command }, stage }: ServiceView):
 /** Returns the command with which a service starts, followed by the scripts that it runs. */
 export const startScriptOf = (service: ServiceView): string => withScripts(startLineOf(service), service);
 
+/**
+ * Suggests removing a `command` or `entrypoint` that starts a development server, if the image's default
+ * command starts a production server.
+ */
 export function* developmentCommands(draft: Draft): Generator<Suggestion> {
   const { services } = draft.view;
   const originals = draft.original().view.services;
@@ -58,27 +72,27 @@ export function* developmentCommands(draft: Draft): Generator<Suggestion> {
   for (const service of services) {
     const { name, keys, declared, build, stage } = service;
     const imageLine = `${stage?.entrypoint ?? ""} ${stage?.command ?? ""}`.trim();
-    const hasServer = stage?.command
+    const imageStartsServer = stage?.command
       ? !IDLE_COMMAND.test(stage.command)
       : stage && !imageLine && imagePorts(service).includes(80);
 
     // A worker that shares the site's image must not become a second site.
-    const sharing = services.filter(other => JSON.stringify(other.build) === JSON.stringify(build));
-    const site = sharing.find(({ written }) => written.ports ?? written.expose ?? written["x-ports"]);
-    const isMain = sharing.length === 1 || site === service;
+    const servicesWithSameBuild = services.filter(other => JSON.stringify(other.build) === JSON.stringify(build));
+    const site = servicesWithSameBuild.find(({ written }) => written.ports ?? written.expose ?? written["x-ports"]);
+    const isMain = servicesWithSameBuild.length === 1 || site === service;
 
     const line = `${lineOf(declared.entrypoint)} ${lineOf(declared.command)}`.trim();
     // The command may be a script that only the image for development has.
     const original = originals.find(other => other.name === name) ?? service;
     const command = lineOf(declared.command ?? declared.entrypoint);
-    const server = serverIn(line, service, command) ?? serverIn(line, original, command);
-    if (!server || !hasServer || !isMain || serverIn(imageLine, service, stage?.command)) continue;
+    const server = developmentServerIn(line, service, command) ?? developmentServerIn(line, original, command);
+    if (!server || !imageStartsServer || !isMain || developmentServerIn(imageLine, service, stage?.command)) continue;
 
-    const hasSteps = /&&|;|\n/.test(line) || withScripts(line, original).includes("migrat");
+    const doesOtherWork = /&&|;|\n/.test(line) || withScripts(line, original).includes("migrat");
     yield {
       where: name,
       what: `runs a development server (${server})`,
-      fix: `Run the image's own command${hasSteps ? ". Other steps of the present command, such as a migration, then belong in `pre_start`" : ""}`,
+      fix: `Run the image's own command${doesOtherWork ? ". Other steps of the present command, such as a migration, then belong in `pre_start`" : ""}`,
       changes: ["entrypoint", "command"]
         .filter(key => key in declared)
         .map(key => ({ kind: "remove", keys: [...keys, key] })),
@@ -118,7 +132,7 @@ export function* movedPorts(draft: Draft): Generator<Suggestion> {
 /** Says why a service runs as in development, if it does. */
 export function whyDevelopment(service: ServiceView): string | undefined {
   const line = startLineOf(service);
-  const server = serverIn(line, service);
+  const server = developmentServerIn(line, service);
   if (server) return `it runs a development server (${server})`;
   if (service.build && IDLE_COMMAND.test(line)) return "its command starts no application";
 
@@ -126,6 +140,7 @@ export function whyDevelopment(service: ServiceView): string | undefined {
   return build && `it is built from ${build}`;
 }
 
+/** Warns of each service that would still run as in development. */
 export function* developmentMode({ view }: Draft): Generator<Suggestion> {
   for (const service of view.services) {
     const reason = whyDevelopment(service);
@@ -138,6 +153,7 @@ export function* developmentMode({ view }: Draft): Generator<Suggestion> {
   }
 }
 
+/** Warns of each service whose start script deletes data, for example by resetting a database. */
 export function* harmfulCommands({ view }: Draft): Generator<Suggestion> {
   for (const service of view.services) {
     const deletion = DELETES_DATA.exec(startScriptOf(service))?.[0];

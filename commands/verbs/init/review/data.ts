@@ -34,6 +34,10 @@ export interface CodeFolder {
 export const inContainer = (local: string, { folder, target }: CodeFolder): string =>
   path.join(target, path.relative(folder, local));
 
+/**
+ * Returns a service's build context, and the path of that code in the container. Returns `undefined` for
+ * pulled images, data stores and proxies.
+ */
 export function codeFolderOf(service: ServiceView): CodeFolder | undefined {
   const { build, stage, software } = service;
   if (!build || !stage || isDataStore(service) || PROXY.test(software)) return undefined;
@@ -41,6 +45,10 @@ export function codeFolderOf(service: ServiceView): CodeFolder | undefined {
   return { service, folder: build.context, target };
 }
 
+/**
+ * Returns the container paths of a service's writable volumes and bind mounts, except for configuration
+ * folders.
+ */
 const writableTargetsOf = ({ declared }: ServiceView): string[] =>
   (declared.volumes ?? [])
     .filter(
@@ -49,6 +57,7 @@ const writableTargetsOf = ({ declared }: ServiceView): string[] =>
     )
     .map(({ target = "" }) => target);
 
+/** Returns whether a container path is in a writable mount, so that its files survive a release. */
 export const isKept = (target: string, service: ServiceView): boolean =>
   writableTargetsOf(service).some(outer => isInside(target, outer));
 
@@ -74,7 +83,7 @@ export function dataFoldersIn(code: CodeFolder, draft: Draft): string[] {
     .map(line => line.trim().replaceAll(/^\/|\/\**$/g, ""))
     .filter(line => /^\.?[\w/-]+$/.test(line) && line !== "instance")
     .map(line => path.join(folder, line));
-  const named = [...pathsIn(folder, 3), ...ignored].filter(local => {
+  const namedLikeData = [...pathsIn(folder, 3), ...ignored].filter(local => {
     const name = path.relative(folder, local).replace(/^.*\/(?=uploads?$)/, "");
     return (
       DATA_FOLDER.test(name) &&
@@ -83,31 +92,34 @@ export function dataFoldersIn(code: CodeFolder, draft: Draft): string[] {
     );
   });
 
-  const ofOthers = draft.view.services
+  const mountedByOthers = draft.view.services
     .filter(other => other.build?.context !== folder && !PROXY.test(other.software))
     .flatMap(({ declared }) => declared.volumes ?? [])
     .filter(isLocal)
     .map(({ source = "" }) => within(draft.folder, source));
-  const found = [...new Set([...named, ...databasesIn(folder).map(file => path.dirname(file))])].filter(
-    local => local !== folder && !ofOthers.some(source => isInside(source, local)),
+  const candidates = [...new Set([...namedLikeData, ...databasesIn(folder).map(file => path.dirname(file))])].filter(
+    local => local !== folder && !mountedByOthers.some(source => isInside(source, local)),
   );
-  return found
+
+  return candidates
     .filter(
-      local => !found.some(outer => outer !== local && isInside(local, outer) && !hasShippedFiles(outer)),
+      local => !candidates.some(outer => outer !== local && isInside(local, outer) && !hasShippedFiles(outer)),
     )
     .filter(local => !isKept(inContainer(local, code), service));
 }
 
+/** Warns of database servers, SQLite files and data folders that have no volume. */
 export function* unkeptData(draft: Draft): Generator<Suggestion> {
   for (const service of draft.view.services.filter(({ keys }) => keys[0] !== "jobs")) {
     const { command = [], entrypoint } = service.declared;
-    const isServer =
+    const isDatabaseServer =
       DATABASE.test(service.software) &&
       !entrypoint &&
       /^(-|postgres|mysqld|mariadbd|mongod\b|$)/.test(String(command));
+
     // A mounted file, such as a dump, becomes a config.
     const mounts = (draft.view.compose.file.services[service.name] as Service | undefined)?.volumes;
-    if (isServer && writableTargetsOf({ ...service, declared: { volumes: mounts } }).length === 0)
+    if (isDatabaseServer && writableTargetsOf({ ...service, declared: { volumes: mounts } }).length === 0)
       yield {
         where: service.name,
         what: "is a database without a volume, so its DATA IS LOST at each restart",
@@ -125,7 +137,10 @@ export function* unkeptData(draft: Draft): Generator<Suggestion> {
   }
 }
 
-/** Returns whether a local folder's path applies in the image, which may have only what was compiled from the code. */
+/**
+ * Returns whether a local folder has the same relative path in the image. That is not so if the image has
+ * only compiled output.
+ */
 export const hasSamePath = (local: string, code: CodeFolder): boolean =>
   (code.service.stage?.copies ?? []).some(
     ({ from, to }) =>
@@ -135,12 +150,13 @@ export const hasSamePath = (local: string, code: CodeFolder): boolean =>
 /** Returns `SERVICE:FOLDER` for a SQLite database outside the code that has no volume. */
 export function databaseFolderOf({ service, target }: CodeFolder, draft: Draft): string | undefined {
   const folder = path.dirname(sqliteOf(service, draft)?.file ?? "/");
-  const code = [target, codeFolderOf(service)?.target ?? target];
-  const isApart =
-    code.every(root => !isInside(folder, root) && !isInside(root, folder)) && /^[\w/.-]+$/.test(folder);
-  return isApart && !isKept(folder, service) ? `${service.name}:${folder}` : undefined;
+  const codeRoots = [target, codeFolderOf(service)?.target ?? target];
+  const isOutsideCode =
+    codeRoots.every(root => !isInside(folder, root) && !isInside(root, folder)) && /^[\w/.-]+$/.test(folder);
+  return isOutsideCode && !isKept(folder, service) ? `${service.name}:${folder}` : undefined;
 }
 
+/** Returns the container paths of a service's data folders, such as `uploads`, that have no volume. */
 export function unkeptFolders(service: ServiceView, draft: Draft): string[] {
   const code = codeFolderOf(service);
   if (!code) return [];
@@ -150,6 +166,7 @@ export function unkeptFolders(service: ServiceView, draft: Draft): string[] {
     .filter(folder => !writableTargetsOf(service).some(target => isInside(target, folder)));
 }
 
+/** Warns if a service seems to use a SQLite database that is not in a volume. */
 export function* unkeptSqlite(service: ServiceView, draft: Draft): Generator<Suggestion> {
   const { source, file } = sqliteOf(service, draft) ?? {};
   if (!source || (file && isKept(file, service))) return;
@@ -164,11 +181,15 @@ export function* unkeptSqlite(service: ServiceView, draft: Draft): Generator<Sug
   };
 }
 
-/** Returns what shows that a service uses SQLite, and the database's path in the container if that is known. */
+/**
+ * Looks for signs of SQLite in a service's variables, command and code. Returns where the sign was found,
+ * and the database's path in the container if that is known.
+ */
 function sqliteOf(service: ServiceView, draft: Draft): { source: string; file?: string } | undefined {
   const settings = settingsOf(draft).filter(setting => setting.service === service);
   const withPath = settings.find(({ value }) => /\.(db|sqlite3?)($|[?;])/.test(value));
   const setting = withPath ?? settings.find(({ value }) => /^sqlite/i.test(value));
+
   // In `sqlite:///app.db`, some libraries read a relative path, and others an absolute one.
   const file = /(?:^|=|:\/\/\/|:)(\/[^/][^?;]*)/.exec(withPath?.value ?? "")?.[1];
   if (setting) return { source: setting.name, file };
@@ -180,16 +201,17 @@ function sqliteOf(service: ServiceView, draft: Draft): { source: string; file?: 
 
   const code = codeFolderOf(service);
   if (!code) return undefined;
-  const hasServer = draft.view.services.some(({ software }) => DATABASE.test(software));
-  const databases = hasServer ? [] : databasesIn(code.folder);
+
+  const hasDatabaseServer = draft.view.services.some(({ software }) => DATABASE.test(software));
+  const databases = hasDatabaseServer ? [] : databasesIn(code.folder);
   const database = databases.find(local => !isKept(inContainer(local, code), service)) ?? databases[0];
   if (database) return { source: displayPath(database), file: inContainer(database, code) };
 
-  const fixed = pathsIn(code.folder, 3)
+  const settingsFiles = pathsIn(code.folder, 3)
     .filter(local => SETTINGS_FILE.test(local))
-    .filter(local => !hasServer || !/environ|getenv|env[.(]/.test(codeOf(local)));
+    .filter(local => !hasDatabaseServer || !/environ|getenv|env[.(]/.test(codeOf(local)));
   const source =
-    fixed.find(local => codeOf(local).includes("sqlite")) ??
-    (hasServer ? undefined : codeWith(code.folder, LOADS_SQLITE)[0]);
+    settingsFiles.find(local => codeOf(local).includes("sqlite")) ??
+    (hasDatabaseServer ? undefined : codeWith(code.folder, LOADS_SQLITE)[0]);
   return source ? { source: displayPath(source) } : undefined;
 }

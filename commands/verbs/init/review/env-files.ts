@@ -24,8 +24,9 @@ const MAX_NAMES = 10;
 
 const namesIn = (file: string): string[] => [...linesIn(textOf(file)).keys()];
 
+/** Suggests creating each missing env file from its sample, such as `.env.example`. */
 export function* missingEnvFiles(draft: Draft): Generator<Suggestion> {
-  for (const file of wantedFiles(draft).filter(wanted => !draft.has(wanted))) {
+  for (const file of neededEnvFiles(draft).filter(wanted => !draft.has(wanted))) {
     const sample = sampleFor(file, draft);
     if (sample)
       yield {
@@ -38,19 +39,24 @@ export function* missingEnvFiles(draft: Draft): Generator<Suggestion> {
   }
 }
 
-/** A compose file's defaults may be meant for production, and the sample for development. */
+/**
+ * Returns a sentence that names the `${NAME:-default}` defaults which a sample of `.env` overrides, or "".
+ * A compose file's defaults may be meant for production, and the sample for development.
+ */
 function overriddenDefaults(sample: string, file: string, { application, folder }: Draft): string {
   const values = lenientEntries(file === path.join(folder, ".env") ? textOf(sample) : "");
   const defaults = application.files.flatMap(name => [...textOf(name).matchAll(/\$\{(\w+):?-([^}]+)\}/g)]);
   const names = defaults.flatMap(([, name = "", value]) =>
     values.get(name) && values.get(name) !== value ? name : [],
   );
+
   return names.length > 0
     ? `. Check those that replace the compose file's defaults: ${[...new Set(names)].join(", ")}`
     : "";
 }
 
-function wantedFiles(draft: Draft): string[] {
+/** Returns the env files that the stack needs, whether or not they exist. */
+function neededEnvFiles(draft: Draft): string[] {
   const { services, compose } = draft.view;
   const files = services.flatMap(service => {
     const { declared, build } = service;
@@ -60,6 +66,7 @@ function wantedFiles(draft: Draft): string[] {
       .map(({ source = "" }) => within(draft.folder, source));
     const isSourceMounted =
       build && [...sourceMountsOf(declared, build, draft.folder).values()].includes(build.context);
+
     return [
       ...listed.map(entry => path.resolve(entry.path ?? "")),
       ...mounted.filter(isEnvFile),
@@ -77,47 +84,52 @@ function wantedFiles(draft: Draft): string[] {
 
 /** Returns the sample of an env file, unless several fit equally well. */
 function sampleFor(file: string, draft: Draft): string | undefined {
-  const stemOf = (name: string) =>
+  const baseNameOf = (name: string) =>
     path
       .basename(name)
       .split(/[._-]/)
       .filter(part => part && !SAMPLE_NAME.test(part))
       .sort()
       .join();
+
   const samples = samplesIn(path.dirname(file));
   const isDotEnv = path.basename(file) === ".env";
   const unset = draft.view.compose.errors.flatMap(({ variable }) => variable ?? []);
 
   const isNamedByBuild = (sample: string) =>
     draft.view.services.some(({ stage }) => stage && buildNames(sample, stage));
-  const candidates = [
+  const matchesByPriority = [
     samples.filter(sample => isDotEnv && PRODUCTION.test(path.basename(sample))),
-    samples.filter(sample => stemOf(sample) === stemOf(file)),
+    samples.filter(sample => baseNameOf(sample) === baseNameOf(file)),
     samples.filter(sample => isDotEnv && isNamedByBuild(sample)),
     samples.filter(sample =>
-      isDotEnv ? !DEVELOPMENT.test(path.basename(sample)) : stemOf(sample) === "env",
+      isDotEnv ? !DEVELOPMENT.test(path.basename(sample)) : baseNameOf(sample) === "env",
     ),
     samplesIn(".").filter(sample => isDotEnv && namesIn(sample).some(name => unset.includes(name))),
   ];
-  return candidates.find(found => found.length === 1)?.[0];
+  return matchesByPriority.find(matches => matches.length === 1)?.[0];
 }
 
+/**
+ * Suggests storing an encrypted copy of each env file that is not committed. Only warns if a file is too
+ * large, or is not UTF-8.
+ */
 export function* uncommittedEnvFiles(draft: Draft): Generator<Suggestion> {
-  let bytes = 0;
+  let totalBytes = 0;
   for (const file of envFilesOf(draft).filter(used => !isCommitted(used))) {
     const title = {
       where: displayPath(file),
       what: "is not committed, so each release would take it from the machine that runs it",
     };
-    const mounting = mountsOf(file, draft);
+    const mounting = mountStoredFile(file, draft);
     const isText = exactTextOf(file) !== undefined || (mounting.changes.length === 0 && textOf(file) !== "");
     const text = draft.textOf(file) || "\n";
-    bytes += Buffer.byteLength(text);
+    totalBytes += Buffer.byteLength(text);
 
     if (draft.isStored(file)) {
       if (mounting.changes.length > 0)
         yield { ...title, what: "may be read by the application", ...mounting };
-    } else if (!isText || bytes > MAX_STORED_KIB * 1024)
+    } else if (!isText || totalBytes > MAX_STORED_KIB * 1024)
       yield {
         ...title,
         fix: `Give each machine the same file: \`init\` stores only UTF-8, and at most ${MAX_STORED_KIB} KiB`,
@@ -131,8 +143,11 @@ export function* uncommittedEnvFiles(draft: Draft): Generator<Suggestion> {
   }
 }
 
-/** Mounts a stored file wherever a container had the local one. */
-function mountsOf(file: string, draft: Draft): { fix: string; changes: Change[] } {
+/**
+ * Returns the changes that mount an env file's stored copy wherever a container had the local file, and
+ * their description.
+ */
+function mountStoredFile(file: string, draft: Draft): { fix: string; changes: Change[] } {
   const { services } = draft.view;
   const uses = services
     .flatMap(service => openedFilesOf(service, draft).map(opened => ({ service, ...opened })))
@@ -156,6 +171,7 @@ function mountsOf(file: string, draft: Draft): { fix: string; changes: Change[] 
       listedFilesOf(service, draft).includes(file) || sourceMountsOf(declared, build, draft.folder).size > 0
     );
   };
+
   const inImage = uses.filter(({ via }) => via === "image");
   if (
     inImage.length > 0 &&
@@ -176,13 +192,13 @@ function unreadFileOf(service: ServiceView, draft: Draft): string | undefined {
     openedFilesOf(service, draft).some(({ target }) => target.endsWith("/.env"));
   if (!build || hasFile || PROXY.test(software) || isDataStore(service)) return undefined;
 
-  const wanted = path.resolve(declared.env_file?.[0]?.path ?? path.join(build.context, ".env"));
-  const file = isFile(wanted) ? wanted : sampleFor(wanted, draft);
+  const expectedFile = path.resolve(declared.env_file?.[0]?.path ?? path.join(build.context, ".env"));
+  const file = isFile(expectedFile) ? expectedFile : sampleFor(expectedFile, draft);
   const names = file ? namesIn(file) : [];
-  const given = names.filter(
+  const suppliedNames = names.filter(
     name => name in { ...stage?.environment, ...environment } || draft.view.used.has(name),
   );
-  return names.length > 0 && given.length <= names.length / 2 ? file : undefined;
+  return names.length > 0 && suppliedNames.length <= names.length / 2 ? file : undefined;
 }
 
 /** Returns whether the compose file gives an env file to another service, and selects some of its values for this service. */
@@ -198,19 +214,20 @@ function getsSelectedValues(service: ServiceView, file: string, draft: Draft): b
   return isListed && references.some(name => names.includes(name));
 }
 
+/** Warns of each service that lacks most variables of the env file or sample beside its code. */
 export function* unreadEnvFiles(draft: Draft): Generator<Suggestion> {
   for (const service of draft.view.services) {
     const file = unreadFileOf(service, draft);
     if (!file || getsSelectedValues(service, file, draft)) continue;
 
     // A part of a long list would look complete.
-    const names = namesIn(file).filter(
+    const missingNames = namesIn(file).filter(
       name => !(name in { ...service.stage?.environment, ...service.environment }),
     );
     yield {
       where: service.name,
       what: `does not get the settings of ${displayPath(file)}`,
-      fix: `Give it production's values of those that it needs${names.length <= MAX_NAMES ? `: ${names.join(", ")}` : ""}`,
+      fix: `Give it production's values of those that it needs${missingNames.length <= MAX_NAMES ? `: ${missingNames.join(", ")}` : ""}`,
     };
   }
 }

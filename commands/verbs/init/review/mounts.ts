@@ -24,30 +24,36 @@ import { startScriptOf } from "./commands";
 /** Maps a service's source mounts to their local folders. */
 type SourceMounts = ReadonlyMap<Mount, string>;
 
+/** Suggests removing the mounts that put local source code over the code in an image. */
 export function* sourceMounts(draft: Draft): Generator<Suggestion> {
   const { services } = draft.view;
-  const all = new Map(
+  const foldersBySourceMount = new Map(
     services.flatMap(({ declared, build }) => [...sourceMountsOf(declared, build, draft.folder)]),
   );
-  const others = services.flatMap(({ declared }) => declared.volumes ?? []).filter(mount => !all.has(mount));
+  const otherMounts = services.flatMap(({ declared }) => declared.volumes ?? []).filter(mount => !foldersBySourceMount.has(mount));
+
   // A named volume may be the only way in which another service gets the files.
   const isShared = ({ type, source }: Mount) =>
-    type === "volume" && others.some(other => other.source === source);
+    type === "volume" && otherMounts.some(other => other.source === source);
 
   for (const service of services) {
-    const sources = [...all].filter(
+    const sources = [...foldersBySourceMount].filter(
       ([mount]) => service.declared.volumes?.includes(mount) && !isShared(mount),
     );
-    if (sources.length > 0) yield unmount(service, new Map(sources), draft);
+    if (sources.length > 0) yield suggestUnmount(service, new Map(sources), draft);
   }
   yield* needlessProjectMounts(draft);
 }
 
-function unmount(service: ServiceView, sources: SourceMounts, draft: Draft): Suggestion {
+/**
+ * Returns the suggestion to remove a service's mounts of source code and dependencies. Other mounts and env
+ * files below the source code move to the code's path in the image.
+ */
+function suggestUnmount(service: ServiceView, sources: SourceMounts, draft: Draft): Suggestion {
   const { name, keys } = service;
   const { volumes = [] } = service.declared;
   const { folders, errors } = draft.view.compose;
-  const move = <T extends { target?: string }>(mount: T) => ({
+  const withImagePath = <T extends { target?: string }>(mount: T) => ({
     ...mount,
     target: pathInImage(mount.target ?? "", service, sources),
   });
@@ -56,10 +62,11 @@ function unmount(service: ServiceView, sources: SourceMounts, draft: Draft): Sug
     mount => sources.has(mount) || hasDependencies(mount, sources) || repeatsImage(mount, service, draft),
   );
   const moved = volumes.filter(
-    mount => !removed.includes(mount) && move(mount).target !== path.resolve("/", mount.target ?? ""),
+    mount => !removed.includes(mount) && withImagePath(mount).target !== path.resolve("/", mount.target ?? ""),
   );
-  const added = moved.map(move);
-  const files = envFilesIn(service, draft).map(move);
+  const added = moved.map(withImagePath);
+
+  const files = envFilesIn(service, draft).map(withImagePath);
   const isRefused = (folder: string) =>
     hasProject(folder, draft) || Object.values(folders).some(({ absolutePath }) => absolutePath === folder);
 
@@ -71,6 +78,7 @@ function unmount(service: ServiceView, sources: SourceMounts, draft: Draft): Sug
         `${displayPath(file)} read-only at ${target} (if an installer must write to it, set the application up with its own commands through \`exec\` instead)`,
     ),
   ];
+
   const instead = mounted.length > 0 ? `, and mount ${mounted.join(", ")}` : "";
   return {
     where: name,
@@ -78,7 +86,7 @@ function unmount(service: ServiceView, sources: SourceMounts, draft: Draft): Sug
     fix: `Remove the mount at ${targets}${instead}. Files that it writes among the code, such as SQLite or uploads, then need a volume`,
     isRequired:
       [...sources].some(([mount, folder]) => isLocal(mount) && isRefused(folder)) ||
-      errors.some(fault => fault.kind === "local-mount" && fault.service === name),
+      errors.some(error => error.kind === "local-mount" && error.service === name),
     changes: [
       ...[...removed, ...moved].map((mount): Change => ({ kind: "remove-mount", keys, mount })),
       ...added.map((mount): Change => ({ kind: "add-mount", keys, mount })),
@@ -87,11 +95,17 @@ function unmount(service: ServiceView, sources: SourceMounts, draft: Draft): Sug
   };
 }
 
-/** A folder is too large to upload once it contains the project's node_modules. */
+/**
+ * Returns whether a folder will contain the new Pulumi project, whose node_modules make the folder too
+ * large to upload.
+ */
 export const hasProject = (folder: string, { flags }: Draft): boolean =>
   isInside(path.resolve(flags.dir), folder);
 
-/** Developers mount the repository into a database's container to exchange dumps. */
+/**
+ * Suggests removing a data store's unused mount of the repository. Developers add such a mount to exchange
+ * dumps.
+ */
 function* needlessProjectMounts(draft: Draft): Generator<Suggestion> {
   for (const service of draft.view.services.filter(isDataStore))
     for (const mount of (service.declared.volumes ?? []).filter(isLocal)) {
@@ -110,15 +124,18 @@ function* needlessProjectMounts(draft: Draft): Generator<Suggestion> {
     }
 }
 
-/** A production image may have the code at another path than the source mount. Paths below that mount move with it. */
+/**
+ * Translates a container path below a source mount to the matching path in the image, which may have the
+ * code in a different folder.
+ */
 export function pathInImage(target: string, { build, stage }: ServiceView, sources: SourceMounts): string {
-  const [outer, folder = ""] = [...sources].find(([mount]) => isInside(target, mount.target)) ?? [];
-  if (!outer || !build || !stage) return path.resolve("/", target);
+  const [sourceMount, folder = ""] = [...sources].find(([mount]) => isInside(target, mount.target)) ?? [];
+  if (!sourceMount || !build || !stage) return path.resolve("/", target);
 
-  const mounted = path.resolve("/", outer.target ?? "");
-  const places = destinationsOf(folder, build, stage.copies);
+  const mounted = path.resolve("/", sourceMount.target ?? "");
+  const destinations = destinationsOf(folder, build, stage.copies);
   return path.join(
-    places.includes(mounted) ? mounted : (places.at(-1) ?? mounted),
+    destinations.includes(mounted) ? mounted : (destinations.at(-1) ?? mounted),
     path.relative(mounted, target),
   );
 }
@@ -158,7 +175,7 @@ export function mountsWithoutImage(service: ServiceView, draft: Draft): Mount[] 
   const { declared, build, stage } = service;
   const inImage = sourceMountsOf(declared, build, draft.folder);
   // Code in a further folder of an image that has its own may be the service's output.
-  const hasOwnCode = stage?.copies.some(({ from }) => isFolder(from) && pathsIn(from).some(hasCode));
+  const imageHasCode = stage?.copies.some(({ from }) => isFolder(from) && pathsIn(from).some(hasCode));
 
   return (declared.volumes ?? []).filter(mount => {
     if (!isLocal(mount) || inImage.has(mount) || isDataStore(service)) return false;
@@ -168,14 +185,18 @@ export function mountsWithoutImage(service: ServiceView, draft: Draft): Mount[] 
     const volume = Object.values(draft.view.compose.folders).find(
       ({ absolutePath }) => absolutePath === folder,
     );
-    return volume?.hasFiles && !hasOwnCode && !isNamedLikeData(folder, mount.target ?? "") && hasCode(folder);
+    return volume?.hasFiles && !imageHasCode && !isNamedLikeData(folder, mount.target ?? "") && hasCode(folder);
   });
 }
 
-/** The mount must stay in the compose file, so that the next run asks which of its folders need a volume. */
+/**
+ * Returns the advice to copy a mounted folder into the image. The mount must stay in the compose file, so
+ * that the next run asks which of its folders need a volume.
+ */
 export const copyIntoImage = ({ target }: Mount): string =>
   `Give the service a \`build\` whose Dockerfile copies that folder to ${target}, and installs its dependencies. Keep the mount: \`init\` then removes it for production, and asks which folders need a volume`;
 
+/** Warns of each mount of code that is not in the service's image, and cannot be uploaded. */
 export function* missingCode(draft: Draft): Generator<Suggestion> {
   for (const service of draft.view.services)
     for (const mount of mountsWithoutImage(service, draft))
@@ -193,11 +214,15 @@ export function* missingCode(draft: Draft): Generator<Suggestion> {
         };
 }
 
+/**
+ * Warns of volumes with static assets that no service refreshes. Docker copies an image's files only into
+ * an empty volume.
+ */
 export function* frozenAssets({ view }: Draft): Generator<Suggestion> {
   const built = view.services.filter(({ build, software }) => build && !PROXY.test(software));
-  const refills = (service: ServiceView) =>
+  const copiesAssetsAtStart = (service: ServiceView) =>
     /\b(collectstatic|precompile|cp|rsync)\b/.test(startScriptOf(service));
-  const refilled = built.filter(refills).flatMap(({ declared }) => declared.volumes ?? []);
+  const refilled = built.filter(copiesAssetsAtStart).flatMap(({ declared }) => declared.volumes ?? []);
 
   for (const { name, declared } of built)
     for (const { type, source, target = "", read_only } of declared.volumes ?? []) {

@@ -15,13 +15,18 @@ const AFTER = /$|[\s;&,"'})]/;
 
 const escaped = (text: string): string => text.replaceAll(/[$()*+.?[\\\]^{|}]/g, "\\$&");
 
+/**
+ * Replaces a password where the text uses it as a password: in a URL, or after a key or option such as
+ * `password=`.
+ */
 export function replacePassword(text: string, password: string, replacement: string): string {
   const spellings = [password, encodeURIComponent(password)];
-  const found = `(?:${spellings.map(escaped).join("|")})`;
-  const inUrl = `(?<=:)${found}(?=@)`;
+  const anySpelling = `(?:${spellings.map(escaped).join("|")})`;
+  const inUrl = `(?<=:)${anySpelling}(?=@)`;
   const pattern = password
-    ? `${inUrl}|(?<=${BEFORE.source})${found}(?=${AFTER.source})`
+    ? `${inUrl}|(?<=${BEFORE.source})${anySpelling}(?=${AFTER.source})`
     : String.raw`(?<=://[\w.-]+:)(?=@)`;
+
   return text.replaceAll(new RegExp(pattern, "gi"), match =>
     spellings.includes(match) ? replacement : match,
   );

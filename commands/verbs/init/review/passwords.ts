@@ -35,6 +35,10 @@ export interface Password {
   readonly isVisible: boolean;
 }
 
+/**
+ * Suggests a random replacement for each weak password of a data store whose clients would get the
+ * replacement too.
+ */
 export function* sharedPasswords(draft: Draft): Generator<Suggestion> {
   for (const password of weakPasswords(draft).filter(({ isVisible }) => isVisible)) {
     const suggestion = replacementOf(password, draft);
@@ -43,30 +47,39 @@ export function* sharedPasswords(draft: Draft): Generator<Suggestion> {
   }
 }
 
+/**
+ * Returns the data stores' passwords that are empty, samples or committed. A shared password is returned
+ * once.
+ */
 export function weakPasswords(draft: Draft): Password[] {
   const settings = settingsOf(draft);
-  const isKnown = knownSecretTest(draft);
-  const servers = draft.view.services.filter(isDataStore).flatMap(service => loginsOf(service, settings));
-  const all = servers.map(server => {
-    const uses = settings.filter(setting => isUse(setting, server, draft));
+  const isWeak = knownSecretTest(draft);
+  const serverSettings = draft.view.services.filter(isDataStore).flatMap(service => serverPasswordsOf(service, settings));
+  const passwords = serverSettings.map(server => {
+    const uses = settings.filter(setting => usesPassword(setting, server, draft));
     return { server, uses, isVisible: reachesClients(server, uses, draft) };
   });
 
   // Clients that have a login of their own do not need root's.
-  const isReached = (login: Setting) =>
-    all.some(
+  const clientsGet = (login: Setting) =>
+    passwords.some(
       ({ server, isVisible }) =>
         isVisible && (server === login || (server.service === login.service && login.name.includes("ROOT"))),
     );
-  const sameAs = ({ value, name }: Setting) =>
-    servers.filter(other => other.value === value && (value || other.name === name));
-  return all
-    .filter(({ server }) => (server.value === "" || isKnown(server.value)) && sameAs(server)[0] === server)
-    .map(password => ({ ...password, isVisible: sameAs(password.server).every(isReached) }));
+  const withSamePassword = ({ value, name }: Setting) =>
+    serverSettings.filter(other => other.value === value && (value || other.name === name));
+
+  return passwords
+    .filter(({ server }) => (server.value === "" || isWeak(server.value)) && withSamePassword(server)[0] === server)
+    .map(password => ({ ...password, isVisible: withSamePassword(password.server).every(clientsGet) }));
 }
 
-function loginsOf(service: ServiceView, all: readonly Setting[]): Setting[] {
-  const settings = all.filter(setting => setting.service === service && setting.place === "environment");
+/**
+ * Returns the settings that define a data store's passwords, such as `POSTGRES_PASSWORD` or Redis's
+ * `--requirepass`.
+ */
+function serverPasswordsOf(service: ServiceView, stackSettings: readonly Setting[]): Setting[] {
+  const settings = stackSettings.filter(setting => setting.service === service && setting.place === "environment");
   const family = service.software
     .replace("mariadb", "mariadb mysql")
     .replace(/pg|timescale|postgis/, "postgres");
@@ -83,11 +96,16 @@ function loginsOf(service: ServiceView, all: readonly Setting[]): Setting[] {
 
   const value = /--requirepass ["']?([^\s"'$]+)/.exec([service.declared.command].flat().join(" "))?.[1];
   if (!value || logins.length > 0) return logins;
+
   const variable = /--requirepass\W+\$\{?(\w+)/.exec(String(service.templates.command))?.[1];
   return [{ ...newSetting(service, variable ?? "REDIS_PASSWORD"), value, variable }];
 }
 
-function isUse({ name, value, variable }: Setting, server: Setting, { view }: Draft): boolean {
+/**
+ * Returns whether a setting has the password that the data store's setting `server` defines, as its whole
+ * value or in a URL.
+ */
+function usesPassword({ name, value, variable }: Setting, server: Setting, { view }: Draft): boolean {
   if (value === server.value)
     return (
       name === server.name ||
@@ -104,6 +122,11 @@ function isUse({ name, value, variable }: Setting, server: Setting, { view }: Dr
   );
 }
 
+/**
+ * Returns whether every client of a data store gets its password from a variable or a command, so that
+ * replacing the password locks no client out.
+ * @param server - The data store's setting that defines the password.
+ */
 function reachesClients(server: Setting, uses: readonly Setting[], draft: Draft): boolean {
   // An application may ignore a line of an env file that it shares with the database.
   const isRead = ({ service: { build }, name, template }: Setting) =>
@@ -111,12 +134,13 @@ function reachesClients(server: Setting, uses: readonly Setting[], draft: Draft)
   const connects = ({ declared, environment }: ServiceView) =>
     server.service.name in (declared.depends_on ?? {}) ||
     Object.values(environment).some(value => namesHost(value, server.service));
-  const isInformed = (service: ServiceView) =>
-    uses.some(use => use.service === service && isRead(use)) || inCommands(service, server, "").length > 0;
+  const getsPassword = (service: ServiceView) =>
+    uses.some(use => use.service === service && isRead(use)) || replaceInCommands(service, server, "").length > 0;
 
-  const others = draft.view.services.filter(
+  const applications = draft.view.services.filter(
     service => !isDataStore(service) && !PROXY.test(service.software),
   );
+
   // A proxy or a backup tool need not log in, but it does if it has the password under any name.
   const hasValue = ({ name, environment }: ServiceView) =>
     name !== server.service.name &&
@@ -126,34 +150,37 @@ function reachesClients(server: Setting, uses: readonly Setting[], draft: Draft)
   const clients = draft.view.services.filter(
     service =>
       connects(service) &&
-      (others.includes(service) || (hasValue(service) && !servicesOf(uses).includes(service))),
+      (applications.includes(service) || (hasValue(service) && !servicesOf(uses).includes(service))),
   );
-  return others.some(isInformed) && clients.every(isInformed);
+  return applications.some(getsPassword) && clients.every(getsPassword);
 }
 
-/** Generates a password, and passes it to all its uses from one variable. */
+/**
+ * Returns the suggestion to generate a password, and to pass it to all its uses from one variable. Only
+ * warns if some use cannot be edited.
+ */
 export function replacementOf({ server, uses }: Password, draft: Draft): Suggestion {
   const variable = variableFor(server, draft);
   const value = randomSecret(PASSWORD_BYTES);
-  const commands = draft.view.services.flatMap(service => inCommands(service, server, variable));
-  const commanded = draft.view.services.filter(service => inCommands(service, server, variable).length > 0);
+  const commandChanges = draft.view.services.flatMap(service => replaceInCommands(service, server, variable));
+  const servicesWithCommand = draft.view.services.filter(service => replaceInCommands(service, server, variable).length > 0);
   const edit = combine([
-    { changes: [{ kind: "variable", name: variable, value, isSecret: true }, ...commands], values: [] },
-    ...uses.map(use => inSetting(use, server.value, { variable, value }, draft)),
+    { changes: [{ kind: "variable", name: variable, value, isSecret: true }, ...commandChanges], values: [] },
+    ...uses.map(use => replaceInSetting(use, server.value, { variable, value }, draft)),
   ]);
 
   const title = {
     where: namesOf(servicesOf([server, ...uses])),
     what: `${server.name} is ${server.value ? "a sample or committed password" : "empty"}`,
   };
-  const places = `${namesOf(uses)}${commands.length > 0 ? `, and in the commands of ${namesOf(commanded)}` : ""}`;
+  const places = `${namesOf(uses)}${commandChanges.length > 0 ? `, and in the commands of ${namesOf(servicesWithCommand)}` : ""}`;
   const suggestion = { ...title, fix: `Generate a random one, and use it in ${places}`, ...edit };
 
-  const otherUse = replacementBlocker(server, uses, draft.with(suggestion));
-  if (!otherUse) return suggestion;
+  const blocker = replacementBlocker(server, uses, draft.with(suggestion));
+  if (!blocker) return suggestion;
   return {
     ...title,
-    fix: `It stays, because ${otherUse} has it too. To replace it, change it there and in ${places}`,
+    fix: `It stays, because ${blocker} has it too. To replace it, change it there and in ${places}`,
   };
 }
 
@@ -166,47 +193,51 @@ function replacementBlocker(
   if (uses.some(({ place }) => place === "argument")) return "a build argument";
 
   const mounted = (server.service.declared.volumes ?? []).filter(isLocal).map(displayPathOf);
-  const data = Object.values(view.compose.folders).find(
+  const dataFolder = Object.values(view.compose.folders).find(
     ({ path, hasFiles }) => hasFiles && mounted.includes(path),
   );
-  if (data) return `the database in ${data.path}`;
+  if (dataFolder) return `the database in ${dataFolder.path}`;
 
-  const holder = view.services.find(service => {
+  const serviceWithPassword = view.services.find(service => {
     const { command, entrypoint, healthcheck, pre_start = [] } = service.declared;
-    const steps = pre_start.flatMap(step => [step.command, JSON.stringify(step.environment)]);
-    const commands = [command, entrypoint, healthcheck?.test, ...steps].flat().join(" ");
+    const hookTexts = pre_start.flatMap(hook => [hook.command, JSON.stringify(hook.environment)]);
+    const commands = [command, entrypoint, healthcheck?.test, ...hookTexts].flat().join(" ");
     const files = contentsOf(service, view).filter(text => ![...storedFiles.values()].includes(text));
     const isInFile = (text: string) =>
       hasPassword(text, server.value) || (server.value && text.split(/["'\r\n]/).includes(server.value));
     return hasPassword(commands, server.value) || files.some(isInFile);
   });
-  return holder && `a command or a mounted file of ${holder.name}`;
+  return serviceWithPassword && `a command or a mounted file of ${serviceWithPassword.name}`;
 }
 
-function inSetting(
+/**
+ * Returns the edit that replaces the old password in one setting. Where possible, the setting then refers
+ * to the new password's variable.
+ */
+function replaceInSetting(
   use: Setting,
-  old: string,
+  oldPassword: string,
   password: { variable: string; value: string },
   draft: Draft,
 ): Edit {
   const { template, line, references, place } = use;
-  const isWhole = use.value === old || use.value === "";
+  const isWholeValue = use.value === oldPassword || use.value === "";
   const replace = (text: string, replacement: string) =>
-    isWhole ? replacement : replacePassword(text, old, replacement);
-  const has = (text = "") => isWhole || hasPassword(text, old);
+    isWholeValue ? replacement : replacePassword(text, oldPassword, replacement);
+  const hasOldPassword = (text = "") => isWholeValue || hasPassword(text, oldPassword);
 
   const value = replace(use.value, password.value);
   const fromVariable = reference(password.variable);
-  const inCopy = editOpenedCopy(use, written => replace(written, password.value), draft);
+  const fileChanges = editOpenedCopy(use, written => replace(written, password.value), draft);
   const edit = (...changes: Change[]) => ({
-    changes: [...inCopy, ...changes],
+    changes: [...fileChanges, ...changes],
     values: [newValue(use, value)],
   });
 
-  if (isInOpenedCopy(use, draft)) return { changes: inCopy, values: [] };
+  if (isInOpenedCopy(use, draft)) return { changes: fileChanges, values: [] };
   if (use.variable === password.variable || references.includes(password.variable)) return edit();
 
-  if (line && draft.isStored(line.file) && has(line.written) && !line.written.startsWith("'")) {
+  if (line && draft.isStored(line.file) && hasOldPassword(line.written) && !line.written.startsWith("'")) {
     if (openedCopies(draft).includes(line.file)) return edit();
     return edit({
       kind: "edit-line",
@@ -215,22 +246,26 @@ function inSetting(
       text: replace(line.written, fromVariable),
     });
   }
-  if (isWhole || (place === "environment" && !line && has(template)))
+  if (isWholeValue || (place === "environment" && !line && hasOldPassword(template)))
     return edit(overriding(use, replace(template ?? "", fromVariable)));
   return assign([use], { value, isSecret: true }, draft);
 }
 
-function inCommands(
+/**
+ * Returns the changes that replace a data store's password with `${variable}` in a service's command,
+ * entrypoint and health check.
+ */
+function replaceInCommands(
   { name, keys, templates }: ServiceView,
-  { service: server, value: old }: Setting,
+  { service: server, value: oldPassword }: Setting,
   variable: string,
 ): Change[] {
   return COMMAND_KEYS.flatMap(commandKeys => {
     const written = commandKeys.reduce<unknown>((tree, key) => treeOf(tree)[key], templates);
     const text = [written].flat().join(WORD_BREAK);
-    if (!hasPassword(text, old) || (name !== server.name && !namesHost(text, server))) return [];
+    if (!hasPassword(text, oldPassword) || (name !== server.name && !namesHost(text, server))) return [];
 
-    const replaced = replacePassword(text, old, reference(variable));
+    const replaced = replacePassword(text, oldPassword, reference(variable));
     return {
       kind: "set",
       keys: [...keys, ...commandKeys],

@@ -13,7 +13,10 @@ import { signingKeys } from "./secrets";
 import { neverRestarted, privatePorts, profiles, tools, unsupportedKeys } from "./services";
 import { switches } from "./switches";
 
-/** A finder changes nothing. It gets the draft with the accepted findings of those before it. */
+/**
+ * Each finder yields suggestions, and changes nothing. It gets the draft with the accepted suggestions of
+ * the earlier finders.
+ */
 const FINDERS: readonly ((draft: Draft) => Iterable<Suggestion>)[] = [
   missingEnvFiles,
   profiles,
@@ -38,10 +41,14 @@ const FINDERS: readonly ((draft: Draft) => Iterable<Suggestion>)[] = [
 
 export interface Review {
   readonly draft: Draft;
-  /** The findings that are left to the user. */
+  /** The suggestions that are left to the user. */
   readonly open: readonly Suggestion[];
 }
 
+/**
+ * Finds the development settings, and applies each suggestion that `accepts` approves. Returns the other
+ * suggestions as `open`.
+ */
 export function review(start: Draft, accepts: (suggestion: Suggestion) => boolean): Review {
   const open: Suggestion[] = [];
   let draft = start;
@@ -60,7 +67,8 @@ export function review(start: Draft, accepts: (suggestion: Suggestion) => boolea
 }
 
 /**
- * Without a terminal and without a flag, only the required changes are applied.
+ * Prints the suggested changes for production, and applies the changes that the user accepts. Without a
+ * terminal and without a flag, only the required changes are applied.
  * @param check - Refuses a draft that the user must fix first.
  */
 export async function promptForChanges(
@@ -69,20 +77,24 @@ export async function promptForChanges(
   check: (draft: Draft) => void,
 ): Promise<Review> {
   const { applyChanges } = questions.flags;
-  const asks = questions.isInteractive && applyChanges === undefined;
-  const result = review(start, ({ isRequired = false }) => applyChanges ?? (asks || isRequired));
+  const shouldPrompt = questions.isInteractive && applyChanges === undefined;
+  const result = review(start, ({ isRequired = false }) => applyChanges ?? (shouldPrompt || isRequired));
 
-  print(result, start);
-  if (!asks && applyChanges === undefined && result.open.some(({ changes }) => changes))
+  printReview(result, start);
+  if (!shouldPrompt && applyChanges === undefined && result.open.some(({ changes }) => changes))
     say("To have `init` make the changes that were not applied, add --apply-changes.");
   check(result.draft);
-  return asks ? confirm(questions, start, result, check) : result;
+  return shouldPrompt ? confirmChanges(questions, start, result, check) : result;
 }
 
 const proposalsOf = ({ draft }: Review, start: Draft): Suggestion[] =>
   draft.applied.slice(start.applied.length);
 
-async function confirm(
+/**
+ * Prompts until the user accepts the listed changes. If the user leaves changes out, reviews the draft
+ * again without them.
+ */
+async function confirmChanges(
   questions: Questions,
   start: Draft,
   result: Review,
@@ -102,10 +114,10 @@ async function confirm(
       const isList = /^\d/.test(typed);
       if (!isList && isYes(typed)) return undefined;
 
-      const chosen = (isList ? itemsOf(typed) : []).map(
+      const leftOut = (isList ? itemsOf(typed) : []).map(
         item => proposals[Number(item) - 1] ?? refuse(`${item} is not a number of the list`),
       );
-      const declined = [...result.open.filter(({ changes }) => changes), ...chosen].map(titleOf);
+      const declined = [...result.open.filter(({ changes }) => changes), ...leftOut].map(titleOf);
       const next = review(start, suggestion => isList && !declined.includes(titleOf(suggestion)));
       check(next.draft);
       return next;
@@ -113,16 +125,18 @@ async function confirm(
   });
   if (!revised) return result;
 
-  print(revised, start);
-  return confirm(questions, start, revised, check);
+  printReview(revised, start);
+  return confirmChanges(questions, start, revised, check);
 }
 
-function print(result: Review, start: Draft): void {
+/** Prints the numbered changes since the draft `start`, and then the warnings. */
+function printReview(result: Review, start: Draft): void {
   const proposals = proposalsOf(result, start);
   if (proposals.length > 0)
     say(
       `\nDevelopment settings, and their changes in ${start.flags.dir}/${OVERRIDE_FILE} and the stack's configuration:`,
     );
+
   for (const [i, suggestion] of proposals.entries())
     say(`${String(i + 1).padStart(3)}. ${titleOf(suggestion)}.\n     ${suggestion.fix}.`);
 
@@ -131,6 +145,7 @@ function print(result: Review, start: Draft): void {
   if (proposals.length + result.open.length > 0) say();
 }
 
+/** Prints suggestions as warnings. Suggestions with the same text share one warning. */
 export function printWarnings(suggestions: Iterable<Suggestion>): void {
   // Services often share an image or an env file.
   const places = new Map<string, string[]>();

@@ -14,7 +14,10 @@ import { samplesIn, textOf } from "../local-files";
 
 export const randomSecret = (bytes = 32): string => randomBytes(bytes).toString("hex");
 
-/** Some applications accept only a key of exactly 32 characters, as Laravel does. */
+/**
+ * Returns a random key for a variable. Some applications accept only a key of exactly 32 characters, as
+ * Laravel does.
+ */
 export const randomFor = (name: string, old = ""): string =>
   randomSecret(name === "APP_KEY" || old.length === 32 ? 16 : 32);
 
@@ -44,17 +47,22 @@ export function knownSecretTest(draft: Draft): (value: string) => boolean {
   ];
   const text = files.map(textOf).join("\n");
   const typed = [...draft.variables.values()].map(({ value }) => value);
+
   return value =>
     !typed.includes(value) && (looksMadeUp(value) || (!NO_SECRET.test(value) && text.includes(value)));
 }
 
-/** Another service may check a key under another name, and a build argument cannot be secret. */
-export function isReplaceableKey(group: readonly [Setting, ...Setting[]], all: readonly Setting[]): boolean {
+/**
+ * Returns whether the key that a group of settings shares can be replaced safely: no service outside the
+ * group has the same value, and no build argument has it.
+ */
+export function isReplaceableKey(group: readonly [Setting, ...Setting[]], stackSettings: readonly Setting[]): boolean {
   const [{ value }] = group;
-  const uses = value ? all.filter(other => other.value === value) : group;
+  const uses = value ? stackSettings.filter(other => other.value === value) : group;
   return uses.every(({ place, service }) => place !== "argument" && servicesOf(group).includes(service));
 }
 
+/** Suggests a random value for each signing key, such as `SECRET_KEY`, that is empty or a sample. */
 export function* signingKeys(draft: Draft): Generator<Suggestion> {
   const samples = sampleFilesOf(draft).flatMap(file => [...lenientEntries(textOf(file)).values()]);
   const isSample = (value: string) =>

@@ -14,34 +14,38 @@ import { isDataStore, isTool, publishedPortsOf } from "../site/fronts";
 /** Without `profiles`, a stack follows this variable, which `.env` may set. */
 const NO_PROFILES: Change = { kind: "variable", name: "COMPOSE_PROFILES", value: "", isSecret: false };
 
+/**
+ * Suggests the Compose profiles for production, if they differ from the profiles that are active on this
+ * machine.
+ */
 export function* profiles(draft: Draft): Generator<Suggestion> {
   if (draft.profiles.length > 0) return;
 
   const { written, lookUp, services } = draft.view;
-  const known = [
+  const declaredProfiles = [
     ...new Set(Object.values(written).flatMap(service => listOf(treeOf(service).profiles).map(String))),
   ];
   const chosen = (lookUp("COMPOSE_PROFILES") ?? "").trim().split(/\s*,\s*/);
-  const active = known.filter(name => chosen.includes(name) || chosen.includes("*"));
-  const wanted = known.filter(
+  const active = declaredProfiles.filter(name => chosen.includes(name) || chosen.includes("*"));
+  const forProduction = declaredProfiles.filter(
     name =>
       (active.includes(name) || PRODUCTION.test(name)) &&
       !DEVELOPMENT.test(name) &&
       !DEVELOPMENT_PROFILE.test(name),
   );
-  if (wanted.join() === active.join()) return;
+  if (forProduction.join() === active.join()) return;
   yield {
     where: "profiles",
     what: `active on this machine: ${active.join(", ") || "none"}`,
-    fix: `Deploy ${wanted.join(", ") || "none of them"}`,
+    fix: `Deploy ${forProduction.join(", ") || "none of them"}`,
     isRequired: services.length === 0,
     isInput: true,
-    changes: [{ kind: "profiles", profiles: wanted }, ...(wanted.length > 0 ? [] : [NO_PROFILES])],
+    changes: [{ kind: "profiles", profiles: forProduction }, ...(forProduction.length > 0 ? [] : [NO_PROFILES])],
   };
 }
 
-/** Returns whether the user has asked for this service to be reachable. */
-const isChosen = ({ name, declared }: ServiceView, { flags }: Draft): boolean =>
+/** Returns whether the user makes a service public with `x-ports`, `--service` or `--port`. */
+const isMadePublic = ({ name, declared }: ServiceView, { flags }: Draft): boolean =>
   "x-ports" in declared ||
   flags.service?.split(":")[0] === name ||
   portsOf(declared).some(({ published }) => published === parseInt(flags.port ?? ""));
@@ -51,6 +55,7 @@ const isDockerProxy = ({ software, declared }: ServiceView): boolean =>
   (declared.volumes ?? []).some(({ source = "" }) => source.endsWith("docker.sock")) &&
   !/swarm/i.test(String(declared.command));
 
+/** Returns the changes that remove a service, and every `depends_on` that names the service. */
 export function removalOf({ name, keys }: ServiceView, { services }: View): Change[] {
   const dependencies = services
     .filter(other => getOwnProperty(other.declared.depends_on, name))
@@ -58,11 +63,15 @@ export function removalOf({ name, keys }: ServiceView, { services }: View): Chan
   return [keys, ...dependencies].map(removed => ({ kind: "remove", keys: removed }));
 }
 
+/**
+ * Suggests leaving out development tools, such as a mail catcher, and proxies that need the Docker socket.
+ * Suggests nothing if the stack has only tools and data stores.
+ */
 export function* tools(draft: Draft): Generator<Suggestion> {
   const { services } = draft.view;
   if (services.every(service => isTool(service) || isDataStore(service))) return;
 
-  for (const service of services.filter(other => !isChosen(other, draft))) {
+  for (const service of services.filter(other => !isMadePublic(other, draft))) {
     const removal = { where: service.name, changes: removalOf(service, draft.view) };
     if (isTool(service)) yield { ...removal, what: "a development tool", fix: "Do not deploy it" };
     else if (isDockerProxy(service))
@@ -74,8 +83,9 @@ export function* tools(draft: Draft): Generator<Suggestion> {
   }
 }
 
+/** Suggests not publishing the ports of data stores. */
 export function* privatePorts(draft: Draft): Generator<Suggestion> {
-  for (const service of draft.view.services.filter(other => isDataStore(other) && !isChosen(other, draft))) {
+  for (const service of draft.view.services.filter(other => isDataStore(other) && !isMadePublic(other, draft))) {
     const ports = publishedPortsOf(service, draft.view);
     if (ports.length > 0)
       yield {
@@ -87,12 +97,15 @@ export function* privatePorts(draft: Draft): Generator<Suggestion> {
   }
 }
 
-/** A one-off has `restart: "no"` too, so this looks for a server that has it. */
+/**
+ * Suggests a restart policy for servers with `restart: "no"`. Other services with that setting may be
+ * one-offs, so they only get a warning, and only if a server has the setting too.
+ */
 export function* neverRestarted({ view }: Draft): Generator<Suggestion> {
-  const all = view.services.filter(
+  const withoutRestart = view.services.filter(
     ({ declared }) => declared.restart === "no" && !declared.deploy?.restart_policy,
   );
-  const servers = all.filter(
+  const servers = withoutRestart.filter(
     service =>
       service.declared.ports ??
       (isDataStore(service) &&
@@ -113,10 +126,15 @@ export function* neverRestarted({ view }: Draft): Generator<Suggestion> {
       value: "unless-stopped",
     })),
   };
-  for (const { name } of all.filter(service => !servers.includes(service)))
+
+  for (const { name } of withoutRestart.filter(service => !servers.includes(service)))
     yield { where: name, what, fix: "Unless it is a one-off, give it `restart: unless-stopped`" };
 }
 
+/**
+ * Suggests removing the dispensable service keys that Swarm does not support, and `external` from networks
+ * that a new swarm lacks.
+ */
 export function* unsupportedKeys({ view: { services, file } }: Draft): Generator<Suggestion> {
   for (const { name, keys, written } of services)
     for (const key of Object.keys(written).filter(other => DISPENSABLE_KEY.test(other)))

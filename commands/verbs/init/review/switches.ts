@@ -9,26 +9,32 @@ import { whyDevelopment } from "./commands";
 /** A switch keeps its spelling, because an application may accept no other. */
 const OFF: Readonly<Record<string, string>> = { 1: "0", True: "False", TRUE: "FALSE", yes: "no", on: "off" };
 
+/** Suggests production values for variables such as `DEBUG` and `NODE_ENV`. */
 export function* switches(draft: Draft): Generator<Suggestion> {
   for (const group of grouped(settingsOf(draft).filter(({ place }) => place !== "argument"))) {
     const [{ name, value }] = group;
-    const better = productionValue(group);
-    if (better === undefined) continue;
+    const replacement = productionValue(group);
+    if (replacement === undefined) continue;
 
     yield {
       where: namesOf(servicesOf(group)),
       what: `${name} is ${value}`,
-      fix: `Set it to ${better}`,
-      ...assign(group, { value: better, isSecret: false }, draft),
+      fix: `Set it to ${replacement}`,
+      ...assign(group, { value: replacement, isSecret: false }, draft),
     };
   }
 }
 
+/**
+ * Returns the production value of a debug switch or a framework's mode, or `undefined` to leave the
+ * variable unchanged.
+ * @param group - The services' settings with the same name and value.
+ */
 function productionValue(group: readonly [Setting, ...Setting[]]): string | undefined {
   const [{ name, value }] = group;
-  const fixed = DEBUG_SWITCHES.get(name);
-  if (fixed && /^false$/i.test(value)) return fixed;
-  if (DEBUG_SWITCHES.has(name) && ON.test(value)) return fixed ?? OFF[value] ?? "false";
+  const offValue = DEBUG_SWITCHES.get(name);
+  if (offValue && /^false$/i.test(value)) return offValue;
+  if (DEBUG_SWITCHES.has(name) && ON.test(value)) return offValue ?? OFF[value] ?? "false";
 
   const mode = MODES.find(([names, values]) => names.test(name) && values.test(value))?.[2];
   // A development server, or an image that was built for development, may not start in another mode.

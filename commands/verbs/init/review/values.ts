@@ -80,25 +80,32 @@ const publicServices = ({ view }: Draft, { services, open }: Site): ServiceView[
       ports.some(port => open.includes(firewallRule(port))),
   );
 
+/**
+ * Returns the rules that detect values which do not suit production, such as sample secrets and local
+ * addresses.
+ */
 function rulesFor(draft: Draft, site: Site): Rule[] {
-  const isKnown = knownSecretTest(draft);
+  const isWeak = knownSecretTest(draft);
   const fronts = publicServices(draft, site);
   const hasProxy = fronts.some(({ name, software }) => PROXY.test(`${name} ${software}`));
+
   // A password that nobody outside can use may stay, and its clients may have it built in.
   const isReachable = ({ service }: Setting) =>
     fronts.includes(service) || (!isDataStore(service) && (hasProxy || service.build !== undefined));
-  const internal = settingsOf(draft)
+  const internalPasswords = settingsOf(draft)
     .filter(({ service, name }) => isDataStore(service) && SERVER_PASSWORD.test(name))
     .concat(weakPasswords(draft).map(({ server }) => server))
     .filter(server => !isReachable(server));
+
   const secretOf = ({ name, value }: Setting) => (SECRET.test(name) ? value : (passwordIn(value) ?? ""));
   // A new password in only the URL of a service would lock its client out.
   const hosts = draft.view.services.flatMap(hostNamesOf);
   const isServiceUrl = ({ value }: Setting) => hosts.includes(/:\/\/.*@([\w.-]+)/.exec(value)?.[1] ?? "");
-  const exposed = settingsOf(draft)
+  const exposedSecrets = settingsOf(draft)
     .filter(setting => isReachable(setting) && !isServiceUrl(setting))
     .map(secretOf);
-  const removed = draft
+
+  const removedServices = draft
     .original()
     .view.services.map(({ name }) => name)
     .filter(name => !(name in draft.view.compose.file.services));
@@ -110,9 +117,9 @@ function rulesFor(draft: Draft, site: Site): Rule[] {
       fix: "Replace them before the first deployment. Where two services share one, give both the new value",
       test: setting =>
         !BUILD_VARIABLE.test(setting.name) &&
-        isKnown(secretOf(setting)) &&
-        exposed.includes(secretOf(setting)) &&
-        !internal.some(({ value }) => value === secretOf(setting)),
+        isWeak(secretOf(setting)) &&
+        exposedSecrets.includes(secretOf(setting)) &&
+        !internalPasswords.some(({ value }) => value === secretOf(setting)),
     },
     ...RULES,
     {
@@ -123,38 +130,43 @@ function rulesFor(draft: Draft, site: Site): Rule[] {
         !isDataStore(setting.service) &&
         (isLocalAddress(setting) ||
           (ADDRESS_VARIABLE.test(setting.name) &&
-            setting.value.split(/[/:@]/).some(host => removed.includes(host)))),
+            setting.value.split(/[/:@]/).some(host => removedServices.includes(host)))),
     },
   ];
 }
 
+/**
+ * Warns of values that do not suit production. Each setting is reported under the first rule that matches
+ * it.
+ */
 export function* unsuitableValues(draft: Draft, site: Site): Generator<Suggestion> {
   const rules = rulesFor(draft, site);
-  const settings = settingsOf(draft).filter((setting, _, all) => !isUnusedAddress(setting, all));
+  const settings = settingsOf(draft).filter((setting, _, stackSettings) => !isUnusedAddress(setting, stackSettings));
   for (const rule of rules) {
-    const found = settings.filter(setting => rules.find(({ test }) => test(setting)) === rule);
+    const matches = settings.filter(setting => rules.find(({ test }) => test(setting)) === rule);
     // A database ignores most lines of an env file that it shares.
     const isShared = ({ name }: Setting) =>
-      found.some(other => other.name === name && !isDataStore(other.service));
+      matches.some(other => other.name === name && !isDataStore(other.service));
     const where = namesOf(
-      servicesOf(found.filter(setting => !isDataStore(setting.service) || !isShared(setting))),
+      servicesOf(matches.filter(setting => !isDataStore(setting.service) || !isShared(setting))),
     );
-    if (where) yield { where, what: `${rule.what} in ${namesOf(found)}`, fix: rule.fix };
+    if (where) yield { where, what: `${rule.what} in ${namesOf(matches)}`, fix: rule.fix };
   }
 
   yield* railsSettings(draft, settings);
   yield* secretFiles(draft);
 }
 
+/** Warns of Rails services that lack a secret key, or that start in development mode. */
 function* railsSettings({ view }: Draft, settings: readonly Setting[]): Generator<Suggestion> {
   for (const service of view.services) {
-    const has = (pattern: RegExp) =>
+    const hasSetting = (pattern: RegExp) =>
       settings.some(
         setting => setting.service === service && pattern.test(`${setting.name}=${setting.value}`),
       );
-    const isProduction = has(/^RAILS_ENV=production$/);
+    const isProduction = hasSetting(/^RAILS_ENV=production$/);
 
-    if (isProduction && !has(/^(SECRET_KEY_BASE|RAILS_MASTER_KEY)=./))
+    if (isProduction && !hasSetting(/^(SECRET_KEY_BASE|RAILS_MASTER_KEY)=./))
       yield {
         where: service.name,
         what: "has no key for Rails",
@@ -162,7 +174,7 @@ function* railsSettings({ view }: Draft, settings: readonly Setting[]): Generato
       };
 
     const startsServer = service.build && /\brails s(erver)?\b(?!.*production)/.test(startScriptOf(service));
-    if (has(/^RAILS_ENV=(dev|development|local)$/) || (startsServer && !has(/^RAILS_ENV=/)))
+    if (hasSetting(/^RAILS_ENV=(dev|development|local)$/) || (startsServer && !hasSetting(/^RAILS_ENV=/)))
       yield {
         where: service.name,
         what: "has NO PRODUCTION MODE in these files: Rails starts in development mode",
@@ -171,6 +183,7 @@ function* railsSettings({ view }: Draft, settings: readonly Setting[]): Generato
   }
 }
 
+/** Warns of Compose secrets whose file is committed, or has a sample value. */
 function* secretFiles(draft: Draft): Generator<Suggestion> {
   for (const [name, { file }] of Object.entries(draft.view.file.secrets ?? {})) {
     if (!file || draft.isStored(path.resolve(file))) continue;

@@ -26,28 +26,34 @@ interface Candidate {
   readonly isDefault?: boolean;
 }
 
-/** @param routes - The first is the site's main one. */
+/**
+ * Lists the variables that may contain the application's address, and puts the site's domain into the
+ * variables that the user chooses.
+ * @param routes - The site's routes, beginning with the main route.
+ */
 export async function promptForAddresses(
   questions: Questions,
   routes: readonly Route[],
   start: Draft,
 ): Promise<Draft> {
-  const [main] = routes;
-  if (!main || !questions.mayChange) return start;
-  const host = hostOf(main.url);
+  const [mainRoute] = routes;
+  if (!mainRoute || !questions.mayChange) return start;
+
+  const host = hostOf(mainRoute.url);
 
   const settings = settingsOf(start).filter(({ service }) => !isDataStore(service));
-  const all = grouped(settings).flatMap(group => candidateOf(group, routes, start) ?? []);
+  const allCandidates = grouped(settings).flatMap(group => candidateOf(group, routes, start) ?? []);
   const isDerived = ({ group: [{ name, references }] }: Candidate) =>
-    all.some(({ group: [other] }) => other.name !== name && references.includes(other.name));
-  const candidates = all
+    allCandidates.some(({ group: [other] }) => other.name !== name && references.includes(other.name));
+  const candidates = allCandidates
     .filter(candidate => !isDerived(candidate))
-    .flatMap(candidate => checked(candidate, start) ?? []);
+    .flatMap(candidate => checkCandidate(candidate, start) ?? []);
   if (candidates.length === 0) return start;
 
   say(
     "Many applications need their own address, for links, logins and webhooks. Each of these may be it, or that of another site:",
   );
+
   for (const [i, { group, from, to }] of candidates.entries())
     say(
       `${String(i + 1).padStart(3)}. ${namesOf(servicesOf(group))}: ${group[0].name}, from ${from} to ${to}`,
@@ -55,11 +61,12 @@ export async function promptForAddresses(
 
   const choose = (draft: Draft, item: string): Draft => {
     const listed = candidates[Number(item) - 1] ?? candidates.find(({ group }) => group[0].name === item);
-    if (listed) return replace(listed, draft);
+    if (listed) return replaceAddress(listed, draft);
     if (/^\d/.test(item)) refuse(`${item} is not a number of the list`);
     const group = settingsNamed(item, draft);
     return apply(draft, suggestionOf({ group, from: group[0].value, to: addressFor(group[0], host) }, draft));
   };
+
   const proposed = candidates.flatMap(({ isDefault }, i) => (isDefault ? i + 1 : [])).join(", ");
   const changed = await questions.prompt({
     text: "Which variables get the site's address? Answer numbers, names from the application's manual, or none",
@@ -72,8 +79,11 @@ export async function promptForAddresses(
   return announce(start, changed);
 }
 
-/** Tries the replacement. Returns `undefined` if it is impossible, or gives another value a second scheme. */
-function checked(candidate: Candidate, draft: Draft): Candidate | undefined {
+/**
+ * Tries out an address replacement. Returns `undefined` if the replacement is impossible, or produces a URL
+ * with two schemes. Otherwise returns the candidate, which stays a default only if no other value changes.
+ */
+function checkCandidate(candidate: Candidate, draft: Draft): Candidate | undefined {
   const suggestion = suggestionOf(candidate, draft);
   const hasSecret = suggestion.changes?.some(change => change.kind === "variable" && change.isSecret);
   const isInBuild = candidate.group.some(({ place }) => place === "argument");
@@ -85,8 +95,8 @@ function checked(candidate: Candidate, draft: Draft): Candidate | undefined {
   return { ...candidate, isDefault: candidate.isDefault && values.length === suggestion.values?.length };
 }
 
-/** A value may have followed an earlier one already. */
-function replace(candidate: Candidate, draft: Draft): Draft {
+/** Applies an address replacement, unless an earlier replacement has already changed the value. */
+function replaceAddress(candidate: Candidate, draft: Draft): Draft {
   const [{ name, value }] = candidate.group;
   const [group] = grouped(
     settingsOf(draft).filter(setting => setting.name === name && setting.value === value),
@@ -97,21 +107,20 @@ function replace(candidate: Candidate, draft: Draft): Draft {
 const addressFor = ({ name, value }: Setting, host: string): string =>
   /UR[LI]|ORIGIN/i.test(name) && !/^localhost|\./.test(value) ? `https://${host}` : host;
 
+/**
+ * Returns how to put the site's domain into a variable, or `undefined` if its value does not look like the
+ * application's address.
+ */
 function candidateOf(group: Group, routes: readonly Route[], draft: Draft): Candidate | undefined {
   const [{ name, value }] = group;
   const hosts = routes.map(({ url }) => hostOf(url));
-  const [main = ""] = hosts;
-  if (
-    SECRET.test(name) ||
-    /mail|smtp|db_|database/i.test(name) ||
-    DATA_STORE.test(name) ||
-    hosts.some(host => value.includes(host))
-  )
-    return undefined;
+  const [mainHost = ""] = hosts;
+  const isUnrelated = SECRET.test(name) || /mail|smtp|db_|database/i.test(name) || DATA_STORE.test(name);
+  if (isUnrelated || hosts.some(host => value.includes(host))) return undefined;
 
   for (const [from, scheme, host = "", port] of value.matchAll(ORIGIN)) {
     const route = port ? routes.find(other => portsOf(other, draft).includes(Number(port))) : routes[0];
-    const to = `${scheme}s://${hostOf(route?.url ?? main)}`;
+    const to = `${scheme}s://${hostOf(route?.url ?? mainHost)}`;
     // Any host but a service may be the site's former one.
     if (!draft.view.services.flatMap(hostNamesOf).includes(host))
       return { group, from, to, isDefault: route && host === "localhost" };
@@ -120,7 +129,7 @@ function candidateOf(group: Group, routes: readonly Route[], draft: Draft): Cand
   const [from] = /^\.?[\w.<>-]+(:\d+)?$/.exec(value) ?? [];
   if (!from || !ADDRESS_VARIABLE.test(name) || !(LOCAL_ADDRESS.test(from) || PLACEHOLDER.test(from)))
     return undefined;
-  return { group, from, to: addressFor(group[0], main) };
+  return { group, from, to: addressFor(group[0], mainHost) };
 }
 
 /** Returns the ports at which a developer's machine reaches a routed service. */
@@ -131,14 +140,15 @@ function portsOf({ service, target }: Route, draft: Draft): (number | undefined)
   return published.length > 0 ? published : [target];
 }
 
+/** Returns the suggestion to replace an address in every setting that has the candidate's name and value. */
 function suggestionOf({ group, from, to }: Candidate, draft: Draft): Suggestion {
   const [{ name, value: old }] = group;
-  const all = settingsOf(draft).filter(setting => setting.name === name && setting.value === old);
+  const currentSettings = settingsOf(draft).filter(setting => setting.name === name && setting.value === old);
 
   return {
     where: namesOf(servicesOf(group)),
     what: `${name} is the application's own address`,
     fix: `Use ${to} in ${name}`,
-    ...combine((all.length > 0 ? all : group).map(setting => replacePart(setting, from, to, draft))),
+    ...combine((currentSettings.length > 0 ? currentSettings : group).map(setting => replacePart(setting, from, to, draft))),
   };
 }

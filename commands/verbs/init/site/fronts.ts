@@ -6,6 +6,7 @@ import { type Port, portText } from "../draft/suggestion";
 import { namesHost, type ServiceView, type View } from "../draft/view";
 import { BARE_COMMAND, DASHBOARD, DATA_STORE, DEBUG_PORTS, FRONT, PROXY, TOOL } from "../guesses";
 
+/** A service and a port at which visitors may enter the application. */
 export interface Front {
   readonly service: ServiceView;
   /** The port in the container. */
@@ -20,12 +21,16 @@ export function publishedPortsOf({ name, declared }: ServiceView, { compose }: V
   return (declared.ports ?? []).filter(port => onSwarm.delete(portText(port)));
 }
 
+/** Returns whether a service seems to be a development tool, such as a mail catcher or a test runner. */
 export const isTool = ({ name, software, declared: { entrypoint = [], command } }: ServiceView): boolean =>
   TOOL.test(`${name} ${software}`) ||
   /^(tests?|pytest|e2e)$/.test(name) ||
   (!command && BARE_COMMAND.test([entrypoint].flat().join(" ")));
 
-/** An application's image may have a name such as `shop-postgres`, so the name must start with the data store's. */
+/**
+ * Returns whether a service is a database, a cache or a message broker. An application's image may have a
+ * name such as `shop-postgres`, so the name must start with the data store's.
+ */
 export const isDataStore = (service: ServiceView): boolean =>
   service.software.search(DATA_STORE) === 0 && !isTool(service);
 
@@ -68,9 +73,11 @@ export function frontsOf({ services }: Pick<View, "services">): Front[] {
         other => name in (other.declared.depends_on ?? {}) && portsOf(other.declared).length > 0,
       ),
     ];
+
     // Each sign outweighs all later ones.
     return signs.reduce((sum, sign) => 2 * sum + Number(sign), 0);
   };
+
   const isHttp = (port: number, { stage, declared }: ServiceView) =>
     mayBeHttp(port) && port !== 443 && !(port === 9000 && `${stage?.base} ${declared.image}`.includes("fpm"));
   return services
@@ -78,12 +85,15 @@ export function frontsOf({ services }: Pick<View, "services">): Front[] {
     .sort((a, b) => score(b) - score(a))
     .flatMap(service =>
       containerPorts(service)
-        .filter((port, _, all) => isHttp(port, service) && (all.length === 1 || !DEBUG_PORTS.includes(port)))
+        .filter((port, _, ports) => isHttp(port, service) && (ports.length === 1 || !DEBUG_PORTS.includes(port)))
         .map(target => ({ service, target })),
     );
 }
 
-/** A pulled image may be a database or a tool that `init` does not know. Returns the applications that it may belong to. */
+/**
+ * Returns the applications that may use a service, if its pulled image is a database or a tool that `init`
+ * does not recognize.
+ */
 function possibleClientsOf(service: ServiceView, services: View["services"]): ServiceView[] {
   if (service.build || PROXY.test(`${service.name} ${service.software}`)) return [];
   return services.filter(other => isApplication(other) && other.declared.image !== service.declared.image);
@@ -105,11 +115,15 @@ export function isBackingService(service: ServiceView, { services }: View): bool
   );
 }
 
-/** Returns the front that Enter makes public. There is none if another service or port could be the site. */
+/**
+ * Returns the service and port to propose as the public site. Returns `undefined` if another service or
+ * port could be the site.
+ */
 export function defaultFront(services: View["services"]): Front | undefined {
-  const all = frontsOf({ services });
-  const site = all[0]?.service;
-  const fronts = all.filter(({ service }) => service === site);
+  const candidates = frontsOf({ services });
+  const site = candidates[0]?.service;
+  const fronts = candidates.filter(({ service }) => service === site);
+
   // Workers often share the site's image, and so have its `EXPOSE`.
   const isWorker = ({ build, written }: ServiceView) =>
     build &&
@@ -117,8 +131,9 @@ export function defaultFront(services: View["services"]): Front | undefined {
     written.command &&
     !(written.ports ?? written.expose) &&
     site?.written.ports;
-  const hasRival = all.some(({ service }) => service !== site && !isDashboard(service) && !isWorker(service));
-  if (!site || hasRival || possibleClientsOf(site, services).length > 0) return undefined;
+
+  const hasOtherCandidate = candidates.some(({ service }) => service !== site && !isDashboard(service) && !isWorker(service));
+  if (!site || hasOtherCandidate || possibleClientsOf(site, services).length > 0) return undefined;
 
   const isConfirmed = ({ service, target }: Front) =>
     imagePorts(service).includes(target) ||
@@ -126,6 +141,6 @@ export function defaultFront(services: View["services"]): Front | undefined {
     service.environment.PORT === String(target) ||
     String(service.declared.healthcheck?.test).includes(`:${target}`);
 
-  const [front, other] = fronts.length > 1 ? fronts.filter(isConfirmed) : fronts;
-  return other ? undefined : front;
+  const [front, secondFront] = fronts.length > 1 ? fronts.filter(isConfirmed) : fronts;
+  return secondFront ? undefined : front;
 }

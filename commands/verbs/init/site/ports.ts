@@ -38,7 +38,10 @@ export const firewallRule = ({ published, protocol = "tcp" }: Port): string => `
 
 export const isProxyPort = (port: Port): boolean => isTcp(port) && PROXY_PORTS.includes(port.published ?? 0);
 
-/** Asks for the port of a site without a domain. It may not be published yet. */
+/**
+ * Prompts for the public port of a site without a domain. The compose file may not publish the chosen port
+ * yet.
+ */
 export async function promptForMainPort(questions: Questions, view: View): Promise<ServicePort | undefined> {
   const { isInteractive, flags } = questions;
   const published = view.services
@@ -47,22 +50,22 @@ export async function promptForMainPort(questions: Questions, view: View): Promi
 
   // The front may publish its port only on 127.0.0.1, or not at all.
   const fronts = frontsOf(view).flatMap(({ service, target }): ServicePort[] => {
-    const found = published.find(other => other.service === service && other.port.target === target);
-    if (found) return [found];
+    const existing = published.find(other => other.service === service && other.port.target === target);
+    if (existing) return [existing];
     const local = service.declared.ports?.find(port => port.target === target)?.published ?? target;
     const isFree = !published.some(({ port }) => port.published === local);
     return isFree && (isInteractive || flags.port) ? [{ service, port: { published: local, target } }] : [];
   });
 
-  const all = [...fronts, ...published].filter(
+  const candidates = [...fronts, ...published].filter(
     ({ port }, i, ports) => ports.findIndex(other => other.port.published === port.published) === i,
   );
-  if (all.length === 0 && flags.port === undefined) {
+  if (candidates.length === 0 && flags.port === undefined) {
     say("No service publishes a port for a site.");
     return undefined;
   }
 
-  const labels = all.slice(0, 10).map(({ service, port }) => `${port.published} (${service.name})`);
+  const labels = candidates.slice(0, 10).map(({ service, port }) => `${port.published} (${service.name})`);
   const choices = [...labels, "or none"].join(", ");
   const front = defaultFront(view.services);
   const proposed = fronts.find(
@@ -77,7 +80,7 @@ export async function promptForMainPort(questions: Questions, view: View): Promi
     byDefault: isInteractive ? byDefault : undefined,
     parse(typed) {
       const number = typed.toLowerCase().replace(/\/tcp$/, "");
-      const chosen = all.find(({ port }) => String(port.published) === number);
+      const chosen = candidates.find(({ port }) => String(port.published) === number);
       if (!chosen && number !== "none")
         refuse(`no service publishes "${typed}" in its \`ports\`. Choose from ${choices}`);
       return chosen;
@@ -85,7 +88,8 @@ export async function promptForMainPort(questions: Questions, view: View): Promi
   });
 }
 
-export function closing({ name, keys }: ServiceView, ports: readonly Port[]): Suggestion {
+/** Returns the suggestion to stop publishing these ports of a service. */
+export function suggestClosingPorts({ name, keys }: ServiceView, ports: readonly Port[]): Suggestion {
   return {
     where: name,
     what: "publishes a port that production does not need",
@@ -99,7 +103,7 @@ const rangeText = (ports: readonly Port[]): string =>
     ? `${portText(ports[0] ?? {})} and ${ports.length - 1} more`
     : ports.map(portText).join(", ");
 
-/** Asks whether to route, open or close each port that is still published. Without a terminal, none is opened. */
+/** Prompts whether to route, open or close each port that is still published. Without a terminal, none is opened. */
 export async function promptForFurtherPorts(
   questions: Questions,
   start: Entrances,
@@ -112,29 +116,35 @@ export async function promptForFurtherPorts(
     );
     if (ports.length === 0) continue;
 
-    const isBlocking = ingress?.hasBalancer === false && ports.some(isProxyPort);
-    if (questions.mayChange || (questions.isInteractive && isBlocking))
+    const takesProxyPort = ingress?.hasBalancer === false && ports.some(isProxyPort);
+    if (questions.mayChange || (questions.isInteractive && takesProxyPort))
       for (const group of ports.length > MAX_QUESTIONS ? [ports] : ports.map(port => [port]))
         entrances = await promptForServicePorts(questions, { service, ports: group }, entrances, ingress);
     else if (start.routes.some(route => route.service.name === service.name)) {
       const { draft } = entrances;
-      entrances = { ...entrances, draft: announce(draft, apply(draft, closing(service, ports))) };
-    } else if (isBlocking) refuseProxyPort(service, ports, start);
+      entrances = { ...entrances, draft: announce(draft, apply(draft, suggestClosingPorts(service, ports))) };
+    } else if (takesProxyPort) refuseProxyPort(service, ports, start);
   }
   return entrances;
 }
 
+/** Throws the error for a service that publishes port 80 or 443, which the HTTPS proxy needs. */
 function refuseProxyPort({ name }: ServiceView, ports: readonly Port[], { routes }: Entrances): never {
   const { published, target } = ports.find(isProxyPort) ?? {};
   const advice =
     routes.length > 0
       ? `If ${name} is the front of your application, use --service ${name}:${target}. Otherwise remove`
       : "Remove";
+
   return refuse(
     `services.${name} publishes port ${published}, which the HTTPS proxy needs. ${advice} that port, or publish another one`,
   );
 }
 
+/**
+ * Prompts whether to route, open or close a service's port or port range. Returns the draft, routes and
+ * open ports after that choice.
+ */
 async function promptForServicePorts(
   questions: Questions,
   { service, ports }: { service: ServiceView; ports: readonly Port[] },
@@ -146,12 +156,12 @@ async function promptForServicePorts(
   const mayOpen = ports.every(
     port => port.published && !(ingress?.hasBalancer === false && isProxyPort(port)),
   );
-  const uses = [
+  const explanations = [
     mayRoute && "route it over HTTPS if browsers call it",
     mayOpen && "open it to everyone as it is",
   ];
   say(`${service.name} also publishes ${rangeText(ports)}. Other services reach it without that.`);
-  if (uses.some(Boolean)) say(`You can ${uses.filter(Boolean).join(", or ")}.`);
+  if (explanations.some(Boolean)) say(`You can ${explanations.filter(Boolean).join(", or ")}.`);
 
   const choices = [...(mayRoute ? ["route"] : []), ...(mayOpen ? ["open"] : []), "close"];
   const answer =
@@ -159,7 +169,7 @@ async function promptForServicePorts(
     (await questions.choose(`Port ${rangeText(ports)} of ${service.name}`, choices, "close"));
   if (answer === "open") return { ...entrances, open: [...open, ...ports.map(firewallRule)] };
   if (answer !== "route" || !ingress)
-    return { ...entrances, draft: announce(draft, apply(draft, closing(service, ports))) };
+    return { ...entrances, draft: announce(draft, apply(draft, suggestClosingPorts(service, ports))) };
 
   return questions.prompt({
     text: `Its address: a host name, or a path such as ${ingress.host}/api`,

@@ -26,9 +26,13 @@ export interface Route extends Front {
 
 export const hostOf = (url: string): string => url.replace(/\/.*/, "");
 
+/**
+ * Returns the ASCII host name for a typed domain or URL.
+ * @throws CommandFailed if the text is not a host name.
+ */
 export function hostName(typed: string): string {
-  const written = typed.trim().replaceAll(/^https?:\/\/|\.?\/?$/gi, "");
-  const host = /[/?#\\]/.test(written) ? "" : domainToASCII(written);
+  const withoutScheme = typed.trim().replaceAll(/^https?:\/\/|\.?\/?$/gi, "");
+  const host = /[/?#\\]/.test(withoutScheme) ? "" : domainToASCII(withoutScheme);
   return isHostName(host) && !/\.\d+$/.test(host)
     ? host
     : refuse(`"${typed}" is not a host name such as shop.example.com`);
@@ -39,6 +43,10 @@ export function routeUrl(typed: string): string {
   return hostName(hostOf(written)) + written.slice(hostOf(written).length);
 }
 
+/**
+ * Returns the suggestion to add an HTTPS route, which replaces the service's published port and its Traefik
+ * routers.
+ */
 export function routeSuggestion({ url, service, target }: Route, view: View): Suggestion {
   const { name, keys, declared } = service;
   const ports = publishedPortsOf(service, view).filter(
@@ -47,6 +55,7 @@ export function routeSuggestion({ url, service, target }: Route, view: View): Su
   const labels = Object.keys(declared.labels ?? {}).filter(
     label => /^traefik\.(docker\.|http\.(routers|services)\.)/.test(label) && !label.endsWith(".middlewares"),
   );
+
   const replaced = [
     ...ports.map(port => `the port ${portText(port)}`),
     ...(labels.length > 0 ? ["its Traefik routers"] : []),
@@ -64,6 +73,10 @@ export function routeSuggestion({ url, service, target }: Route, view: View): Su
   };
 }
 
+/**
+ * Prompts for the service and the container port that serve the site's domain.
+ * @param proxy - The application's proxy, if the user puts it behind the cluster's proxy.
+ */
 export function promptForFront(questions: Questions, view: View, proxy?: ServiceView): Promise<Front> {
   const fronts = frontsOf(view).map(frontText);
   const published = view.services.flatMap(service =>
@@ -71,25 +84,27 @@ export function promptForFront(questions: Questions, view: View, proxy?: Service
       .filter(({ target = 0, protocol = "tcp" }) => protocol === "tcp" && mayBeHttp(target))
       .map(({ target = 0 }) => frontText({ service, target })),
   );
+
   // Without a terminal, a service is chosen only if it has no alternative.
-  const [first, other] =
-    [fronts.filter(front => published.includes(front)), fronts, published].find(all => all.length > 0) ?? [];
+  const [first, second] =
+    [fronts.filter(front => published.includes(front)), fronts, published].find(candidates => candidates.length > 0) ?? [];
   const service = view.services.find(({ name }) => name === first?.split(":")[0]);
-  const only = service && !other && !isBackingService(service, view) ? first : undefined;
+  const onlyCandidate = service && !second && !isBackingService(service, view) ? first : undefined;
   const proposed = defaultFront(proxy ? [proxy] : view.services);
 
   if (fronts.length > 1) say(`These may serve the site: ${fronts.join(", ")}.`);
   return questions.prompt({
     text: "The service and container port behind it, as SERVICE:PORT",
     flag: "service",
-    byDefault: questions.isInteractive ? proposed && frontText(proposed) : only,
+    byDefault: questions.isInteractive ? proposed && frontText(proposed) : onlyCandidate,
     parse: typed => readFront(typed, view),
   });
 }
 
+/** Parses `SERVICE[:PORT]`. A published port is translated to its container port. */
 function readFront(typed: string, view: View): Front {
-  const [, written = "", digits] = /^([^:\s]+)(?:[:\s]+([1-9]\d*))?$/.exec(typed) ?? [];
-  const service = view.services.find(({ name, keys }) => [name, keys[1]].includes(written));
+  const [, serviceName = "", digits] = /^([^:\s]+)(?:[:\s]+([1-9]\d*))?$/.exec(typed) ?? [];
+  const service = view.services.find(({ name, keys }) => [name, keys[1]].includes(serviceName));
   const port = Number(digits ?? frontsOf(view).find(front => front.service === service)?.target);
   if (!service || !(port <= 65_535))
     refuse(

@@ -12,7 +12,7 @@ import { promptForAddresses } from "./addresses";
 import { frontText, publishedPortsOf } from "./fronts";
 import { promptForFurtherPorts, promptForMainPort, firewallRule, isProxyPort } from "./ports";
 import { promptForFront, hostName, hostOf, type Route, routeSuggestion } from "./routes";
-import { promptForTlsProxy, dropping, tlsProxyOf, warnOfKeptProxy, warnOfPlainHttp } from "./tls-proxy";
+import { promptForTlsProxy, suggestDroppingProxy, tlsProxyOf, warnOfKeptProxy, warnOfPlainHttp } from "./tls-proxy";
 
 /** In US dollars a month. The API has no prices of load balancers. */
 export const BALANCER_PRICE = 12;
@@ -30,35 +30,40 @@ export interface Site {
 
 type GetApi = (isRepeated: boolean) => Promise<Api>;
 
-const isIn = (host: string, zone: string): boolean => `.${host}`.endsWith(`.${zone}`);
+const isInZone = (host: string, zone: string): boolean => `.${host}`.endsWith(`.${zone}`);
 const isWildcard = (host: string): boolean => host.startsWith("*");
 
 /** Refuses flags that contradict the compose file or each other. */
 export function checkSiteFlags({ domain, service, port }: Flags, compose: Compose): void {
-  const written = Object.keys(compose.urls);
+  const routedUrls = Object.keys(compose.urls);
   if (
-    written.length > 0 &&
-    (service ?? (domain && !written.some(url => isIn(hostOf(url), hostName(domain)))))
+    routedUrls.length > 0 &&
+    (service ?? (domain && !routedUrls.some(url => isInZone(hostOf(url), hostName(domain)))))
   )
     refuse(
-      `the compose file already routes ${written.join(", ")}. Edit its \`x-ports\`, and leave out --domain and --service`,
+      `the compose file already routes ${routedUrls.join(", ")}. Edit its \`x-ports\`, and leave out --domain and --service`,
     );
-  if (port !== undefined && (domain ?? written[0]))
+  if (port !== undefined && (domain ?? routedUrls[0]))
     refuse("--port is for a site without a domain: leave it out");
 }
 
+/**
+ * Prompts for how visitors reach the application: through the cluster's ingress, through the application's
+ * HTTPS proxy, or at a port of the droplet.
+ */
 export async function promptForSite(questions: Questions, api: GetApi, start: Draft): Promise<Site> {
-  const written = writtenRoutes(start.view);
-  if (written.length > 0) return throughIngress(questions, api, start, { written, added: [] });
+  const written = declaredRoutes(start.view);
+  if (written.length > 0) return siteBehindIngress(questions, api, start, { written, added: [] });
 
   const url = await promptForDomain(questions);
-  if (!url) return atPort(questions, start);
+  if (!url) return siteAtPort(questions, start);
 
   const proxy = questions.mayChange ? tlsProxyOf(start.view) : undefined;
   const answer = proxy && (await promptForTlsProxy(questions, proxy, start.view));
-  if (proxy && answer === "keep") return throughApplicationProxy(questions, proxy, url, start);
+  if (proxy && answer === "keep") return siteBehindApplicationProxy(questions, proxy, url, start);
+
   const draft =
-    proxy && answer === "drop" ? announce(start, apply(start, dropping(proxy, start.view))) : start;
+    proxy && answer === "drop" ? announce(start, apply(start, suggestDroppingProxy(proxy, start.view))) : start;
 
   const route = {
     url,
@@ -66,10 +71,11 @@ export async function promptForSite(questions: Questions, api: GetApi, start: Dr
   };
   const routed = announce(draft, apply(draft, routeSuggestion(route, draft.view)));
   warnOfPlainHttp(route, draft.view);
-  return throughIngress(questions, api, routed, { written, added: [route] });
+  return siteBehindIngress(questions, api, routed, { written, added: [route] });
 }
 
-function writtenRoutes({ services, compose }: View): Route[] {
+/** Returns the routes that the compose files already have in `x-ports`. */
+function declaredRoutes({ services, compose }: View): Route[] {
   return services.flatMap(service =>
     Object.keys(compose.urls)
       .filter(url => compose.urls[url] === service.name)
@@ -93,13 +99,15 @@ async function promptForDomain(questions: Questions): Promise<string | undefined
   });
 }
 
-async function atPort(questions: Questions, start: Draft): Promise<Site> {
+/** Prompts for the ports of a site without a domain, and publishes the main port if necessary. */
+async function siteAtPort(questions: Questions, start: Draft): Promise<Site> {
   if (questions.flags.service ?? questions.flags.loadBalancer)
     refuse("--service and --load-balancer need a domain: add --domain");
-  const main = await promptForMainPort(questions, start.view);
-  if (!main) return { draft: start, urls: [], hosts: [], open: [], services: [] };
 
-  const { service, port } = main;
+  const mainPort = await promptForMainPort(questions, start.view);
+  if (!mainPort) return { draft: start, urls: [], hosts: [], open: [], services: [] };
+
+  const { service, port } = mainPort;
   const { published = 0, target = 0 } = port;
   const reachable = publishedPortsOf(service, start.view).includes(port)
     ? start
@@ -115,6 +123,7 @@ async function atPort(questions: Questions, start: Draft): Promise<Site> {
     routes: [],
     open: [firewallRule(port)],
   });
+
   return {
     draft,
     open,
@@ -124,7 +133,11 @@ async function atPort(questions: Questions, start: Draft): Promise<Site> {
   };
 }
 
-async function throughApplicationProxy(
+/**
+ * Completes a site whose proxy service handles HTTPS: opens the proxy's ports, and prompts for the other
+ * ports and the address variables.
+ */
+async function siteBehindApplicationProxy(
   questions: Questions,
   proxy: ServiceView,
   host: string,
@@ -146,7 +159,12 @@ async function throughApplicationProxy(
   return { draft, open: entrances.open, urls: [`https://${host}`], hosts: [host], services: [proxy.name] };
 }
 
-async function throughIngress(
+/**
+ * Completes a site behind the cluster's ingress: prompts for a load balancer, the other ports and the
+ * address variables. The `written` routes are in the compose files, and the `added` routes come from
+ * `init`.
+ */
+async function siteBehindIngress(
   questions: Questions,
   api: GetApi,
   start: Draft,
@@ -170,6 +188,7 @@ async function throughIngress(
     routes.filter(({ url }) => !isWildcard(url)),
     entrances.draft,
   );
+
   return {
     draft,
     urls: routes.map(({ url }) => `https://${url}`),
@@ -180,30 +199,37 @@ async function throughIngress(
   };
 }
 
-/** One droplet gains little from a load balancer, so only a wildcard leads to the question. */
-async function promptForBalancer(questions: Questions, written: readonly Route[]): Promise<boolean> {
-  if (!written.some(({ url }) => isWildcard(url))) return questions.flags.loadBalancer ?? false;
+/**
+ * Returns whether to create a load balancer. Prompts only if a wildcard route needs one, because a single
+ * droplet gains little from it.
+ */
+async function promptForBalancer(questions: Questions, routes: readonly Route[]): Promise<boolean> {
+  if (!routes.some(({ url }) => isWildcard(url))) return questions.flags.loadBalancer ?? false;
 
   const reason = "a wildcard in `x-ports` needs a load balancer";
   const text = `Add a load balancer for $${BALANCER_PRICE} a month, which the wildcard in \`x-ports\` needs`;
   return (await questions.confirm(text, true, "loadBalancer")) || refuse(reason);
 }
 
+/**
+ * Returns the ingress's arguments for these host names, depending on whether DigitalOcean hosts their DNS
+ * zones.
+ */
 async function ingressOf(
   api: Api,
   hosts: readonly string[],
   loadBalancer: boolean,
 ): Promise<Site["ingress"]> {
   const zones = await api.list<{ name: string }>("domains", "domains");
-  const foreign = hosts.filter(host => !zones.some(({ name }) => isIn(host, name)));
+  const externalHosts = hosts.filter(host => !zones.some(({ name }) => isInZone(host, name)));
   // Each host is a domain of its own, so that the other records of its zone are left alone.
   const names = {
     domains: [...new Set(hosts.map(host => host.replace("*.", "")))],
     records: hosts.some(isWildcard) ? ["@", "*"] : ["@"],
   };
-  if (foreign.length === 0) return { ...names, loadBalancer };
+  if (externalHosts.length === 0) return { ...names, loadBalancer };
 
-  const elsewhere = `${foreign.join(", ")} is not in DigitalOcean's DNS`;
+  const elsewhere = `${externalHosts.join(", ")} is not in DigitalOcean's DNS`;
   if (loadBalancer)
     refuse(
       `${elsewhere}, which a wildcard or a load balancer needs for its certificate. Add the domain there: see docs/https.md`,

@@ -16,6 +16,10 @@ export const tlsProxyOf = (view: View): ServiceView | undefined =>
     service => PROXY.test(`${service.name} ${service.software}`) && httpsPortOf(service, view),
   );
 
+/**
+ * Prompts whether to keep the application's HTTPS proxy, to drop it, or to put it behind the cluster's
+ * proxy.
+ */
 export function promptForTlsProxy(
   questions: Questions,
   proxy: ServiceView,
@@ -28,13 +32,15 @@ export function promptForTlsProxy(
   if (mayKeep) say("  keep: open its ports as they are. Certificates and DNS records are then up to you.");
   say("  drop: do not deploy it. Choose this if it only passes requests on, and serves no files.");
   say("  http: put it behind the cluster's proxy. You must then change its configuration.");
+
   const text = `The proxy ${proxy.name}`;
   return mayKeep
     ? questions.choose(text, ["keep", "drop", "http"], "keep")
     : questions.choose(text, ["drop", "http"], "http");
 }
 
-export function dropping(proxy: ServiceView, view: View): Suggestion {
+/** Returns the suggestion not to deploy the application's HTTPS proxy. */
+export function suggestDroppingProxy(proxy: ServiceView, view: View): Suggestion {
   return {
     where: proxy.name,
     what: "the cluster's proxy serves HTTPS instead",
@@ -43,14 +49,15 @@ export function dropping(proxy: ServiceView, view: View): Suggestion {
   };
 }
 
+/** Warns that the user must provide the certificate and the DNS record for the application's HTTPS proxy. */
 export function warnOfKeptProxy(name: string, host: string, draft: Draft): void {
   const proxy = draft.view.services.find(service => service.name === name);
   const texts = proxy
     ? [proxyConfiguration(proxy, draft), JSON.stringify([proxy.environment, proxy.declared])]
     : [];
-  const naming = texts.some(text => text.includes(host)) ? "" : ", which its configuration does not name yet";
+  const missingHostNote = texts.some(text => text.includes(host)) ? "" : ", which its configuration does not name yet";
   warn(
-    `${name} needs its own certificate for ${host}${naming}. Point that name at the address that \`pulumi up\` prints, and again after each replacement of the droplet`,
+    `${name} needs its own certificate for ${host}${missingHostNote}. Point that name at the address that \`pulumi up\` prints, and again after each replacement of the droplet`,
   );
 }
 

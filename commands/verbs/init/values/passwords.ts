@@ -11,32 +11,42 @@ import { announce, printWarnings } from "../review/review";
 import { isDataStore } from "../site/fronts";
 import { settingsNamed } from "./settings";
 
-const emptyIn = (draft: Draft): Password[] =>
+/**
+ * Returns the empty database passwords for which `init` cannot tell how the clients would get a new
+ * password.
+ */
+const unresolvedPasswords = (draft: Draft): Password[] =>
   weakPasswords(draft).filter(({ server, isVisible }) => !server.value && !isVisible);
 
+/** Returns a warning for each empty database password that `init` cannot replace without the user's help. */
 export const emptyPasswords = (draft: Draft): Suggestion[] =>
-  emptyIn(draft).map(({ server }) => ({
+  unresolvedPasswords(draft).map(({ server }) => ({
     where: server.service.name,
     what: `${server.name} is empty, so the database will not start`,
     fix: "Give it and its clients a password",
   }));
 
+/** Warns of empty database passwords, and offers to generate each password. */
 export async function promptForPasswords(questions: Questions, start: Draft): Promise<Draft> {
   printWarnings(emptyPasswords(start));
   let draft = start;
-  for (const { server } of questions.mayChange ? emptyIn(start) : []) {
-    const password = emptyIn(draft).find(other => other.server.name === server.name);
+  for (const { server } of questions.mayChange ? unresolvedPasswords(start) : []) {
+    const password = unresolvedPasswords(draft).find(other => other.server.name === server.name);
     if (password) draft = announce(draft, await promptForClients(questions, password, draft));
   }
   return draft;
 }
 
+/**
+ * Prompts for the variables from which clients read a database's password, and gives the database and its
+ * clients a random password.
+ */
 function promptForClients(questions: Questions, password: Password, draft: Draft): Promise<Draft> {
   const clientsOf = (typed: string): Setting[] => {
-    const named = settingsNamed(typed, draft);
-    const clients = named.filter(({ service }) => !isDataStore(service));
-    if (clients.length === 0) refuse(`name the client too, as in SERVICE:${named[0].name}`);
-    if (!isOptional(typed) && ADDRESS_VARIABLE.test(named[0].name))
+    const settings = settingsNamed(typed, draft);
+    const clients = settings.filter(({ service }) => !isDataStore(service));
+    if (clients.length === 0) refuse(`name the client too, as in SERVICE:${settings[0].name}`);
+    if (!isOptional(typed) && ADDRESS_VARIABLE.test(settings[0].name))
       refuse("name a variable that takes only the password");
     return clients.map(client => ({ ...client, value: password.server.value }));
   };

@@ -12,6 +12,7 @@ import { announce } from "../review/review";
 import { randomFor } from "../review/secrets";
 import { isDataStore } from "../site/fronts";
 
+/** Prompts for the names of variables that differ in production, and then for each value. */
 export async function promptForValues(questions: Questions, start: Draft): Promise<Draft> {
   const names = await questions.prompt({
     text: "Variables to set for production now, as NAME or SERVICE:NAME (Enter for none)",
@@ -29,14 +30,15 @@ export async function promptForValues(questions: Questions, start: Draft): Promi
       text: `Production's value of ${name}`,
       isSecret: !isOptional(name),
       byDefault: "",
-      parse: typed => (typed ? apply(before, typedValue(name, typed, before)) : before),
+      parse: typed => (typed ? apply(before, suggestValue(name, typed, before)) : before),
     });
     draft = announce(before, changed);
   }
   return draft;
 }
 
-function typedValue(typedName: string, typed: string, draft: Draft): Suggestion {
+/** Returns the suggestion that sets `[SERVICE:]NAME` to the typed value. The word `random` generates a key. */
+function suggestValue(typedName: string, typed: string, draft: Draft): Suggestion {
   const settings = settingsNamed(typedName, draft);
   const [{ name, value: old }] = settings;
   const value = typed === "random" ? randomFor(name, old) : typed;

@@ -13,22 +13,27 @@ import { type Questions, say, warn } from "../questions";
 import { announce } from "../review/review";
 import { isReplaceableKey, knownSecretTest, NO_SECRET, randomFor } from "../review/secrets";
 
+/** Offers a new value for each signing key that production would share with a file for development. */
 export async function promptForSigningKeys(questions: Questions, start: Draft): Promise<Draft> {
   const keys = settingsOf(start).filter(
     ({ name, value }) => (SIGNING_KEY.test(name) || name === "APP_KEY") && !NO_SECRET.test(value),
   );
-  const files = [path.join(start.folder, ".env"), ...envFilesOf(start), ...start.application.files]
+  const developmentFiles = [path.join(start.folder, ".env"), ...envFilesOf(start), ...start.application.files]
     .map(displayPath)
     .filter(file => !PRODUCTION.test(file));
 
   let draft = start;
   for (const [key] of grouped(keys)) {
-    const file = files.find(local => codeOf(local).includes(key.value));
+    const file = developmentFiles.find(local => codeOf(local).includes(key.value));
     if (file) draft = await offerNewKey(questions, key, file, draft);
   }
   return draft;
 }
 
+/**
+ * Offers to replace a signing key that the local `file` contains. Warns instead if `init` cannot prompt, or
+ * cannot replace the key safely.
+ */
 async function offerNewKey(
   questions: Questions,
   { name, value }: Setting,

@@ -1,4 +1,4 @@
-/** Asks for the variables that the compose files need, and that have no value. */
+/** Prompts for the variables that the compose files need, and that have no value. */
 import { quoted } from "../../../../components/stack/compose/load/env-lines";
 import { isOptional } from "../../../../components/stack/compose/load/variables";
 import { isSecret, mayBePublic } from "../../../values/secrecy";
@@ -11,16 +11,21 @@ import { type Questions, refuse, say } from "../questions";
 import { randomFor } from "../review/secrets";
 import { isDataStore } from "../site/fronts";
 
+/**
+ * Prompts for the first variable that the compose files need and that has no value, and repeats until none
+ * is left.
+ */
 export async function promptForVariables(questions: Questions, draft: Draft): Promise<Draft> {
   const [name] = draft.view.compose.errors.flatMap(({ variable }) => variable ?? []);
   if (!name || !questions.isInteractive) return draft;
 
-  const emptied = withVariable(name, { value: "", isSecret: false }, draft);
-  const mayBeEmpty = emptied.view.compose.errors.every(({ variable }) => variable && variable !== name);
-  const uses = allSettingsOf(emptied).filter(({ references }) => references.includes(name));
+  const withEmptyValue = withVariable(name, { value: "", isSecret: false }, draft);
+  const mayBeEmpty = withEmptyValue.view.compose.errors.every(({ variable }) => variable && variable !== name);
+  const uses = allSettingsOf(withEmptyValue).filter(({ references }) => references.includes(name));
+
   // If only the database gets a password, its clients have theirs from elsewhere.
   const isForClients = uses.some(({ service }) => !isDataStore(service));
-  const isBetween =
+  const isSharedWithDataStore =
     isForClients &&
     draft.view.services.some(
       service =>
@@ -28,15 +33,15 @@ export async function promptForVariables(questions: Questions, draft: Draft): Pr
         (servicesOf(uses).some(user => user.name === service.name) ||
           String(service.templates.command).includes(name)),
     );
-  if (INTERNAL_SECRET.test(name) && !isBetween && uses.length > 0)
+  if (INTERNAL_SECRET.test(name) && !isSharedWithDataStore && uses.length > 0)
     say(`Only ${namesOf(servicesOf(uses))} gets ${name}. It must equal what the other side uses.`);
 
-  const isRandom = SIGNING_KEY.test(name) || (INTERNAL_SECRET.test(name) && isBetween);
+  const defaultsToRandom = SIGNING_KEY.test(name) || (INTERNAL_SECRET.test(name) && isSharedWithDataStore);
   const otherDefault = mayBeEmpty && isOptional(name) ? "empty" : undefined;
   const value = await questions.prompt({
     text: `Production's value of ${name} (or the word random${mayBeEmpty ? " or empty" : ""})`,
     isSecret: !isOptional(name),
-    byDefault: isRandom ? "random" : otherDefault,
+    byDefault: defaultsToRandom ? "random" : otherDefault,
     parse(typed) {
       if (typed.includes("'") && openedCopies(draft).some(file => draft.envFiles.includes(file)))
         refuse(QUOTE_IN_FILE);
@@ -52,15 +57,19 @@ export async function promptForVariables(questions: Questions, draft: Draft): Pr
   );
 }
 
-/** A user would add the line to the copy of the sample, from where it also reaches the services with that `env_file`. */
+/**
+ * Returns the draft with a variable set. If `.env` was created from a sample, the variable is appended
+ * there too, so that it reaches the services with that `env_file`.
+ */
 function withVariable(name: string, value: Value, draft: Draft): Draft {
   const samples = [...draft.original().storedFiles].filter(([file]) => draft.envFiles.includes(file));
-  const written = value.value.includes("'") ? "" : quoted(value.value);
-  const lines = samples.map(([file, text]): Change => ({
+  const valueText = value.value.includes("'") ? "" : quoted(value.value);
+  const fileChanges = samples.map(([file, text]): Change => ({
     kind: "store-file",
     file,
-    text: `${text.trimEnd()}\n${name}=${written}\n`,
+    text: `${text.trimEnd()}\n${name}=${valueText}\n`,
   }));
-  const changes: Change[] = [{ kind: "variable", name, ...value }, ...lines];
+
+  const changes: Change[] = [{ kind: "variable", name, ...value }, ...fileChanges];
   return draft.with({ where: name, what: "has no value", fix: "Set it", isInput: true, changes });
 }
