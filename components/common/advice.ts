@@ -33,7 +33,10 @@ const LOG_LINE = /^\s*\| /;
 /** Precedes a command's name in a user's text, until the message is printed. */
 const NOT_ADVICE = "\0";
 
-/** Keeps a user's text, such as a commit's subject, from controlling the terminal or Pulumi's colours, or being taken for advice. */
+/**
+ * Escapes a user's text, such as a commit's subject, so that it cannot control the terminal or Pulumi's
+ * colours, and `addStackFlag` leaves it unchanged.
+ */
 export const printable = (text: string): string =>
   text
     .replaceAll(/[\p{Cc}\p{Bidi_Control}]/gu, " ")

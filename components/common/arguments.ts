@@ -24,12 +24,12 @@ export function readArguments<Args extends object>(
   reader: Reader,
   given: Args,
   table: Table,
-  ignore: (path: string, known: readonly string[]) => void = () => undefined,
+  ignore: (path: string, validKeys: readonly string[]) => void = () => undefined,
 ): Args {
   const reading = new Reading(reader, ignore);
-  const read = reading.keys(given, table, "");
+  const normalized = reading.keys(given, table, "");
   if (!reading.isValid) reader.raise();
-  return read as Args;
+  return normalized as Args;
 }
 
 /** Warns of the keys that {@link readArguments} has passed to `ignore`. */
@@ -42,7 +42,7 @@ const isObject = (value: unknown): value is Readonly<Record<string, unknown>> =>
   typeof value === "object" && value !== null && !Array.isArray(value);
 const isUnresolved = (value: unknown): value is pulumi.Output<unknown> | Promise<unknown> =>
   pulumi.Output.isInstance(value) || value instanceof Promise;
-const below = (path: string, key: string): string => (path === "" ? key : `${path}.${key}`);
+const childPath = (path: string, key: string): string => (path === "" ? key : `${path}.${key}`);
 
 const BOOLEANS: Readonly<Record<string, boolean>> = {
   true: true,
@@ -65,31 +65,37 @@ class Reading {
     private readonly ignore: (path: string, known: readonly string[]) => void,
   ) {}
 
+  /**
+   * Normalizes an object's values by their declarations in `table`. Reports misspelt keys and missing
+   * required keys.
+   */
   public keys(given: object, table: Table, path: string): object {
     const entries = Object.entries(given).filter(([, value]) => !isMissing(value));
     const absent = Object.keys(table).filter(key => !entries.some(([name]) => name === key));
     const misspelt = new Set<string>();
-    const read = entries.flatMap(([key, value]) => {
+    const normalized = entries.flatMap(([key, value]) => {
       const argument = table[key];
-      if (argument) return [[key, this.value(value, argument, below(path, key))] as const];
-      const meant = absent.find(candidate => isTypoOf(key, candidate));
-      if (meant === undefined) this.ignore(below(path, key), Object.keys(table));
+      if (argument) return [[key, this.value(value, argument, childPath(path, key))] as const];
+
+      const intendedKey = absent.find(candidate => isTypoOf(key, candidate));
+      if (intendedKey === undefined) this.ignore(childPath(path, key), Object.keys(table));
       else {
         this.reader.addError(
-          below(path, key),
-          `is not an argument; did you mean ${SYNONYMS.get(key) ?? meant}?`,
+          childPath(path, key),
+          `is not an argument; did you mean ${SYNONYMS.get(key) ?? intendedKey}?`,
         );
-        misspelt.add(meant);
+        misspelt.add(intendedKey);
       }
       return [];
     });
+
     for (const key of absent) {
       const hint = table[key]?.required;
       if (hint === undefined) continue;
       this.isValid = false;
-      if (!misspelt.has(key)) this.reader.addError(below(path, key), `is missing; ${hint}`);
+      if (!misspelt.has(key)) this.reader.addError(childPath(path, key), `is missing; ${hint}`);
     }
-    return Object.fromEntries(read);
+    return Object.fromEntries(normalized);
   }
 
   /** Normalizes one value. For an Output, validation errors are thrown later, when the Output resolves. */
@@ -100,15 +106,16 @@ class Reading {
     }
     if (!isUnresolved(given)) return this.plain(given, argument, path);
     if (argument.acceptsOutput)
-      return (pulumi.output(given) as pulumi.Output<unknown>).apply(known => {
+      return (pulumi.output(given) as pulumi.Output<unknown>).apply(resolved => {
         const reader = new Reader(this.reader.errorPrefix);
-        if (isMissing(known) && argument.required !== undefined)
+        if (isMissing(resolved) && argument.required !== undefined)
           reader.addError(path, `is an Output without a value; ${argument.required}`);
-        const read = isMissing(known)
+
+        const normalized = isMissing(resolved)
           ? undefined
-          : new Reading(reader, this.ignore).plain(known, argument, path);
+          : new Reading(reader, this.ignore).plain(resolved, argument, path);
         reader.raise();
-        return read;
+        return normalized;
       });
     this.addError(
       path,
@@ -117,30 +124,31 @@ class Reading {
     return undefined;
   }
 
+  /** Converts a value that is not an Output to the argument's type. Reports an error if that is impossible. */
   private plain(given: unknown, argument: Argument, path: string): unknown {
     const { kind, each = argument, keys = {}, values = [], hint } = argument;
-    const or = (value: unknown, what: string): unknown => {
-      const is = isObject(given) ? "" : `is ${describeValue(given)}; `;
-      if (value === undefined) this.addError(path, `${is}${hint ?? `expected ${what}`}`);
+    const orReport = (value: unknown, expected: string): unknown => {
+      const actual = isObject(given) ? "" : `is ${describeValue(given)}; `;
+      if (value === undefined) this.addError(path, `${actual}${hint ?? `expected ${expected}`}`);
       return value;
     };
-    const written = isObject(given) ? undefined : String(given).trim();
+    const text = isObject(given) ? undefined : String(given).trim();
     switch (kind) {
       case "anything":
         return given;
       case "string":
         return this.string(given, argument, path);
       case "number":
-        return or(
-          written !== undefined && /^-?\d+(\.\d+)?$/.test(written) ? Number(written) : undefined,
+        return orReport(
+          text !== undefined && /^-?\d+(\.\d+)?$/.test(text) ? Number(text) : undefined,
           "a number",
         );
       case "boolean":
-        return or(BOOLEANS[written?.toLowerCase() ?? ""], "`true` or `false`");
+        return orReport(BOOLEANS[text?.toLowerCase() ?? ""], "`true` or `false`");
       case "enum": {
         // YAML may have converted an enum value such as `on` to a boolean.
-        const spelled = typeof given === "boolean" ? (given ? "on" : "off") : written?.toLowerCase();
-        return or(
+        const spelled = typeof given === "boolean" ? (given ? "on" : "off") : text?.toLowerCase();
+        return orReport(
           values.find(allowed => allowed.toLowerCase() === spelled),
           `one of ${values.map(allowed => `\`${allowed}\``).join(", ")}`,
         );
@@ -150,8 +158,9 @@ class Reading {
           ? undefined
           : Array.isArray(given)
             ? (given as unknown[])
-            : written?.split(",").filter(item => item !== "");
-        return or(
+            : text?.split(",").filter(item => item !== "");
+
+        return orReport(
           items?.map((item, i) =>
             this.value(item, required(each, "remove it from the list"), `${path}[${i}]`),
           ),
@@ -160,27 +169,29 @@ class Reading {
       }
       case "names": {
         const isNamed = isObject(given) && (each.kind !== "keys" || Object.values(given).every(isObject));
-        return or(isNamed ? this.named(given, each, path) : undefined, "a map from names to values");
+        return orReport(isNamed ? this.named(given, each, path) : undefined, "a map from names to values");
       }
       case "keys":
-        return or(
+        return orReport(
           isObject(given) ? this.keys(given, keys, path) : undefined,
           "an object with keys and values",
         );
     }
   }
 
+  /** Normalizes each value of a map to the type `each`, and drops the entries without a value. */
   private named(given: Readonly<Record<string, unknown>>, each: Argument, path: string): object {
     const entries = Object.entries(given).filter(([, value]) => !isMissing(value));
     return Object.fromEntries(
-      entries.map(([name, value]) => [name, this.value(value, each, below(path, name))]),
+      entries.map(([name, value]) => [name, this.value(value, each, childPath(path, name))]),
     );
   }
 
+  /** Converts a value to a normalized string. Reports an error if YAML may have changed what the user wrote. */
   private string(given: unknown, { normalize: form, isExact }: Argument, path: string): string {
-    const written = String(given);
+    const text = String(given);
     // Multi-line values, such as SSH keys and scripts, are not trimmed: they need their final line break.
-    const trimmed = written.includes("\n") || isExact ? written : written.trim().replace(MIDNIGHT, "$1");
+    const trimmed = text.includes("\n") || isExact ? text : text.trim().replace(MIDNIGHT, "$1");
     const spelling = this.reader.spellingOf?.(path);
     if (typeof given === "object") this.addError(path, "has several values; expected a single string");
     else if (spelling !== undefined && isChangedByYaml(spelling, given, trimmed))
@@ -189,7 +200,7 @@ class Reading {
         `is written as ${spelling}, which YAML reads as ${trimmed}. Put it in quotes: "${spelling}" for what you wrote, or "${trimmed}" to keep what earlier deployments have used`,
       );
     // An unquoted number may have lost digits: YAML rounds very large numbers, and reads version 1.10 as 1.1.
-    else if (typeof given === "number" && !Number.isSafeInteger(given) && spelling !== written)
+    else if (typeof given === "number" && !Number.isSafeInteger(given) && spelling !== text)
       this.addError(
         path,
         `is ${given}, which may not be what was written, because YAML converts unquoted numbers: put it in quotes`,

@@ -13,13 +13,16 @@ const LEAP_YEAR = 2024;
 export function cronError(cron: string): string | undefined {
   const fields = cron.trim().split(/\s+/);
   if (fields.length !== FIELDS.length) return `"${cron}" does not have five fields, as "0 3 * * *" has`;
+
   const values = cronValues(fields);
   for (const [i, [name, least, most]] of FIELDS.entries())
     if (!values[i])
       return `its ${name}, "${fields[i]}", must be \`*\` or numbers from ${least} to ${most}, with lists, ranges and steps`;
+
   const [, , days = [], months = []] = values;
   const hasDay = months.some(month => Math.min(...days) <= new Date(LEAP_YEAR, month, 0).getDate());
-  return hasDay || !/(^|,)\*(\/1)?(,|$)/.test(fields[4] ?? "")
+  const isAnyWeekday = /(^|,)\*(\/1)?(,|$)/.test(fields[4] ?? "");
+  return hasDay || !isAnyWeekday
     ? undefined
     : "is never due, because its months do not have that day";
 }
@@ -29,12 +32,14 @@ export function cronValues(fields: readonly string[]): (number[] | undefined)[] 
   return FIELDS.map(([, least, most], i) => valuesOf(fields[i] ?? "", least, most));
 }
 
+/** Returns the numbers that a cron field matches, or `undefined` if the field is invalid or out of range. */
 function valuesOf(field: string, least: number, most: number): number[] | undefined {
   const values = [];
   for (const part of field.split(",")) {
     const [, first, last, step] =
       /^(\d+)(?:-(\d+))?(?:\/0*([1-9]\d*))?$/.exec(part.replace(/^\*(?=\/|$)/, `${least}-${most}`)) ?? [];
-    const [from, to] = [Number(first), Number(last ?? (step ? most : first))];
+    const from = Number(first);
+    const to = Number(last ?? (step ? most : first));
     if (!(least <= from && from <= to && to <= most)) return undefined;
     for (let value = from; value <= to; value += Number(step ?? 1)) values.push(value);
   }

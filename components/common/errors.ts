@@ -19,6 +19,7 @@ export class UserError extends pulumi.RunError {
     // Make the message read-only. An error thrown in an `apply` passes through every resource that waits for the value,
     // and Pulumi would prefix the message with the name of each resource.
     Object.defineProperty(this, "message", { get: () => message, set: () => undefined });
+
     // For an error thrown after the program's main function has returned, Pulumi prints `stack` instead of `message`.
     // Overwrite `stack`, so that the user sees no stack trace then either.
     this.stack = message;
@@ -37,7 +38,7 @@ export class InvalidArgsError extends UserError {
   ) {
     const lines = [
       `${errorPrefix}: ${faults.length === 1 ? "1 error" : `${faults.length} errors`} in the arguments`,
-      ...faults.map(fault => `  - ${fault.path}: ${fault.reason}`),
+      ...faults.map(error => `  - ${error.path}: ${error.reason}`),
     ];
     super(lines.join("\n"));
     this.name = "InvalidArgsError";
@@ -45,8 +46,8 @@ export class InvalidArgsError extends UserError {
 }
 
 /** Throws an {@link InvalidArgsError} unless the list of validation errors is empty. */
-export function raise(errorPrefix: string, faults: readonly ValidationError[]): void {
-  if (faults.length > 0) throw new InvalidArgsError(errorPrefix, faults);
+export function raise(errorPrefix: string, errors: readonly ValidationError[]): void {
+  if (errors.length > 0) throw new InvalidArgsError(errorPrefix, errors);
 }
 
 /** Returns an error's message as a single line. The error may come from Pulumi's engine, a provider or a subprocess. */

@@ -1,4 +1,4 @@
-/** Asks Git about local files. Git is optional, so each answer may be unknown. */
+/** Queries Git about local files. Git is optional, so each result may be unknown. */
 import { spawnSync } from "node:child_process";
 import * as path from "node:path";
 
@@ -46,6 +46,10 @@ export interface Origin {
   readonly who: string;
 }
 
+/**
+ * Returns the commit that is checked out in a folder, whether the checkout has changes, and the current
+ * user.
+ */
 export function originOf(folder: string): Origin {
   const head = git(folder, "log", "-1", "--no-show-signature", "--format=%H%n%<(200,trunc)%s") ?? "";
   const [commit = "", subject = ""] = head.split("\n");

@@ -31,7 +31,7 @@ export const log: Pick<typeof pulumi.log, "info" | "warn"> = {
 };
 
 /**
- * Logs a message that `deploy` arranges by its kind.
+ * Logs a structured message if the CLI's `deploy` runs this program.
  * @param sentence - What `pulumi up` shows instead. Without a sentence, `pulumi up` shows nothing.
  */
 export function logMessage(resource: pulumi.Resource | undefined, message: Message, sentence?: string): void {

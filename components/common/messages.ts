@@ -46,6 +46,7 @@ export function formatMessage({ source, kind, text }: Message): string {
   return `${source ? `${source}: ` : ""}${kind === "progress" ? "" : `${kind}: `}${text}`;
 }
 
+/** Parses `[SOURCE: ][KIND: ]TEXT`. A message without a kind is progress. */
 export function parseMessage(formatted: string): Message {
   const [, source, kind, text = ""] = WITH_KIND.exec(formatted) ?? [];
   if (kind) return { source, kind: kind as Kind, text };
@@ -58,12 +59,12 @@ export function parseMessage(formatted: string): Message {
 export function addLine(messages: Message[], line: string): Message | undefined {
   const last = messages.at(-1);
   const message = parseMessage(line);
-  const isInError =
+  const continuesError =
     last?.kind === "error" &&
     last.source !== undefined &&
     (message.kind === "progress" || message.source !== last.source);
 
-  if (last && (isInError || /^\s/.test(line))) {
+  if (last && (continuesError || /^\s/.test(line))) {
     last.text += `\n${line}`;
     return undefined;
   }

@@ -46,12 +46,12 @@ export class Reader {
     value: pulumi.Input<T>,
     parse: (value: pulumi.Unwrap<T>, report: Report) => R,
   ): pulumi.Input<R> {
-    const validate = (known: pulumi.Unwrap<T>, errors: ValidationError[]) =>
-      parse(known, (reason, below = "") => void errors.push({ path: `${path}${below}`, reason }));
+    const validate = (resolved: pulumi.Unwrap<T>, errors: ValidationError[]) =>
+      parse(resolved, (reason, below = "") => void errors.push({ path: `${path}${below}`, reason }));
     if (isPlain(value)) return validate(value as pulumi.Unwrap<T>, this.errors);
-    return pulumi.output(value).apply((known): R => {
+    return pulumi.output(value).apply((resolved): R => {
       const errors: ValidationError[] = [];
-      const result = validate(known, errors);
+      const result = validate(resolved, errors);
       raise(this.errorPrefix, errors);
       return result;
     });
@@ -74,7 +74,7 @@ export function isPlain(value: unknown): boolean {
 export function map<T, R>(value: pulumi.Input<T>, change: (value: pulumi.Unwrap<T>) => R): pulumi.Input<R> {
   return isPlain(value)
     ? change(value as pulumi.Unwrap<T>)
-    : pulumi.output(value).apply((known): R => change(known));
+    : pulumi.output(value).apply((resolved): R => change(resolved));
 }
 
 /**

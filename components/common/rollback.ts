@@ -15,10 +15,14 @@ export const ROLE_LABEL = "digitalocean-swarm.role";
 export const REVERT_FIRST =
   "A new swarm knows of no `rollback`, so first revert a commit that you have rolled back, or its migration runs again";
 
+/** Returns whether later deployments keep any part of the stack rolled back. */
 export const hasHold = ({ restores, deployed, held }: Rollback): boolean =>
   held ? held.length > 0 : restores !== deployed;
 
-/** Returns the rest of a sentence that begins with "shop is" or "shop stays". */
+/**
+ * Says what stays rolled back, and how to undo the rollback. The text continues a sentence that begins with
+ * "shop is" or "shop stays".
+ */
 export function describeHold(stack: string, { restores = 0, deployed = 0, held, partial }: Rollback): string {
   const parts = held ? ` (${held.join("; ")})` : "";
   const undo =

@@ -53,11 +53,11 @@ export function isStartedByCli(): boolean {
  * runs.
  */
 export function oncePerRun<Value>(make: () => Value): () => Value {
-  const made = new WeakMap<object, Value>();
+  const valuesByRun = new WeakMap<object, Value>();
   return () => {
-    const run = plugin ? made : (pulumi.runtime.getMonitor() ?? made);
-    if (!made.has(run)) made.set(run, make());
-    return made.get(run) as Value;
+    const run = plugin ? valuesByRun : (pulumi.runtime.getMonitor() ?? valuesByRun);
+    if (!valuesByRun.has(run)) valuesByRun.set(run, make());
+    return valuesByRun.get(run) as Value;
   };
 }
 
@@ -72,7 +72,7 @@ export async function known<T>(input: pulumi.Input<T>): Promise<pulumi.Unwrap<T>
   let value: pulumi.Unwrap<T> | undefined;
   // The result of `isSecret` is not needed. It is awaited because it resolves even if Pulumi skips the `apply`
   // callback.
-  await pulumi.isSecret(pulumi.output(input).apply(it => void (value = it)));
+  await pulumi.isSecret(pulumi.output(input).apply(resolved => void (value = resolved)));
   return value;
 }
 

@@ -89,16 +89,17 @@ interface OtherCluster {
 export const otherClusters = new WeakMap<object, OtherCluster>();
 
 /**
- * Records a cluster so that this program's `SwarmStack`s can find it. A `SwarmStack` that finds its cluster waits for it
- * before deploying, and skips the removal of its services when the whole cluster is being deleted.
+ * Registers a cluster, so that this program's `SwarmStack`s can find it. A `SwarmStack` that finds its
+ * cluster waits for the cluster before deploying, and skips the removal of its services when the whole
+ * cluster is being deleted.
  */
 export function registerCluster(
   access: object,
   hostKey: pulumi.Output<string>,
   cluster: ProgramCluster,
 ): void {
-  const all = clusters().set(access, cluster);
-  hostKey.apply(key => void all.set(key, cluster));
+  const registry = clusters().set(access, cluster);
+  hostKey.apply(key => void registry.set(key, cluster));
 }
 
 /** Records that an ingress's `access` output refers to the same cluster as the `original` access. */
@@ -116,9 +117,9 @@ export function withProgramCluster<Made>(
   access: pulumi.Input<{ readonly hostKey?: pulumi.Input<string> }>,
   make: (cluster?: ProgramCluster) => pulumi.Output<Made>,
 ): pulumi.Output<Made> {
-  const all = clusters();
-  if (!isPlugin() || all.size === 0) return make(all.get(access));
+  const registry = clusters();
+  if (!isPlugin() || registry.size === 0) return make(registry.get(access));
   return pulumi.output(
-    known(access).then(login => make(all.get(login?.hostKey?.trim()))),
+    known(access).then(login => make(registry.get(login?.hostKey?.trim()))),
   ) as pulumi.Output<Made>;
 }

@@ -11,7 +11,7 @@ const TIMEOUT_MS = 30_000;
 const DIAL = `require("node:net").connect(process.argv[1])
   .on("connect", () => process.exit(0))
   .on("error", error => process.stdout.write(String(error.code)));`;
-const checked = new Map<string, ValidationError[]>();
+const errorsBySocket = new Map<string, ValidationError[]>();
 
 /**
  * Returns a validation error if `SSH_AUTH_SOCK` points to an SSH agent that does not respond. The command provider
@@ -22,23 +22,25 @@ const checked = new Map<string, ValidationError[]>();
  */
 export function deadAgent(socket = process.env.SSH_AUTH_SOCK): ValidationError[] {
   if (!socket) return [];
-  const known = checked.get(socket) ?? checkAgent(socket);
-  checked.set(socket, known);
-  return known;
+  const errors = errorsBySocket.get(socket) ?? checkAgent(socket);
+  errorsBySocket.set(socket, errors);
+  return errors;
 }
 
+/** Connects to an SSH agent's socket, and returns a validation error if that fails. */
 function checkAgent(socket: string): ValidationError[] {
   const { stdout, error } = spawnSync(process.execPath, ["-e", DIAL, socket], {
     encoding: "utf8",
     env: {},
     timeout: TIMEOUT_MS,
   });
-  const why = error ? error.message : stdout;
-  if (why === "") return [];
+  const failure = error ? error.message : stdout;
+  if (failure === "") return [];
+
   return [
     {
       path: "SSH_AUTH_SOCK",
-      reason: `names an SSH agent that does not respond (${socket}: ${why}): every SSH connection would fail, although none needs an agent. Run \`unset SSH_AUTH_SOCK\` or restart the agent, then run this command again`,
+      reason: `names an SSH agent that does not respond (${socket}: ${failure}): every SSH connection would fail, although none needs an agent. Run \`unset SSH_AUTH_SOCK\` or restart the agent, then run this command again`,
     },
   ];
 }

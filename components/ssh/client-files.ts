@@ -45,11 +45,13 @@ export function writeClientFiles(
   const { port, user, privateKey, bastion } = login;
   mkdirSync(dir, { recursive: true, mode: 0o700 });
   chmodSync(dir, 0o700);
+
   const write = (name: string, text: string) => {
     const file = path.join(dir, name);
     writeFileSync(file, text, { mode: 0o600 });
     return file;
   };
+
   // ssh rejects a private key that does not end with a newline.
   const writeKey = (name: string, text: string) => write(name, `${text.trimEnd()}\n`);
   const key = writeKey("key", privateKey);
@@ -58,11 +60,12 @@ export function writeClientFiles(
     ...(bastion ? [bastionHost(bastion, prefix, writeKey("bastion-key", bastion.privateKey))] : []),
     ...targets.map(target => ({ ...common, ...target, alias: prefix + target.alias })),
   ];
+
   const knownHosts = write(
     "known_hosts",
     hosts.flatMap(({ alias, hostKeys }) => hostKeys.map(hostKey => `${alias} ${hostKey}\n`)).join(""),
   );
-  return write("config", hosts.map(host => block(host, knownHosts)).join("\n"));
+  return write("config", hosts.map(host => hostBlock(host, knownHosts)).join("\n"));
 }
 
 function bastionHost({ host, port, user, hostKey }: BastionOutput, prefix: string, key: string): Host {
@@ -76,7 +79,8 @@ function bastionHost({ host, port, user, hostKey }: BastionOutput, prefix: strin
   };
 }
 
-function block({ alias, address, port, user, hostKeys, through, key }: Host, knownHosts: string): string {
+/** Returns a host's section of the SSH configuration. */
+function hostBlock({ alias, address, port, user, hostKeys, through, key }: Host, knownHosts: string): string {
   // If the stack's outputs contain no host key for this host, verify the host against the user's own known_hosts, without
   // writing to that file.
   const files = hostKeys.length > 0 ? quoted(knownHosts) : "~/.ssh/known_hosts";

@@ -38,6 +38,7 @@ export function keyErrors({ publicKey, privateKey, existingKey }: KnownKeys): Va
     errors.push({ path, reason: key });
     return undefined;
   };
+
   const privatePart = read("ssh.privateKey", () =>
     privateKey === undefined ? undefined : readPrivate(privateKey),
   );
@@ -67,16 +68,17 @@ export function keyErrors({ publicKey, privateKey, existingKey }: KnownKeys): Va
 /** Checks that the SSH key arguments are set in a valid combination, and validates each key that is not an Output. */
 export function checkSsh(reader: Reader, ssh: SshOptions = {}): void {
   const { publicKey, privateKey, existingKey } = ssh;
-  const others = [publicKey, existingKey].filter(key => key !== undefined).length;
-  if (others !== (privateKey === undefined ? 0 : 1))
+  const publicKeyCount = [publicKey, existingKey].filter(key => key !== undefined).length;
+  if (publicKeyCount !== (privateKey === undefined ? 0 : 1))
     reader.addError(
       "ssh",
       "needs `privateKey` with `publicKey`, or `privateKey` with `existingKey`, or none of them for a generated pair",
     );
-  const known = Object.entries({ publicKey, privateKey, existingKey }).filter(
+
+  const plainKeys = Object.entries({ publicKey, privateKey, existingKey }).filter(
     ([, key]) => key !== undefined && isPlain(key),
   );
-  reader.errors.push(...keyErrors(Object.fromEntries(known)));
+  reader.errors.push(...keyErrors(Object.fromEntries(plainKeys)));
 }
 
 /**
@@ -92,7 +94,8 @@ export function unknownToAccount(
   const path = "ssh.existingKey";
   if (publicKey === undefined)
     return [{ path, reason: `${String(existingKey)} is not a key of the account: ${LISTED}` }];
-  const [publicPart, privatePart] = [readPublic(publicKey), readPrivate(privateKey)];
+  const publicPart = readPublic(publicKey);
+  const privatePart = readPrivate(privateKey);
   const fits =
     typeof publicPart !== "string" && typeof privatePart !== "string" && isPair(privatePart, publicPart);
   return fits ? [] : [{ path, reason: NO_PAIR_OF_ACCOUNT }];
@@ -117,11 +120,13 @@ function readPrivate(text: string, path = "ssh.privateKey"): Sshpk.PrivateKey | 
     return "is in PuTTY's format (.ppk): convert it to OpenSSH format with `puttygen KEY.ppk -O private-openssh -o FILE`";
   if (/^(ssh|ecdsa|sk-ssh|sk-ecdsa)-\S+ |^-----BEGIN (RSA |SSH2 )?PUBLIC KEY/m.test(text))
     return `is a public key, but a private key is required: ${PRIVATE_FORMS}`;
+
   // The command provider recognizes the `BEGIN` header only at the start of a line, so an indented key is rejected.
   if (!/^-----BEGIN [A-Z0-9 ]*PRIVATE KEY-----/m.test(text))
     return text.includes("-----BEGIN") || text.trim().includes("\n")
       ? `is not a private key, or its lines were changed: expected ${PRIVATE_FORMS}; ${fromFile(path)}`
       : `is not a key, but perhaps the path of one: ${fromFile(path)}`;
+
   try {
     const key = sshpk().parsePrivateKey(text, "auto");
     return TYPES.includes(key.type) ? key : `is of type ${key.type.toUpperCase()}: expected ${PRIVATE_FORMS}`;
@@ -138,6 +143,7 @@ function readPublic(text: string): Sshpk.Key | string {
   const form = "expected one line such as `ssh-ed25519 AAAA... comment`";
   if (!/^(ssh|ecdsa)-\S+ +\S+/.test(text.trim()) || text.trim().includes("\n"))
     return `is not a public key in OpenSSH format: ${form}`;
+
   try {
     const key = sshpk().parseKey(text.trim(), "ssh");
     return TYPES.includes(key.type)

@@ -30,6 +30,7 @@ export function loginKey(name: string, ssh: SshOptions = {}, opts: { parent: pul
       opts,
     );
   }
+
   const { publicKey, privateKey, existingKey } = ssh;
   // Keys that are plain values were validated with the other arguments. Keys that are Outputs are validated here.
   const checked = pulumi.output({ publicKey, privateKey, existingKey }).apply(keys => {
@@ -37,13 +38,16 @@ export function loginKey(name: string, ssh: SshOptions = {}, opts: { parent: pul
     if (!isUnitTest()) raise(`SwarmCluster "${name}"`, keyErrors(keys));
     return keys;
   });
+
   const secret = pulumi.secret(checked.privateKey);
   if (existingKey === undefined)
     return upload(name, pulumi.unsecret(checked.apply(keys => keys.publicKey ?? "")), secret, opts);
+
   const fingerprint = pulumi.unsecret(checked.apply(keys => lookUp(name, keys, opts)));
   return { privateKey: secret, fingerprint };
 }
 
+/** Adds the public key to the DigitalOcean account, and returns its fingerprint with the private key. */
 function upload(
   name: string,
   publicKey: pulumi.Output<string>,
@@ -60,14 +64,14 @@ function upload(
 
 /** Looks up `existingKey` in the DigitalOcean account, and returns the key's fingerprint. */
 async function lookUp(name: string, keys: KnownKeys, opts: pulumi.InvokeOptions): Promise<string> {
-  const wanted = String(keys.existingKey);
-  if (isUnitTest()) return wanted;
+  const idOrFingerprint = String(keys.existingKey);
+  if (isUnitTest()) return idOrFingerprint;
 
-  const filter = isFingerprint(wanted)
-    ? { key: "fingerprint", values: [wanted.toLowerCase()] }
-    : { key: "id", values: [wanted] };
+  const filter = isFingerprint(idOrFingerprint)
+    ? { key: "fingerprint", values: [idOrFingerprint.toLowerCase()] }
+    : { key: "id", values: [idOrFingerprint] };
   const { sshKeys } = await requiredQuery(digitalocean.getSshKeys({ filters: [filter] }, opts));
-  const [found] = sshKeys;
-  raise(`SwarmCluster "${name}"`, unknownToAccount(keys, found?.publicKey));
-  return found?.fingerprint ?? "";
+  const [accountKey] = sshKeys;
+  raise(`SwarmCluster "${name}"`, unknownToAccount(keys, accountKey?.publicKey));
+  return accountKey?.fingerprint ?? "";
 }

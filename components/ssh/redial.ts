@@ -28,20 +28,23 @@ export interface Redial {
 export function redial(name: string, seconds: number): Redial | undefined {
   // Unit tests run with mocks instead of a Pulumi engine, so they cannot register hooks.
   if (!pulumi.runtime.getEngine()) return undefined;
+
   // Read the SDK's internal state to detect whether the CLI supports error hooks. There is no public API for that, and
   // registering a hook without that support would fail the program.
   const { getStore } = sdkState as { getStore?: () => { supportsErrorHooks?: boolean } };
   if (!getStore?.().supportsErrorHooks) return undefined;
-  const works = pulumi.output(
+
+  const cliSupportsRetry = pulumi.output(
     pulumi.requirePulumiVersion(CLI).then(
       () => true,
       () => false,
     ),
   );
   const hook = new pulumi.ErrorHook(`${name}-redial`, ({ errors }) => isToBeRepeated(errors, seconds));
+
   return {
     options: { hooks: { onError: [hook] } },
-    round: all => works.apply(yes => (yes ? Math.min(all, ROUND_SECONDS) : all)),
+    round: totalSeconds => cliSupportsRetry.apply(isSupported => (isSupported ? Math.min(totalSeconds, ROUND_SECONDS) : totalSeconds)),
   };
 }
 

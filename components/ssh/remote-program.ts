@@ -51,6 +51,7 @@ export class RemoteProgram {
       [host],
     );
     this.child = spawn("ssh", ["-F", config, ALIAS, command], { env: process.env });
+
     // The exit status says why a write has failed.
     this.child.stdin.on("error", () => undefined);
     this.lines = createInterface({ input: this.child.stdout })[Symbol.asyncIterator]();
@@ -72,7 +73,10 @@ export class RemoteProgram {
     return this.child.stdin;
   }
 
-  /** @throws RemoteError if the program exits or is silent for that long. */
+  /**
+   * Waits for the program's next line of JSON, and parses it.
+   * @throws RemoteError if the program exits, or does not respond within `seconds`.
+   */
   public async response<Response>(seconds: number): Promise<Response> {
     let timer: NodeJS.Timeout | undefined;
     const timeout = new Promise<never>((_, reject) => {
@@ -93,7 +97,7 @@ export class RemoteProgram {
     for (const stream of this.child.stdio) stream?.destroy();
   };
 
-  /** Skips what the host's ~/.bashrc prints. */
+  /** Returns the next line of JSON. Skips other output, such as what the host's ~/.bashrc prints. */
   private async nextLine(): Promise<string> {
     const { value } = await this.lines.next();
     if (value === undefined) throw await this.exit;

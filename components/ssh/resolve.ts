@@ -36,11 +36,12 @@ export function resolveSsh(
   };
 }
 
+/** Validates the bastion's settings, and applies their defaults. */
 function resolveProxy(
   reader: Reader,
   { host, port = 22, user = "root", privateKey, hostKey }: SshProxyOptions,
 ): ProxySettings {
-  const key = (
+  const readKey = (
     name: "privateKey" | "hostKey",
     value: pulumi.Input<string> | undefined,
     errorOf: (text: string, path: string) => string | undefined,
@@ -53,7 +54,8 @@ function resolveProxy(
       return text;
     });
   };
-  const secret = key("privateKey", privateKey, privateKeyError);
+
+  const checkedPrivateKey = readKey("privateKey", privateKey, privateKeyError);
   return {
     host: reader.read("ssh.proxy.host", host, (text, report) => {
       if (!/^[\w.:-]+$/.test(text)) report(`"${text}" is neither an address nor a hostname`);
@@ -61,8 +63,8 @@ function resolveProxy(
     }),
     port,
     user: reader.read("ssh.proxy.user", user, checkUser),
-    privateKey: secret === undefined ? undefined : pulumi.secret(secret),
-    hostKey: key("hostKey", hostKey, publicKeyError),
+    privateKey: checkedPrivateKey === undefined ? undefined : pulumi.secret(checkedPrivateKey),
+    hostKey: readKey("hostKey", hostKey, publicKeyError),
   };
 }
 

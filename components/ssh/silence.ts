@@ -65,17 +65,18 @@ export class SilenceWatch {
 
 /**
  * Returns the warning for a host that does not respond to SSH, with advice on what to check.
- *
- * @param own - This machine's public addresses. Most machines have none, because they are behind NAT.
+ * @param machineAddresses - This machine's public addresses. Most machines have none, because they are
+ * behind NAT.
  */
-export function adviceOn({ host, port, sshFrom }: SshAddress, own: readonly string[]): string {
+export function adviceOn({ host, port, sshFrom }: SshAddress, machineAddresses: readonly string[]): string {
   const silent = `no response to SSH at ${host}:${port}, not even a refused connection: the host is off, or a firewall drops this machine's packets`;
   if (!sshFrom)
     return `${silent}. Allow this machine in the host's firewall: for the nodes of a cluster, with \`access allow\` in its project, or in its firewall.sshFrom`;
-  const shut = own.filter(address => !isIn(address, sshFrom));
+
+  const blocked = machineAddresses.filter(address => !isIn(address, sshFrom));
   const allowed = `${ALLOW_ACCESS}. firewall.sshFrom allows ${sshFrom.join(", ")}`;
-  if (own.length > 0 && shut.length === own.length)
-    return `${silent}. ${allowed}; this machine's address is ${shut.join(" or ")}`;
+  if (machineAddresses.length > 0 && blocked.length === machineAddresses.length)
+    return `${silent}. ${allowed}; this machine's address is ${blocked.join(" or ")}`;
   return `${silent}. ${allowed}: check that this includes this machine's public address, which \`curl https://api.ipify.org\` shows`;
 }
 
