@@ -67,7 +67,7 @@ export function setValue(start: Values, target: Target, value: string): Values {
 
   if (entries.some(entry => (values.find(entry)?.value ?? value) !== value))
     throw new CommandFailed(
-      `\${${name}} cannot change without the ${name} of other services. Name those too`,
+      `\${${name}} cannot change without the ${name} of other services. Name those services too`,
     );
   refuseSharedVariable(start, values, target);
   return receivers.length > 0 ? withoutOldCopies(values, name, entries, value) : values;

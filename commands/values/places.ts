@@ -123,7 +123,7 @@ function quoteForFile(value: string, file: string, values: Values): string {
   const reason = whyUnfit(value, file, values);
   if (reason)
     throw new CommandFailed(
-      `${reason}. To pass this value as an environment variable, run \`env unset\` for its name first`,
+      `${reason}. To pass this value as an environment variable, run \`env unset\` for the variable first`,
     );
 
   if (isRaw(file, values)) return value;

@@ -13,7 +13,7 @@ export interface Rollback {
 
 export const ROLE_LABEL = "digitalocean-swarm.role";
 export const REVERT_FIRST =
-  "A new swarm knows of no `rollback`, so first revert a commit that you have rolled back, or its migration runs again";
+  "A new swarm does not remember a `rollback`, so first revert any commit that you have rolled back. Otherwise that commit's migration runs again";
 
 /** Returns whether later deployments keep any part of the stack rolled back. */
 export const hasHold = ({ restores, deployed, held }: Rollback): boolean =>
@@ -28,6 +28,6 @@ export function describeHold(stack: string, { restores = 0, deployed = 0, held, 
   const undo =
     restores === deployed
       ? "To try the interrupted release again, change the stack's `redeploy`"
-      : `\`digitalocean-swarm rollback ${stack} --to ${deployed}\` undoes that`;
+      : `\`digitalocean-swarm rollback ${stack} --to ${deployed}\` undoes the rollback`;
   return `${partial?.length ? "partly " : ""}rolled back to release ${restores}, until a release changes what was rolled back${parts}. ${undo}`;
 }

@@ -125,7 +125,7 @@ function readPrivate(text: string, path = "ssh.privateKey"): Sshpk.PrivateKey | 
   if (!/^-----BEGIN [A-Z0-9 ]*PRIVATE KEY-----/m.test(text))
     return text.includes("-----BEGIN") || text.trim().includes("\n")
       ? `is not a private key, or its lines were changed: expected ${PRIVATE_FORMS}; ${fromFile(path)}`
-      : `is not a key, but perhaps the path of one: ${fromFile(path)}`;
+      : `is not a key, but perhaps the path of a key file: ${fromFile(path)}`;
 
   try {
     const key = sshpk().parsePrivateKey(text, "auto");

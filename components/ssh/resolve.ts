@@ -27,7 +27,7 @@ export function resolveSsh(
 ): SshSettings {
   integer(port, PORTS, reader.at("ssh.port"));
   if ([DOCKER_API_PORT, GOSSIP_PORT].includes(port))
-    reader.addError("ssh.port", `is ${port}, which is in use on every node`);
+    reader.addError("ssh.port", `is ${port}, which is in use on every node: choose another port`);
   integer(proxy?.port, PORTS, reader.at("ssh.proxy.port"));
   return {
     port,

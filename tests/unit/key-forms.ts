@@ -59,9 +59,9 @@ export const UNUSABLE: Readonly<Record<string, readonly [text: string, reason: R
   ],
   "a path": [
     "/home/me/.ssh/id_ed25519",
-    /^is not a key, but perhaps the path of one: pass the key's content: `pulumi/,
+    /^is not a key, but perhaps the path of a key file: pass the key's content: `pulumi/,
   ],
-  "a path with a tilde": ["~/.ssh/id_ed25519\n", /^is not a key, but perhaps the path of one/],
+  "a path with a tilde": ["~/.ssh/id_ed25519\n", /^is not a key, but perhaps the path of a key file/],
   nothing: [" \n", /^is empty/],
   "half of it": [ED25519.privateKey.slice(0, 200), /^cannot be read: it is damaged/],
   "its lines joined": [ED25519.privateKey.replaceAll("\n", " "), /^cannot be read|its lines were changed/],

@@ -9,7 +9,7 @@ const HOST = "bastion.example.com";
 export const ACCESS_CASES: Record<string, Case[]> = {
   "SSH's port": [
     ["none", { ssh: { port: 0 } }, "ssh.port", "is 0; expected a whole number from 1 to 65535"],
-    ["the Docker API's port", { ssh: { port: 2376 } }, "ssh.port", "is 2376, which is in use on every node"],
+    ["the Docker API's port", { ssh: { port: 2376 } }, "ssh.port", "is 2376, which is in use on every node: choose another port"],
     ["the gossip port", { ssh: { port: 7946 } }, "ssh.port", /in use on every node$/],
     [
       "the managers' port",
@@ -53,7 +53,7 @@ export const ACCESS_CASES: Record<string, Case[]> = {
       "with the path of a key",
       { ssh: { proxy: { host: HOST, privateKey: "~/.ssh/id" } } },
       "ssh.proxy.privateKey",
-      /^is not a key, but perhaps the path of one: .*--path ssh\.proxy\.privateKey < FILE`$/,
+      /^is not a key, but perhaps the path of a key file: .*--path ssh\.proxy\.privateKey < FILE`$/,
     ],
     [
       "with a public key for a private one",

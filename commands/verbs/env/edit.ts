@@ -18,7 +18,7 @@ import { checkName, servicesNamed } from "./input";
 const HEADER = `# The values in effect. Add, change or delete lines, then save and quit.
 # A line applies to the services of the heading above it. You can add headings.
 # Put a value with "$" or "#" in single quotes.
-# A value that refers to another one follows it, unless you change its line.
+# A value that refers to another variable changes with that variable, unless you change its line.
 `;
 const HEADING = /^[ \t]*#[ \t]*Services?:(.*)$/gim;
 
@@ -67,7 +67,7 @@ async function openEditor(file: string): Promise<void> {
   const status = await runInTerminal("/bin/sh", ["-c", `${editor ?? "vi"} "$0"`, file]);
   if (status !== 0)
     throw new CommandFailed(
-      `the editor has exited with status ${status}, so nothing was changed. $VISUAL or $EDITOR chooses it`,
+      `the editor has exited with status ${status}, so nothing was changed. $VISUAL or $EDITOR selects the editor`,
     );
 }
 
@@ -102,7 +102,7 @@ function parseEditorFile(saved: string, values: Values): Line[] {
     const isAmbiguous = valueText.startsWith('"')
       ? valueText.replaceAll(/\\[^]/g, "").includes("$")
       : /\$| #/.test(valueText);
-    if (!isLiteral && isAmbiguous) refuse(line, 'has "$" or "#" in its value; put that in single quotes');
+    if (!isLiteral && isAmbiguous) refuse(line, 'has "$" or "#" in its value; put the value in single quotes');
 
     return {
       name,
@@ -129,13 +129,13 @@ function applyEdits(start: Values, before: readonly Line[], after: readonly Line
     const { name, services, value } = line;
     checkName(name);
     if (services.length === 0 && start.named(name).length === 0)
-      throw new CommandFailed(`the heading above ${name} names no service`);
+      throw new CommandFailed(`the heading above ${name} names no service. Add a service to that heading`);
 
     const hasConflict = newLines
       .get(name)
       ?.some(other => other.value !== value && other.services.some(service => services.includes(service)));
     if (hasConflict)
-      throw new CommandFailed(`a service has two lines for ${name}; delete one`);
+      throw new CommandFailed(`a service has two lines for ${name}; delete one of the lines`);
 
     // If only the heading has changed, the other services keep their references.
     const oldLineWithValue = oldLines.get(name)?.find(old => old.value === value);

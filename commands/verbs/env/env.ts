@@ -61,7 +61,7 @@ export async function get(source: Source, name: string, options: ForServices): P
   if (value === undefined)
     throw new CommandFailed(`${name} has no value${services ? ` for ${services.join(", ")}` : ""}`);
   if (differentValue !== undefined)
-    throw new CommandFailed(`these services have different values of ${name}: name one of them`);
+    throw new CommandFailed(`these services have different values of ${name}: name one service with --service`);
   process.stdout.write(process.stdout.isTTY ? `${value}\n` : value);
 }
 
@@ -115,7 +115,7 @@ function refuseNewErrors(before: Values, after: Values): void {
     .newErrors(after)
     .map(error =>
       error.kind === "unset-variable"
-        ? { ...error, reason: `needs ${error.variable}; remove it there first` }
+        ? { ...error, reason: `needs ${error.variable}; remove that reference from the compose file first` }
         : error,
     );
   if (errors.length > 0)
@@ -138,13 +138,13 @@ async function changeValues(stack: ConfiguredStack, transform: (values: Values) 
   }
 
   const lines = [...describeChanges(before, after)];
-  if (lines.length === 0) lines.push("No value in effect has changed. Each is now stored only once.");
+  if (lines.length === 0) lines.push("No value in effect has changed. Each value is now stored only once.");
 
   for (const { path } of changes.filter(({ isPlain }) => isPlain))
     lines.push(`${path} is not encrypted: see docs/variables.md.`);
 
   print(
-    `${lines.join("\n")}\nCommit ${path.basename(stack.config.file)}, and release it with \`digitalocean-swarm deploy\`.\n`,
+    `${lines.join("\n")}\nCommit ${path.basename(stack.config.file)}, and apply the change with \`digitalocean-swarm deploy\`.\n`,
   );
 
   for (const warning of warningsOf(before, after)) report(`warning: ${warning}`);

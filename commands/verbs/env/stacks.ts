@@ -78,7 +78,7 @@ export class ConfiguredStack {
     for (const file of new Set(values.compose.errors.flatMap(error => error.file ?? [])))
       if (isParsed(file, values))
         report(
-          `warning: ${path.relative(".", file)} is neither stored nor on this machine, so its values are unknown`,
+          `warning: ${path.relative(".", file)} is neither stored nor on this machine, so its values are unknown. Copy the file to this machine to include them`,
         );
     return values;
   }

@@ -34,7 +34,7 @@ export function warningsOf(before: Values, after: Values): string[] {
 
     const staleNames = oldValue && otherNamesWhere(hasOldValue);
     if (staleNames)
-      warnings.add(`the old value of ${name} is still in ${staleNames}. If they belong together, change that too`);
+      warnings.add(`the old value of ${name} is still in ${staleNames}. If both must match, set the new value there too`);
 
     const brokenUrlNames = /[\s/?#@]/.test(value) && otherNamesWhere(other => valueContains(other, inUrl(value)));
     if (brokenUrlNames)

@@ -111,8 +111,8 @@ async function nameCluster(api: Api, project: string, stack: string): Promise<st
 
   const words = `${project.slice(0, 15)} ${stack.slice(0, 8)}`.toLowerCase().match(/[a-z\d]+/g) ?? [];
   const name = words.join("-");
-  say(`The account already has a cluster named "${DEFAULT_CLUSTER}", so the new one is named "${name}".`);
-  say(`If that is this project's own cluster, stop here, and see "The state is lost" in docs/recovery.md.`);
+  say(`The account already has a cluster named "${DEFAULT_CLUSTER}", so the new cluster is named "${name}".`);
+  say(`If the existing cluster belongs to this project, stop here, and see "The state is lost" in docs/recovery.md.`);
   return name;
 }
 

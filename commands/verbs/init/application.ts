@@ -113,7 +113,7 @@ function printSelection(draft: Draft): void {
   for (const file of pathsIn(draft.folder))
     if (isEnvFile(file) && suitsProduction(path.basename(file)) && isFile(file) && !usedEnvFiles.includes(file))
       say(
-        `Not used: ${displayPath(file)}. Name it with --env-file for \`\${NAME}\`, or in a service's \`env_file\`.`,
+        `Not used: ${displayPath(file)}. To use the file for \`\${NAME}\`, pass it with --env-file. To give its variables to a service, list it in that service's \`env_file\`.`,
       );
 }
 

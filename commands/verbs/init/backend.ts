@@ -106,7 +106,7 @@ function sharedUrlOf(url: string): string | undefined {
   const login = url.startsWith("http") ? (process.env.PULUMI_BACKEND_URL ?? savedLogin() ?? url) : url;
   if (withoutPassword(login) === login) return login;
   warn(
-    "the state's URL has a password, so it is not written into Pulumi.yaml. Other machines need it in PULUMI_BACKEND_URL",
+    "the state's URL has a password, so it is not written into Pulumi.yaml. On other machines, set PULUMI_BACKEND_URL to that URL",
   );
   return undefined;
 }

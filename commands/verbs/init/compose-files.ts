@@ -63,7 +63,7 @@ async function selectFiles(questions: Questions, repositoryFiles: readonly strin
     refuse(`${process.cwd()} has no compose.yaml or docker-compose.yml. ${advice}`);
   }
   if (flags)
-    warn(`${defaultFile} is deployed, but ${production} seems to be for production. To deploy that, add ${flags}`);
+    warn(`${defaultFile} is deployed, but ${production} seems to be for production. To deploy that file, add ${flags}`);
   return { files: [defaultFile] };
 }
 
@@ -184,7 +184,7 @@ function promptFromList(questions: Questions, repositoryFiles: readonly string[]
       const typedFiles = names.map(
         name =>
           repositoryFiles[Number(name) - 1] ??
-          (isFile(name) ? displayPath(name) : refuse(`${name} is not a file, or a number of the list`)),
+          (isFile(name) ? displayPath(name) : refuse(`${name} is not a file, or a number in the list`)),
       );
       const [first = refuse("name at least one file")] = typedFiles;
 

@@ -74,7 +74,7 @@ export async function offerComposeFile(
     hasApplication || (mainFiles.length === 0 && repositoryFiles.some(file => isWholeStack(servicesIn([file]))));
   const { isInteractive, flags } = questions;
   if (!isInteractive && (repositoryFiles.length > 0 || !flags.applyChanges)) {
-    warn("no compose file builds this folder's Dockerfile. In a terminal, `init` offers to write one");
+    warn("no compose file builds this folder's Dockerfile. In a terminal, `init` offers to write a compose file");
     return undefined;
   }
 
@@ -85,7 +85,7 @@ export async function offerComposeFile(
   const extendsMainFiles = !hasApplication && mainFiles.every(file => path.dirname(file) === ".");
   const name = mainFiles.length > 0 ? "compose.app.yaml" : "compose.yaml";
   if (existsSync(name))
-    refuse(`${name} already exists. Add a service with \`build: .\` to it, and name it with --compose`);
+    refuse(`${name} already exists. Add a service with \`build: .\` to that file, and pass the file with --compose`);
 
   const baseFiles = extendsMainFiles ? mainFiles : [];
   const newFile = { name, text: await composeText(questions, build, takenVolumesIn(baseFiles)) };

@@ -37,7 +37,7 @@ export function promptForToken(questions: Questions, isRepeated = false): Promis
       if (!token) return "";
       // fetch would quote an invalid header in its error.
       if (!/^[!-~]+$/.test(token) || (await apiOf(token).request("GET", "account")).status === 401)
-        refuse(`DigitalOcean refuses this token. Create one with full access at ${TOKENS}`);
+        refuse(`DigitalOcean refuses this token. Create a token with full access at ${TOKENS}`);
       return token;
     },
   });
@@ -71,7 +71,7 @@ export async function promptForDroplet(questions: Questions, api: Api): Promise<
 /** Looks up this machine's public IPv4 address, unless `--address` is given. Prompts if the lookup fails. */
 async function promptForAddress(questions: Questions): Promise<string> {
   if (questions.flags.address === undefined) {
-    say("Asking api.ipify.org for this machine's address, the only one that may use SSH.");
+    say("Asking api.ipify.org for this machine's address. The firewall will allow SSH only from that address.");
     const publicAddress = await fetchPublicAddress();
     if (publicAddress && isIPv4(publicAddress)) return publicAddress;
   }

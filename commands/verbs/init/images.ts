@@ -39,11 +39,11 @@ export async function promptForImages(questions: Questions, compose: Compose): P
     const isReadable = await mayPull(imageRepository, existingLogin).catch((error: unknown) => warn(messageOf(error)));
     if (image === repository && isReadable)
       warn(
-        `${image} can be read without a login, so your built images, with their code, are public. Make it private, and add a login to the stack's \`registries\``,
+        `${image} can be read without a login, so your built images, with their code, are public. Make the repository private, and add a login to the stack's \`registries\``,
       );
     else if (image === repository && imageRepository.server === DOCKER_HUB)
       warn(
-        `Docker Hub makes a new repository public by default. Create ${imageRepository.path} as a private one before \`pulumi up\` pushes your code`,
+        `Docker Hub makes a new repository public by default. Create ${imageRepository.path} as a private repository before a deployment pushes your code`,
       );
     if (isReadable !== false) continue;
     if (existingLogin) {
@@ -51,7 +51,7 @@ export async function promptForImages(questions: Questions, compose: Compose): P
       await questions.check(async () => (await mayPull(imageRepository, existingLogin)) || refuse(reason));
       continue;
     }
-    say(`The droplet needs a login to pull ${image}. Use a read-only one that does not expire.`);
+    say(`The droplet needs a login to pull ${image}. Use a read-only login that does not expire.`);
     logins.push(...(await promptForLogin(questions, imageRepository, logins.length === 0)));
   }
   return { repository, logins };
@@ -75,7 +75,7 @@ async function promptForRepository(questions: Questions, compose: Compose): Prom
           .toLowerCase()
           .replaceAll(/^https:\/\/|\/$/g, "")
           .replace(/^hub\.docker\.com\/(?:r|repository\/docker)\/([^/]+\/[^/]+).*/, "$1");
-        for (const { reason } of repositoryErrors(normalized)) refuse(`it ${reason}`);
+        for (const { reason } of repositoryErrors(normalized)) refuse(`the repository ${reason}`);
         if (normalized === CLUSTER_REPOSITORY) requireFitForStore(compose);
         return normalized;
       },

@@ -33,7 +33,7 @@ type RunProgram = (program: string, args: readonly string[], stdin?: string) => 
 export function refuseExisting(dir: string): void {
   if (fs.existsSync(path.join(dir, "Pulumi.yaml")))
     refuse(
-      `${dir} already has a Pulumi project, which \`init\` does not overwrite. Run \`pulumi up\` or \`pulumi config\` there, or name another folder with --dir`,
+      `${dir} already has a Pulumi project, which \`init\` does not overwrite. Deploy or configure that project, or name another folder with --dir`,
     );
   if (fs.lstatSync(dir, { throwIfNoEntry: false }))
     refuse(`${dir} already exists. Name a new folder with --dir`);

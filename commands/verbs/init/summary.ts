@@ -21,7 +21,7 @@ export function summary({ dir, name, stack }: Project, answers: Answers): string
   const ports = [...(site.ingress ? ["HTTP", "HTTPS"] : []), ...site.open];
 
   return `
-Wrote ${newFile ? `${newFile.name} and ` : ""}${folder}/. Commit it, unless a secret is listed as not encrypted.
+Wrote ${newFile ? `${newFile.name} and ` : ""}${folder}/. Commit the new files, unless a secret is listed as not encrypted.
 
   Cluster  one Debian 13 droplet, ${droplet.size} in ${droplet.region}${hasBalancer ? ", and a load balancer" : ""}
   Cost     $${droplet.monthlyPrice + (hasBalancer ? BALANCER_PRICE : 0)} a month, from the first deployment until \`pulumi destroy\`
@@ -63,18 +63,18 @@ function* reminders(answers: Answers): Generator<string> {
   const { draft, open, site, droplet, backend, backups, isProtected } = answers;
   if (open.length > 0)
     yield `Left for you to check, as the warnings above describe:\n${open.map(suggestion => `  ${titleOf(suggestion)}\n`).join("")}`;
-  yield `\`init\` cannot tell whether the application creates its database's schema, has a default key or login in its code, or needs more than ${droplet.memory / 1024} GB. Check its own guide to production.`;
+  yield `\`init\` cannot tell whether the application creates its database's schema, has a default key or login in its code, or needs more than ${droplet.memory / 1024} GB. Check the application's deployment guide.`;
 
   if (site.ingress)
-    yield "The application runs behind a proxy. Set it to trust X-Forwarded-Proto, or its links and logins may use http://.";
+    yield "The application runs behind a proxy. Configure the application to trust X-Forwarded-Proto, or its links and logins may use http://.";
 
   for (const target of new Set(draft.changes("mount-file").map(change => change.target)))
-    yield `${target} is read-only, so an installer cannot save settings in it. Set them with \`env\`.`;
-  yield `\`digitalocean-swarm env\` shows and changes production's values${draft.storedFiles.size > 0 ? "; edits of your local env files do not reach its copies" : ""}.`;
+    yield `${target} is read-only, so an installer cannot save settings in it. Change those settings with \`env\`.`;
+  yield `\`digitalocean-swarm env\` shows and changes production's values${draft.storedFiles.size > 0 ? "; edits of your local env files do not reach the stored copies" : ""}.`;
   if (backend.url.startsWith("file:"))
     yield "The state is lost with this machine. Pulumi Cloud or a bucket of its own is safer: see docs/production.md.";
   if (backend.hasPassphrase)
     yield "Back up the state and its passphrase: without them you cannot change or remove the cluster.";
   if (backups) yield "Store the backups' password, bucket and prefix elsewhere: a restore needs them.";
-  if (isProtected) yield "`pulumi destroy` fails until you remove `deletionProtection` and run `pulumi up`.";
+  if (isProtected) yield "`pulumi destroy` fails until you remove `deletionProtection` and deploy.";
 }

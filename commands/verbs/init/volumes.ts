@@ -43,7 +43,7 @@ export async function promptForVolumes(questions: Questions, start: Draft): Prom
   const [first] = folders;
   if (!first) {
     if (questions.flags.volumes)
-      warn("--volumes is ignored, because no service seems to lack one. Add volumes to the compose file");
+      warn("--volumes is ignored, because no service seems to lack a volume. Add volumes to the compose file");
     return start;
   }
 
@@ -114,7 +114,7 @@ async function promptForRemainingVolumes(
     const where = namesOf(uses.map(({ service }) => service));
     const what = `the volume ${volume} hides what later releases have at ${uses[0]?.mount.target}`;
     const report = questions.mayChange ? say : warn;
-    report(`${where}: ${what}. Keep it for data. Remove it if it has dependencies that the image installs.`);
+    report(`${where}: ${what}. Keep the volume if it contains data. Remove the volume if it contains dependencies that the image installs.`);
     if (!questions.mayChange) continue;
 
     if ((await questions.choose(`The volume ${volume}`, ["keep", "remove"], "keep")) === "remove") {
@@ -149,7 +149,7 @@ function suggestVolume({ service, folder, target }: CodeFolder, source: string, 
     { kind: "add-mount", keys: service.keys, mount: { type: "volume", source, target } },
     { kind: "set", keys: ["volumes", source], value: {} },
   ];
-  if (hasShippedFiles(folder)) fix.push("It gets the repository's files only in the first release");
+  if (hasShippedFiles(folder)) fix.push("The volume gets the repository's files only in the first release");
 
   // Docker fills a new volume from the image.
   const kept = trackedFilesIn(folder);

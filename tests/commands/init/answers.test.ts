@@ -113,7 +113,7 @@ test.each([
 
   expect((await interview(PLAIN)).config["shop:name"]).toBe(name);
   expect(printed).not.toContain("lost its state");
-  expect(printed.includes("this project's own cluster")).toBe(name !== undefined);
+  expect(printed.includes("existing cluster belongs to this project")).toBe(name !== undefined);
 });
 
 test("the README's example takes at most 10 prompts when nothing is preset", async () => {

@@ -34,7 +34,7 @@ describe("further ports", () => {
 
 test.each<[Typed, Partial<Flags>, string | undefined, string[], string]>([
   [{ "The proxy": [""] }, {}, undefined, ["80/tcp", "443/tcp"], "needs its own certificate"],
-  [{ "The proxy": ["drop"] }, {}, "web", [], "edge: Do not deploy it"],
+  [{ "The proxy": ["drop"] }, {}, "web", [], "edge: Do not deploy this proxy"],
   [{ "The proxy": ["http"] }, {}, "edge", [], "X-Forwarded-Proto"],
   [{}, { yes: true, service: "edge:80" }, "edge", [], "X-Forwarded-Proto"],
 ])(

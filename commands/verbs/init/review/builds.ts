@@ -57,7 +57,7 @@ export async function promptForStages(questions: Questions, start: Draft): Promi
 }
 
 const commandOf = (stage?: Stage): string =>
-  [stage?.entrypoint, stage?.command].filter(Boolean).join(" ") || `(that of ${stage?.base})`;
+  [stage?.entrypoint, stage?.command].filter(Boolean).join(" ") || `(the command of ${stage?.base})`;
 
 /**
  * Returns the suggestion to build a service from the Dockerfile `file` and the stage `target`.
@@ -79,7 +79,7 @@ function suggestBuild(service: ServiceView, file: string, target?: string, isCho
   // A stage's command may also choose a profile or a database.
   const commandNote =
     !declared.command && !declared.entrypoint && commandOf(newStage) !== commandOf(stage)
-      ? `. Its command changes, so check that it keeps the settings that production needs:\n       from \`${commandOf(stage)}\`\n       to   \`${commandOf(newStage)}\``
+      ? `. Its command changes, so check that the new command keeps the settings that production needs:\n       from \`${commandOf(stage)}\`\n       to   \`${commandOf(newStage)}\``
       : "";
 
   // A worker would be killed for failing the health check of the image's own command.
@@ -91,7 +91,7 @@ function suggestBuild(service: ServiceView, file: string, target?: string, isCho
   return {
     where: name,
     what: `is built from ${developmentBuildOf(service) ?? `the file ${dockerfileOf(build)}`}`,
-    fix: `Build it from ${buildSettings.map(([, value]) => value).join(", ")}${dropsCheck ? ", without that image's health check" : ""}${commandNote}`,
+    fix: `Build the service from ${buildSettings.map(([, value]) => value).join(", ")}${dropsCheck ? ", without that image's health check" : ""}${commandNote}`,
     changes,
   };
 }

@@ -148,7 +148,7 @@ export function* developmentMode({ view }: Draft): Generator<Suggestion> {
       yield {
         where: service.name,
         what: `has NO PRODUCTION MODE in these files: ${reason}`,
-        fix: "Give it a Dockerfile and a `command` for production, as its framework's guide to deployment describes. If production does not need it, give it `profiles: [dev]`",
+        fix: "Give the service a Dockerfile and a `command` for production, as its framework's guide to deployment describes. If production does not need the service, give it `profiles: [dev]`",
       };
   }
 }
@@ -161,7 +161,7 @@ export function* harmfulCommands({ view }: Draft): Generator<Suggestion> {
       yield {
         where: service.name,
         what: `its start script can DELETE DATA at each release (${deletion})`,
-        fix: "Remove that step, or set another `entrypoint`",
+        fix: "Remove that command from the script, or set a different `entrypoint`",
       };
   }
 }

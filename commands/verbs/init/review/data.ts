@@ -132,7 +132,7 @@ export function* unkeptData(draft: Draft): Generator<Suggestion> {
       yield {
         where: service.name,
         what: `has no volume at ${folders.join(", ")}`,
-        fix: "If it writes files there, each release loses them. Mount a named volume at a folder that has only such files",
+        fix: "If the service writes files there, each release loses them. Mount a named volume at a folder that has only such files",
       };
   }
 }

@@ -51,7 +51,7 @@ function overriddenDefaults(sample: string, file: string, { application, folder 
   );
 
   return names.length > 0
-    ? `. Check those that replace the compose file's defaults: ${[...new Set(names)].join(", ")}`
+    ? `. Check the values that replace the compose file's defaults: ${[...new Set(names)].join(", ")}`
     : "";
 }
 
@@ -119,7 +119,7 @@ export function* uncommittedEnvFiles(draft: Draft): Generator<Suggestion> {
   for (const file of envFilesOf(draft).filter(used => !isCommitted(used))) {
     const title = {
       where: displayPath(file),
-      what: "is not committed, so each release would take it from the machine that runs it",
+      what: "is not committed, so each release would read the file from whichever machine deploys",
     };
     const mounting = mountStoredFile(file, draft);
     const isText = exactTextOf(file) !== undefined || (mounting.changes.length === 0 && textOf(file) !== "");
@@ -160,7 +160,7 @@ function mountStoredFile(file: string, draft: Draft): { fix: string; changes: Ch
   ]);
   const targets = [...new Set(uses.map(({ target }) => target))].join(", ");
   const fix = [
-    `Mount it read-only at ${targets} in ${namesOf(uses.map(({ service }) => service))}, which then cannot save settings in it`,
+    `Mount the file read-only at ${targets} in ${namesOf(uses.map(({ service }) => service))}, which then cannot save settings in it`,
   ];
 
   // Without the file in its image, `docker compose up` must still give the service these values.
@@ -179,7 +179,7 @@ function mountStoredFile(file: string, draft: Draft): { fix: string; changes: Ch
     !services.some(({ stage }) => stage && buildMayRead(file, stage))
   ) {
     changes.push({ kind: "exclude", file });
-    fix.push("Add it to .dockerignore");
+    fix.push("Add the file to .dockerignore");
   }
   return { fix: fix.join(". "), changes };
 }
@@ -227,7 +227,7 @@ export function* unreadEnvFiles(draft: Draft): Generator<Suggestion> {
     yield {
       where: service.name,
       what: `does not get the settings of ${displayPath(file)}`,
-      fix: `Give it production's values of those that it needs${missingNames.length <= MAX_NAMES ? `: ${missingNames.join(", ")}` : ""}`,
+      fix: `Set production's values of the variables that the service needs${missingNames.length <= MAX_NAMES ? `: ${missingNames.join(", ")}` : ""}`,
     };
   }
 }

@@ -83,7 +83,7 @@ function suggestUnmount(service: ServiceView, sources: SourceMounts, draft: Draf
   return {
     where: name,
     what: `mounts ${[...sources.keys()].map(displayPathOf).join(", ")} over the code in its image`,
-    fix: `Remove the mount at ${targets}${instead}. Files that it writes among the code, such as SQLite or uploads, then need a volume`,
+    fix: `Remove the mount at ${targets}${instead}. Files that the service writes into the code's folder, such as SQLite or uploads, then need a volume`,
     isRequired:
       [...sources].some(([mount, folder]) => isLocal(mount) && isRefused(folder)) ||
       errors.some(error => error.kind === "local-mount" && error.service === name),
@@ -204,13 +204,13 @@ export function* missingCode(draft: Draft): Generator<Suggestion> {
         yield {
           where: service.name,
           what: `has NO PRODUCTION MODE in these files: it gets its code only from the mount of ${displayPathOf(mount)}`,
-          fix: "It needs an image that contains the code",
+          fix: "Give the service an image that contains the code",
         };
       else
         yield {
           where: service.name,
-          what: `mounts ${displayPathOf(mount)}, whose files cannot be uploaded, so \`pulumi up\` refuses it`,
-          fix: `If it only writes to ${mount.target}, mount a named volume there, also in the service that reads or serves those files. If it needs this machine's files: ${copyIntoImage(mount)}`,
+          what: `mounts ${displayPathOf(mount)}, whose files cannot be uploaded, so the stack cannot be deployed`,
+          fix: `If the service only writes to ${mount.target}, mount a named volume there, and in any service that reads or serves those files. If the service needs this machine's files: ${copyIntoImage(mount)}`,
         };
 }
 

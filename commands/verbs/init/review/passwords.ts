@@ -174,13 +174,13 @@ export function replacementOf({ server, uses }: Password, draft: Draft): Suggest
     what: `${server.name} is ${server.value ? "a sample or committed password" : "empty"}`,
   };
   const places = `${namesOf(uses)}${commandChanges.length > 0 ? `, and in the commands of ${namesOf(servicesWithCommand)}` : ""}`;
-  const suggestion = { ...title, fix: `Generate a random one, and use it in ${places}`, ...edit };
+  const suggestion = { ...title, fix: `Generate a random password, and use it in ${places}`, ...edit };
 
   const blocker = replacementBlocker(server, uses, draft.with(suggestion));
   if (!blocker) return suggestion;
   return {
     ...title,
-    fix: `It stays, because ${blocker} has it too. To replace it, change it there and in ${places}`,
+    fix: `This password was not replaced, because ${blocker} also contains it. Change the password there and in ${places}`,
   };
 }
 

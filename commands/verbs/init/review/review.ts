@@ -115,7 +115,7 @@ async function confirmChanges(
       if (!isList && isYes(typed)) return undefined;
 
       const leftOut = (isList ? itemsOf(typed) : []).map(
-        item => proposals[Number(item) - 1] ?? refuse(`${item} is not a number of the list`),
+        item => proposals[Number(item) - 1] ?? refuse(`${item} is not a number in the list`),
       );
       const declined = [...result.open.filter(({ changes }) => changes), ...leftOut].map(titleOf);
       const next = review(start, suggestion => isList && !declined.includes(titleOf(suggestion)));

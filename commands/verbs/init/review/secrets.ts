@@ -77,7 +77,7 @@ export function* signingKeys(draft: Draft): Generator<Suggestion> {
       yield {
         where: namesOf(servicesOf(group)),
         what: `${name} is ${value ? "a sample secret" : "empty"}`,
-        fix: "Generate a random one",
+        fix: "Generate a random key",
         ...assign(group, { value: randomSecret(), isSecret: true }, draft),
       };
   }

@@ -73,12 +73,12 @@ export function* tools(draft: Draft): Generator<Suggestion> {
 
   for (const service of services.filter(other => !isMadePublic(other, draft))) {
     const removal = { where: service.name, changes: removalOf(service, draft.view) };
-    if (isTool(service)) yield { ...removal, what: "a development tool", fix: "Do not deploy it" };
+    if (isTool(service)) yield { ...removal, what: "a development tool", fix: "Do not deploy this service" };
     else if (isDockerProxy(service))
       yield {
         ...removal,
         what: "a proxy that finds containers through the Docker socket",
-        fix: "Do not deploy it, or its routes and middlewares. The cluster's HTTPS proxy serves your domain, and further routes need `x-ports`",
+        fix: "Do not deploy this proxy, or its routes and middlewares. The cluster's HTTPS proxy serves your domain, and further routes need `x-ports`",
       };
   }
 }
@@ -90,8 +90,8 @@ export function* privatePorts(draft: Draft): Generator<Suggestion> {
     if (ports.length > 0)
       yield {
         where: service.name,
-        what: `publishes port ${ports.map(({ target }) => target).join(", ")}, which other services reach without that`,
-        fix: "Do not publish it",
+        what: `publishes port ${ports.map(({ target }) => target).join(", ")}, which other services can reach even if it is not published`,
+        fix: "Do not publish the port",
         changes: ports.map(port => ({ kind: "remove-port", keys: service.keys, port })),
       };
   }
@@ -119,7 +119,7 @@ export function* neverRestarted({ view }: Draft): Generator<Suggestion> {
   yield {
     where: namesOf(servers),
     what,
-    fix: "Restart it",
+    fix: "Set `restart: unless-stopped`",
     changes: servers.map(({ keys }) => ({
       kind: "set",
       keys: [...keys, "restart"],
@@ -128,7 +128,7 @@ export function* neverRestarted({ view }: Draft): Generator<Suggestion> {
   };
 
   for (const { name } of withoutRestart.filter(service => !servers.includes(service)))
-    yield { where: name, what, fix: "Unless it is a one-off, give it `restart: unless-stopped`" };
+    yield { where: name, what, fix: "Unless the service is a one-off, give it `restart: unless-stopped`" };
 }
 
 /**
@@ -141,7 +141,7 @@ export function* unsupportedKeys({ view: { services, file } }: Draft): Generator
       yield {
         where: name,
         what: `has \`${key}\`, which Swarm does not support`,
-        fix: "Leave it out",
+        fix: "Leave out that key",
         changes: [{ kind: "remove", keys: [...keys, key] }],
       };
 
@@ -149,8 +149,8 @@ export function* unsupportedKeys({ view: { services, file } }: Draft): Generator
     if (external && ![INGRESS_NETWORK, "host", "bridge", "none"].includes(name))
       yield {
         where: `networks.${key}`,
-        what: "is external, but a new swarm has no such network, so `pulumi up` refuses it",
-        fix: "Create it with the stack",
+        what: "is external, but a new swarm has no such network, so the stack cannot be deployed",
+        fix: "Create the network with the stack",
         changes: [{ kind: "remove", keys: ["networks", key, "external"] }],
       };
 }

@@ -36,12 +36,12 @@ interface Rule {
 const RULES: readonly Rule[] = [
   {
     what: "no key",
-    fix: "Generate one with your framework",
+    fix: "Generate a key with your framework",
     test: ({ name, value }) => name === "APP_KEY" && !value,
   },
   {
     what: "NO PRODUCTION MODE, but settings for development",
-    fix: "Set those for production, as the application's guide to deployment describes",
+    fix: "Set production's values, as the application's guide to deployment describes",
     test: ({ name, value }) =>
       (/ENV|MODE|STAGE|PROFILES/i.test(name) &&
         name !== "RAILS_ENV" &&
@@ -114,7 +114,7 @@ function rulesFor(draft: Draft, site: Site): Rule[] {
   return [
     {
       what: "sample or committed secrets",
-      fix: "Replace them before the first deployment. Where two services share one, give both the new value",
+      fix: "Replace these secrets before the first deployment. If two services share a secret, give both the new value",
       test: setting =>
         !BUILD_VARIABLE.test(setting.name) &&
         isWeak(secretOf(setting)) &&
@@ -193,7 +193,7 @@ function* secretFiles(draft: Draft): Generator<Suggestion> {
       yield {
         where: `secrets.${name}`,
         what: `${displayPath(file)} has a sample or committed secret`,
-        fix: `Before the first \`pulumi up\`, give production its own with \`pulumi config set --secret --path ${quote(key)}\``,
+        fix: `Before the first deployment, give production a different secret with \`pulumi config set --secret --path ${quote(key)}\``,
       };
   }
 }

@@ -51,7 +51,7 @@ export async function promptForAddresses(
   if (candidates.length === 0) return start;
 
   say(
-    "Many applications need their own address, for links, logins and webhooks. Each of these may be it, or that of another site:",
+    "Many applications need their own address, for links, logins and webhooks. Each of these variables may contain that address, or the address of a different site:",
   );
 
   for (const [i, { group, from, to }] of candidates.entries())
@@ -62,7 +62,7 @@ export async function promptForAddresses(
   const choose = (draft: Draft, item: string): Draft => {
     const listed = candidates[Number(item) - 1] ?? candidates.find(({ group }) => group[0].name === item);
     if (listed) return replaceAddress(listed, draft);
-    if (/^\d/.test(item)) refuse(`${item} is not a number of the list`);
+    if (/^\d/.test(item)) refuse(`${item} is not a number in the list`);
     const group = settingsNamed(item, draft);
     return apply(draft, suggestionOf({ group, from: group[0].value, to: addressFor(group[0], host) }, draft));
   };

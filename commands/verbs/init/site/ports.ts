@@ -137,7 +137,7 @@ function refuseProxyPort({ name }: ServiceView, ports: readonly Port[], { routes
       : "Remove";
 
   return refuse(
-    `services.${name} publishes port ${published}, which the HTTPS proxy needs. ${advice} that port, or publish another one`,
+    `services.${name} publishes port ${published}, which the HTTPS proxy needs. ${advice} that port, or publish a different port`,
   );
 }
 
@@ -157,10 +157,10 @@ async function promptForServicePorts(
     port => port.published && !(ingress?.hasBalancer === false && isProxyPort(port)),
   );
   const explanations = [
-    mayRoute && "route it over HTTPS if browsers call it",
-    mayOpen && "open it to everyone as it is",
+    mayRoute && "route the port over HTTPS if browsers call it",
+    mayOpen && "open the port to everyone in the firewall",
   ];
-  say(`${service.name} also publishes ${rangeText(ports)}. Other services reach it without that.`);
+  say(`${service.name} also publishes ${rangeText(ports)}. The stack's other services do not need a published port.`);
   if (explanations.some(Boolean)) say(`You can ${explanations.filter(Boolean).join(", or ")}.`);
 
   const choices = [...(mayRoute ? ["route"] : []), ...(mayOpen ? ["open"] : []), "close"];

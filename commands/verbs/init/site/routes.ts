@@ -63,7 +63,7 @@ export function routeSuggestion({ url, service, target }: Route, view: View): Su
 
   return {
     where: name,
-    what: "visitors reach it through the HTTPS proxy",
+    what: "visitors reach this service through the HTTPS proxy",
     fix: `Route ${url} to its port ${target}${replaced.length > 0 ? `, in place of ${replaced.join(" and ")}` : ""}`,
     changes: [
       { kind: "add-route", keys, url, target },
@@ -110,7 +110,7 @@ function readFront(typed: string, view: View): Front {
     refuse(
       `write a service and its port, such as ${(service ?? view.services[0])?.name}:8000. The services are ${namesOf(view.services)}`,
     );
-  if (isTool(service)) warn(`${service.name} is a development tool, and everyone will be able to use it`);
+  if (isTool(service)) warn(`${service.name} is a development tool, and everyone will be able to use it. Make sure that it requires a login`);
 
   const target = service.declared.ports?.find(({ published }) => published === port)?.target;
   if (!target || [...containerPorts(service), ...imagePorts(service)].includes(port))

@@ -206,7 +206,7 @@ async function siteBehindIngress(
 async function promptForBalancer(questions: Questions, routes: readonly Route[]): Promise<boolean> {
   if (!routes.some(({ url }) => isWildcard(url))) return questions.flags.loadBalancer ?? false;
 
-  const reason = "a wildcard in `x-ports` needs a load balancer";
+  const reason = "a wildcard in `x-ports` needs a load balancer. Add --load-balancer, or remove the wildcard";
   const text = `Add a load balancer for $${BALANCER_PRICE} a month, which the wildcard in \`x-ports\` needs`;
   return (await questions.confirm(text, true, "loadBalancer")) || refuse(reason);
 }
@@ -234,6 +234,6 @@ async function ingressOf(
     refuse(
       `${elsewhere}, which a wildcard or a load balancer needs for its certificate. Add the domain there: see docs/https.md`,
     );
-  say(`${elsewhere}. \`pulumi up\` will print the records for you to create.`);
+  say(`${elsewhere}. The first deployment will print the DNS records for you to create.`);
   return { ...names, dns: Dns.Elsewhere, loadBalancer };
 }

@@ -30,8 +30,8 @@ export function promptForTlsProxy(
 
   say(`${proxy.name} serves HTTPS itself, which the cluster's proxy can do for you.`);
   if (mayKeep) say("  keep: open its ports as they are. Certificates and DNS records are then up to you.");
-  say("  drop: do not deploy it. Choose this if it only passes requests on, and serves no files.");
-  say("  http: put it behind the cluster's proxy. You must then change its configuration.");
+  say("  drop: do not deploy your proxy. Choose this if it only passes requests on, and serves no files.");
+  say("  http: put your proxy behind the cluster's proxy. You must then reconfigure your proxy.");
 
   const text = `The proxy ${proxy.name}`;
   return mayKeep
@@ -44,7 +44,7 @@ export function suggestDroppingProxy(proxy: ServiceView, view: View): Suggestion
   return {
     where: proxy.name,
     what: "the cluster's proxy serves HTTPS instead",
-    fix: "Do not deploy it. Its routes to further services need `x-ports`",
+    fix: "Do not deploy this proxy. Its routes to other services need `x-ports`",
     changes: removalOf(proxy, view),
   };
 }
@@ -57,7 +57,7 @@ export function warnOfKeptProxy(name: string, host: string, draft: Draft): void 
     : [];
   const missingHostNote = texts.some(text => text.includes(host)) ? "" : ", which its configuration does not name yet";
   warn(
-    `${name} needs its own certificate for ${host}${missingHostNote}. Point that name at the address that \`pulumi up\` prints, and again after each replacement of the droplet`,
+    `${name} needs its own certificate for ${host}${missingHostNote}. Point that name at the address that the deployment prints, and again after each replacement of the droplet`,
   );
 }
 

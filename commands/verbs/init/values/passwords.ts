@@ -23,7 +23,7 @@ export const emptyPasswords = (draft: Draft): Suggestion[] =>
   unresolvedPasswords(draft).map(({ server }) => ({
     where: server.service.name,
     what: `${server.name} is empty, so the database will not start`,
-    fix: "Give it and its clients a password",
+    fix: "Give the database and its clients a password",
   }));
 
 /** Warns of empty database passwords, and offers to generate each password. */

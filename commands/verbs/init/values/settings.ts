@@ -21,7 +21,7 @@ export async function promptForValues(questions: Questions, start: Draft): Promi
       (isNone(typed) ? [] : itemsOf(typed)).filter(name => settingsNamed(name, start).length > 0),
   });
   if (names.length > 0)
-    say("Type each value, or the word random for a random key. Enter leaves it as it is.");
+    say("Type each value, or the word random for a random key. Press Enter to keep the current value.");
 
   let draft = start;
   for (const name of names) {
@@ -44,7 +44,7 @@ function suggestValue(typedName: string, typed: string, draft: Draft): Suggestio
   const value = typed === "random" ? randomFor(name, old) : typed;
   const isInBuild = settings.some(({ place }) => place === "argument");
   if (isInBuild && !mayBePublic(name))
-    refuse("a build argument cannot be secret. Leave it, and pass the value with `build.secrets`");
+    refuse("a build argument cannot be secret. Press Enter to skip this variable, and pass the value with `build.secrets`");
 
   const edit = assign(settings, { value, isSecret: !isInBuild && isSecret(name, value, draft.names) }, draft);
   if (value.includes("'") && edit.changes.some(({ kind }) => kind === "edit-line")) refuse(QUOTE_IN_FILE);

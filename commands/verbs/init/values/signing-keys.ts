@@ -63,7 +63,7 @@ async function offerNewKey(
   // A sample or committed key gets another warning.
   if (!knownSecretTest(draft)(value))
     warn(
-      `${notice}. Otherwise replace it with \`digitalocean-swarm env set ${name}\`, and wherever else it is used`,
+      `${notice}. Otherwise replace the key with \`digitalocean-swarm env set ${name}\`, and wherever else it is used`,
     );
   return draft;
 }

@@ -34,7 +34,7 @@ export async function promptForVariables(questions: Questions, draft: Draft): Pr
           String(service.templates.command).includes(name)),
     );
   if (INTERNAL_SECRET.test(name) && !isSharedWithDataStore && uses.length > 0)
-    say(`Only ${namesOf(servicesOf(uses))} gets ${name}. It must equal what the other side uses.`);
+    say(`Only ${namesOf(servicesOf(uses))} gets ${name}, so the value is probably shared with a system outside this stack. Enter the value that the other system expects.`);
 
   const defaultsToRandom = SIGNING_KEY.test(name) || (INTERNAL_SECRET.test(name) && isSharedWithDataStore);
   const otherDefault = mayBeEmpty && isOptional(name) ? "empty" : undefined;
