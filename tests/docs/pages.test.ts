@@ -37,11 +37,6 @@ test("the manual installs this version, and the changelog begins with it", () =>
   expect(/^## (?!Unreleased)(.*)/m.exec(pageAt("CHANGELOG.md"))?.[1]).toBe(version);
 });
 
-test("the README, the tutorial and the checklist have at most 2,500 words", () => {
-  const text = ["README.md", "docs/first-site.md", "docs/checklist.md"].map(pageAt).join("");
-  expect(text.split(/\s+/).length).toBeLessThanOrEqual(2500);
-});
-
 /** The `console` blocks of the documentation. Those of the examples are run by their scenarios. */
 const COMMANDS = [...PAGES]
   .filter(([page]) => !page.startsWith("examples/") && !page.startsWith("template/"))

@@ -3,6 +3,9 @@
 The labels of a node say which data it has. They are lost with the swarm, in a restore, and by
 `docker node rm`. So a node that the swarm does not list may have data, unless the swarm has recorded that its
 removal is safe, or `deleteData` names its droplet.
+
+The Command `leave` makes this check, because `leave` runs last, and runs again for as long as it is pending
+deletion. A refusal in the Pulumi program would also prevent the deployment of the stacks.
 """
 
 import json

@@ -1,4 +1,8 @@
-"""Reads and writes a stack's open attempt, in a config that exists only while there is one."""
+"""Reads and writes a stack's open attempt, in a config that exists only while the attempt is open.
+
+The `pre_start` hooks that have begun and the URLs that worked are stored in the swarm before anything
+changes, so that they survive an interruption and the replacement of a manager.
+"""
 
 from collections.abc import Callable, Iterable
 from dataclasses import asdict, dataclass, fields

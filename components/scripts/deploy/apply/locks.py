@@ -51,6 +51,7 @@ class DeploymentLock:
         # The pipe's name is derived from the Pulumi stack, so that only a deployment of the same Pulumi stack
         # can take over. That is safe: Pulumi runs one `up` per stack at a time, so the earlier `up` must have
         # been interrupted. Unlike a file, a pipe keeps the secrets in the specs off the disk.
+        # If the deployment's script was killed, `rollback` has only the release records.
         self.pipe = Path(f"takeover-{hashlib.sha256(repr(owner.split('::')[:2]).encode()).hexdigest()[:12]}")
         # After a takeover: the specs that the earlier deployment would have restored in a rollback.
         self.inherited: Optional[Specs] = None

@@ -1,5 +1,9 @@
 """Keeps a rollback in effect (a hold) while the user's files still describe the version that was rolled back
-(the rejected version)."""
+(the rejected version).
+
+The manager enforces the hold, because Pulumi can rerun the deploy Command with unchanged code, for example
+after a failure or for a new key. Each request is compared with the rejected versions in the live record.
+"""
 
 import re
 from collections.abc import Collection, Iterator, Mapping
