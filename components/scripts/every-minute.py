@@ -21,8 +21,11 @@ def services_with(label: str) -> list[Json]:
 
 
 def mark_copies(node: str, entry: Json) -> None:
-    """The leader marks the abandoned copies of all nodes. Any other manager marks the copies on its disk,
-    because the leader cannot start a task on a drained manager."""
+    """Writes to the nodes' disks which of their copies of data are abandoned. The leader does so for all
+    nodes. Any other manager does so for itself, because the leader cannot start a task on a drained manager.
+
+    entry: this manager's node object from the Engine API.
+    """
     is_leader = entry["ManagerStatus"].get("Leader")
     entries = ask("GET", "/nodes") if is_leader else [entry]
     keys = (key for listed in entries for key in listed["Spec"].get("Labels") or {})
@@ -34,20 +37,25 @@ def mark_copies(node: str, entry: Json) -> None:
 
 
 def main(node: str) -> None:
+    """Updates this manager's files. On the leader, also starts jobs, updates routes and reports for
+    alerts."""
     info = ask("GET", "/info")
     keep_reserve(info["DockerRootDir"])
-    here = info["Swarm"]
-    if not here["ControlAvailable"]:
+
+    swarm_info = info["Swarm"]
+    if not swarm_info["ControlAvailable"]:
         # A demoted manager cannot keep its list up to date.
-        if here["LocalNodeState"] == "active":
+        if swarm_info["LocalNodeState"] == "active":
             save_local_lists(node, {})
         return
+
     if services_with(CALLER_LABEL):
         from nodes.temporary import remove_leftovers
 
         with suppress(EngineError):
             remove_leftovers()
-    entry = ask("GET", f"/nodes/{here['NodeID']}")
+
+    entry = ask("GET", f"/nodes/{swarm_info['NodeID']}")
     try:
         mark_copies(node, entry)
         save_local_lists(node, entry["Spec"].get("Labels") or {})

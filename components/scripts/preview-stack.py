@@ -34,10 +34,11 @@ SCAN_SECONDS = 3
 
 
 def planned_warnings(who: str, request: Request) -> Iterator[str]:
+    """Plans a deployment without applying it, and yields warnings about rollbacks, outages and lost files."""
     swarm = inspect_for_plan(who, take_inventory(who, request.name).swarm, request)
     live = next(reversed(read_releases(who, request.name)), None)
-    record = read_listening_services()
-    listening = {name: True for name, service in swarm.services.items() if service.id in record}
+    listening_services = read_listening_services()
+    listening = {name: True for name, service in swarm.services.items() if service.id in listening_services}
     facts = Facts(**vars(AttemptStore(who, request.name).read()), live=live, listening=listening)
     plan = with_running_checks(request, swarm, plan_deployment(request, swarm, facts))
 
@@ -52,39 +53,44 @@ def planned_warnings(who: str, request: Request) -> Iterator[str]:
 
 
 def dropped_files(swarm: Swarm, plan: Plan) -> Iterator[str]:
-    """Names the files that the replaced containers have, as far as their nodes tell in time."""
-    replaced = {name: own.spec for name, own in plan.services.items() if own.action.changes_tasks}
+    """Yields warnings about the files outside volumes in containers that the plan replaces or removes. Leaves
+    out the nodes that do not respond in time."""
+    replaced = {name: service.spec for name, service in plan.services.items() if service.action.changes_tasks}
     services = [swarm.services[name] for name in (*replaced, *plan.removals) if name in swarm.services]
 
-    def without_handled_paths(subject: ScanTarget) -> ScanTarget:
-        name = subject.service
+    def without_handled_paths(target: ScanTarget) -> ScanTarget:
+        """Makes a scan ignore the paths that the deployment copies, or that the new spec declares
+        disposable."""
+        name = target.service
         handled = [source.path for source in plan.sources_to_read if source.service == name]
         if name in replaced:
             handled += ["/"] if has_disposable_label(replaced[name].body) else replaced[name].ignored_paths
-        return replace(subject, ignored=[*subject.ignored, *handled])
+        return replace(target, ignored=[*target.ignored, *handled])
 
-    subjects = [
-        without_handled_paths(subject) for subject in scan_targets_of(swarm, services) if subject.is_live
-    ]
-    scans = scan_nodes(subjects, scan, SCAN_SECONDS, start_seconds=SCAN_SECONDS)
-    for subject, what, fix in warnings_of(scans):
-        if subject.service in replaced:
+    targets = [without_handled_paths(target) for target in scan_targets_of(swarm, services) if target.is_live]
+    scans = scan_nodes(targets, scan, SCAN_SECONDS, start_seconds=SCAN_SECONDS)
+    for target, what, fix in warnings_of(scans):
+        if target.service in replaced:
             yield f"this release drops files: {what}. {fix}"
         else:
-            yield f"this release removes {subject.service}, and saves its files outside volumes in {ARCHIVES}"
+            yield f"this release removes {target.service}, and saves its files outside volumes in {ARCHIVES}"
 
 
 def with_running_checks(request: Request, swarm: Swarm, plan: Plan) -> Plan:
-    """The new images may not be built yet, so they count as being like the running ones."""
+    """Returns the plan with its health checks and readiness checks. The new images may not be built yet, so
+    each is assumed to have a health check and a shell if the service's running image has them."""
     labels = {name: swarm.services[name].spec.labels for name in plan.services.keys() & swarm.services.keys()}
-    checked = {
+    images_with_check = {
         plan.services[name].spec.template.image for name in labels if IMAGE_CHECK_LABEL in labels[name]
     }
-    unchecked = {plan.services[name].spec.template.image for name in labels} - checked
+    images_without_check = {plan.services[name].spec.template.image for name in labels} - images_with_check
     images = {service.spec.template.image for service in plan.services.values()}
     plan = with_health_checks(
-        plan, swarm, {image: ImageConfig(has_health_check=image not in unchecked) for image in images}
+        plan,
+        swarm,
+        {image: ImageConfig(has_health_check=image not in images_without_check) for image in images},
     )
+
     with_shell = [name for name in plan.services if NO_SHELL_LABEL not in labels.get(name, {})]
     return with_readiness_checks(plan, swarm, with_shell) if request.readiness_check else plan
 

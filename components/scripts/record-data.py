@@ -54,15 +54,18 @@ def main(
     unmatched: list[str],
     start_seconds: int,
 ) -> None:
+    """Updates the nodes' data labels, and pins services. The module's docstring describes the parameters."""
     require_manager_of(node, cluster)
     share_images(node)
+
     inventory = Inventory(node, inspect_swarm(node))
     services = inventory.swarm.services.values()
     stopped = [service.name for service in services if service.spec.is_pinned and not service.is_running]
     for swarm_node in inventory.swarm.nodes:
         is_retiring = swarm_node.name and swarm_node.id not in members
         inventory.label(swarm_node, labels.RETIRING_LABEL, "true" if is_retiring else None)
-    reports = [(found, disk) for disk in disks if (found := inventory.swarm.node(disk["id"]))]
+
+    reports = [(reporter, disk) for disk in disks if (reporter := inventory.swarm.node(disk["id"]))]
     for member, disk in reports:
         inventory.label(member, labels.PERSISTENT_LABEL, " ".join(disk["lasting"]) or None)
         follow_new_name(inventory, disk["former_name"], member.name)
@@ -78,15 +81,17 @@ def main(
     # This must follow the records of the hosts that have joined again, which protect their data from now on.
     record_former_members(node, former, members, [swarm_node.id for swarm_node in inventory.swarm.nodes])
     guard_earlier_versions()
-    recorded = {name for swarm_node in inventory.swarm.nodes for name in swarm_node.data_labels} | {
+
+    data_names = {name for swarm_node in inventory.swarm.nodes for name in swarm_node.data_labels} | {
         name for name, _ in missing_data(inventory.swarm)
     }
-    for name in sorted(set(unmatched) - recorded):
+    for name in sorted(set(unmatched) - data_names):
         say(
             node,
             f"warning: deleteData names {name}, but no node has such data: correct the name, or remove it"
             " from deleteData, unless a stack of another project waits for that data",
         )
+
     start_anew(inventory).save()
     for swarm_node in inventory.swarm.nodes:
         reason = data_in_the_way(inventory.swarm, swarm_node) if swarm_node.id in unguarded else ""
@@ -94,6 +99,7 @@ def main(
             fail(swarm_node.name or swarm_node.hostname, f"stays in the swarm, as {reason}")
     for node_id in unguarded:
         refuse_unchecked(node, node_id, is_listed=inventory.swarm.node(node_id) is not None)
+
     warn_of_missed_data(inventory)
     await_starts(inventory, stopped, start_seconds)
 
@@ -134,6 +140,7 @@ def copy_labels_to_rejoined_nodes(inventory: Inventory, members: list[str]) -> N
 
 
 def remove_lost(inventory: Inventory, gone: list[str]) -> None:
+    """Removes the nodes that had data and whose droplets are gone, and warns of the data that is lost."""
     for old in [
         swarm_node for swarm_node in inventory.swarm.nodes if swarm_node.id in gone and swarm_node.data_labels
     ]:
@@ -157,42 +164,50 @@ def remove(inventory: Inventory, node: Node, why: str) -> None:
     inventory.forget(node)
 
 
-def label_reported_data(inventory: Inventory, reports: list[tuple[Node, Json]], asked: str) -> None:
-    """Records the volumes and paths that hosts found on their disks when they joined. Each report is used
-    only once, because it is outdated afterwards."""
-    finders: dict[str, list[Node]] = defaultdict(list)
+def label_reported_data(inventory: Inventory, reports: list[tuple[Node, Json]], report_version: str) -> None:
+    """Adds node labels for the volumes and paths that hosts found on their disks when they joined. Each
+    report is used only once, because it is outdated afterwards.
+
+    report_version: the values of swarm.generation and swarm.reconcile, which identify a report.
+    """
+    nodes_by_name: dict[str, list[Node]] = defaultdict(list)
     for node, disk in reports:
-        if disk["found"] and node.labels.get(labels.REPORTED_LABEL) != asked:
-            inventory.label(node, labels.REPORTED_LABEL, asked)
-            marked = {
+        if disk["found"] and node.labels.get(labels.REPORTED_LABEL) != report_version:
+            inventory.label(node, labels.REPORTED_LABEL, report_version)
+            abandoned = {
                 line.removeprefix(ABANDONED_PREFIX)
                 for line in disk["found"]
                 if line.startswith(ABANDONED_PREFIX)
             }
             lines = (line for line in disk["found"] if not line.startswith(ABANDONED_PREFIX))
-            found = set(filter(None, map(name_in_report, lines)))
-            label_reported_abandoned_copies(inventory, node, marked, found)
-            for name in sorted(found):
+            names_on_disk = set(filter(None, map(name_in_report, lines)))
+            label_reported_abandoned_copies(inventory, node, abandoned, names_on_disk)
+            for name in sorted(names_on_disk):
                 if name not in inventory.current(node).data_labels and not needs_no_data_label(
                     inventory.swarm, name
                 ):
-                    finders[name].append(node)
-    for name, nodes in finders.items():
-        missed = {mark for other, mark in missing_data(inventory.swarm) if other == name}
+                    nodes_by_name[name].append(node)
+
+    for name, nodes in nodes_by_name.items():
+        missing_copy_ids = {copy_id for other, copy_id in missing_data(inventory.swarm) if other == name}
         for node in nodes:
-            for mark in missed & {node.name, node.hostname}:
-                inventory.label(node, key_of(name), mark)
-                missed.remove(mark)
-        others = [node for node in nodes if not inventory.current(node).copy_id(name)]
+            for copy_id in missing_copy_ids & {node.name, node.hostname}:
+                inventory.label(node, key_of(name), copy_id)
+                missing_copy_ids.remove(copy_id)
+
+        unlabelled = [node for node in nodes if not inventory.current(node).copy_id(name)]
         # Let the services that are missing this volume use the copy that a node found on its disk, but only
         # if just one node found a copy. With several copies, there is no way to know which is the newest.
-        if len(others) == len(missed) == 1:
-            inventory.label(others[0], key_of(name), missed.pop())
-        for node in others:
-            inventory.label_copy(node, name, is_first=len(others) == 1 and not inventory.swarm.writers(name))
+        if len(unlabelled) == len(missing_copy_ids) == 1:
+            inventory.label(unlabelled[0], key_of(name), missing_copy_ids.pop())
+        for node in unlabelled:
+            inventory.label_copy(
+                node, name, is_first=len(unlabelled) == 1 and not inventory.swarm.writers(name)
+            )
 
 
 def warn_of_missed_data(inventory: Inventory) -> None:
+    """Warns of the services that cannot run because the node with their data is gone."""
     for (name, _), services in missing_data(inventory.swarm).items():
         copies = titles(inventory.swarm.nodes_with(name))
         fix = (
@@ -207,7 +222,7 @@ def warn_of_missed_data(inventory: Inventory) -> None:
 def await_starts(inventory: Inventory, names: list[str], seconds: int) -> None:
     """Waits until each service whose data is available again has either started a task or failed once."""
     swarm = inventory.swarm
-    due = {
+    startable = {
         name
         for name, service in swarm.services.items()
         if name in names
@@ -215,11 +230,13 @@ def await_starts(inventory: Inventory, names: list[str], seconds: int) -> None:
     }
 
     def waiting() -> set[str]:
-        services = inspect_swarm(inventory.who).services if due else {}
-        return {task.id for name in due & services.keys() for task in services[name].waiting_tasks}
+        services = inspect_swarm(inventory.who).services if startable else {}
+        return {task.id for name in startable & services.keys() for task in services[name].waiting_tasks}
 
-    first = waiting()
-    wait_until(inventory.who, seconds, "services to start on their data", lambda: not first & waiting())
+    initial_tasks = waiting()
+    wait_until(
+        inventory.who, seconds, "services to start on their data", lambda: not initial_tasks & waiting()
+    )
 
 
 run_step(main)

@@ -21,6 +21,8 @@ WITHOUT_FILES = ("created", "removing", "dead")
 
 
 def local_scan_targets(node: str, is_drained: bool) -> list[ScanTarget]:
+    """Returns the containers of stacks on this node, including stopped containers, but not the runs of
+    jobs."""
     listed = list_containers(SERVICE_LABEL, with_stopped=True)
     services = {
         entry["Id"]: entry["Labels"][SERVICE_LABEL]
@@ -38,9 +40,10 @@ def local_scan_targets(node: str, is_drained: bool) -> list[ScanTarget]:
 
 
 def main(node: str, is_drained: bool) -> None:
+    """Archives the containers' files outside volumes, and fails if files that matter could not be saved."""
     scans = scan_and_save(local_scan_targets(node, is_drained))
     warnings, _ = describe_archives(scans)
-    warnings += unchecked(found for found in scans if not found.is_incomplete)
+    warnings += unchecked(scan for scan in scans if not scan.is_incomplete)
     for warning in warnings:
         say(node, f"warning: {warning}")
     if errors := refusals(scans):

@@ -42,12 +42,15 @@ class Bucket:
                 if error.status == NOT_FOUND and method == "GET" and key:
                     return b""
                 reason, status = str(error), error.status
+
             if status != TOO_MANY_REQUESTS and (attempt or 0 < status < SERVER_ERROR):
                 hint = ". The host in `endpoint` must not include the bucket" if status == NOT_FOUND else ""
                 raise BackupError(f"{reason}. Check the bucket and the access key of `volumeBackups`{hint}")
         raise BackupError(f"{reason}. The storage limits the rate of requests: try again")
 
     def read(self, name: str) -> Json:
+        """Returns the content of the object NAME.json, or an empty dictionary if the object does not
+        exist."""
         key = f"{self.storage.prefix}/{name}.json"
         try:
             return dict(json.loads(self.request("GET", key) or b"{}"))
@@ -69,6 +72,7 @@ class Bucket:
         # Version 1 of this request, because Spaces documents no paging for version 2.
         query = {"prefix": prefix, "delimiter": "/"}
         keys: list[str] = []
+
         while True:
             page = self.request("GET", "", None, **query).decode()
             keys += re.findall(rf"<Prefix>{re.escape(prefix)}([\w.-]+)/?</Prefix>", page)

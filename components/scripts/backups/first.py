@@ -28,33 +28,39 @@ FIRST_BACKUPS = FOLDER / "first-backups.json"
 
 @contextmanager
 def changed_plan(who: str, settings: Settings, swarm: Swarm) -> Iterator[Optional[BackupPlan]]:
-    """On a manager, publishes and yields the plan if it has changed."""
+    """Publishes and yields the backup plan if it has changed since this manager last handled a plan.
+    Otherwise yields None. The plan counts as handled once the `with` block has succeeded."""
     plan = make_plan(who, swarm)
     # A new mount that is not data needs a new plan too, because its worker waits for one.
     mounted = sorted({name for service in swarm.services.values() for name in service.spec.mounted})
-    current = hash_of([repr(plan.targets), plan.unready, plan.off, mounted, deletions(who)])
-    if HANDLED.exists() and HANDLED.read_text() == current:
+    plan_hash = hash_of([repr(plan.targets), plan.unready, plan.off, mounted, deletions(who)])
+    if HANDLED.exists() and HANDLED.read_text() == plan_hash:
         yield None
         return
+
     keep_ownership(settings)
     publish_plan(who, Bucket(settings.storage), plan)
     yield plan
-    HANDLED.write_text(current)
+    HANDLED.write_text(plan_hash)
 
 
 @contextmanager
 def awaited_plan(bucket: Bucket) -> Iterator[Optional[BackupPlan]]:
-    """On a worker with data that no plan has covered yet, yields the plan if there is a new one."""
-    covered, handled = json.loads(FIRST_BACKUPS.read_text()) if FIRST_BACKUPS.exists() else ([], 0)
-    new = {identity: since for identity, since in local_data() if identity not in covered}
-    if not new:
+    """Yields the managers' backup plan if this worker has new data, and has not handled that plan yet.
+    Otherwise yields None. Data is new until the worker has handled a plan that was made after the data
+    appeared, and in which all of the worker's data is ready for a backup."""
+    planned_data, handled_time = json.loads(FIRST_BACKUPS.read_text()) if FIRST_BACKUPS.exists() else ([], 0)
+    new_data = {identity: since for identity, since in local_data() if identity not in planned_data}
+    if not new_data:
         yield None
         return
+
     plan = BackupPlan.parse(bucket.read("plan"))
-    yield plan if plan.time != handled else None
+    yield plan if plan.time != handled_time else None
+
     if not any(target.name in plan.unready and sources_of(target) for target in plan.local_targets()):
-        covered += [identity for identity, since in new.items() if since < plan.time]
-    save_json(FIRST_BACKUPS, [covered, plan.time])
+        planned_data += [identity for identity, since in new_data.items() if since < plan.time]
+    save_json(FIRST_BACKUPS, [planned_data, plan.time])
 
 
 def local_data() -> Iterator[tuple[str, float]]:
@@ -73,6 +79,7 @@ def without_backup(bucket: Bucket, plan: BackupPlan) -> list[str]:
     targets = [
         target for target in plan.local_targets() if target.is_used and target.name not in plan.unready
     ]
+
     deleted = bucket.read("deleted") if targets else {}
     results = ((target, bucket.read(f"results/{target.key}")) for target in targets)
     return [

@@ -28,7 +28,8 @@ def too_slow(limit: int) -> str:
 
 
 def prepare_copy(journal: Journal, group: Sequence[Source], limit: int) -> list[Path]:
-    """Checks that a copy fits on the disk and into the pause. Returns the paths for `frozen_copy`."""
+    """Checks that a copy fits on the disk, and takes at most `limit` seconds. Returns the path to which each
+    source is to be copied."""
     names, root = [source.name for source in group], Path(ask("GET", "/info")["DockerRootDir"])
     needed, free = (
         sum(disk_usage(source.path) for source in group) + SPARE_BYTES,
@@ -39,9 +40,11 @@ def prepare_copy(journal: Journal, group: Sequence[Source], limit: int) -> list[
             f"its local copy needs {needed // MIB} MiB, and {root} has {free // MIB} MiB free, so nothing was"
             f" paused. Make room there. {INSTEAD}"
         )
+
     journal.staging = str(root / "volume-backups")
     journal.announce(f"measuring {', '.join(names)}")
     copies = [Path(journal.staging, str(i), source.path.name) for i, source in enumerate(group)]
+
     # A trial without a pause predicts the time, and fills the page cache. The first may find the cache cold.
     if not any(trial(journal, group, copies, limit) for _ in range(2)):
         raise BackupError(f"nothing was paused, because {too_slow(limit)}")
@@ -51,8 +54,11 @@ def prepare_copy(journal: Journal, group: Sequence[Source], limit: int) -> list[
 def frozen_copy(
     journal: Journal, group: Sequence[Source], copies: Sequence[Path], limit: int, retries: int
 ) -> float:
-    """Returns the length of the pause in seconds. `release` deletes the copies. retries: how often the copy
-    is repeated if a job starts or ends in it."""
+    """Copies data while its writers are paused, and returns the length of the pause in seconds. The caller
+    must delete the copies.
+
+    retries: how often the copy is repeated if a job starts or ends during the copy.
+    """
     names = [source.name for source in group]
     while True:
         writers = writers_of(names)
@@ -64,6 +70,7 @@ def frozen_copy(
             changed = writers ^ writers_of(names)
             if not (retries and changed and all(container.job for container in changed)):
                 raise
+
         retries -= 1
         delete_copies(journal)
 
@@ -75,10 +82,12 @@ def copy_in_pause(
     writers: Collection[Container],
     limit: int,
 ) -> float:
-    """Returns the length of the pause in seconds."""
+    """Pauses the writers for at most `limit` seconds, copies each source to its path in `copies`, and resumes
+    the writers. Returns the length of the pause in seconds."""
     names = [source.name for source in group]
     journal.paused = [writer.id for writer in writers if writer.status == "running"]
     journal.announce(f"copying {', '.join(names)}")
+
     began = time.monotonic()
     try:
         for container in journal.paused:
@@ -89,13 +98,15 @@ def copy_in_pause(
         )
     finally:
         resume(journal)
+
     if error:
         raise BackupError(f"its local copy failed: {error}")
     return time.monotonic() - began
 
 
 def pause(container: str, deadline: float) -> None:
-    """On a busy node, runc may give up before the kernel has frozen all processes."""
+    """Pauses a container. Retries until the deadline, because on a busy node runc may give up before the
+    kernel has frozen all processes."""
     while True:
         try:
             ask("POST", f"/containers/{container}/pause")
@@ -106,6 +117,7 @@ def pause(container: str, deadline: float) -> None:
 
 
 def trial(journal: Journal, group: Sequence[Source], copies: Sequence[Path], limit: int) -> bool:
+    """Makes a trial copy without pausing anything, and returns whether it finished within `limit` seconds."""
     try:
         copy(group, copies, time.monotonic() + limit)
     except subprocess.TimeoutExpired:
@@ -116,26 +128,28 @@ def trial(journal: Journal, group: Sequence[Source], copies: Sequence[Path], lim
 
 
 def copy(group: Sequence[Source], copies: Sequence[Path], deadline: float) -> str:
-    """Returns the first error, if any. Raises TimeoutExpired at the deadline, even if the disk hangs."""
+    """Copies each source to its path in `copies`. Returns the first error, if any. Raises TimeoutExpired at
+    the deadline, even if the disk hangs."""
     errors = []
     for source, target in zip(group, copies):
         target.parent.mkdir(0o700, parents=True)
         command = ["cp", "--archive", "--reflink=auto", str(source.path), str(target)]
         process = subprocess.Popen(command, stderr=subprocess.PIPE, text=True, errors="replace")
         try:
-            printed = process.communicate(timeout=deadline - time.monotonic())[1]
+            stderr = process.communicate(timeout=deadline - time.monotonic())[1]
         finally:
             process.kill()
         if process.returncode:
-            errors.append(printed.partition("\n")[0] or f"cp exited with {process.returncode}")
+            errors.append(stderr.partition("\n")[0] or f"cp exited with {process.returncode}")
     return next(iter(errors), "")
 
 
 def require_no_writes(names: Sequence[str], before: Collection[Container]) -> None:
-    """Fails if a writer has run since `before`. Docker resumes a paused container to stop it."""
-    now = writers_of(names)
-    changed = [writer for writer in now if writer not in before]
-    changed += [writer for writer in before if writer.has_process and writer not in now]
+    """Fails if a container that writes to this data has started or stopped since `before` was listed. That
+    can happen during a pause, because Docker resumes a paused container to stop it."""
+    current = writers_of(names)
+    changed = [writer for writer in current if writer not in before]
+    changed += [writer for writer in before if writer.has_process and writer not in current]
     if changed:
         raise BackupError(
             f"{changed[0].name} was started or stopped during the copy, so the copy was discarded. Run"
@@ -144,15 +158,17 @@ def require_no_writes(names: Sequence[str], before: Collection[Container]) -> No
 
 
 def resume(journal: Journal) -> None:
+    """Unpauses the containers that the journal lists as paused. Fails if a container stays paused."""
     errors = {}
     for container in journal.paused:
         try:
             ask("POST", f"/containers/{container}/unpause")
         except EngineError as error:
             errors[container] = error
+
     # The engine also refuses for a container that has been stopped or removed.
     paused = ask("GET", "/containers/json", filters='{"status":["paused"]}') if errors else []
-    journal.paused = [found["Id"] for found in paused if found["Id"] in errors]
+    journal.paused = [entry["Id"] for entry in paused if entry["Id"] in errors]
     for container in journal.paused:
         raise BackupError(
             f"a container is still paused ({errors[container]}). Run `docker unpause {container}`"
@@ -165,6 +181,7 @@ def delete_copies(journal: Journal) -> None:
 
 
 def release(journal: Journal) -> None:
+    """Resumes the containers that a backup has paused, and deletes the backup's local copies."""
     try:
         resume(journal)
     finally:

@@ -34,12 +34,20 @@ class BackupHistory:
 
     def of(self, name: str) -> list[Snapshot]:
         """Returns the backups since the user last deleted data of this name."""
-        found = (own for key, some in self.snapshots.items() if name_in_key(key) == name for own in some)
-        return [snapshot for snapshot in found if snapshot.time > self.deleted.get(name, 0)]
+        matching = (
+            snapshot
+            for key, snapshots in self.snapshots.items()
+            if name_in_key(key) == name
+            for snapshot in snapshots
+        )
+        return [snapshot for snapshot in matching if snapshot.time > self.deleted.get(name, 0)]
 
     @property
     def names(self) -> list[str]:
-        return sorted({*(name_in_key(key) for key, some in self.snapshots.items() if some), *self.off})
+        """The names of all data that has backups, or whose backups were turned off."""
+        return sorted(
+            {*(name_in_key(key) for key, snapshots in self.snapshots.items() if snapshots), *self.off}
+        )
 
     def is_off(self, name: str) -> bool:
         """Returns whether the data was last seen with its backups turned off."""
@@ -48,12 +56,17 @@ class BackupHistory:
 
 
 def read_history(who: str, is_wanted: Callable[[str], bool], prefix: str = "") -> BackupHistory:
-    """is_wanted: selects data by its name. prefix: that of another cluster."""
-    own = load_settings()
-    settings = own.with_prefix(prefix)
+    """Reads from the bucket which backups exist, and when data was deleted or had its backups turned off.
+
+    is_wanted: selects data by its name.
+    prefix: another cluster's prefix in the bucket, or empty for this cluster.
+    """
+    cluster_settings = load_settings()
+    settings = cluster_settings.with_prefix(prefix)
     bucket, errors = Bucket(settings.storage), []
 
     def backups_in(key: str) -> list[Snapshot]:
+        """Returns the restorable snapshots of a repository. Adds to `errors` if they cannot be read."""
         repository = Repository(settings, f"data/{key}", seconds=LIST_SECONDS)
         try:
             snapshots = repository.snapshots() if repository.exists else []
@@ -65,7 +78,8 @@ def read_history(who: str, is_wanted: Callable[[str], bool], prefix: str = "") -
     keys = [key for key in bucket.repositories() if is_wanted(name_in_key(key))]
     with ThreadPoolExecutor(2) as pool:
         snapshots = dict(zip(keys, pool.map(backups_in, keys)))
-    deleted = latest(bucket.read("deleted"), deletions(who) if settings == own else {})
+
+    deleted = latest(bucket.read("deleted"), deletions(who) if settings == cluster_settings else {})
     off = {name: moment for name, moment in bucket.read("off").items() if is_wanted(name)}
     return BackupHistory(snapshots, errors, deleted, off)
 
@@ -75,18 +89,22 @@ def latest(first: Mapping[str, float], second: Mapping[str, float]) -> dict[str,
 
 
 def save_times(bucket: Bucket, name: str, times: Mapping[str, float]) -> None:
+    """Merges timestamps into the bucket's object `name`, keeping the later time for each key."""
     if times and latest(saved := bucket.read(name), times) != saved:
         bucket.write(name, latest(saved, times))
 
 
 def record_deletions(who: str, names: Collection[str]) -> None:
-    """Records data that the user has deleted by name, so that its backups are not taken for lost data. The
-    swarm has the record too, and each plan repeats it, so the bucket need not respond now."""
+    """Records that the user has deleted this data, so that its backups are not taken for lost data. An
+    unreachable bucket causes only a warning: the swarm's labels store the deletions too, and the managers
+    copy them to the bucket with each backup plan."""
     if not (names and has_volume_backups()):
         return
+
     label_swarm(who, {DELETED_LABEL + name: str(time.time()) for name in names})
     for name in names:
         record_origin(who, name, None)
+
     try:
         settings = load_settings()
         require_ownership(settings, seconds=SHORT_SECONDS)

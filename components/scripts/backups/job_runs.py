@@ -46,9 +46,12 @@ class JobRuns:
     is_following: bool = True
 
     def jobs_of(self, group: Sequence[Source]) -> list[WritingJob]:
+        """Returns the jobs that write to any of this data."""
         names = [source.target.name for source in group]
         return [
-            job for job in self.plan.jobs if any(overlaps(own, name) for own in job.data for name in names)
+            job
+            for job in self.plan.jobs
+            if any(overlaps(written, name) for written in job.data for name in names)
         ]
 
     def events_of(self, job: WritingJob, since: float = 0) -> list[Event]:
@@ -80,8 +83,9 @@ class JobRuns:
     def failures(self, source: Source, since: float) -> dict[str, str]:
         """Returns why the output of each job may be incomplete in a copy that began at that time. The text is
         empty for a job that has succeeded since the plan was made."""
-        found = {}
+        reasons = {}
         recorded = outcomes_for(self.plan.outcomes, source.target.name)
+
         for job in self.jobs_of([source]):
             # A restore removes the records of the runs whose output it replaces.
             is_replaced = source.name in self.plan.restored and job.name not in recorded
@@ -90,19 +94,24 @@ class JobRuns:
             # A run that is stopped may exit with 0.
             is_stopped = any(event.action == "kill" for event in events[-2:])
             if not events and self.began - self.plan.time > PLAN_SECONDS:
-                found[job.name] = f"no manager has reported how the last run of {job.name} ended"
+                reasons[job.name] = f"no manager has reported how the last run of {job.name} ended"
             elif (is_stopped or events[-1].exit_code != "0") if events else has_failed:
-                found[job.name] = f"the last run of {job.name} has failed"
+                reasons[job.name] = f"the last run of {job.name} has failed"
             elif events and (job.is_due or events[-1].time >= self.plan.time):
-                found[job.name] = ""
-        return found | {name: f"{name} was running during the copy" for name in self.active([source], since)}
+                reasons[job.name] = ""
+
+        return reasons | {
+            name: f"{name} was running during the copy" for name in self.active([source], since)
+        }
 
 
 @contextmanager
 def between_runs(
     runs: JobRuns, group: Sequence[Source], may_retry: bool
 ) -> Iterator[dict[Source, dict[str, str]]]:
-    """Watches a copy. Afterwards, the result has `JobRuns.failures` for each source."""
+    """Checks whether jobs write to the data while the `with` block copies it. If a job does and `may_retry`
+    is set, raises JobStarted. Yields a dictionary that is filled after the block: for each source, why each
+    job's output may be incomplete."""
     began = time.time()
     failures: dict[Source, dict[str, str]] = {}
 
@@ -116,6 +125,7 @@ def between_runs(
     except (BackupError, EngineError):
         require_gap()
         raise
+
     for source in group:
         failures[source] = runs.failures(source, began)
     require_gap()
@@ -123,10 +133,12 @@ def between_runs(
 
 @contextmanager
 def following_runs(plan: BackupPlan) -> Iterator[JobRuns]:
+    """Collects Docker's events about the containers of jobs in the background, during the `with` block."""
     runs = JobRuns(plan, time.time())
     if not plan.jobs:
         yield runs
         return
+
     fields = [
         ".TimeNano",
         f'index .Actor.Attributes "{RUN_LABEL}"',
@@ -137,6 +149,7 @@ def following_runs(plan: BackupPlan) -> Iterator[JobRuns]:
     command = ["docker", "events", f"--since={int(plan.time - SKEW_SECONDS)}"]
     command += ["--format", " ".join("{{" + name + "}}" for name in fields)]
     command += [f"--filter={text}" for text in filters]
+
     process = subprocess.Popen(command, stdout=subprocess.PIPE, text=True)
 
     def read() -> None:

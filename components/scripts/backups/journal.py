@@ -32,6 +32,7 @@ def save_json(path: Path, value: object) -> None:
         file.flush()
         os.fsync(file.fileno())
     os.replace(file.name, path)
+
     folder = os.open(path.parent, os.O_RDONLY)
     os.fsync(folder)
     os.close(folder)
@@ -60,5 +61,6 @@ class Journal:
         save_json(FILE, asdict(self))
 
     def announce(self, step: str) -> None:
+        """Saves the journal with a description of what the backup is doing now."""
         self.step = step
         self.save()

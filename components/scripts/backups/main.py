@@ -42,14 +42,16 @@ def set_up(node: str, settings: Settings) -> None:
     if probe.version < OLDEST_RESTIC:
         raise BackupError("this node's restic is too old: use Debian 12, Ubuntu 24.04 or a newer `image`")
     owner = owner_to_set_up(settings, is_set_up_for(settings))
+
     # restic would create a missing bucket, retry a refusal for minutes, and ignore a failed deletion.
     bucket.write(f"probe-{node}", {})
     bucket.delete(f"probe-{node}")
+
     try:
         if not probe.exists:
             # After a loss, backups fill the bucket again without the probe.
             repositories = (Repository(settings, f"data/{key}") for key in bucket.repositories())
-            if existing := next((found for found in repositories if found.exists), None):
+            if existing := next((repository for repository in repositories if repository.exists), None):
                 existing.snapshots()
             probe.run("init")
         probe.run("list", "keys")
@@ -60,6 +62,7 @@ def set_up(node: str, settings: Settings) -> None:
             f"the backups under {settings.storage.prefix} have another password, which cannot be changed."
             " Set that password again, or set another `volumeBackups.prefix` for the new one"
         ) from error
+
     if bucket.read("owner") != owner:
         bucket.write("owner", owner)
     # These files describe the bucket and the prefix that were set before.
@@ -68,6 +71,7 @@ def set_up(node: str, settings: Settings) -> None:
 
 
 def take(node: str) -> None:
+    """Backs up all data of this node, and exits with status 1 if any backup has failed."""
     # The time limit of the other unit bounds this wait.
     lock(may_wait=True)
     STARTED.touch()
@@ -78,8 +82,10 @@ def take(node: str) -> None:
 
 
 def take_first(node: str) -> None:
+    """Backs up the data of this node that has no backup yet. Does nothing while another backup is running."""
     if not lock(may_wait=False):
         return
+
     settings, swarm = load_settings(), swarm_if_manager(node)
     bucket = Bucket(settings.storage)
     with changed_plan(node, settings, swarm) if swarm else awaited_plan(bucket) as plan:
@@ -91,10 +97,12 @@ def take_first(node: str) -> None:
 
 @contextmanager
 def journalled(node: str) -> Iterator[Run]:
-    """Records an error that the bucket cannot be told in the journal, and exits."""
+    """Cleans up after the previous backup, and yields a new run. If the `with` block fails, saves the error
+    in the journal on this node's disk, where `status` finds it, and exits."""
     journal = Journal.load()
     release(journal)
     run = Run(node, load_settings(), Journal(paths=journal.paths, unreported=journal.unreported))
+
     try:
         run.journal.announce("starting")
         yield run
@@ -102,6 +110,7 @@ def journalled(node: str) -> Iterator[Run]:
     except ERRORS as error:
         run.journal.unreported = str(error)
         run.log(f"error: {error}")
+
     run.journal.announce("")
     if run.journal.unreported:
         sys.exit(1)
@@ -111,14 +120,17 @@ def clean_up(node: str) -> None:
     """Resumes the containers of a backup that was killed, deletes its copies, and reports it."""
     if not lock(may_wait=False):
         return
+
     journal = Journal.load()
     release(journal)
     if not journal.step:
         return
+
     run = Run(node, load_settings(), journal)
     run.log(f"error: the backup failed: {INTERRUPTED}")
     journal.unreported = INTERRUPTED
     journal.announce("")
+
     run.errors = dict.fromkeys(journal.pending, INTERRUPTED)
     for key in run.errors:
         run.report(key)

@@ -34,10 +34,10 @@ def require_ownership(settings: Settings, seconds: float = Bucket.seconds) -> No
     owner = Bucket(settings.storage, seconds).read("owner")
     if not owner:
         raise BackupError(f"{loss_in(settings.storage, owner)}. {AFTER_A_LOSS}")
-    refuse_other(settings, owner)
+    refuse_other_owner(settings, owner)
 
 
-def refuse_other(settings: Settings, owner: Json) -> None:
+def refuse_other_owner(settings: Settings, owner: Json) -> None:
     """Fails if the prefix belongs to another cluster, or to a later generation of this one."""
     if owner["id"] != settings.owner:
         raise BackupError(
@@ -62,23 +62,26 @@ def owner_to_set_up(settings: Settings, was_set_up: bool) -> Json:
         owner = {"id": UNKNOWN_OWNER if bucket.repositories() else settings.owner}
 
     if owner["id"] == settings.owner or owner["id"] != settings.take_over:
-        refuse_other(settings, owner)
+        refuse_other_owner(settings, owner)
     return {**owner, "id": settings.owner, "generation": settings.generation}
 
 
 def keep_ownership(settings: Settings) -> None:
-    """Like `require_ownership`, but claims the prefix again after a loss."""
+    """Fails unless this cluster owns its prefix in the bucket. Writes owner.json again if that file is lost,
+    or names an earlier generation of the cluster."""
     bucket = Bucket(settings.storage)
     stored = bucket.read("owner")
     owner = stored or owner_after_loss(settings)
-    refuse_other(settings, owner)
+    refuse_other_owner(settings, owner)
+
     # After a loss, a node from before a recovery may have been the first to claim the prefix.
     if not stored or owner.get("generation", 0) < settings.generation:
         bucket.write("owner", {**owner, "generation": settings.generation})
 
 
 def owner_after_loss(settings: Settings) -> Json:
-    """If any backups are left, the prefix belongs to the cluster that took the newest."""
+    """Returns new content for an owner.json that the bucket has lost. If any backups are left, the prefix
+    belongs to the cluster that took the newest."""
     try:
         keys = Bucket(settings.storage).repositories()
         repositories = [Repository(settings, f"data/{key}") for key in keys]
@@ -94,6 +97,7 @@ def owner_after_loss(settings: Settings) -> Json:
             f"{loss_in(settings.storage, {})}, and {error}. {AFTER_A_LOSS}. If its remaining files are"
             " damaged, set another `volumeBackups.prefix`"
         ) from error
+
     _, newest = max(owners, default=(0, settings.owner))
     missing = "at least owner.json" if owners else "every backup"
     return {"id": newest, "generation": settings.generation, "lost": gone_now(missing)}
@@ -104,6 +108,7 @@ def gone_now(missing: str) -> str:
 
 
 def record_loss(bucket: Bucket, name: str) -> None:
+    """Notes in owner.json that the backups of `name` are gone, unless the file already describes a loss."""
     owner = bucket.read("owner")
     if owner and "lost" not in owner:
         bucket.write("owner", {**owner, "lost": gone_now(f"at least the repository of {name}")})
@@ -115,7 +120,7 @@ def end_loss(settings: Settings) -> str:
     owner = bucket.read("owner")
     loss = loss_in(settings.storage, owner)
     if owner.pop("lost", None):
-        refuse_other(settings, owner)
+        refuse_other_owner(settings, owner)
         Repository(settings, "probe").open()
         bucket.write("owner", owner)
     return loss

@@ -70,6 +70,7 @@ class BackupPlan:
 
 
 def make_plan(who: str, swarm: Swarm) -> BackupPlan:
+    """Returns the backup plan: which data each node must back up, and which jobs and services write to it."""
     targets = list(backup_targets(swarm))
     histories = list(jobs_with_histories(swarm))
     jobs = list(writing_jobs(swarm, histories))
@@ -93,7 +94,9 @@ def make_plan(who: str, swarm: Swarm) -> BackupPlan:
 
 
 def current_outcomes(who: str, histories: Sequence[tuple[Job, History]]) -> Outcomes:
-    """Adds the successes of runs that have just ended. An older one without a record may predate a doubt."""
+    """Returns whether each job last succeeded in writing to each volume or path. Adds to the stored outcomes
+    the successful runs that have just ended. Older runs are not added, because the data may have been marked
+    as incomplete since then."""
     outcomes = read_outcomes(who)
     for job, history in histories:
         if job.history.started and not (history.started or history.error):
@@ -103,6 +106,7 @@ def current_outcomes(who: str, histories: Sequence[tuple[Job, History]]) -> Outc
 
 
 def writing_jobs(swarm: Swarm, histories: Sequence[tuple[Job, History]]) -> Iterator[WritingJob]:
+    """Yields the state of each job that writes to a volume or path."""
     for job, history in histories:
         if data := sorted(job.definition.spec.data):
             has_failed = bool(history.error or (history.started and not job.run))
@@ -111,14 +115,17 @@ def writing_jobs(swarm: Swarm, histories: Sequence[tuple[Job, History]]) -> Iter
 
 
 def publish_plan(who: str, bucket: Bucket, plan: BackupPlan) -> None:
-    known = bucket.read("plan").get("since", {})
-    since = {target.key: known.get(target.key, plan.time) for target in plan.targets}
+    """Writes the plan to the bucket for the workers, keeping the time at which each copy was first due. Also
+    saves which data was deleted, and which data has its backups turned off."""
+    previous_since = bucket.read("plan").get("since", {})
+    since = {target.key: previous_since.get(target.key, plan.time) for target in plan.targets}
     bucket.write("plan", asdict(replace(plan, since=since)))
     save_times(bucket, "off", dict.fromkeys(plan.off, plan.time))
     save_times(bucket, "deleted", deletions(who))
 
 
 def swarm_if_manager(who: str) -> Optional[Swarm]:
+    """Returns the swarm's state, or None if this node is a worker or the swarm does not respond."""
     if ask("GET", "/info")["Swarm"]["ControlAvailable"]:
         try:
             return take_inventory(who).swarm
@@ -128,10 +135,12 @@ def swarm_if_manager(who: str) -> Optional[Swarm]:
 
 
 def current_plan(who: str, bucket: Bucket) -> tuple[BackupPlan, bool]:
-    """Returns the plan, and whether it comes from the swarm itself."""
+    """Returns the backup plan, and whether this node made the plan itself. A manager makes and publishes the
+    plan. A worker waits for the plan to appear in the bucket."""
     swarm = swarm_if_manager(who)
     if not swarm:
         return await_plan(who, bucket), False
+
     plan = make_plan(who, swarm)
     try:
         publish_plan(who, bucket, plan)
@@ -141,13 +150,15 @@ def current_plan(who: str, bucket: Bucket) -> tuple[BackupPlan, bool]:
 
 
 def await_plan(who: str, bucket: Bucket) -> BackupPlan:
-    """Falls back to the last plan, so that backups continue while the managers are down."""
+    """Waits for a manager to publish a current backup plan, and returns that plan. Falls back to the last
+    plan, so that backups continue while the managers are down."""
     began = time.time()
     while (plan := bucket.read("plan")).get("time", 0) < began - SKEW_SECONDS:
         if time.time() - began > WAIT_SECONDS:
             say(who, f"waited {WAIT_SECONDS} s for a manager to publish the list of data")
             break
         time.sleep(POLL_SECONDS)
+
     if not plan:
         raise BackupError("no manager has published the list of data: run `digitalocean-swarm status`")
     return BackupPlan.parse(plan)

@@ -111,6 +111,7 @@ class Repository:
 
 
 def parse_snapshot(entry: Json) -> Snapshot:
+    """Converts an entry of `restic snapshots --json`, with the values that are stored in its tags."""
     tags = entry.get("tags") or []
     values = dict(tag.partition("=")[::2] for tag in tags)
     incomplete_jobs = tuple(
@@ -119,6 +120,7 @@ def parse_snapshot(entry: Json) -> Snapshot:
     if INCOMPLETE in tags and not incomplete_jobs:
         # Version 0.7.0 did not name the job.
         incomplete_jobs = (UNKNOWN_JOB,)
+
     return Snapshot(
         entry["id"],
         parse_time(entry["time"][:19]),
@@ -133,7 +135,8 @@ def parse_snapshot(entry: Json) -> Snapshot:
 
 
 def only_lacks_deleted_files(errors: str) -> bool:
-    """Before version 0.18, restic fails if a file is deleted while it reads the folder."""
+    """Returns whether all of restic's errors are about missing files. Before version 0.18, restic fails if a
+    file is deleted while it reads the folder."""
     lines = re.findall(r"^error: .*", errors, re.MULTILINE)
     return bool(lines) and all(line.endswith("no such file or directory") for line in lines)
 

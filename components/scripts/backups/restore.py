@@ -48,6 +48,7 @@ def restore(
         fcntl.flock(os.open(folder, os.O_RDONLY), fcntl.LOCK_EX | fcntl.LOCK_NB)
     except BlockingIOError as error:
         raise BackupError(f"another restore of {name} is still running: try again in a minute") from error
+
     empty(folder)
     staging = folder / f".restore-{snapshot}"
     try:
@@ -55,6 +56,7 @@ def restore(
     except BaseException:
         empty(folder)
         raise
+
     move_up(next(staging.iterdir()), folder)
     for inner in (folder / relative for relative in without):
         if inner.parent.resolve() != inner.parent:
@@ -66,6 +68,10 @@ def restore(
 def download(
     repository: Repository, snapshot: str, name: str, staging: Path, progress: Callable[[int], None]
 ) -> None:
+    """Restores a snapshot into the folder `staging`. Fails before the disk becomes full.
+
+    progress: is called regularly with the number of bytes written so far.
+    """
     flags, size = ["--no-lock", "--no-cache"], repository.size
     if repository.version >= SPARSE_VERSION:
         flags.append("--sparse")
@@ -76,16 +82,18 @@ def download(
         raise BackupError(
             f"{name} needs {needed // MIB} MiB, and its disk has {free // MIB} MiB free. Make room there"
         )
+
     # The size is an estimate, and the applications use the disk too.
-    reserve, shown = min(SPARE_BYTES, (free - size) // 2), time.monotonic()
+    reserve, reported_at = min(SPARE_BYTES, (free - size) // 2), time.monotonic()
 
     def poll() -> None:
-        nonlocal shown
+        """Stops the restore if the disk is nearly full, and reports the progress."""
+        nonlocal reported_at
         if shutil.disk_usage(staging.parent).free < reserve:
             raise BackupError(f"the disk of {name} was about to become full. Make room there")
-        if time.monotonic() - shown > PROGRESS_SECONDS:
+        if time.monotonic() - reported_at > PROGRESS_SECONDS:
             progress(free - shutil.disk_usage(staging.parent).free)
-            shown = time.monotonic()
+            reported_at = time.monotonic()
 
     repository.run("restore", snapshot, *flags, "--verify", "--target", str(staging), poll=poll)
     poll()
@@ -104,12 +112,15 @@ def delete(entry: Path) -> None:
 
 
 def move_up(restored: Path, folder: Path) -> None:
-    """Puts `restored`, which is two levels below `folder`, in its place. `folder` may be a mount point."""
+    """Replaces the contents, owner and mode of `folder` with those of `restored`, which is two levels below
+    it. Moves each entry separately, because `folder` may be a mount point. If `restored` is a single file,
+    that file replaces the folder."""
     if not restored.is_dir():
         beside = restored.rename(folder.with_name(restored.parent.name))
         shutil.rmtree(folder)
         beside.rename(folder)
         return
+
     for entry in restored.iterdir():
         entry.rename(folder / entry.name)
     os.chown(folder, restored.stat().st_uid, restored.stat().st_gid)
@@ -118,10 +129,12 @@ def move_up(restored: Path, folder: Path) -> None:
 
 
 def swap_all(swaps: Sequence[Swap]) -> None:
-    """Swaps the contents of volumes or paths: all, or after an error none. A second call undoes that."""
+    """Swaps the contents of each pair of volumes or paths. After an error, undoes the swaps made so far. A
+    second call with the same pairs swaps the contents back."""
     for writer in writers_of([name for swap in swaps for name in (swap.name, swap.kept)]):
         if writer.has_process:
             raise BackupError(f"the container {writer.name} writes to the data: stop it first")
+
     folders = [(path_of(swap.name), path_of(swap.kept), swap.inner) for swap in swaps]
     with ExitStack() as undo:
         for folder, kept, inner in folders:

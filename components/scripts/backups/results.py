@@ -15,6 +15,7 @@ CACHE_SECONDS = 900
 
 class Results:
     def __init__(self, now: float, may_cache: bool) -> None:
+        """Loads the cached objects that are still current, if `may_cache` is set."""
         self.now = now
         self.may_cache = may_cache
         saved = json.loads(CACHE.read_text()) if may_cache and CACHE.exists() else {}
@@ -29,6 +30,7 @@ class Results:
         }
 
     def read(self, bucket: Bucket, names: Sequence[str]) -> list[Json]:
+        """Returns the content of these objects, and reads from the bucket only those that are not cached."""
         missing = [name for name in names if name not in self.entries]
         with ThreadPoolExecutor(8) as pool:
             for name, value in zip(missing, pool.map(bucket.read, missing)):
@@ -36,5 +38,6 @@ class Results:
         return [self.entries[name][1] for name in names]
 
     def keep(self, names: Collection[str]) -> None:
+        """Saves these objects in the cache for the next check."""
         if self.may_cache:
             save_json(CACHE, {name: self.entries[name] for name in names})

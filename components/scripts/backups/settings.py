@@ -41,7 +41,7 @@ def load_settings() -> Settings:
 def is_set_up_for(settings: Settings) -> bool:
     """Returns whether this node already backs up to the same place, for the same cluster."""
 
-    def identity(found: Settings) -> tuple[str, ...]:
-        return found.owner, found.storage.endpoint, found.storage.bucket, found.storage.prefix
+    def identity(candidate: Settings) -> tuple[str, ...]:
+        return candidate.owner, candidate.storage.endpoint, candidate.storage.bucket, candidate.storage.prefix
 
     return FILE.exists() and identity(load_settings()) == identity(settings)

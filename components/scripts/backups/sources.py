@@ -45,45 +45,55 @@ class Container:
         return self.status in ("running", "paused", "restarting")
 
     def writes(self, name: str) -> bool:
-        return any(overlaps(own, name) for own in self.written)
+        return any(overlaps(written, name) for written in self.written)
 
 
 def containers() -> Iterator[Container]:
+    """Yields this node's containers that have a writable mount, including stopped containers."""
     for listed in ask("GET", "/containers/json", all="1"):
         if not any(mount["RW"] for mount in listed["Mounts"]):
             continue
         try:
-            found = ask("GET", f"/containers/{listed['Id']}/json")
+            details = ask("GET", f"/containers/{listed['Id']}/json")
         except EngineError as error:
             if error.status == NOT_FOUND:
                 continue
             raise
+
         names = [
-            mount.get("Name") or non_system_path(mount["Source"]) for mount in found["Mounts"] if mount["RW"]
+            mount.get("Name") or non_system_path(mount["Source"])
+            for mount in details["Mounts"]
+            if mount["RW"]
         ]
         # A volume can be a bind mount of a host path.
         names += [
             name_on_node(mount)
-            for mount in found["HostConfig"].get("Mounts") or []
+            for mount in details["HostConfig"].get("Mounts") or []
             if not mount.get("ReadOnly")
         ]
-        state = found["State"]
+
+        state = details["State"]
         yield Container(
-            found["Id"],
-            found["Name"][1:],
+            details["Id"],
+            details["Name"][1:],
             state["Status"],
             state["StartedAt"],
             frozenset(filter(None, names)),
-            (found["Config"].get("Labels") or {}).get(RUN_LABEL, ""),
+            (details["Config"].get("Labels") or {}).get(RUN_LABEL, ""),
         )
 
 
 def writers_of(names: Sequence[str]) -> set[Container]:
     """Returns the containers that write to this data, or have done so."""
-    return {found for found in containers() if found.status != "created" and any(map(found.writes, names))}
+    return {
+        container
+        for container in containers()
+        if container.status != "created" and any(map(container.writes, names))
+    }
 
 
 def path_of(name: str) -> Path:
+    """Returns where the files of a volume or host path are on this node's disk."""
     if is_path(name):
         return Path(name).resolve()
     volume = ask("GET", f"/volumes/{quote(name, safe='')}")
@@ -94,7 +104,8 @@ def path_of(name: str) -> Path:
 
 
 def sources_of(target: Target) -> list[Source]:
-    """Returns nothing for data that does not exist on the disk."""
+    """Returns the volumes or the path on this node that match an entry of the backup plan. The list is empty
+    if the data does not exist on the disk."""
     if is_path(target.name):
         names = [target.name] if os.path.exists(target.name) else []
     else:
@@ -122,7 +133,8 @@ def groups_of(sources: Sequence[Source], running: Sequence[Container]) -> list[l
 
 
 def disk_usage(path: Path) -> int:
-    """The exit status of du is ignored, because it fails if a file is deleted meanwhile."""
+    """Returns the bytes that a path uses on the disk. The exit status of du is ignored, because it fails if a
+    file is deleted meanwhile."""
     command = ["du", "--summarize", "--block-size=1", str(path)]
     return int(
         (subprocess.run(command, capture_output=True, timeout=MEASURE_SECONDS).stdout or b"0").split()[0]

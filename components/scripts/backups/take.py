@@ -60,41 +60,51 @@ class Run:
         self.taken: dict[str, int] = {}
 
     def take_all(self, plan: BackupPlan, is_trusted: bool, only: Optional[Collection[str]] = None) -> None:
-        """only: the keys of the data to back up, with the data that is copied in the same pause."""
-        targets, journal, found = plan.local_targets(), self.journal, list(containers())
+        """Backs up the data that the plan lists for this node, and reports each result to the bucket.
+
+        is_trusted: whether this node made the plan itself, instead of reading it from the bucket.
+        only: limits the backup to the data with these keys, and the data that is copied in the same pause.
+        """
+        targets, journal, local_containers = plan.local_targets(), self.journal, list(containers())
         journal.pending = [target.key for target in targets if only is None or target.key in only]
         journal.paths = sorted(
-            {*journal.paths, *(name for own in found for name in own.written if is_path(name))}
+            {*journal.paths, *(name for own in local_containers for name in own.written if is_path(name))}
         )
+
         sources = []
         for target in targets:
             with self.catching([target]):
                 sources += self.sources(target, is_trusted)
             if target.key in journal.pending and all(source.target is not target for source in sources):
                 self.report(target.key)
-        groups = groups_of(sources, [container for container in found if container.has_process])
+
+        groups = groups_of(sources, [container for container in local_containers if container.has_process])
         with following_runs(plan) as runs:
             self.take_between_runs(
-                [Group(some) for some in groups if any(own.target.key in journal.pending for own in some)],
+                [Group(group) for group in groups if any(own.target.key in journal.pending for own in group)],
                 runs,
             )
 
     def take_between_runs(self, groups: list[Group], runs: JobRuns) -> None:
-        """Data that a job is writing to goes last, so that it delays no other data."""
+        """Backs up each group of data at a time when no job writes to it, or else at the deadline. Data that
+        a job is writing to goes last, so that it delays no other data."""
         now = time.time()
         deadline = max(now + SHORTEST_WAIT, min([now + LONGEST_WAIT, *next_runs("volume-backups", now)]))
+
         while groups:
             is_late = time.time() > deadline
             group = next(
-                (own for own in groups if not runs.awaited(own.sources)), groups[0] if is_late else None
+                (queued for queued in groups if not runs.awaited(queued.sources)),
+                groups[0] if is_late else None,
             )
             if group is None:
-                names = ", ".join(source.name for own in groups for source in own.sources)
-                step = f"waiting until {iso_time(deadline)} at most for the jobs that write to {names}"
-                if step != self.journal.step:
-                    self.journal.announce(step)
+                names = ", ".join(source.name for queued in groups for source in queued.sources)
+                activity = f"waiting until {iso_time(deadline)} at most for the jobs that write to {names}"
+                if activity != self.journal.step:
+                    self.journal.announce(activity)
                 time.sleep(1)
                 continue
+
             groups.remove(group)
             with self.catching([source.target for source in group.sources]):
                 try:
@@ -103,14 +113,18 @@ class Run:
                     groups.append(Group(group.sources, group.retries - 1))
                 finally:
                     release(self.journal)
-            left = {source.target.key for own in groups for source in own.sources}
-            for key in {source.target.key for source in group.sources} - left:
+
+            remaining_keys = {source.target.key for queued in groups for source in queued.sources}
+            for key in {source.target.key for source in group.sources} - remaining_keys:
                 self.report(key)
 
     def sources(self, target: Target, is_trusted: bool) -> list[Source]:
+        """Finds a target's data on the disk. Fails if data that had a backup is gone, or if a plan from the
+        bucket names a path that no container has written to."""
         # Any node can write the plan, and must not get at another node's files that way.
         if is_path(target.name) and not is_trusted and target.name not in self.journal.paths:
             raise BackupError("no container has written to this path since backups were set up")
+
         sources = sources_of(target)
         if not sources and self.bucket.read(f"results/{target.key}").get("good"):
             raise BackupError(
@@ -119,10 +133,16 @@ class Run:
         return sources
 
     def take(self, group: Sequence[Source], runs: JobRuns, may_retry: bool) -> None:
+        """Backs up one group of data: copies and uploads the files, checks the repositories, tags each
+        snapshot as good or incomplete, and deletes expired snapshots.
+
+        may_retry: whether to raise JobStarted if a job writes to the data during the copy.
+        """
         names, limit = [source.name for source in group], self.settings.max_pause_seconds
         self.journal.announce(f"preparing {', '.join(names)}")
         for source in group:
             self.open(source)
+
         writers, note = writers_of(names), ""
         # Data that nothing uses is uploaded without a local copy.
         is_idle = not group[0].target.is_used and not any(writer.has_process for writer in writers)
@@ -130,21 +150,23 @@ class Run:
             copies = prepare_copy(self.journal, group, limit)
             with between_runs(runs, group, may_retry) as failures:
                 seconds = frozen_copy(self.journal, group, copies, limit, 0 if may_retry else JOB_RETRIES)
-            note, taken = f", paused for {seconds:.2f} s", int(time.time())
-            uploads = [self.upload(source, path, taken) for source, path in zip(group, copies)]
+            note, taken_at = f", paused for {seconds:.2f} s", int(time.time())
+            uploads = [self.upload(source, path, taken_at) for source, path in zip(group, copies)]
         else:
             with between_runs(runs, group, may_retry) as failures:
-                taken = int(time.time())
-                uploads = [self.upload(source, source.path, taken) for source in group]
+                taken_at = int(time.time())
+                uploads = [self.upload(source, source.path, taken_at) for source in group]
             if group[0].target.mode == PAUSE:
                 require_no_writes(names, writers)
         release(self.journal)
+
         for source, (repository, _) in zip(group, uploads):
             self.check(source, repository)
         require_ownership(self.settings)
+
         for source, (repository, snapshot) in zip(group, uploads):
             incomplete_jobs = self.incomplete_jobs(source, repository, runs.plan, failures[source])
-            doubt = ", and ".join(incomplete_jobs.values())
+            reasons = ", and ".join(incomplete_jobs.values())
             is_spare = source.name in runs.plan.spare
             is_incomplete = bool(incomplete_jobs) and not runs.has_server(source) and not is_spare
             tags = [INCOMPLETE if is_incomplete else GOOD, *(INCOMPLETE_JOB + job for job in incomplete_jobs)]
@@ -153,20 +175,24 @@ class Run:
             if is_incomplete:
                 self.add_error(
                     source.target,
-                    f"{doubt}, so its copy of {iso_time(taken)} is marked as incomplete."
+                    f"{reasons}, so its copy of {iso_time(taken_at)} is marked as incomplete."
                     f" {how_to_complete(source, repository, runs, incomplete_jobs)}",
                 )
                 continue
-            self.taken[source.target.key] = taken
+
+            self.taken[source.target.key] = taken_at
             self.log(f"{source.name} is backed up ({math.ceil(repository.size / MIB)} MiB{note})")
-            if doubt:
-                self.warnings[source.target.key] = doubt
-                self.log(f"warning: {doubt}, so that job's files in {source.name} may be incomplete")
+            if reasons:
+                self.warnings[source.target.key] = reasons
+                self.log(f"warning: {reasons}, so that job's files in {source.name} may be incomplete")
+
         for source, (repository, _) in zip(group, uploads):
             with self.catching([source.target]):
-                self.prune(source, repository, taken)
+                self.prune(source, repository, taken_at)
 
     def open(self, source: Source) -> None:
+        """Prepares a source's restic repository. Records a loss if the repository of an earlier successful
+        backup is gone."""
         repository, target = Repository(self.settings, source.folder), source.target
         # The volumes of a template share one result, which says nothing about a new one.
         if not (target.patterns or repository.exists) and self.bucket.read(f"results/{target.key}").get(
@@ -184,7 +210,9 @@ class Run:
         if source.name not in plan.restored:
             deleted_at = self.bucket.read("deleted").get(source.name, 0)
             earlier = [
-                found for found in repository.snapshots() if found.is_listed and found.time > deleted_at
+                snapshot
+                for snapshot in repository.snapshots()
+                if snapshot.is_listed and snapshot.time > deleted_at
             ]
             inherited = earlier[-1].incomplete_jobs if earlier else ()
 
@@ -196,24 +224,29 @@ class Run:
             for job in find_incomplete_jobs(outcomes, inherited)
         }
 
-    def upload(self, source: Source, path: Path, taken: int) -> tuple[Repository, str]:
+    def upload(self, source: Source, path: Path, taken_at: int) -> tuple[Repository, str]:
+        """Uploads `path` as a snapshot of the source. Returns the repository and the snapshot's ID."""
         self.journal.announce(f"uploading {source.name}")
         repository = Repository(
             self.settings, source.folder, max(1, disk_usage(path)) if has_files(path) else 0
         )
+
         tags = f"owner={self.settings.owner},size={repository.size}"
         # A write through mmap may change no timestamp, so only `live` data is compared by timestamps.
         flags = ["--force"] if source.target.mode == PAUSE else []
-        flags += ["--host", self.node, "--tag", tags, "--time", time.strftime("%F %T", time.gmtime(taken))]
+        flags += ["--host", self.node, "--tag", tags, "--time", time.strftime("%F %T", time.gmtime(taken_at))]
+
         # A relative path gives the same layout on every node, with the owner and mode of the folder itself.
-        printed = repository.run("backup", *flags, "--", path.name, cwd=path.parent)
-        return repository, re.findall(r"^snapshot (\w+) saved", printed, re.MULTILINE)[-1]
+        output = repository.run("backup", *flags, "--", path.name, cwd=path.parent)
+        return repository, re.findall(r"^snapshot (\w+) saved", output, re.MULTILINE)[-1]
 
     def check(self, source: Source, repository: Repository) -> None:
+        """Verifies a repository, and reads one part of its data back. Successive backups read all parts."""
         self.journal.announce(f"checking {source.name}")
         parts = min(MOST_PARTS, 1 + repository.size // CHECKED_BYTES)
         # Only successes count, so a damaged part is read again until it is repaired.
         part = 1 + self.bucket.read(f"results/{source.target.key}").get("successes", 0) % parts
+
         try:
             repository.run("check", f"--read-data-subset={part}/{parts}")
         except BackupError as error:
@@ -221,12 +254,15 @@ class Run:
                 f"{error}. If this repeats, the repository is damaged: set another `volumeBackups.prefix`"
             ) from error
 
-    def prune(self, source: Source, repository: Repository, taken: int) -> None:
+    def prune(self, source: Source, repository: Repository, taken_at: int) -> None:
+        """Deletes expired snapshots. Then fails if the new snapshot shows that the data has become empty, or
+        warns if the data has shrunk by more than half."""
         snapshots, deleted_at = repository.snapshots(), self.bucket.read("deleted").get(source.name, 0)
         if old := expired(snapshots, self.settings.keep_days, deleted_at):
             repository.run("forget", "--prune", *(snapshot.id for snapshot in old))
+
         for before, after in shrinkages(snapshots)[:1]:
-            if after.time != taken or before.time <= deleted_at:
+            if after.time != taken_at or before.time <= deleted_at:
                 return
             if not after.size:
                 raise BackupError("it has become empty. Its last backups with files are kept")
@@ -249,6 +285,7 @@ class Run:
         self.log(f"error: the backup of {target.name} failed: {reason}")
 
     def report(self, key: str) -> None:
+        """Writes the result of one target's backup to the bucket, and removes the target from the journal."""
         result = {
             **self.bucket.read(f"results/{key}"),
             "error": self.errors.get(key, ""),
@@ -257,6 +294,7 @@ class Run:
         }
         if key in self.taken and key not in self.errors:
             result |= {"good": self.taken[key], "successes": result.get("successes", 0) + 1}
+
         self.bucket.write(f"results/{key}", result)
         self.journal.pending = [other for other in self.journal.pending if other != key]
 
@@ -265,16 +303,23 @@ class Run:
         self.journal.lines.append(line)
 
 
-def how_to_complete(source: Source, repository: Repository, runs: JobRuns, doubted: Collection[str]) -> str:
-    if {job.name for job in runs.jobs_of([source])}.issuperset(doubted):
+def how_to_complete(
+    source: Source, repository: Repository, runs: JobRuns, incomplete_jobs: Collection[str]
+) -> str:
+    """Returns advice on how to get a complete backup of data that these jobs may have left half written. The
+    advice depends on whether all those jobs are still deployed."""
+    if {job.name for job in runs.jobs_of([source])}.issuperset(incomplete_jobs):
         return (
             "Take a backup after a successful run. If a run takes long, set `volumeBackups.schedule` to a"
             " later time"
         )
+
     name = shlex.quote(source.name)
-    complete = [found for found in repository.snapshots() if found.is_good and not found.incomplete_jobs]
+    complete = [
+        snapshot for snapshot in repository.snapshots() if snapshot.is_good and not snapshot.incomplete_jobs
+    ]
     restore = ""
-    if times := [iso_time(found.time) for found in complete if found.size]:
+    if times := [iso_time(snapshot.time) for snapshot in complete if snapshot.size]:
         command = f"digitalocean-swarm volumes restore {name} --at {times[-1]}"
         restore = f" `{command}` brings the last complete files back, and"
     return (

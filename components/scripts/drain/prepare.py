@@ -26,17 +26,20 @@ def prepare_drain(who: str, node_ids: Collection[str], seconds: int) -> list[str
     for node in swarm.nodes:
         if PAUSED_LABEL in node.labels and node.id in node_ids:
             change_node(who, node.id, resumed)
+
     if names := awaited_services(swarm, node_ids):
         what = f"{', '.join(names)} to finish"
         say(who, f"waits up to {seconds} s for {what}")
         wait_until(who, seconds, what, lambda: not awaited_services(inspect_swarm(who), node_ids))
         swarm = inspect_swarm(who)
+
     if names := one_offs_running_on(swarm, node_ids):
         return [
             f"{name} is a one-off that is still running, and a drain would kill it (wait until it has"
             f" finished, or stop it with 'docker service rm {name}' on a manager)"
             for name in names
         ]
+
     services = services_to_relocate(swarm, node_ids)
     if not services:
         return []
@@ -76,6 +79,7 @@ def paused(who: str, node_ids: Collection[str]) -> Iterator[None]:
 
 
 def resumed(spec: Json) -> Json:
+    """Returns a node's spec with the pause before a drain undone. A pause that the user has set stays."""
     if PAUSED_LABEL not in labels_of(spec):
         return spec
     availability = "active" if spec["Availability"] == "pause" else spec["Availability"]

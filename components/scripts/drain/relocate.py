@@ -17,7 +17,8 @@ PAUSE_SECONDS = 0.5
 
 
 def services_to_relocate(swarm: Swarm, node_ids: Collection[str]) -> list[Service]:
-    """Returns the services that run only on these nodes, start first in updates, and fit on other nodes."""
+    """Returns the services to move before these nodes are drained: those that run only on these nodes, have
+    the update order `start-first`, have no data, and fit on other nodes."""
     capacity, chosen = Capacity(swarm.services.values()), []
     for _, service in sorted(swarm.services.items()):
         spec = service.spec
@@ -25,10 +26,11 @@ def services_to_relocate(swarm: Swarm, node_ids: Collection[str]) -> list[Servic
             continue
         if service.lifecycle is Lifecycle.ONE_OFF or crash_loop(swarm, service):
             continue
-        places = {task.node_id for task in swarm.active_tasks(service) if task.is_running}
+
+        current_node_ids = {task.node_id for task in swarm.active_tasks(service) if task.is_running}
         fitting = swarm.fitting(spec.template.constraints)
-        others = [node for node in fitting if node.takes_tasks and node.id not in node_ids]
-        if places and places <= set(node_ids) and reserve(capacity, spec, others):
+        other_nodes = [node for node in fitting if node.takes_tasks and node.id not in node_ids]
+        if current_node_ids and current_node_ids <= set(node_ids) and reserve(capacity, spec, other_nodes):
             chosen.append(service)
     return chosen
 
@@ -37,10 +39,10 @@ def reserve(capacity: Capacity, spec: ServiceSpec, nodes: Sequence[Node]) -> boo
     """Reserves room for a service's replicas on these nodes, and returns whether there is room for all."""
     replica = [spec.with_replicas(1)]
     for _ in range(spec.replicas):
-        roomy = capacity.with_room(replica, nodes)
-        if not roomy:
+        nodes_with_room = capacity.with_room(replica, nodes)
+        if not nodes_with_room:
             return False
-        capacity.add(replica, roomy[0].id)
+        capacity.add(replica, nodes_with_room[0].id)
     return True
 
 
@@ -48,6 +50,7 @@ class Relocation:
     """The move of one service."""
 
     def __init__(self, who: str, service: Service, node_ids: Collection[str]) -> None:
+        """Starts the move with a forced update. node_ids: the nodes that the service must leave."""
         self.who = who
         self.before = self.service = service
         self.node_ids = node_ids
@@ -57,11 +60,14 @@ class Relocation:
         self.spec = update_service(who, service.id, ServiceSpec.forced)
 
     def observe(self, service: Service) -> None:
+        """Counts the tasks that run steadily on other nodes, and resumes an update that the swarm has
+        paused."""
         self.service, now = service, time.monotonic()
         running = [task for task in service.tasks if task.is_running and task.node_id not in self.node_ids]
         self.moved = sum(
             now - self.running_since.setdefault(task.id, now) >= STEADY_SECONDS for task in running
         )
+
         # The swarm pauses an update at the first exit, even if the next attempt succeeds.
         if service.update.is_paused and self.moved and not service.waiting_tasks:
             update_service(self.who, service.id, lambda spec: spec)
@@ -72,8 +78,9 @@ class Relocation:
 
     @property
     def has_failed(self) -> bool:
-        earlier = {task.id for task in self.before.tasks}
-        failed = (task for task in self.service.tasks if task.has_failed and task.id not in earlier)
+        """Whether the swarm has rolled the update back, or the new tasks of a replica keep failing."""
+        earlier_task_ids = {task.id for task in self.before.tasks}
+        failed = (task for task in self.service.tasks if task.has_failed and task.id not in earlier_task_ids)
         is_rolled_back = self.service.spec.template.force_count < self.spec.template.force_count
         return is_rolled_back or most_of_one_replica(failed) >= MOST_REJECTIONS
 
@@ -90,13 +97,15 @@ class Relocation:
 
 
 def relocate(who: str, services: Sequence[Service], node_ids: Collection[str], seconds: int) -> list[str]:
-    """Moves services to other nodes. Describes those that have no task there in the end, and undoes their
-    updates. One task is enough to keep a service up, so a slow update is not a failure."""
+    """Moves services off these nodes. If a service's new tasks keep failing, or none runs in time, undoes
+    that service's update. Returns a message for each such service. One new task is enough to keep a service
+    up, so a slow update is not a failure."""
     names = ", ".join(service.name for service in services)
     say(who, f"starts {names} on other nodes first")
     moves = [Relocation(who, service, node_ids) for service in services]
 
     def is_decided() -> bool:
+        """Inspects the services, and returns whether every move has finished or failed."""
         time.sleep(PAUSE_SECONDS)
         current = inspect_swarm(who).services
         moves[:] = [move for move in moves if move.service.name in current]
@@ -106,6 +115,7 @@ def relocate(who: str, services: Sequence[Service], node_ids: Collection[str], s
 
     seconds += int(max(service.spec.template.first_check_seconds for service in services))
     wait_until(who, seconds, f"{names} to run on other nodes", is_decided)
+
     failed = [move for move in moves if not move.is_done and (move.has_failed or not move.moved)]
     for move in failed:
         move.undo()

@@ -35,7 +35,8 @@ def incomplete_services(swarm: Swarm) -> set[str]:
 
 
 def are_starting(swarm: Swarm) -> bool:
-    """Returns whether a node is about to run a service's task for the first time."""
+    """Returns whether any task has been assigned to a node and is still starting. A task that replaces an
+    exited task does not count, because its service may be in a crash loop."""
     return any(
         task.node_id and is_starting(swarm, service, task) and not service.exit_before(task)
         for service in swarm.services.values()
@@ -67,11 +68,16 @@ def engine_clients(swarm: Swarm) -> list[str]:
 def left_worse_off(
     who: str, node_id: str, before: Mapping[str, int], seconds: int, comes_back: bool
 ) -> list[str]:
-    """Waits for a drained node's tasks to run elsewhere. Describes the services that still run fewer tasks
-    than `before` when the time is over, or as soon as it is certain that one of them will not recover.
-    comes_back: whether the node comes back, and with it the tasks that fit only there."""
+    """Waits for a drained node's tasks to run elsewhere. Returns a message for each service that still lacks
+    tasks after `seconds`, or as soon as any service is certain not to recover.
+
+    before: how many tasks each service ran before the drain.
+    comes_back: whether the node will be active again, so that tasks that fit only there may wait for it.
+    """
     swarm, began = inspect_swarm(who), time.monotonic()
-    earlier = {task.id for service in swarm.services.values() for task in service.tasks if task.has_ended}
+    ended_task_ids = {
+        task.id for service in swarm.services.values() for task in service.tasks if task.has_ended
+    }
 
     def reduced() -> list[Service]:
         services = [swarm.services[name] for name in sorted(before.keys() & swarm.services.keys())]
@@ -82,7 +88,10 @@ def left_worse_off(
         return [service for service in reduced() if not has_no_place(swarm, service, comes_back)]
 
     def is_hopeless(service: Service) -> bool:
-        rejected = (task for task in service.tasks if task.id not in earlier and task.state is State.REJECTED)
+        """Returns whether a service's new tasks keep being rejected, or have found no node for too long."""
+        rejected = (
+            task for task in service.tasks if task.id not in ended_task_ids and task.state is State.REJECTED
+        )
         is_stuck = {task.has_no_node for task in service.waiting_tasks} == {True}
         is_late = time.monotonic() - began >= NO_NODE_SECONDS
         return most_of_one_replica(rejected) >= MOST_REJECTIONS or (is_stuck and is_late)
@@ -93,6 +102,7 @@ def left_worse_off(
         return not worse_off() or any(map(is_hopeless, worse_off()))
 
     wait_until(who, seconds, "its tasks to run elsewhere", is_decided)
+
     for service in reduced():
         if any(task.node_id == node_id and not task.has_exited for task in service.stopped_replicas):
             say(
@@ -100,6 +110,7 @@ def left_worse_off(
                 f"warning: the drain has stopped {service.name}, and its restart policy does not start it"
                 f" again. To start it, run 'docker service update --force {service.name}' on a manager",
             )
+
     return [
         "{} runs {} of {} tasks ({})".format(
             service.name, *task_counts(swarm, service), why_not_running(service)
@@ -119,13 +130,17 @@ def why_not_running(service: Service) -> str:
 
 
 def has_no_place(swarm: Swarm, service: Service, comes_back: bool) -> bool:
-    """Returns whether no other node may run the tasks that a service waits for, or none will start."""
-    excused = f"{EXCLUDED}|{TAKEN}" if comes_back else EXCLUDED
+    """Returns whether a service's missing tasks cannot be expected to run elsewhere after a drain: no other
+    node is allowed to run them, or the swarm does not replace them. A lack of resources does not count.
+
+    comes_back: whether the drained node will be active again. Used ports and replica limits then count too.
+    """
+    expected_reasons = f"{EXCLUDED}|{TAKEN}" if comes_back else EXCLUDED
 
     def is_excused(error: str) -> bool:
-        _, found, text = error.partition("no suitable node")
+        _, separator, text = error.partition("no suitable node")
         reasons = filter(None, text.strip(" ()").split("; "))
-        return bool(found) and all(re.search(excused, reason) for reason in reasons)
+        return bool(separator) and all(re.search(expected_reasons, reason) for reason in reasons)
 
     if not service.waiting_tasks:
         return bool(service.stopped_replicas) or service.spec.mode.is_global

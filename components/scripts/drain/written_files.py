@@ -15,27 +15,28 @@ from shared.service_labels import IGNORE_FILES_LABEL
 
 
 def save_files_on(who: str, node_id: str) -> list[str]:
-    """Returns the lines of an error if the node must not be drained."""
+    """Archives the files that a node's containers have outside volumes. Returns the lines of an error if the
+    node must not be drained."""
     swarm = inspect_swarm(who)
-    subjects = [
-        subject for subject in scan_targets_of(swarm, swarm.services.values()) if subject.node_id == node_id
+    targets = [
+        target for target in scan_targets_of(swarm, swarm.services.values()) if target.node_id == node_id
     ]
-    if not subjects:
+    if not targets:
         return []
 
     try:
-        answer = call_on_node(node_id, partial(save_before_drain, subjects), ARCHIVE_SECONDS)
+        result = call_on_node(node_id, partial(save_before_drain, targets), ARCHIVE_SECONDS)
     except NodeError as error:
         # save-files.py comes over SSH, so it also reaches a node that starts no task.
         say(who, f"note: its files outside volumes cannot be checked before the drain: {error}")
         return []
 
-    scans = scans_of(subjects, answer)
+    scans = scans_of(targets, result)
     if errors := refusals(scans):
         ignore = (
             f"If the files do not matter, list their folders in the service's label `{IGNORE_FILES_LABEL}`."
         )
         return [*errors, f"{ignore} Deploy that label before you update the nodes."]
-    if any(found.findings for found in scans):
+    if any(scan.findings for scan in scans):
         say(who, f"has saved files outside volumes in {ARCHIVES}")
     return []

@@ -12,7 +12,7 @@ READ_SECONDS = 30
 
 
 def other_managers() -> list[str]:
-    """Returns their addresses. A worker's engine knows them too."""
+    """Returns the addresses of all managers except this node. This also works on a worker."""
     swarm = ask("GET", "/info")["Swarm"]
     managers = swarm.get("RemoteManagers") or []
     return [

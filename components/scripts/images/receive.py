@@ -36,6 +36,8 @@ class Upload:
         return {"missing": [name for name in names if not store.digest_of(name)]}
 
     def layer(self, diff_id: str, digest: str, size: int) -> Json:
+        """Receives a compressed layer, resuming an interrupted upload. Checks the layer's unpacked content
+        against `diff_id`, and stores the layer under that ID."""
         store.checked(diff_id, DIGEST)
         blob = store.PartialBlob(digest)
         # containerd keeps a compressed and an unpacked copy.
@@ -45,29 +47,34 @@ class Upload:
 
         signal.alarm(REQUEST_SECONDS)
         with gzip.open(store.blob_path(digest)) as content:
-            found, unpacked = store.hash_of(content)
-        if found != diff_id:
+            actual_diff_id, unpacked = store.hash_of(content)
+        if actual_diff_id != diff_id:
             raise StoreError(f"the layer {digest} does not have the content that its image names")
-        note_of(digest).write_text(str(size + unpacked))
+        size_file_of(digest).write_text(str(size + unpacked))
         store.link(diff_id, digest)
         return {}
 
     def chunks(self, size: int) -> Iterator[bytes]:
+        """Yields the next `size` bytes of the upload. An alarm ends the process if the transfer stalls."""
         signal.alarm(TRANSFER_SECONDS)
         for chunk in store.chunks_of(self.source, size):
             signal.alarm(TRANSFER_SECONDS)
             yield chunk
 
     def image(self, name: str, config: str) -> Json:
-        """Writes the manifest, for the layers as this store has compressed them."""
+        """Stores an image whose layers have been uploaded: writes its config and its manifest, and links
+        `name` to the manifest.
+
+        config: the image's config, in Base64.
+        """
         store.checked(name, f"{REPOSITORY}:{TAG}")
         content = base64.b64decode(config)
         layers = [store.digest_of(diff_id) for diff_id in json.loads(content)["rootfs"]["diff_ids"]]
         if not all(layers):
             raise StoreError(f"a layer of {name} is missing. Run `pulumi up` again")
 
-        notes = {note_of(layer) for layer in layers if layer}
-        self.engine_bytes += sum(bytes_in(note) for note in notes)
+        size_files = {size_file_of(layer) for layer in layers if layer}
+        self.engine_bytes += sum(bytes_in(size_file) for size_file in size_files)
         store.require_room(self.engine_bytes)
 
         manifest = {
@@ -79,25 +86,26 @@ class Upload:
         digest = store.add_bytes(json.dumps(manifest).encode())
         store.mark_used(digest)
         store.link(name, digest)
-        for note in notes:
-            note.unlink(missing_ok=True)
+        for size_file in size_files:
+            size_file.unlink(missing_ok=True)
         return {}
 
 
-def note_of(layer: str) -> Path:
+def size_file_of(layer: str) -> Path:
     """The file with the bytes that the engine will need for a new layer. A resumed upload counts it too."""
     return store.ROOT / "partial" / f"{layer}.size"
 
 
-def bytes_in(note: Path) -> int:
-    """Returns the size in a layer's note, or 0 if an earlier or a simultaneous upload has counted it."""
+def bytes_in(size_file: Path) -> int:
+    """Returns the number in a layer's size file, or 0 if another upload has already counted that layer."""
     try:
-        return int(note.read_text() or 0)
+        return int(size_file.read_text() or 0)
     except FileNotFoundError:
         return 0
 
 
 def use_image(name: str) -> bool:
+    """Returns whether the store has a complete image. If so, marks it as used, which delays its deletion."""
     digest = store.digest_of(name)
     if not (digest and store.has_image(digest)):
         return False
@@ -106,7 +114,8 @@ def use_image(name: str) -> bool:
 
 
 def fetch_deployed(names: Sequence[str]) -> None:
-    """Another manager may have an image that the swarm runs. A rebuild could have another digest."""
+    """Copies from other managers those of these images that the swarm already runs. That avoids a rebuild,
+    which could have a different digest."""
     if deployed := [image for image in images_in_use() if image.name in names]:
         # Most uploads do not need the HTTP client, which is slow to load.
         from images.sync import fetch_all
@@ -133,6 +142,7 @@ def main() -> None:
             "layer": upload.layer,
             "image": upload.image,
         }
+
         signal.alarm(REQUEST_SECONDS)
         for line in source:
             signal.alarm(REQUEST_SECONDS)

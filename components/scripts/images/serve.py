@@ -30,6 +30,7 @@ class Handler(BaseHTTPRequestHandler):
     disable_nagle_algorithm = True
 
     def handle(self) -> None:
+        """Handles an HTTP request, or rejects a TLS handshake."""
         # A client may hang up at any time, as when a pull is cancelled.
         with suppress(ConnectionError):
             if self.connection.recv(1, socket.MSG_PEEK) != TLS_HANDSHAKE:
@@ -49,6 +50,7 @@ class Handler(BaseHTTPRequestHandler):
         """Only errors go to the journal."""
 
     def send_status(self, is_found: bool) -> None:
+        """Sends 200 with an empty JSON object, or 404 with an error in the format of the registry API."""
         body = b"{}" if is_found else b'{"errors":[{"code":"UNKNOWN","message":"not found on any manager"}]}'
         self.send_head(HTTPStatus.OK if is_found else HTTPStatus.NOT_FOUND, "application/json", len(body))
         if self.command == "GET":
@@ -70,6 +72,7 @@ class Handler(BaseHTTPRequestHandler):
                 shutil.copyfileobj(body, self.wfile, store.CHUNK_BYTES)
 
     def send_local_blob(self, digest: str) -> bool:
+        """Sends a blob from this node's store. Returns False, and sends nothing, if the blob is not there."""
         path = store.blob_path(digest)
         if not path.exists():
             return False
@@ -79,13 +82,15 @@ class Handler(BaseHTTPRequestHandler):
 
 class EngineHandler(Handler):
     def do_GET(self) -> None:
-        found = re.fullmatch(rf"/v2/({REPOSITORY})/(?:manifests|blobs)/(?:({DIGEST})|({TAG}))", self.path)
-        digest = found and (found[2] or store.digest_of(f"{found[1]}:{found[3]}"))
+        """Serves a manifest or a blob to this node's engine, from the local store or from a manager."""
+        match = re.fullmatch(rf"/v2/({REPOSITORY})/(?:manifests|blobs)/(?:({DIGEST})|({TAG}))", self.path)
+        digest = match and (match[2] or store.digest_of(f"{match[1]}:{match[3]}"))
         if not (digest and (self.send_local_blob(digest) or self.relay(digest))):
             self.send_status(self.path == "/v2/")
 
     def relay(self, digest: str) -> bool:
-        """The engine checks the hash of what it gets."""
+        """Forwards a blob from another manager, and returns whether any manager had it. The engine checks the
+        hash of what it gets."""
         try:
             response = peers.request(peers.other_managers(), self.command, f"/blobs/{digest}")
         except EngineError as error:
@@ -98,18 +103,20 @@ class EngineHandler(Handler):
 
 class MemberHandler(Handler):
     def do_GET(self) -> None:
-        found = re.fullmatch(rf"/(blobs|images)/({DIGEST})", self.path)
+        """Handles another node's request to start a sync, to check for an image, or to download a blob."""
+        match = re.fullmatch(rf"/(blobs|images)/({DIGEST})", self.path)
         if self.path == "/sync":
             # systemd watches this file. `sync` takes nothing from the request: the swarm says what to fetch.
             (store.ROOT / "wake").write_bytes(b"")
             self.send_status(True)
-        elif found and found[1] == "images":
-            self.send_status(store.has_image(found[2]))
-        elif not (found and self.send_local_blob(found[2])):
+        elif match and match[1] == "images":
+            self.send_status(store.has_image(match[2]))
+        elif not (match and self.send_local_blob(match[2])):
             self.send_status(False)
 
 
 def main(client: str) -> None:
+    """Serves requests until the server has been idle for IDLE_SECONDS. client: `engine` or `members`."""
     handler = {"engine": EngineHandler, "members": MemberHandler}[client]
     server = ThreadingHTTPServer(("", 0), handler, bind_and_activate=False)
     server.socket = socket.socket(fileno=FIRST_SOCKET)

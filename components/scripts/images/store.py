@@ -50,6 +50,7 @@ def digest_of(name: str) -> Optional[str]:
 
 
 def link(name: str, digest: str) -> None:
+    """Points a name at a blob, by replacing the name's symbolic link atomically."""
     new = ROOT / "partial" / f"link-{os.getpid()}"
     new.unlink(missing_ok=True)
     new.symlink_to(blob_path(digest))
@@ -72,6 +73,7 @@ def has_part(part: Json) -> bool:
 
 
 def has_image(digest: str) -> bool:
+    """Returns whether the store has the manifest with this digest, and the manifest's config and layers."""
     try:
         # A larger blob is a layer, which must not be read into memory.
         return blob_path(digest).stat().st_size < CHUNK_BYTES and all(map(has_part, parts_of(digest)))
@@ -80,7 +82,8 @@ def has_image(digest: str) -> bool:
 
 
 def mark_used(image: str) -> None:
-    """A blob is deleted some time after its last use."""
+    """Sets the modification time of an image's blobs to now. A blob is deleted some time after its last
+    use."""
     with suppress(FileNotFoundError):
         for digest in (image, *(part["digest"] for part in parts_of(image))):
             with suppress(FileNotFoundError):
@@ -119,6 +122,7 @@ class PartialBlob:
     """A blob that is being received. What has arrived survives an interruption."""
 
     def __init__(self, digest: str) -> None:
+        """Opens and locks the blob's partial file, or a new file if another process is using that file."""
         self.digest = digest
         self.path = ROOT / "partial" / blob_path(digest).name
         self.file = self.path.open("a+b")
@@ -138,10 +142,12 @@ class PartialBlob:
                 require_room(len(chunk))
                 self.file.write(chunk)
             self.file.flush()
+
             self.file.seek(0)
             if hash_of(self.file)[0] != self.digest:
                 self.path.unlink()
                 raise StoreError(f"{self.digest} has arrived damaged. Run `pulumi up` again")
+
             os.fchmod(self.file.fileno(), 0o640)
             os.fsync(self.file.fileno())
             self.path.replace(blob_path(self.digest))
@@ -160,6 +166,8 @@ def keep_files(who: str) -> None:
 
 
 def delete_unused(since: float) -> None:
+    """Deletes the blobs that were last used before `since`, and their names. Does nothing while another
+    process has locked the store."""
     folder = os.open(ROOT, os.O_RDONLY)
     try:
         if try_lock(folder, fcntl.LOCK_EX):

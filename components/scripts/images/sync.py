@@ -19,6 +19,8 @@ UNREACHABLE_SECONDS = 10
 
 
 def sync(node: str) -> None:
+    """Deletes the images that the swarm no longer needs, and copies the missing images from other
+    managers."""
     started = time.time()
     images = images_in_use(with_previous=True)
     for image in images:
@@ -29,13 +31,15 @@ def sync(node: str) -> None:
 
 
 def fetch_all(images: Collection[Image]) -> dict[Image, str]:
-    """Returns why each image that is still missing could not be fetched."""
+    """Copies from other managers the images that this store lacks. Returns why each image that is still
+    missing could not be fetched."""
     missing = [
         image for image in images if not (store.has_image(image.digest) and store.digest_of(image.name))
     ]
     managers = peers.other_managers() if missing else []
     # If one manager has a damaged file, a later run asks another first.
     random.shuffle(managers)
+
     errors = {}
     store.keep_files("image store")
     for image in missing:
@@ -47,6 +51,8 @@ def fetch_all(images: Collection[Image]) -> dict[Image, str]:
 
 
 def fetch(managers: list[str], image: Image) -> None:
+    """Copies an image's missing blobs from other managers, and links the names of the image and its
+    layers."""
     if not store.blob_path(image.digest).exists():
         fetch_blob(managers, image.digest)
     config, *layers = store.parts_of(image.digest)
@@ -59,8 +65,8 @@ def fetch(managers: list[str], image: Image) -> None:
             store.link(diff_id, layer["digest"])
     store.mark_used(image.digest)
     # The name may belong to a newer build of the same sources.
-    named = store.digest_of(image.name)
-    if not (named and store.has_image(named)):
+    linked_digest = store.digest_of(image.name)
+    if not (linked_digest and store.has_image(linked_digest)):
         store.link(image.name, image.digest)
 
 
@@ -75,33 +81,38 @@ def fetch_blob(managers: list[str], digest: str) -> None:
 
 
 def await_second_copy(who: str, images: Collection[Image]) -> str:
-    """With several managers, waits until another one has each image. Returns a warning if none has."""
+    """Waits until a second manager has each image, if the swarm has several managers. Returns a warning about
+    the images that were not copied, or an empty string."""
     managers = peers.other_managers() if images else []
-    single = set(images) if managers else set()
+    uncopied = set(images) if managers else set()
     started = time.monotonic()
 
     def is_decided() -> bool:
+        """Prompts the other managers to sync. Returns whether all images are copied, or no manager
+        responds."""
         reachable = list(managers)
-        single.difference_update([image for image in single if peers.has_image(reachable, image.digest)])
-        if single:
+        uncopied.difference_update([image for image in uncopied if peers.has_image(reachable, image.digest)])
+        if uncopied:
             peers.wake(reachable)
             time.sleep(0.4)
-        return not single or (not reachable and time.monotonic() - started > UNREACHABLE_SECONDS)
+        return not uncopied or (not reachable and time.monotonic() - started > UNREACHABLE_SECONDS)
 
     wait_until(who, SECOND_COPY_SECONDS, "a second manager to copy the images", is_decided)
-    if not single:
+    if not uncopied:
         return ""
     return (
-        f"only the first manager has {', '.join(sorted(image.name for image in single))}, so its loss would"
+        f"only the first manager has {', '.join(sorted(image.name for image in uncopied))}, so its loss would"
         " need a new build. The other managers try to copy it each minute, and `journalctl --unit"
         " digitalocean-swarm-store-sync` on them says why that fails"
     )
 
 
 def share_images(who: str) -> None:
-    """Runs on the first manager when the members have changed."""
+    """Copies the images in use to this manager, and waits until a second manager has them. Runs on the first
+    manager when the members have changed."""
     if not store.is_installed():
         return
+
     images = images_in_use()
     errors = fetch_all(images)
     for image, error in errors.items():
@@ -111,15 +122,18 @@ def share_images(who: str) -> None:
 
 
 def images_in_the_way(leaving: Json) -> str:
-    """Copies a leaving manager's images to this one. Returns why it must stay, if that fails."""
+    """Copies a leaving manager's images to this manager. Returns why the leaving manager must stay, or an
+    empty string if it may leave."""
     address = (leaving.get("ManagerStatus") or {}).get("Addr", "").rpartition(":")[0]
     if not (reachability(leaving) == "reachable" and store.is_installed()):
         return ""
+
     responding = [address]
     needed = images_in_use()
     errors = fetch_all(needed)
     for image, error in fetch_all(images_in_use(with_previous=True) - needed).items():
         say("image store", f"warning: no rollback can use {image.name}, which could not be copied: {error}")
+
     for image, error in errors.items():
         if peers.has_image(responding, image.digest) or not responding:
             return f"its image {image.name} could not be copied: {error}. See `digitalocean-swarm status`"

@@ -79,12 +79,14 @@ def ended_task(run: Optional[Service]) -> Optional[Task]:
 
 
 def outcome_of(task: Task) -> tuple[int, str]:
+    """Returns the exit status and the error message of a task that has ended."""
     if task.has_failed:
         return task.exit_code if task.exit_code > 0 else NO_STATUS, task.public_error
     return (0, "") if task.has_exited else (NO_STATUS, "it was stopped, because its node was drained or lost")
 
 
 def finish_runs(who: str) -> None:
+    """Saves the outcome and the log of each job run that has ended, and removes the run's service."""
     services = inspect_jobs(who)
     for run in services.values():
         if run.spec.is_run and (task := ended_task(run)):
@@ -98,8 +100,11 @@ def finish_runs(who: str) -> None:
 
 
 def save_outcome(job: Job, run: Service, task: Task) -> None:
+    """Saves a run's result in its job's history, and saves its log. Does nothing if the history no longer
+    lists that run as started."""
     if str(job.history.started) != run.spec.label(STARTED_LABEL):
         return
+
     log = log_of(run, task.error)
     try:
         job.state.write(asdict(job.history.ended(*outcome_of(task))))
@@ -116,6 +121,7 @@ def log_of(run: Service, error: str = "") -> bytes:
 
 
 def save_log(run: Service, log: bytes) -> None:
+    """Stores a run's log in a swarm config, which replaces the log of the job's previous run."""
     job = run.spec.label(RUN_LABEL)
     if read_config(name_for(job, "log")) != log:
         remove("configs", name_for(job, "log"))
@@ -123,26 +129,33 @@ def save_log(run: Service, log: bytes) -> None:
 
 
 def start(who: str, job: Job, history: History) -> None:
-    """history: the job's history with the new run. Fails if the job's history has changed meanwhile."""
+    """Starts a run, as a copy of the job's service with one replica. Fails if another process has changed the
+    job's history meanwhile.
+
+    history: the job's history, including the new run.
+    """
     spec = job.definition.spec
     job.state.write(asdict(history))
     # A run that is removed with its stack reports no end, so it counts as failed until it succeeds.
     record_outcome(who, job.name, spec.data, False)
-    own = {RUN_LABEL: job.name}
+
+    run_label = {RUN_LABEL: job.name}
     labels = {
         STACK_LABEL: spec.stack,
         OWNER_LABEL: spec.label(OWNER_LABEL),
         LIFECYCLE_LABEL: Lifecycle.ONE_OFF.value,
     }
-    labels |= {**own, STARTED_LABEL: str(history.started)}
-    template = spec.template.with_container(Labels={**spec.template.container.get("Labels", {}), **own})
+    labels |= {**run_label, STARTED_LABEL: str(history.started)}
+    template = spec.template.with_container(Labels={**spec.template.container.get("Labels", {}), **run_label})
     run = spec.with_template(template).with_replicas(1).changed(Name=name_for(job.name, "run"), Labels=labels)
+
     login = read_config(spec.label(LOGIN_LABEL)) if spec.label(LOGIN_LABEL) else b""
     ask("POST", "/services/create", run.body, json.loads(login or b"{}"))
 
 
 def settled(job: Job, now: float) -> History:
-    """Returns the history, in which a run without a service has failed. It is not repeated."""
+    """Returns a job's history. If a run was started some time ago but has no service, the returned history
+    shows that run as failed. Such a run is not repeated."""
     history = job.history
     if history.started and not job.run and now - history.started > MISSED_SECONDS / 2:
         return history.ended(NO_STATUS, "its service was not created, or was removed by hand")
@@ -150,6 +163,7 @@ def settled(job: Job, now: float) -> History:
 
 
 def run_due_jobs(who: str, now: float) -> None:
+    """Records the runs that have ended, and starts each job whose scheduled time has come."""
     finish_runs(who)
     services = inspect_jobs(who)
     for name in (name for name, service in services.items() if service.spec.defines_job):
@@ -158,6 +172,7 @@ def run_due_jobs(who: str, now: float) -> None:
             before = settled(job, now)
             if job.history.started and not before.started:
                 record_outcome(who, name, job.definition.spec.data, False)
+
             history = before.at(job.triggers, now)
             if history.started == before.started:
                 job.state.write(asdict(history))
@@ -172,7 +187,8 @@ def run_due_jobs(who: str, now: float) -> None:
 
 
 def jobs_with_histories(swarm: Swarm) -> Iterator[tuple[Job, History]]:
-    """A history includes the end of a run that the timer has not recorded yet."""
+    """Yields each job of the swarm with its history. A history includes the end of a run that the timer has
+    not recorded yet."""
     for name, service in sorted(swarm.services.items()):
         if service.spec.defines_job:
             job = job_of(swarm.services, name)

@@ -38,7 +38,8 @@ class Keeper:
         self.last_error = ""
 
     def run(self) -> None:
-        """A container may live for less than a tick, so Docker's events end the pause."""
+        """Calls `tick` forever: each second, and whenever a task's container starts or exits, because a
+        container may live for less than a second."""
         filters = {"type": ["container"], "event": ["start", "die"], "label": [TASK_LABEL]}
         events = f"/events?{urlencode({'filters': json.dumps(filters)})}"
         while True:
@@ -50,28 +51,35 @@ class Keeper:
             time.sleep(TICK_SECONDS)
 
     def tick(self, has_changed: bool) -> None:
-        """On a full disk, any step may fail, and the others must still run."""
+        """Links, collects, trims and compresses the logs once. On a full disk, any of those actions may fail,
+        and the others must still run.
+
+        has_changed: whether the containers must be listed again.
+        """
         if has_changed:
             self.list_at = 0
-        for step in (self.link_all, self.link_running, self.take_over, self.trim, self.compress):
+        for action in (self.link_all, self.link_running, self.take_over, self.trim, self.compress):
             try:
                 self.store.create()
                 with self.store.locked():
-                    step()
+                    action()
             except (EngineError, OSError) as error:
                 if str(error) != self.last_error:
                     say("logs", f"error: {error}")
                 self.last_error = str(error)
 
     def link_all(self) -> None:
+        """Lists the containers of all stacks, if a new listing is due, and hard-links their log files."""
         if time.monotonic() < self.list_at or not is_docker_active():
             return
+
         listed = ask(
             "GET", "/containers/json", all=1, filters=json.dumps({"label": [TASK_LABEL, STACK_LABEL]})
         )
         origins = {entry["Id"]: origin for entry in listed if (origin := describe(entry))}
         stopped = {entry["Id"] for entry in listed if entry["State"] == "exited"}
         self.running = {container: origins[container] for container in origins.keys() - stopped}
+
         self.link(origins)
         self.list_at = time.monotonic() + TRIM_SECONDS
 
@@ -79,6 +87,7 @@ class Keeper:
         self.link(self.running)
 
     def link(self, origins: Mapping[str, Origin]) -> None:
+        """Hard-links each log file of these containers into the store. origins: by container ID."""
         for container, origin in origins.items():
             # Docker has just deleted or rotated it.
             with suppress(FileNotFoundError):
@@ -99,11 +108,14 @@ class Keeper:
 
 
 def is_docker_active() -> bool:
-    """A connection to its socket would make systemd start an engine that somebody has stopped."""
+    """Returns whether systemd reports Docker as active. A connection to its socket would make systemd start
+    an engine that somebody has stopped."""
     return subprocess.call(["systemctl", "--quiet", "is-active", "docker.service"]) == 0
 
 
 def describe(container: Json) -> Optional[Origin]:
+    """Returns a container's stack, service, task and creation time, or None if they do not fit a file
+    name."""
     labels = container["Labels"]
     name, _, task_id = labels[TASK_LABEL].rpartition(".")
     service, _, slot = name.rpartition(".")

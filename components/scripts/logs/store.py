@@ -54,7 +54,8 @@ class Store:
 
     @contextmanager
     def locked(self) -> Iterator[None]:
-        """remove-stack.sh takes this lock too, because it would miss a file that is being moved."""
+        """Locks the store during the `with` block. remove-stack.sh takes this lock too, because it would miss
+        a file that is being moved."""
         folder = os.open(self.root, os.O_RDONLY)
         try:
             fcntl.flock(folder, fcntl.LOCK_EX)
@@ -63,6 +64,8 @@ class Store:
             os.close(folder)
 
     def link(self, file: Path, origin: Origin) -> None:
+        """Hard-links a log file into the store, under a name made of its origin and its inode number."""
+
         def name_for(path: Path) -> Path:
             return self.linked / ",".join((*origin, str(path.stat().st_ino)))
 
@@ -84,10 +87,12 @@ class Store:
         return size
 
     def compress(self, seconds: float) -> None:
+        """Compresses the log files that Docker has deleted, smallest first, for about `seconds`."""
         deadline = time.monotonic() + seconds
-        for file, status in sorted(files_in(self.plain), key=lambda found: found[1].st_size):
+        for file, status in sorted(files_in(self.plain), key=lambda entry: entry[1].st_size):
             if time.monotonic() > deadline:
                 return
+
             # After a crash, it may be a link to a log.
             self.temporary.unlink(missing_ok=True)
             try:
@@ -103,11 +108,14 @@ class Store:
                 self.temporary.unlink(missing_ok=True)
 
     def trim(self, days: int, most_bytes: int = MOST_BYTES) -> int:
-        """Deletes what is too old, and then the oldest files of the largest service. Returns the limit."""
+        """Deletes the logs that are older than `days`. While the store exceeds its size limit, also deletes
+        the oldest file of the service with the most logs. Returns that limit in bytes."""
         files: dict[tuple[str, ...], list[tuple[float, int, Path]]] = defaultdict(list)
         for file, status in (*files_in(self.plain), *files_in(self.compressed)):
             files[origin_of(file)[:2]].append((status.st_mtime, status.st_size + BLOCK_BYTES, file))
-        sizes = {service: sum(size for _, size, _ in own) for service, own in files.items()}
+        sizes = {
+            service: sum(size for _, size, _ in service_files) for service, service_files in files.items()
+        }
         limit = min(most_bytes, (shutil.disk_usage(self.root).free + sum(sizes.values())) // DISK_SHARE)
         deleted_until: dict[tuple[str, ...], float] = {}
 
@@ -116,22 +124,25 @@ class Store:
             file.unlink(missing_ok=True)
             sizes[service] -= size
 
-        for service, own in files.items():
-            own.sort(reverse=True)
-            while own and own[-1][0] < time.time() - days * DAY:
+        for service, service_files in files.items():
+            service_files.sort(reverse=True)
+            while service_files and service_files[-1][0] < time.time() - days * DAY:
                 delete_oldest(service)
         while sum(sizes.values()) > limit:
             delete_oldest(max(sizes, key=sizes.__getitem__))
+
         # A mark needs space, so it comes last.
         for service, until in deleted_until.items():
             self.mark_trimmed(service, until)
         return limit
 
     def mark_trimmed(self, service: Sequence[str], until: float) -> None:
-        mark = self.trimmed / ",".join((*service, "", ""))
-        if not mark.exists() or mark.stat().st_mtime < until:
-            mark.touch()
-            os.utime(mark, (until, until))
+        """Saves the time up to which a service's logs were deleted, as the modification time of an empty
+        file."""
+        marker = self.trimmed / ",".join((*service, "", ""))
+        if not marker.exists() or marker.stat().st_mtime < until:
+            marker.touch()
+            os.utime(marker, (until, until))
 
 
 def files_in(folder: Path) -> Iterator[tuple[Path, os.stat_result]]:

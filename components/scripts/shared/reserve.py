@@ -7,9 +7,11 @@ RESERVE_BYTES = 256 * 2**20
 
 
 def keep_reserve(docker_root: str) -> None:
+    """Creates the reserve file in Docker's data root, if the file is missing and the disk has enough room."""
     path = f"{docker_root}/digitalocean-swarm-reserve"
     if os.path.exists(path) or not os.path.isdir(docker_root):
         return
+
     disk = os.statvfs(docker_root)
     # The reserve must not be what brings the disk over the limit of an alert.
     if disk.f_bavail - RESERVE_BYTES / disk.f_frsize > disk.f_blocks / 8:

@@ -35,6 +35,8 @@ def read_task_log(task_id: str, has_tty: bool = False, **query: object) -> Itera
 
 
 def response_to(path: str) -> Iterator[bytes]:
+    """Sends a GET request to the engine, and yields the response's body as it arrives. Yields empty bytes
+    after each second without data, so that the caller can stop."""
     with socket.socket(socket.AF_UNIX) as connection:
         connection.settimeout(QUIET_SECONDS)
         connection.connect(SOCKET)
@@ -60,12 +62,15 @@ def response_to(path: str) -> Iterator[bytes]:
 
 
 def split_frames(buffer: bytes) -> tuple[list[Frame], bytes]:
+    """Splits Docker's multiplexed log stream. Returns the complete frames, and the remaining bytes."""
     frames = []
-    at = 0
-    while len(buffer) >= (end := at + HEADER_BYTES + int.from_bytes(buffer[at + 4 : at + 8], "big")):
-        frames.append((buffer[at], buffer[at + HEADER_BYTES : end]))
-        at = end
-    return frames, buffer[at:]
+    offset = 0
+    while len(buffer) >= (
+        end := offset + HEADER_BYTES + int.from_bytes(buffer[offset + 4 : offset + 8], "big")
+    ):
+        frames.append((buffer[offset], buffer[offset + HEADER_BYTES : end]))
+        offset = end
+    return frames, buffer[offset:]
 
 
 def split_lines(buffer: bytes) -> tuple[list[Frame], bytes]:

@@ -31,5 +31,6 @@ def slug(text: str) -> str:
 
 
 def printable(text: str) -> str:
-    """A visitor may have chosen a file's name, which must not start a line or control the terminal."""
+    """Replaces unprintable characters with `?`. A visitor may have chosen a file's name, which must not start
+    a line or control the terminal."""
     return "".join(character if character.isprintable() else "?" for character in text)

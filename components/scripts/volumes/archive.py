@@ -25,20 +25,22 @@ def export(name: str, source: str, stop: bool) -> None:
     """Reports to the CLI which node has the data to export. stop: whether to stop the services that use the
     data until the CLI has finished."""
     if not stop:
-        node, found = locate(take_inventory(COMMAND).swarm, name, source)
-        writers = {writer.service or writer.name for writer in found.writers}
+        node, on_disk = locate(take_inventory(COMMAND).swarm, name, source)
+        writers = {writer.service or writer.name for writer in on_disk.writers}
         reply({"from": node.hostname, "writers": sorted(writers)})
         return
+
     with membership_lock(COMMAND):
         inventory = take_inventory(COMMAND)
         swarm = inventory.swarm
-        node, found = locate(swarm, name, source)
-        record = name if name in node.data_labels else template_of(swarm, node, name) or name
-        group = group_to_export(swarm, node, record)
-        preflight.refuse(against_stop(node, name, found))
+        node, on_disk = locate(swarm, name, source)
+        labelled_name = name if name in node.data_labels else template_of(swarm, node, name) or name
+        group = group_to_export(swarm, node, labelled_name)
+        preflight.refuse(against_stop(node, name, on_disk))
         preflight.refuse(
-            preflight.against_stopping(swarm, group), preflight.against_a_stopped_copy(group, {name: found})
+            preflight.against_stopping(swarm, group), preflight.against_a_stopped_copy(group, {name: on_disk})
         )
+
         if group.due:
             with locked(inventory, group) as volume_lock:
                 reply({"from": node.hostname, "writers": [], "hold": volume_lock.announcement})
@@ -47,8 +49,9 @@ def export(name: str, source: str, stop: bool) -> None:
     reply({"from": node.hostname, "writers": []})
 
 
-def against_stop(node: Node, name: str, found: OnDisk) -> Iterator[str]:
-    for service in (writer.service for writer in found.writers if writer.service):
+def against_stop(node: Node, name: str, on_disk: OnDisk) -> Iterator[str]:
+    """Yields the reasons why `volumes export --stop` cannot stop the services that write to this data."""
+    for service in (writer.service for writer in on_disk.writers if writer.service):
         if ANONYMOUS.fullmatch(name):
             yield (
                 f"{name[:12]} is an anonymous volume, so {service} would start again with an empty one."
@@ -67,30 +70,33 @@ def locate(swarm: Swarm, name: str, source: str) -> tuple[Node, OnDisk]:
     refuse_tmpfs(swarm, name)
     if is_template(name):
         raise Refusal(f"{name} is a template for volume names, not a volume; {LISTED} of its volumes")
+
     if source:
         nodes = [find_node(swarm, source)]
     else:
         nodes = [node for node in swarm.nodes if node.is_ready and template_of(swarm, node, name)]
         if swarm.nodes_with(name) or not nodes:
             nodes = [find_origin(swarm, name, source)]
+
     inspected = [(node, inspect_disk(node, [name])[name]) for node in nodes]
-    copies = [(node, found) for node, found in inspected if found.content is not Content.MISSING]
+    copies = [(node, on_disk) for node, on_disk in inspected if on_disk.content is not Content.MISSING]
     if not copies:
         places = " or ".join(node.title for node in nodes)
         raise Refusal(f"{name} does not exist on {places}, so there is nothing to export; {LISTED}")
     if len(copies) > 1:
         places = " and on ".join(node.title for node, _ in copies)
         raise Refusal(f"there is a {name} on {places}; choose a node with --from")
-    node, found = copies[0]
+
+    node, on_disk = copies[0]
     if node.data_labels.get(name) == INCOMING:
         raise Refusal(f"the {name} on {node.title} is an incomplete copy; choose another node with --from")
-    if found.content is Content.DEVICE and not found.containers:
+    if on_disk.content is Content.DEVICE and not on_disk.containers:
         raise Refusal(
             f"{name} on {node.title} has a driver or a device, and cannot be read while no container has it"
             " mounted"
         )
-    preflight.refuse(preflight.against_reading(node, {name: found}))
-    return node, found
+    preflight.refuse(preflight.against_reading(node, {name: on_disk}))
+    return node, on_disk
 
 
 def receive(name: str, to: str, is_upload: bool = False) -> None:
@@ -101,31 +107,36 @@ def receive(name: str, to: str, is_upload: bool = False) -> None:
         swarm = inventory.swarm
         if any(name in service.spec.in_memory for service in swarm.users(name)):
             refuse_tmpfs(swarm, name)
+
         replaced = replaced_data_labels(swarm, name)
         # Change the node labels of the copies that the import replaces, but only in memory until the import
         # is complete. `missing_data` then includes the services that used those copies, so that they
         # are pinned to the imported data.
         for node, value in replaced.items():
             inventory.label(node, key_of(name), value)
+
         target = find_node(swarm, to) if to else choose_node(swarm, inventory.swarm, name)
-        found = inspect_disk(target, [name])[name]
-        is_leftover = target.data_labels.get(name) in (INCOMING, MOVED) and found.content is Content.FILES
-        if found.writers:
-            raise Refusal(f"{found.writers[0].title} writes to {name} on {target.title}. Stop it first")
-        if not found.is_vacant and not is_leftover:
+        on_disk = inspect_disk(target, [name])[name]
+        is_leftover = target.data_labels.get(name) in (INCOMING, MOVED) and on_disk.content is Content.FILES
+        if on_disk.writers:
+            raise Refusal(f"{on_disk.writers[0].title} writes to {name} on {target.title}. Stop it first")
+        if not on_disk.is_vacant and not is_leftover:
             raise Refusal(preflight.occupied(target, name))
         groups = [pinned_group(swarm, node, name) for node, value in replaced.items() if value is None]
         preflight.refuse(*(preflight.against_stopping(swarm, group) for group in groups))
+
         reply({"to": target.hostname})
         expect("go")
-        marking = take_inventory(COMMAND)
-        completed = [service for group in groups for service in prepare(marking, group)]
-        marking.set_data_labels(target, {name: INCOMING}).save()
+
+        fresh_inventory = take_inventory(COMMAND)
+        completed = [service for group in groups for service in prepare(fresh_inventory, group)]
+        fresh_inventory.set_data_labels(target, {name: INCOMING}).save()
         for group in (group for group in groups if group.node is not target):
-            marking.set_data_labels(group.node, {name: None}).save()
+            fresh_inventory.set_data_labels(group.node, {name: None}).save()
         inventory.label(target, key_of(name), INCOMING)
         reply({"completed": completed})
         expect("done")
+
         inventory.label_imported_copy(target, name)
         if not is_path(name):
             inventory.label(
@@ -157,14 +168,19 @@ def replaced_data_labels(swarm: Swarm, name: str) -> Mapping[Node, Optional[str]
 
 def choose_node(swarm: Swarm, after: Swarm, name: str) -> Node:
     """Chooses the node for an import, among the nodes that meet the waiting services' constraints. Prefers a
-    node whose labels already record the data, and then a node that has the path on a block volume.
-    after: the swarm without the records that the import replaces."""
+    node that already has a label for the data, and then a node that has the path on a block volume.
+
+    after: the swarm without the data labels that the import replaces.
+    """
     waiting = [
-        service for (other, _), found in missing_data(after).items() if other == name for service in found
+        service
+        for (other, _), services in missing_data(after).items()
+        if other == name
+        for service in services
     ]
-    recorded = {node.id for node in swarm.nodes_with(name)}
+    labelled_node_ids = {node.id for node in swarm.nodes_with(name)}
     best = (
-        node_for_missing(after, waiting, [node for node in after.nodes if node.id in recorded])
+        node_for_missing(after, waiting, [node for node in after.nodes if node.id in labelled_node_ids])
         or node_for_missing(
             after, waiting, [node for node in after.nodes if is_path(name) and node.is_persistent(name)]
         )

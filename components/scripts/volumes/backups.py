@@ -42,38 +42,46 @@ def report_loss() -> None:
 
 
 def back_up(may_wait: bool) -> None:
-    """Takes this node's backups in the timer's unit, which has the time limit and the clean-up. may_wait:
-    whether to wait for a backup that is running instead, after which the plan must be published again."""
+    """Backs up this node's data through the systemd unit of scheduled backups, which has the time limit and
+    the clean-up. Reports the result to the CLI.
+
+    may_wait: if a backup is already running, only waits for its end, so that the CLI can try again.
+    """
     load_settings()
     if may_wait and Journal.load().step:
         reply({"progress": "waiting for the backup that is running"})
         follow_unit()
         reply({"wasBusy": True})
         return
+
     has_succeeded = follow_unit()
     reply({"hasSucceeded": has_succeeded, "lines": Journal.load().lines})
 
 
 def follow_unit() -> bool:
+    """Starts the backup's systemd unit, and sends its progress to the CLI until the unit ends. Returns
+    whether the unit has succeeded."""
     process = subprocess.Popen(["systemctl", "start", UNIT], stderr=subprocess.DEVNULL)
-    shown, since = "", time.monotonic()
+    reported, reported_at = "", time.monotonic()
     while process.poll() is None:
-        step = Journal.load().step
-        if step and (step != shown or time.monotonic() - since > REPEAT_SECONDS):
-            reply({"progress": step})
-            shown, since = step, time.monotonic()
+        activity = Journal.load().step
+        if activity and (activity != reported or time.monotonic() - reported_at > REPEAT_SECONDS):
+            reply({"progress": activity})
+            reported, reported_at = activity, time.monotonic()
         time.sleep(0.2)
     return process.returncode == 0
 
 
 def list_backups(names: Sequence[str], prefix: str) -> None:
-    """Lists the backups of this data and of the paths around it and inside it, or else of all data."""
+    """Sends the CLI the backups of these volumes and paths, including parent and child paths. If `names` is
+    empty, sends the backups of all data."""
     history = read_history(
-        COMMAND, lambda found: not names or any(overlaps(found, own) for own in names), prefix
+        COMMAND, lambda stored: not names or any(overlaps(stored, name) for name in names), prefix
     )
+
     backups: list[Json] = []
     for key, snapshots in history.snapshots.items():
-        larger = [before for before, _ in shrinkages(snapshots)]
+        before_shrinking = [before for before, _ in shrinkages(snapshots)]
         backups += (
             {
                 "name": name_in_key(key),
@@ -85,10 +93,11 @@ def list_backups(names: Sequence[str], prefix: str) -> None:
                 "isIncomplete": snapshot.is_incomplete,
                 "doubts": snapshot.incomplete_jobs,
                 "isSpare": snapshot.is_spare,
-                "isBeforeShrinking": snapshot in larger,
+                "isBeforeShrinking": snapshot in before_shrinking,
             }
             for snapshot in snapshots
         )
+
     reply(
         {
             "prefix": load_settings().with_prefix(prefix).storage.prefix,
@@ -101,6 +110,11 @@ def list_backups(names: Sequence[str], prefix: str) -> None:
 
 
 def fetch(backup: Json, name: str, prefix: str, without: Sequence[str]) -> None:
+    """Restores a backup into the volume or path `name`, and sends the progress to the CLI.
+
+    without: the folders of the backup to leave out.
+    """
+
     def progress(done: int) -> None:
         # Unlike `reply`, this raises an error if the CLI has exited, which stops the restore.
         percent = min(100, 100 * max(0, done) // max(1, backup["size"]))
@@ -117,16 +131,20 @@ def swap(swaps: Sequence[Json]) -> None:
 
 
 def record_origins(origins: Sequence[Json]) -> None:
-    """Records what a restore has put where. `Origin` in commands/remote/requests.ts describes an entry."""
+    """Stores in the swarm which volumes and paths a restore has filled, and which jobs' output may be
+    incomplete in them. Sends the CLI the jobs that were marked as incomplete before. `Origin` in
+    commands/remote/requests.ts describes an entry."""
     outcomes = read_outcomes(COMMAND)
-    former = {entry["name"]: find_incomplete_jobs(outcomes_for(outcomes, entry["name"])) for entry in origins}
+    former_jobs = {
+        entry["name"]: find_incomplete_jobs(outcomes_for(outcomes, entry["name"])) for entry in origins
+    }
     for entry in origins:
-        doubts = entry.get("doubts", [])
-        if doubts and "spare" in entry:
+        incomplete_jobs = entry.get("doubts", [])
+        if incomplete_jobs and "spare" in entry:
             # Under another name, other jobs will write to the data.
-            doubts = [UNKNOWN_JOB]
+            incomplete_jobs = [UNKNOWN_JOB]
         if entry.get("isPending"):
-            add_incomplete_jobs(COMMAND, entry["name"], doubts)
+            add_incomplete_jobs(COMMAND, entry["name"], incomplete_jobs)
         else:
-            record_origin(COMMAND, entry["name"], entry.get("spare", RESTORED), doubts)
-    reply({"formerDoubts": former})
+            record_origin(COMMAND, entry["name"], entry.get("spare", RESTORED), incomplete_jobs)
+    reply({"formerDoubts": former_jobs})

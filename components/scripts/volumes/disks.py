@@ -67,13 +67,14 @@ def inspect_disk(node: Node, names: Sequence[str], measure: bool = False) -> Map
             f"the `volumes` command exited before it had inspected {node.title}, so the data stays where it"
             " was"
         )
+
     return {
         name: OnDisk(
-            Content(found["content"]),
-            [Container(**container) for container in found["containers"]],
-            found.get("size"),
-            found["fileSystem"],
-            found["free"],
+            Content(entry["content"]),
+            [Container(**container) for container in entry["containers"]],
+            entry.get("size"),
+            entry["fileSystem"],
+            entry["free"],
         )
-        for name, found in json.loads(line).items()
+        for name, entry in json.loads(line).items()
     }

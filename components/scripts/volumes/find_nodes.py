@@ -19,24 +19,26 @@ def find_origin(swarm: Swarm, name: str, source: str) -> Node:
     """Returns the node to read `name` from. In order of preference: the node named by `source`, the node
     on which services write to it, the node that had it first (label value `here`), or the only node that has
     it. A copy that is abandoned comes last."""
-    holders = swarm.nodes_with(name)
-    if not holders:
+    nodes = swarm.nodes_with(name)
+    if not nodes:
         raise Refusal(f"no node is known to have {name}; {LISTED}")
     if source:
-        holders = [node for node in holders if node.hostname == source]
-        if not holders:
+        nodes = [node for node in nodes if node.hostname == source]
+        if not nodes:
             raise Refusal(f"{source} has no {name}; `digitalocean-swarm volumes` shows which node has it")
-    in_use = [node for node in holders if node in swarm.nodes_written(name)]
-    current = not_abandoned(holders, name)
-    meant = in_use or [node for node in current if node.copy_id(name) == HERE] or current or holders
-    if len(meant) > 1:
-        places = " and on ".join(node.title for node in meant)
+
+    in_use = [node for node in nodes if node in swarm.nodes_written(name)]
+    current = not_abandoned(nodes, name)
+    candidates = in_use or [node for node in current if node.copy_id(name) == HERE] or current or nodes
+    if len(candidates) > 1:
+        places = " and on ".join(node.title for node in candidates)
         raise Refusal(f"there is a {name} on {places}; choose a node with --from")
-    return find_node(swarm, meant[0].hostname)
+    return find_node(swarm, candidates[0].hostname)
 
 
 def refuse_tmpfs(swarm: Swarm, name: str) -> None:
-    is_recorded = any(node.copy_id(name) == MEMORY for node in swarm.nodes_with(name))
+    """Raises a Refusal if `name` exists only as a tmpfs volume."""
+    is_labelled = any(node.copy_id(name) == MEMORY for node in swarm.nodes_with(name))
     is_mounted = any(name in service.spec.in_memory for service in swarm.users(name))
-    if (is_recorded or is_mounted) and not swarm.has_data(name):
+    if (is_labelled or is_mounted) and not swarm.has_data(name):
         raise Refusal(f"{name} is a tmpfs volume, which has no files on a disk; {LISTED} of the data")

@@ -12,7 +12,7 @@ from model.swarm import Node, Swarm
 @dataclass(frozen=True)
 class Group:
     node: Node
-    # The values of the node's data labels (marks), keyed by volume name or path. Includes shared tmpfs
+    # The values of the node's data labels, keyed by volume name or path. Includes shared tmpfs
     # volumes.
     copy_ids: Mapping[str, str]
     services: Sequence[Service]
@@ -20,7 +20,7 @@ class Group:
     @property
     def data(self) -> list[str]:
         """The group's volumes and paths, without its tmpfs volumes."""
-        return [name for name, mark in self.copy_ids.items() if mark != MEMORY]
+        return [name for name, copy_id in self.copy_ids.items() if copy_id != MEMORY]
 
     @property
     def due(self) -> list[Service]:
@@ -32,20 +32,23 @@ class Group:
         ]
 
     def lacks_pin(self, service: Service) -> bool:
+        """Returns whether a service mounts any of the group's data without a constraint to that data's
+        node."""
         return any(name in service.spec.mounted and name not in service.spec.pins for name in self.copy_ids)
 
 
 def group_to_export(swarm: Swarm, node: Node, name: str) -> Group:
     """Returns the services to stop for an export: those that write to the data, and those that are pinned to
     it. Other services that only read the data keep running."""
-    mark = node.copy_id(name)
-    if mark is None or is_disposable(swarm, name):
+    copy_id = node.copy_id(name)
+    if copy_id is None or is_disposable(swarm, name):
         return Group(node, {}, [])
+
     users = users_of(swarm, node, name)
     writers = [service for service in users if name in service.spec.data and service.live_tasks]
     if not writers:
         return Group(node, {}, [])
-    return Group(node, {name: mark}, [user for user in users if name in user.spec.pins or user in writers])
+    return Group(node, {name: copy_id}, [user for user in users if name in user.spec.pins or user in writers])
 
 
 def pinned_group(swarm: Swarm, node: Node, name: str) -> Group:
@@ -58,11 +61,12 @@ def pinned_group(swarm: Swarm, node: Node, name: str) -> Group:
 def group_to_move(swarm: Swarm, node: Node, name: str) -> Group:
     """Returns everything that must move together with `name`: the services that use it, their other volumes
     and paths on the node, the services that use those, and so on."""
-    marks = {
-        other: mark
+    copy_ids = {
+        other: copy_id
         for other in node.data_labels
-        if (mark := node.copy_id(other)) and (other == name or not is_disposable(swarm, other))
+        if (copy_id := node.copy_id(other)) and (other == name or not is_disposable(swarm, other))
     }
+
     names = [name]
     services: dict[str, Service] = {}
     for linked in names:
@@ -70,9 +74,9 @@ def group_to_move(swarm: Swarm, node: Node, name: str) -> Group:
             spec = service.spec
             if linked in spec.pins or linked in spec.data or service.live_tasks:
                 services[spec.name] = service
-                names += sorted(((spec.mounted | spec.pins.keys()) & marks.keys()) - set(names))
+                names += sorted(((spec.mounted | spec.pins.keys()) & copy_ids.keys()) - set(names))
     return Group(
-        node, {linked: marks[linked] for linked in names}, [services[key] for key in sorted(services)]
+        node, {linked: copy_ids[linked] for linked in names}, [services[key] for key in sorted(services)]
     )
 
 
@@ -81,6 +85,7 @@ def users_of(swarm: Swarm, node: Node, name: str) -> list[Service]:
     services, and services whose data is labelled as disposable."""
 
     def uses(service: Service) -> bool:
+        """Returns whether a service is pinned to this node's copy, or mounts the data on this node."""
         spec = service.spec
         if name in spec.pins:
             return spec.pins[name] == node.copy_id(name)

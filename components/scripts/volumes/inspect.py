@@ -23,11 +23,13 @@ def inspect_data() -> None:
 
 
 def describe_data(swarm: Swarm, backups: Sequence[BackupState]) -> Json:
+    """Returns the report for the command `volumes`: each copy of a volume or path with the state of its
+    backup, the data that is missing or not backed up, and the services."""
     states = {
-        (found.target.hostname, found.target.name): {
-            "backup": {"state": found.state, "last": found.last, "warning": found.warning}
+        (backup.target.hostname, backup.target.name): {
+            "backup": {"state": backup.state, "last": backup.last, "warning": backup.warning}
         }
-        for found in backups
+        for backup in backups
     }
     spare = spare_copies(swarm, read_origins(COMMAND)) if backups else {}
     copies = [
@@ -42,8 +44,8 @@ def describe_data(swarm: Swarm, backups: Sequence[BackupState]) -> Json:
         "copies": sorted(copies, key=lambda copy: (copy["name"], copy["hostname"])),
         "missed": [
             {"name": name, "services": [service.name for service in waiting]}
-            for (name, mark), waiting in records.missing_data(swarm).items()
-            if mark != MEMORY
+            for (name, copy_id), waiting in records.missing_data(swarm).items()
+            if copy_id != MEMORY
         ],
         "notBackedUp": [
             {"name": name, "service": service.name}
@@ -55,6 +57,7 @@ def describe_data(swarm: Swarm, backups: Sequence[BackupState]) -> Json:
 
 
 def describe_copy(swarm: Swarm, node: Node, name: str) -> Json:
+    """Returns the report's entry for one node's copy of a volume or path."""
     users = records.writers_on(swarm, node, name)
     states = {INCOMING: "incomplete", MOVED: "old", ABANDONED: "old"}
     return {
@@ -72,6 +75,7 @@ def describe_copy(swarm: Swarm, node: Node, name: str) -> Json:
 
 
 def describe_service(swarm: Swarm, service: Service) -> Json:
+    """Returns a service's task counts, and the paths in its containers that are mounted or disposable."""
     spec = service.spec
     running, desired = task_counts(swarm, service)
     return {

@@ -40,9 +40,10 @@ def locked(inventory: Inventory, group: Group) -> Iterator[VolumeLock]:
     volume_lock = VolumeLock(
         {"stopped": stopped, "seconds": int(grace) + STOP_SECONDS, "completed": completed}
     )
+
     try:
         inventory.set_data_labels(
-            group.node, {name: f"{LOCKED}{mark}" for name, mark in group.copy_ids.items()}
+            group.node, {name: f"{LOCKED}{copy_id}" for name, copy_id in group.copy_ids.items()}
         ).save()
         yield volume_lock
     finally:
@@ -75,6 +76,7 @@ def pin(inventory: Inventory, group: Group, service: Service, is_completed: bool
 
 
 def without_tasks(spec: ServiceSpec) -> ServiceSpec:
+    """Returns the spec of a completed job or one-off, scaled to 0 so that it does not run again."""
     if spec.mode is Mode.REPLICATED_JOB:
         settings = {**spec.body["Mode"][spec.mode.value], "TotalCompletions": 0}
         return spec.changed(Mode={spec.mode.value: settings})

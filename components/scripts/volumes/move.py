@@ -34,6 +34,11 @@ MOST_FAILURES = 3
 
 
 def move(name: str, to: str, source: str) -> None:
+    """Moves a volume or path to the node `to`, together with its services and their other data. The services
+    are stopped while the CLI copies the files.
+
+    source: the hostname of the node to copy from, or empty to find that node.
+    """
     with membership_lock(COMMAND):
         inventory = take_inventory(COMMAND)
         swarm = inventory.swarm
@@ -43,12 +48,14 @@ def move(name: str, to: str, source: str) -> None:
             if node.hostname == to and node.has_abandoned(name) and not swarm.nodes_with(name):
                 inventory.label_copy(node, name)
         swarm = inventory.swarm
+
         if not swarm.nodes_with(name) and any(template_of(swarm, node, name) for node in swarm.nodes):
             raise Refusal(preflight.template_refusal(name))
         is_lost = any(name in user.spec.pins for user in swarm.users(name))
         if not swarm.nodes_with(name) and not is_path(name) and not is_lost:
             label_if_made_by_hand(inventory, swarm, name, source)
             swarm = inventory.swarm
+
         target = find_node(swarm, to)
         origin = target if not source and is_chosen(swarm, target, name) else find_origin(swarm, name, source)
         adopt(inventory, swarm, origin, name)
@@ -58,6 +65,7 @@ def move(name: str, to: str, source: str) -> None:
             old = [node.hostname for node in stale if name not in at_stake(inventory.swarm, node)]
             reply({"isThere": True, "old": old})
             return
+
         swarm = inventory.swarm
         origin, target = find_node(swarm, origin.hostname), find_node(swarm, to)
         group = group_to_move(swarm, origin, name)
@@ -65,9 +73,11 @@ def move(name: str, to: str, source: str) -> None:
         if origin.is_retiring:
             # The node is about to be drained. If that cannot succeed, its data should not move either.
             preflight.refuse(prepare_drain(COMMAND, [origin.id], DRAIN_SECONDS))
+
         uncreated = [other for other in group.data if other not in copied]
         reply({"from": origin.hostname, "names": copied, "uncreated": uncreated})
         expect("go")
+
         inventory.set_data_labels(target, dict.fromkeys(copied, INCOMING)).save()
         with locked(inventory, group) as volume_lock:
             reply(volume_lock.announcement)
@@ -80,18 +90,20 @@ def label_if_made_by_hand(inventory: Inventory, swarm: Swarm, name: str, source:
     """Searches the nodes for a volume that was created by hand, and records it in its node's labels. Such a
     volume is not recorded until a service has mounted it."""
     nodes = [node for node in swarm.nodes if node.is_ready and source in ("", node.hostname)]
-    unrecorded = (node for node in nodes if name not in node.data_labels)
-    found = [node for node in unrecorded if inspect_disk(node, [name])[name].content is not Content.MISSING]
-    if len(found) > 1:
-        raise Refusal(f"there is a {name} on {titles(found)}; choose a node with --from")
-    for node in found:
+    unlabelled = (node for node in nodes if name not in node.data_labels)
+    nodes_with_volume = [
+        node for node in unlabelled if inspect_disk(node, [name])[name].content is not Content.MISSING
+    ]
+    if len(nodes_with_volume) > 1:
+        raise Refusal(f"there is a {name} on {titles(nodes_with_volume)}; choose a node with --from")
+    for node in nodes_with_volume:
         inventory.label_copy(node, name)
 
 
 def is_chosen(swarm: Swarm, node: Node, name: str) -> bool:
     """Returns whether the target node already has a usable copy while no other copy is in use. The move then
     only selects that copy, and transfers no files."""
-    others = [holder for holder in swarm.nodes_with(name) if holder is not node]
+    others = [other for other in swarm.nodes_with(name) if other is not node]
     if not node.copy_id(name) or any(is_in_use(swarm, other, name) for other in others):
         return False
     return not others or inspect_disk(node, [name])[name].content is not Content.MISSING
@@ -106,14 +118,14 @@ def adopt(inventory: Inventory, swarm: Swarm, node: Node, name: str) -> None:
     """Makes new services, and services that are waiting for the volume or path `name`, use the copy on this
     node. Also removes the prefix `held:` from the node's label values. A move adds that prefix to stop the
     services, and leaves it behind if the manager fails during the move."""
-    marks = dict(group_to_move(swarm, node, name).copy_ids)
-    missed = [mark for other, mark in missing_data(inventory.swarm) if other == name]
+    copy_ids = dict(group_to_move(swarm, node, name).copy_ids)
+    missing_copy_ids = [copy_id for other, copy_id in missing_data(inventory.swarm) if other == name]
     if not is_in_use(swarm, node, name):
-        if len(missed) == 1:
-            marks[name] = missed[0]
+        if len(missing_copy_ids) == 1:
+            copy_ids[name] = missing_copy_ids[0]
         elif not swarm.writers(name) and not swarm.node_with_copy(name, HERE):
-            marks[name] = HERE
-    inventory.set_data_labels(node, marks).save()
+            copy_ids[name] = HERE
+    inventory.set_data_labels(node, copy_ids).save()
 
 
 def check(swarm: Swarm, group: Group, target: Node) -> list[str]:
@@ -124,6 +136,7 @@ def check(swarm: Swarm, group: Group, target: Node) -> list[str]:
         preflight.against_stopping(swarm, group),
         preflight.against_target(swarm, group, target),
     )
+
     source = inspect_disk(group.node, group.data, measure=True)
     preflight.refuse(
         preflight.against_reading(group.node, source),
@@ -137,23 +150,26 @@ def switch(inventory: Inventory, group: Group, target: Node, copied: Collection[
     """Switches the services to the new copy by moving the data labels, and returns the outcome. If a service
     fails and no service that writes the data becomes healthy on the target, the labels are moved back. Once
     such a service is healthy, it may have written to the new copy, so the data stays on the target."""
-    due = [service for service in group.due if preflight.may_run_on(target, group, service)]
-    earlier = {task.id for service in poll(due) for task in service.tasks if task.node_id}
+    movable = [service for service in group.due if preflight.may_run_on(target, group, service)]
+    earlier_task_ids = {task.id for service in poll(movable) for task in service.tasks if task.node_id}
+
     move_data_labels(inventory, group, target, group.node, copied)
-    restart(due)
+    restart(movable)
     unmark_copies(COMMAND, target, group.copy_ids)
-    awaited = [service for service in due if not was_failing(inventory.swarm, service)]
-    start = await_start(target, awaited, earlier)
+
+    awaited = [service for service in movable if not was_failing(inventory.swarm, service)]
+    start = await_start(target, awaited, earlier_task_ids)
     writers = [service for service in awaited if service.spec.data & group.copy_ids.keys()]
     rolls_back = bool(start.failures) and not any(
         service.name in start.healthy for service in writers or awaited
     )
+
     if rolls_back:
         move_data_labels(inventory, group, group.node, target, copied)
         restart(group.due)
         unmark_copies(COMMAND, group.node, group.copy_ids)
     return {
-        "excluded": [service.name for service in group.due if service not in due],
+        "excluded": [service.name for service in group.due if service not in movable],
         "failures": start.failures,
         "wentBack": rolls_back,
     }
@@ -174,7 +190,7 @@ def move_data_labels(
     """Moves the data labels from the node `other` to the node `to`. The order ensures that the two nodes
     never both match a service's constraint, and that one of them always records the data."""
     inventory.set_data_labels(
-        other, {name: f"{LOCKED}{mark}" for name, mark in group.copy_ids.items()}
+        other, {name: f"{LOCKED}{copy_id}" for name, copy_id in group.copy_ids.items()}
     ).save()
     inventory.set_data_labels(to, group.copy_ids).save()
     inventory.set_data_labels(
@@ -193,14 +209,17 @@ class Start:
 def await_start(node: Node, services: Sequence[Service], earlier: Collection[str]) -> Start:
     """Waits until each service has either failed or run all its replicas on `node` for STEADY_SECONDS.
     earlier: the IDs of the tasks from before the move, which are ignored."""
-    start, began, left = Start(), time.monotonic(), list(services)
-    since: dict[str, float] = {}
-    while left:
-        now, polled, left = time.monotonic(), poll(left), []
+    start, began, pending = Start(), time.monotonic(), list(services)
+    running_since: dict[str, float] = {}
+    while pending:
+        now, polled, pending = time.monotonic(), poll(pending), []
         for service in polled:
             tasks = [task for task in service.tasks if task.node_id == node.id and task.id not in earlier]
             running = [task for task in tasks if task.is_running]
-            steady = [task for task in running if now - since.setdefault(task.id, now) >= STEADY_SECONDS]
+            steady = [
+                task for task in running if now - running_since.setdefault(task.id, now) >= STEADY_SECONDS
+            ]
+
             if steady:
                 start.healthy.add(service.name)
             if len(steady) >= service.spec.replicas:
@@ -208,12 +227,13 @@ def await_start(node: Node, services: Sequence[Service], earlier: Collection[str
             if has_given_up(service, tasks) or now - began >= START_SECONDS:
                 start.failures.append(f"{service.name}: {failure_reason(service, tasks)}")
             else:
-                left.append(service)
+                pending.append(service)
         time.sleep(0.5)
     return start
 
 
 def has_given_up(service: Service, tasks: Sequence[Task]) -> bool:
+    """Returns whether to stop waiting for a service: it has completed, or a replica has exited too often."""
     template = service.spec.template
     attempts = (template.body.get("RestartPolicy") or {}).get("MaxAttempts") or MOST_FAILURES
     limit = 1 if template.restart is Restart.NONE else min(attempts, MOST_FAILURES)

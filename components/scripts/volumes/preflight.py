@@ -20,14 +20,15 @@ MIB = 2**20
 SPARE_BYTES = 16 * MIB
 
 
-def refuse(*found: Iterable[str]) -> None:
+def refuse(*checks: Iterable[str]) -> None:
     """Raises a Refusal with all reasons, if there are any."""
-    reasons = list(dict.fromkeys(reason for reasons in found for reason in reasons))
+    reasons = list(dict.fromkeys(reason for reasons in checks for reason in reasons))
     if reasons:
         raise Refusal("nothing was stopped or copied:" + "".join(f"\n  - {reason}" for reason in reasons))
 
 
 def against_stopping(swarm: Swarm, group: Group) -> Iterator[str]:
+    """Yields the reasons why a group's services cannot be stopped safely for a copy."""
     node = group.node
     if group.due and node.availability is Availability.PAUSE:
         yield f"{node.title} is paused, so the swarm would not stop its tasks: make the node active first"
@@ -54,13 +55,18 @@ def may_be_scaled_down(service: Service) -> bool:
 
 
 def against_pinning(swarm: Swarm, group: Group, service: Service) -> Iterator[str]:
+    """Yields a reason if a service may run on several nodes, and so cannot be pinned to the group's node."""
     spec = service.spec
     node_ids = {task.node_id for task in service.live_tasks}
-    others = [node for node in swarm.nodes if node.id in node_ids and node is not group.node]
+    other_nodes = [node for node in swarm.nodes if node.id in node_ids and node is not group.node]
     has_template = spec.replicas > 1 and any(map(is_template, spec.mounted))
-    if others or spec.should_be_spread or has_template:
+    if other_nodes or spec.should_be_spread or has_template:
         name = min(spec.mounted & group.copy_ids.keys())
-        why = f"it also runs on {titles(others)}" if others else "its replicas may run on several nodes"
+        why = (
+            f"it also runs on {titles(other_nodes)}"
+            if other_nodes
+            else "its replicas may run on several nodes"
+        )
         yield f"{spec.name} mounts {name}, and is not pinned to it: {why}. {scale_down(spec.name)}"
 
 
@@ -69,8 +75,9 @@ def scale_down(service: str) -> str:
 
 
 def against_reading(node: Node, disk: Mapping[str, OnDisk]) -> Iterator[str]:
-    for name, found in disk.items():
-        if found.content is Content.SINGLE_FILE:
+    """Yields a reason for each path that cannot be copied because it is a single file."""
+    for name, on_disk in disk.items():
+        if on_disk.content is Content.SINGLE_FILE:
             yield f"{name} on {node.title} is a single file, and only folders are copied: copy it by hand"
 
 
@@ -78,61 +85,66 @@ def against_a_stopped_copy(group: Group, disk: Mapping[str, OnDisk]) -> Iterator
     """Yields the reasons why data cannot be copied with its services stopped. disk: the state of the data on
     the group's node."""
     stopped, node = {service.name for service in group.services}, group.node.title
-    for name, found in disk.items():
-        if found.content is Content.DEVICE:
+    for name, on_disk in disk.items():
+        if on_disk.content is Content.DEVICE:
             yield (
                 f"{name} on {node} has a driver or a device, so its files cannot be read while its services"
                 " are stopped. Export it without --stop, or make a dump"
             )
-        for writer in found.writers:
+        for writer in on_disk.writers:
             if writer.service not in stopped:
-                how = "Stop it, or mount the data read-only"
-                yield f"{writer.title} writes to {name} on {node}, and this command cannot stop it. {how}"
+                fix = "Stop it, or mount the data read-only"
+                yield f"{writer.title} writes to {name} on {node}, and this command cannot stop it. {fix}"
 
 
 def against_moving(group: Group) -> Iterator[str]:
+    """Yields the reasons why a group's data cannot leave its node."""
     first = next(iter(group.copy_ids))
     for name in group.data:
-        subject = name if name == first else f"{first} is used with {name}, which"
+        description = name if name == first else f"{first} is used with {name}, which"
         if is_template(name):
-            yield template_refusal(subject)
+            yield template_refusal(description)
         elif is_path(name) and group.node.is_persistent(name):
             yield (
-                f"{subject} is on a block volume and stays with its node. Use `volumes export` and `volumes"
+                f"{description} is on a block volume and stays with its node. Use `volumes export` and `volumes"
                 " import`, and change the compose file"
             )
 
 
-def template_refusal(subject: str) -> str:
+def template_refusal(description: str) -> str:
+    """Returns the message that refuses to move a volume whose name is a template."""
     return (
-        f"{subject} is named by a template, so each task may have its own volume. Use `volumes export` and"
+        f"{description} is named by a template, so each task may have its own volume. Use `volumes export` and"
         " `volumes import`, and give the volume a fixed `name` in the compose file"
     )
 
 
 def against_target(swarm: Swarm, group: Group, target: Node) -> Iterator[str]:
+    """Yields the reasons why the target node cannot run a group's services."""
     if group.due and not target.takes_tasks:
         yield (
             f"{target.title} accepts no tasks, as its availability is {target.availability.value}. Make it"
             " active, or choose another node"
         )
+
     for name in group.copy_ids:
-        mark = target.copy_id(name)
-        users = [user.name for user in swarm.users(name) if mark and user.spec.pins.get(name) == mark]
+        copy_id = target.copy_id(name)
+        users = [user.name for user in swarm.users(name) if copy_id and user.spec.pins.get(name) == copy_id]
         if users:
             yield f"{target.title} has a {name} of its own, which {users[0]} uses. Choose another node"
+
     specs = [service.spec for service in group.due if may_run_on(target, group, service)]
-    others = (service for service in swarm.services.values() if service not in group.services)
-    if reason := Capacity(others).shortage(specs, target):
+    other_services = (service for service in swarm.services.values() if service not in group.services)
+    if reason := Capacity(other_services).shortage(specs, target):
         yield f"the tasks do not fit on {target.title}: {reason}. Choose another node, or make room there"
 
 
 def may_run_on(node: Node, group: Group, service: Service) -> bool:
     """Returns whether a node would meet a service's constraints after receiving the group's data labels."""
-    has_the_rest = all(
-        name in group.copy_ids or node.copy_id(name) == mark for name, mark in service.spec.pins.items()
+    has_other_data = all(
+        name in group.copy_ids or node.copy_id(name) == copy_id for name, copy_id in service.spec.pins.items()
     )
-    return has_the_rest and node.meets(service.spec.unpinned_constraints)
+    return has_other_data and node.meets(service.spec.unpinned_constraints)
 
 
 def against_overwriting(
@@ -141,28 +153,30 @@ def against_overwriting(
     """Yields the reasons why the target node cannot receive the data. source and disk: the state of the data
     on the source node and on the target node."""
     needed: Counter[str] = Counter()
-    for name, found in disk.items():
+    for name, on_disk in disk.items():
         # An old or incomplete copy on the target may be overwritten, but only if the data exists on the
         # source node.
-        is_leftover = target.data_labels.get(name) in (INCOMING, MOVED) and found.content is Content.FILES
-        if found.writers:
-            yield f"{found.writers[0].title} writes to another {name} on {target.title}. Stop it first"
-        elif not found.is_vacant and not (is_leftover and source[name].content is not Content.MISSING):
+        is_leftover = target.data_labels.get(name) in (INCOMING, MOVED) and on_disk.content is Content.FILES
+        if on_disk.writers:
+            yield f"{on_disk.writers[0].title} writes to another {name} on {target.title}. Stop it first"
+        elif not on_disk.is_vacant and not (is_leftover and source[name].content is not Content.MISSING):
             yield occupied(target, name)
-        needed[found.file_system] += (source[name].size or 0) - (found.size or 0)
-    for found in disk.values():
-        if 0 < needed[found.file_system] > found.free - SPARE_BYTES:
+        needed[on_disk.file_system] += (source[name].size or 0) - (on_disk.size or 0)
+
+    for on_disk in disk.values():
+        if 0 < needed[on_disk.file_system] > on_disk.free - SPARE_BYTES:
             yield (
-                f"the copy needs {(needed[found.file_system] + SPARE_BYTES) // MIB} MiB, and {target.title}"
-                f" has {found.free // MIB} MiB free at {found.file_system}. Make room there, or choose"
+                f"the copy needs {(needed[on_disk.file_system] + SPARE_BYTES) // MIB} MiB, and {target.title}"
+                f" has {on_disk.free // MIB} MiB free at {on_disk.file_system}. Make room there, or choose"
                 " another node"
             )
 
 
 def occupied(node: Node, name: str) -> str:
-    word = shlex.quote(name)
+    """Returns the message that refuses to overwrite a volume or path that contains files."""
+    quoted_name = shlex.quote(name)
     return (
         f"{node.title} has a {name} with files already, and nothing is overwritten. To save those files, run"
-        f" `digitalocean-swarm volumes export {word} --from {node.hostname}`. If nobody needs them, remove"
+        f" `digitalocean-swarm volumes export {quoted_name} --from {node.hostname}`. If nobody needs them, remove"
         " them from that node"
     )

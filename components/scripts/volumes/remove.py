@@ -9,7 +9,7 @@ from volumes.find_nodes import LISTED, find_node
 
 
 def remove(name: str, source: str) -> None:
-    """Checks that no service uses a copy, and removes its record once the CLI has deleted it."""
+    """Checks that no service uses a copy, and removes its data label once the CLI has deleted the copy."""
     with membership_lock(COMMAND):
         inventory = take_inventory(COMMAND)
         swarm = inventory.swarm
@@ -18,12 +18,14 @@ def remove(name: str, source: str) -> None:
             raise Refusal(f"{name} is not known on {source or 'any node'}; {LISTED}")
         if len(nodes) > 1:
             raise Refusal(f"there is a {name} on {titles(nodes)}; choose a node with --from")
+
         node = find_node(swarm, nodes[0].hostname)
         for user in swarm.users(name) if node.copy_id(name) else []:
             if user.spec.pins.get(name) in (None, node.copy_id(name)):
                 raise Refusal(
                     f"{user.name} uses {name}: remove it from the compose file, and run `pulumi up`"
                 )
+
         reply({"from": node.hostname})
         expect("done")
         inventory.set_data_labels(node, {name: None}).save()

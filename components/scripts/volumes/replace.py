@@ -43,18 +43,25 @@ class Users:
 
 
 def users_on(swarm: Swarm, node: Node, names: Sequence[str]) -> Users:
-    records = [name if name in node.data_labels else template_of(swarm, node, name) or name for name in names]
+    """Returns the services that mount this data on a node, grouped by how a restore stops or restarts
+    them."""
+    labelled_names = [
+        name if name in node.data_labels else template_of(swarm, node, name) or name for name in names
+    ]
 
     def is_affected(name: str) -> bool:
-        return any(overlaps(name, record) for record in records)
+        return any(overlaps(name, labelled_name) for labelled_name in labelled_names)
 
-    marks = {name: mark for name in node.data_labels if is_affected(name) and (mark := node.copy_id(name))}
+    copy_ids = {
+        name: copy_id for name in node.data_labels if is_affected(name) and (copy_id := node.copy_id(name))
+    }
     pinned = {
         user.name: user
-        for name in marks
+        for name in copy_ids
         for user in users_of(swarm, node, name)
         if name in user.spec.pins or (name in user.spec.data and user.live_tasks)
     }
+
     running = [
         service
         for service in swarm.services.values()
@@ -63,35 +70,48 @@ def users_on(swarm: Swarm, node: Node, names: Sequence[str]) -> Users:
     ]
     tied = [service for service in running if service.spec.mode.is_global or service.spec.pinned_to]
     readers = [service for service in running if service not in tied and service.name not in pinned]
-    return Users(Group(node, marks, list(pinned.values())), tied, readers)
+    return Users(Group(node, copy_ids, list(pinned.values())), tied, readers)
 
 
 def against_swapping(swarm: Swarm, users: Users, names: Sequence[str]) -> Iterator[str]:
+    """Yields the reasons why this data cannot be swapped with its restored backup."""
     group = users.group
     disk = inspect_disk(group.node, names)
     yield from preflight.against_stopping(swarm, group)
-    for name, found in disk.items():
-        if found.content in (Content.SINGLE_FILE, Content.DEVICE) or found.file_system == name:
+    for name, on_disk in disk.items():
+        if on_disk.content in (Content.SINGLE_FILE, Content.DEVICE) or on_disk.file_system == name:
             yield f"{name} is a single file or a mount point, which cannot be swapped. Restore it with --as"
             return
     yield from preflight.against_a_stopped_copy(replace(group, services=[*group.services, *users.tied]), disk)
 
 
 def checked_users(swarm: Swarm, places: Places) -> list[Users]:
-    found = [users_on(swarm, find_node(swarm, hostname), names) for hostname, names in places.items()]
-    preflight.refuse(*(against_swapping(swarm, users, names) for users, names in zip(found, places.values())))
-    return found
+    """Returns the services that use the data on each node. Raises a Refusal if any data cannot be swapped."""
+    users_per_node = [
+        users_on(swarm, find_node(swarm, hostname), names) for hostname, names in places.items()
+    ]
+    preflight.refuse(
+        *(against_swapping(swarm, users, names) for users, names in zip(users_per_node, places.values()))
+    )
+    return users_per_node
 
 
 def check(names: Sequence[str], places: Places) -> None:
-    """Refuses a restore that is bound to fail, and reports what else it affects. names: all its data."""
+    """Refuses a restore that is bound to fail. Otherwise sends the CLI the related data that is not restored,
+    and the one-offs and `pre_start` hooks of the affected stacks.
+
+    names: all data to restore.
+    places: the data whose existing files are replaced, by hostname.
+    """
     swarm = take_inventory(COMMAND).swarm
     checked_users(swarm, places)
+
     writers = {service.name: service for name in names for service in swarm.writers(name)}.values()
     stacks = {service.spec.stack for service in writers if not service.spec.defines_job} - {""}
     services = [service for _, service in sorted(swarm.services.items()) if service.spec.stack in stacks]
-    live = (record for stack in stacks for record in read_releases(COMMAND, stack)[-1:])
-    locked = {step for record in live for step in record.hold.steps}
+    live_releases = (record for stack in stacks for record in read_releases(COMMAND, stack)[-1:])
+    held_one_offs = {one_off for record in live_releases for one_off in record.hold.steps}
+
     staying = {
         other
         for service in writers
@@ -99,6 +119,7 @@ def check(names: Sequence[str], places: Places) -> None:
         for other in filter(node.copy_id, node.data_labels)
         if other in service.spec.data or any(is_inside(other, name) for name in places.get(node.hostname, []))
     }
+
     reply(
         {
             "staying": sorted(staying - set(names)),
@@ -110,51 +131,61 @@ def check(names: Sequence[str], places: Places) -> None:
             "withPreStart": [
                 service.name
                 for service in services
-                if service.spec.label(PRE_START_LABEL) and pre_start_of(service.name) not in locked
+                if service.spec.label(PRE_START_LABEL) and pre_start_of(service.name) not in held_one_offs
             ],
         }
     )
 
 
 def stop_for_swap(places: Places) -> None:
+    """Stops the services that use this data until the CLI has swapped the restored files in, and then starts
+    the services again."""
     with membership_lock(COMMAND):
         inventory = take_inventory(COMMAND)
-        found, holds = checked_users(inventory.swarm, places), {}
+        users_per_node, locks = checked_users(inventory.swarm, places), {}
         with ExitStack() as stack:
-            for users in found:
+            for users in users_per_node:
                 volume_lock = stack.enter_context(locked(inventory, users.group)).announcement
                 stack.enter_context(kept_off(users))
                 stopped = sorted({*volume_lock["stopped"], *(service.name for service in users.tied)})
-                holds[users.group.node.hostname] = {**volume_lock, "stopped": stopped}
-            reply(holds)
+                locks[users.group.node.hostname] = {**volume_lock, "stopped": stopped}
+
+            reply(locks)
             try:
                 expect("done")
             finally:
                 # A container keeps the folder that it has mounted. An interrupted CLI may have swapped it.
-                for service in {own.id: own for users in found for own in users.readers}.values():
+                for service in {
+                    reader.id: reader for users in users_per_node for reader in users.readers
+                }.values():
                     update_service(COMMAND, service.id, ServiceSpec.forced)
-        for users, names in zip(found, places.values()):
+
+        for users, names in zip(users_per_node, places.values()):
             label_missing_paths(inventory, users.group.node, names)
             unmark_copies(COMMAND, users.group.node, names)
 
 
 @contextmanager
 def kept_off(users: Users) -> Iterator[None]:
-    """Stops the tied services on the node. Their constraint has no effect once the data is released."""
-    added = [f"node.labels.{key_of(name)}!={LOCKED}{mark}" for name, mark in users.group.copy_ids.items()]
+    """Stops the tasks of `users.tied` on the data's node during the `with` block, by adding constraints.
+    Those constraints exclude the node only while its data is locked."""
+    lock_constraints = [
+        f"node.labels.{key_of(name)}!={LOCKED}{copy_id}" for name, copy_id in users.group.copy_ids.items()
+    ]
 
     def constrain(more: Sequence[str]) -> None:
+        """Removes the lock's constraints from each service, and adds the constraints in `more`."""
         for service in users.tied:
             update_service(
                 COMMAND,
                 service.id,
                 lambda spec: spec.with_constraints(
-                    [*(text for text in spec.template.constraints if text not in added), *more]
+                    [*(text for text in spec.template.constraints if text not in lock_constraints), *more]
                 ),
             )
 
     try:
-        constrain(added)
+        constrain(lock_constraints)
         yield
     finally:
         constrain([])
@@ -162,7 +193,8 @@ def kept_off(users: Users) -> Iterator[None]:
 
 
 def label_missing_paths(inventory: Inventory, node: Node, names: Sequence[str]) -> None:
-    """A path that no node had is swapped in too, if it overlaps other data. Its services now start."""
+    """Adds data labels for the restored paths that the node did not have before, so that the services that
+    wait for those paths start."""
     for name in names:
         if is_path(name) and not node.copy_id(name):
             inventory.label_imported_copy(node, name)
