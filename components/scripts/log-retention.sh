@@ -36,7 +36,7 @@ UNIT
   systemctl daemon-reload
   enable_unit "$UNIT" multi-user
   systemctl restart "$UNIT"
-  wait_until 60 "$UNIT to start" test -d "$root/digitalocean-swarm-logs" || fail "see 'journalctl -u $UNIT' on the node"
+  wait_until 60 "$UNIT to start" test -d "$root/digitalocean-swarm-logs" || fail "the unit that keeps logs did not start; see 'journalctl -u $UNIT' on the node"
 }
 
 run_step "$@"

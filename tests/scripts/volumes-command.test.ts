@@ -290,7 +290,7 @@ const AGAINST_MOVE: RefusalCase[] = [
   [
     "other files on the target",
     host => withDisks(host, { "web-1": { content: "files" } }),
-    /with files already/,
+    /already exists on .* and contains files/,
   ],
   [
     "a template",

@@ -60,7 +60,7 @@ def set_up(node: str, settings: Settings) -> None:
             raise
         raise BackupError(
             f"the backups under {settings.storage.prefix} have another password, which cannot be changed."
-            " Set that password again, or set another `volumeBackups.prefix` for the new one"
+            " Set that password again, or set another `volumeBackups.prefix` for the new password"
         ) from error
 
     if bucket.read("owner") != owner:

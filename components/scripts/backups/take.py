@@ -323,6 +323,6 @@ def how_to_complete(
         command = f"digitalocean-swarm volumes restore {name} --at {times[-1]}"
         restore = f" `{command}` brings the last complete files back, and"
     return (
-        f"Deploy that job, and take a backup after a successful run. If it is gone for good,{restore}"
+        f"Deploy that job, and take a backup after a successful run. If the job was removed,{restore}"
         f" `digitalocean-swarm volumes remove {name}` deletes the data"
     )

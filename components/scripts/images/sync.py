@@ -101,9 +101,9 @@ def await_second_copy(who: str, images: Collection[Image]) -> str:
     if not uncopied:
         return ""
     return (
-        f"only the first manager has {', '.join(sorted(image.name for image in uncopied))}, so its loss would"
-        " need a new build. The other managers try to copy it each minute, and `journalctl --unit"
-        " digitalocean-swarm-store-sync` on them says why that fails"
+        f"only the first manager has {', '.join(sorted(image.name for image in uncopied))}, so losing that"
+        " manager would require a new build. The other managers retry the copy each minute. To see why the"
+        " copy fails, run `journalctl --unit digitalocean-swarm-store-sync` on those managers"
     )
 
 

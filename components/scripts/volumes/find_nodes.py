@@ -11,7 +11,7 @@ LISTED = "`digitalocean-swarm volumes` lists the names"
 def find_node(swarm: Swarm, hostname: str) -> Node:
     nodes = [node for node in swarm.nodes if node.hostname == hostname and node.is_ready]
     if not nodes:
-        raise Refusal(f"{hostname} is down, or not in the swarm: bring it back first")
+        raise Refusal(f"{hostname} is down, or not in the swarm: bring that node back first")
     return nodes[-1]
 
 

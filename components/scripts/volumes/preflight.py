@@ -176,7 +176,7 @@ def occupied(node: Node, name: str) -> str:
     """Returns the message that refuses to overwrite a volume or path that contains files."""
     quoted_name = shlex.quote(name)
     return (
-        f"{node.title} has a {name} with files already, and nothing is overwritten. To save those files, run"
-        f" `digitalocean-swarm volumes export {quoted_name} --from {node.hostname}`. If nobody needs them, remove"
-        " them from that node"
+        f"{name} already exists on {node.title} and contains files, so nothing was copied. To save those"
+        f" files, run `digitalocean-swarm volumes export {quoted_name} --from {node.hostname}`. If nobody"
+        " needs them, remove them from that node"
     )

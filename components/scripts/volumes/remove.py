@@ -23,7 +23,7 @@ def remove(name: str, source: str) -> None:
         for user in swarm.users(name) if node.copy_id(name) else []:
             if user.spec.pins.get(name) in (None, node.copy_id(name)):
                 raise Refusal(
-                    f"{user.name} uses {name}: remove it from the compose file, and run `pulumi up`"
+                    f"{user.name} uses {name}: remove that mount from the compose file, and run `pulumi up`"
                 )
 
         reply({"from": node.hostname})
