@@ -101,20 +101,20 @@ def against_moving(group: Group) -> Iterator[str]:
     """Yields the reasons why a group's data cannot leave its node."""
     first = next(iter(group.copy_ids))
     for name in group.data:
-        description = name if name == first else f"{first} is used with {name}, which"
+        title = name if name == first else f"{first} is used with {name}, which"
         if is_template(name):
-            yield template_refusal(description)
+            yield template_refusal(title)
         elif is_path(name) and group.node.is_persistent(name):
             yield (
-                f"{description} is on a block volume and stays with its node. Use `volumes export` and `volumes"
+                f"{title} is on a block volume and stays with its node. Use `volumes export` and `volumes"
                 " import`, and change the compose file"
             )
 
 
-def template_refusal(description: str) -> str:
+def template_refusal(title: str) -> str:
     """Returns the message that refuses to move a volume whose name is a template."""
     return (
-        f"{description} is named by a template, so each task may have its own volume. Use `volumes export` and"
+        f"{title} is named by a template, so each task may have its own volume. Use `volumes export` and"
         " `volumes import`, and give the volume a fixed `name` in the compose file"
     )
 
