@@ -66,7 +66,7 @@ describe("stack outputs", () => {
       tag: "swarm-tag",
       firewallId: "swarm-id",
       openPorts: { toAll: [], toSome: [] },
-      stateFormat: 8,
+      stateFormat: 9,
       vpcId: "the-default",
       vpcRange: "10.114.0.0/20",
     });
