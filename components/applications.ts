@@ -32,15 +32,24 @@ export function applicationsOn(
     const values = Object.entries(variables).map(
       ([key, value]) => [key, secretUnlessPlain(value, name, "variables", key)] as const,
     );
-    const secretArgs = { compose: secretUnlessPlain(compose, name, "compose"), variables: Object.fromEntries(values) };
-    const { services } = new SwarmStack(name, { ...args, ...secretArgs, cluster: (ingress ?? cluster).access });
+    const secretArgs = {
+      compose: secretUnlessPlain(compose, name, "compose"),
+      variables: Object.fromEntries(values),
+    };
+    const { services } = new SwarmStack(name, {
+      ...args,
+      ...secretArgs,
+      cluster: (ingress ?? cluster).access,
+    });
 
     // A new stack that Pulumi skips has no services, and must not hide the URLs of the other stacks.
     const lastServices = lastOutput("SwarmStack", name, "services").then(last => last ?? []);
     return [name, orLastValue(services, lastServices)] as const;
   });
 
-  const allServices = pulumi.all(servicesByStack.map(([, services]) => services)).apply(lists => lists.flat());
+  const allServices = pulumi
+    .all(servicesByStack.map(([, services]) => services))
+    .apply(lists => lists.flat());
   const urls = ingress
     ? allServices.apply(services => services.flatMap(service => service.urls))
     : urlsOfPorts(cluster, allServices);
@@ -61,13 +70,18 @@ function warnOfSharedEnvFiles(): void {
 }
 
 /** Returns a URL at the control endpoint for each published port that is open to everyone. */
-function urlsOfPorts(cluster: SwarmCluster, allServices: pulumi.Output<ServiceOutput[]>): pulumi.Output<string[]> {
-  return pulumi.all([allServices, cluster.controlEndpoint, cluster.openPorts]).apply(([services, address, open]) =>
-    services
-      .flatMap(({ ports }) => ports.filter(port => port.endsWith("/tcp")).map(port => parseInt(port)))
-      .filter(port => hasUrl(port, open))
-      .map(port => urlAt(address, port)),
-  );
+function urlsOfPorts(
+  cluster: SwarmCluster,
+  allServices: pulumi.Output<ServiceOutput[]>,
+): pulumi.Output<string[]> {
+  return pulumi
+    .all([allServices, cluster.controlEndpoint, cluster.openPorts])
+    .apply(([services, address, open]) =>
+      services
+        .flatMap(({ ports }) => ports.filter(port => port.endsWith("/tcp")).map(port => parseInt(port)))
+        .filter(port => hasUrl(port, open))
+        .map(port => urlAt(address, port)),
+    );
 }
 
 /**

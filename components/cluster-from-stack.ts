@@ -84,7 +84,8 @@ function accessOf(reference: pulumi.StackReference): pulumi.Output<unknown> {
         `stack "${stack}" does not export ${missing.join(", ")}: export these outputs of its \`SwarmCluster\`, and deploy that stack`,
       );
 
-    const [, user = "root", port = 22] = /^ssh:\/\/(.+)@[^:]+(?::(\d+))?$/.exec(String(exported.dockerHost)) ?? [];
+    const [, user = "root", port = 22] =
+      /^ssh:\/\/(.+)@[^:]+(?::(\d+))?$/.exec(String(exported.dockerHost)) ?? [];
     return {
       host: exported.controlEndpoint,
       port: exported.sshPort ?? Number(port),

@@ -54,7 +54,9 @@ export function readConfig(): ClusterConfig {
   const configuredKeys = Object.keys(pulumi.runtime.allConfig())
     .filter(key => key.startsWith(`${config.name}:`))
     .map(key => key.slice(config.name.length + 1));
-  const values = Object.fromEntries(configuredKeys.map(key => [key, parse(config.get(key) ?? "", KEYS[key])]));
+  const values = Object.fromEntries(
+    configuredKeys.map(key => [key, parse(config.get(key) ?? "", KEYS[key])]),
+  );
   const reader = new ConfigReader("Stack configuration");
   if (isTree(values.stacks))
     values.stacks = mapValues(values.stacks, (stack, key) =>

@@ -150,7 +150,12 @@ export class Swarm extends TodaysSwarm {
   public constructor(name: string, args: SwarmArgs, opts?: pulumi.ComponentResourceOptions) {
     const options = args.options && swarmOptions(`Swarm "${name}"`, "options", args.options);
     const deletedWith = "lifetime" in args ? args.lifetime : args.deletedWith;
-    const todays = { ...("nodes" in args ? args : flattenPools(args)), options, deletedWith, lifetime: undefined };
+    const todays = {
+      ...("nodes" in args ? args : flattenPools(args)),
+      options,
+      deletedWith,
+      lifetime: undefined,
+    };
     super(name, todays as TodaysSwarmArgs, opts);
   }
 

@@ -112,7 +112,8 @@ export function resolve(name: string, given: SwarmClusterArgs): ClusterSettings 
     ({ name, path, pool }) => [name, resolvePoolSoftware(reader, path, pool, software)] as const,
   );
   const poolsWithOverrides = pools.filter(
-    ([, poolSoftware]) => poolSoftware.dockerVersion !== software.dockerVersion || poolSoftware.daemon !== software.daemon,
+    ([, poolSoftware]) =>
+      poolSoftware.dockerVersion !== software.dockerVersion || poolSoftware.daemon !== software.daemon,
   );
   const { days } = args.imageCleanup ?? {};
   integer(days, [0, 3650], reader.at("imageCleanup.days"));

@@ -148,7 +148,9 @@ export class SwarmCluster extends pulumi.ComponentResource {
     // A stack is deployed only once its backups, alerts and image store are known to work.
     const { volumeBackups, alertUrl, settings } = swarm.context.args;
     const mustAwaitTimers = volumeBackups ?? alertUrl ?? settings.ports.store;
-    const timersReady = mustAwaitTimers ? [known(swarm.scheduled.apply(commands => pulumi.all(commands.map(({ urn }) => urn))))] : [];
+    const timersReady = mustAwaitTimers
+      ? [known(swarm.scheduled.apply(commands => pulumi.all(commands.map(({ urn }) => urn))))]
+      : [];
 
     return pulumi.secret({
       // Wait for the URN of the Command that follows all pools, rather than its result. URNs and the reserved IP are known in a preview, so

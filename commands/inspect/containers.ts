@@ -56,7 +56,11 @@ async function fetchContainerReport(session: Session, { id, subjects, probes }: 
 }
 
 /** Sends a request to a host, and returns its response or the reason for its failure. */
-async function requestWithTimeout<T>(session: Session, request: Request, host: string): Promise<Inspected<T>> {
+async function requestWithTimeout<T>(
+  session: Session,
+  request: Request,
+  host: string,
+): Promise<Inspected<T>> {
   const timeout = AbortSignal.timeout(SECONDS * 1000);
   const result = await inspected(
     Manager.request<T>({ ...session, ssh: session.ssh.until(timeout) }, request, host),

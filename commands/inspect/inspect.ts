@@ -47,7 +47,10 @@ export async function inspectCluster(
   const startedAt = Date.now();
   setMaxListeners(0, done.signal);
   const ssh = access.until(done.signal);
-  const { control, first: firstResponse } = querySwarm(cluster, ssh, { action: "status", checks_assets: checksAssets });
+  const { control, first: firstResponse } = querySwarm(cluster, ssh, {
+    action: "status",
+    checks_assets: checksAssets,
+  });
   const swarmResponded = firstResponse.then(result =>
     "view" in result ? onSwarm?.(result.view) : new Promise(() => undefined),
   );
@@ -66,7 +69,10 @@ export async function inspectCluster(
   const endpoint = Promise.race([control, errorAfterTimeout(startedAt, "it did not respond in time")]);
   try {
     const hosts = await eachOf(cluster.nodes, AT_A_TIME, async ({ name }) => {
-      const host = await Promise.race([inspected(inspectHost(ssh, name)), errorAfterTimeout(Date.now(), TOO_SLOW)]);
+      const host = await Promise.race([
+        inspected(inspectHost(ssh, name)),
+        errorAfterTimeout(Date.now(), TOO_SLOW),
+      ]);
       if ("view" in host) onHost(Date.now() - startedAt);
       return [name, host] as const;
     });
@@ -77,7 +83,11 @@ export async function inspectCluster(
       Promise.race([completeSwarm, ...outage]),
       Promise.race([endpoint, ...outage]),
     ]);
-    return { swarm, hosts: new Map(hosts), ...("error" in endpointResult && { controlError: endpointResult.error }) };
+    return {
+      swarm,
+      hosts: new Map(hosts),
+      ...("error" in endpointResult && { controlError: endpointResult.error }),
+    };
   } finally {
     done.abort();
   }

@@ -68,7 +68,9 @@ export async function readKept(
       const ssh = session.ssh.until(silence.signal);
       kept.push(validated(await Manager.with({ ...untrusted(session, node), ssh }, request, read, name)));
     } catch (error) {
-      const reason = silence.signal.aborted ? `the node sent nothing for ${SILENT_SECONDS} s` : messageOf(error);
+      const reason = silence.signal.aborted
+        ? `the node sent nothing for ${SILENT_SECONDS} s`
+        : messageOf(error);
       warnings.push(`the logs on ${name} are missing: ${reason}`);
     } finally {
       clearTimeout(timer);

@@ -45,7 +45,10 @@ export function clusterOf({ outputs, state }: Stack): Cluster {
     throw new CommandFailed(
       'this Pulumi stack has no cluster yet: deploy to create the cluster. If the cluster exists already, check `pulumi stack ls` and `pulumi whoami --verbose` first, or see "The state is lost" in docs/recovery.md',
     );
-  return withUnlisted(withCurrentNodes(readCluster(hasOutputs ? outputs : { componentOutputs }), state), state);
+  return withUnlisted(
+    withCurrentNodes(readCluster(hasOutputs ? outputs : { componentOutputs }), state),
+    state,
+  );
 }
 
 /** Returns the cluster with the outputs of its `SwarmCluster`, which Pulumi saves even if a deployment fails afterwards. */
@@ -80,7 +83,9 @@ export function withUnlisted(cluster: Cluster, state: readonly StateResource[]):
   const unlisted = droplets
     .filter(droplet => !isListed(droplet) && parents.get(droplet.parent ?? "") === clusterUrn)
     .map(({ urn, id, parent, delete: isReplaced, outputs = {} }): NodeOutput => {
-      const hostKey = state.find(resource => resource.parent === parent && resource.type.endsWith(":PrivateKey"));
+      const hostKey = state.find(
+        resource => resource.parent === parent && resource.type.endsWith(":PrivateKey"),
+      );
       const name = nameWithoutCluster(urn);
       const hostname = String(outputs.name);
       const pool = nameWithoutCluster(parent);

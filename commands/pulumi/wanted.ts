@@ -102,7 +102,9 @@ function slugsIn(pools: readonly Pool[], key: keyof Machine, byDefault: string):
     pool[key] ?? byDefault,
     ...Object.values(pool.nodes ?? {}).flatMap(node => node[key] ?? []),
   ]);
-  return [...new Set((slugs.length > 0 ? slugs : [byDefault]).map(slug => String(slug).trim().toLowerCase()))];
+  return [
+    ...new Set((slugs.length > 0 ? slugs : [byDefault]).map(slug => String(slug).trim().toLowerCase())),
+  ];
 }
 
 function countNodes(pools: readonly Pool[]): number {

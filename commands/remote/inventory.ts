@@ -73,7 +73,8 @@ export function anonymousVolumes(
 export function withRealNames(copies: readonly Copy[], inventories: Inventories): Copy[] {
   return copies.flatMap(({ patterns = {}, ...copy }) => {
     const labelledNames = copies.filter(({ hostname }) => hostname === copy.hostname).map(({ name }) => name);
-    const volumes = inventories.get(copy.hostname)?.volumes.filter(name => !labelledNames.includes(name)) ?? [];
+    const volumes =
+      inventories.get(copy.hostname)?.volumes.filter(name => !labelledNames.includes(name)) ?? [];
     const matches = volumes.flatMap(name => {
       const services = Object.entries(patterns).flatMap(([service, pattern]) =>
         new RegExp(pattern).test(name) ? [service] : [],

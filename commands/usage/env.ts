@@ -15,7 +15,9 @@ export function addEnv(program: Command): void {
   const env = program
     .command("env")
     .summary("shows and changes variables and secrets")
-    .description("shows and changes the values in the Pulumi stack's configuration; the next deployment applies the changes");
+    .description(
+      "shows and changes the values in the Pulumi stack's configuration; the next deployment applies the changes",
+    );
   env
     .command("list")
     .description("lists each name with its services and its source, without values")

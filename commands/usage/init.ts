@@ -49,7 +49,10 @@ export function addInit(program: Command): void {
     .option("--no-deletion-protection", "let `pulumi destroy` delete the cluster and its data")
     .optionsGroup("The Pulumi project:")
     .option("--dir <folder>", "the new folder for the project", "deploy")
-    .option("--name <name>", "the name of the project and the stack; by default the application folder's name")
+    .option(
+      "--name <name>",
+      "the name of the project and the stack; by default the application folder's name",
+    )
     .option("--stack <pulumi-stack>", 'the Pulumi stack to create (default: "prod")')
     .option("--state <url>", "where Pulumi stores its state; by default the backend of `pulumi login`")
     .optionsGroup("Options:")

@@ -84,7 +84,9 @@ function addBackups(volumes: Command<[], { json?: true }>): void {
 
   volumes
     .command("restore")
-    .description("restores volumes or paths while their services are stopped, and keeps the current files under new names")
+    .description(
+      "restores volumes or paths while their services are stopped, and keeps the current files under new names",
+    )
     .argument(
       "[names...]",
       "volumes or paths, optionally followed by their node; by default all data that no node has",

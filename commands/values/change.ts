@@ -83,8 +83,13 @@ function refuseSharedVariable(start: Values, changed: Values, { name, services }
 
   const users = start.servicesOf(variable);
   const otherServices = users.filter(user => !services.includes(user));
-  const isVariableTargeted = services.some(service => users.includes(service) && !start.find({ name, service }));
-  if (otherServices.length > 0 && (isVariableTargeted || changed.merged.lookUp(name) !== start.merged.lookUp(name)))
+  const isVariableTargeted = services.some(
+    service => users.includes(service) && !start.find({ name, service }),
+  );
+  if (
+    otherServices.length > 0 &&
+    (isVariableTargeted || changed.merged.lookUp(name) !== start.merged.lookUp(name))
+  )
     throw new CommandFailed(
       `\${${name}} is also used by ${otherServices.join(", ")}, and has one value for all. Name those services too`,
     );

@@ -24,7 +24,9 @@ export function withSingleDefinitions(start: Values): Values {
       whyUnfit(value, line.file, values) ? values : withValueAt(values, line, value);
     const [firstLine, secondLine] = lines;
     if (firstLine && !secondLine)
-      values = values.replaceIfEquivalent(withValueAt(withValueInLine(firstLine), { kind: "variable", name }, undefined));
+      values = values.replaceIfEquivalent(
+        withValueAt(withValueInLine(firstLine), { kind: "variable", name }, undefined),
+      );
 
     for (const line of Object.hasOwn(values.sources.variables, name) ? lines : [])
       values = values.replaceIfEquivalent(

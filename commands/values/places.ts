@@ -75,7 +75,11 @@ export function parsedLines(file: string, values: Values): Line[] {
 }
 
 /** Returns a copy of an object with a key set, or without that key if `value` is `undefined`. */
-function withKey<T>(object: Readonly<Record<string, T>>, key: string, value: T | undefined): Record<string, T> {
+function withKey<T>(
+  object: Readonly<Record<string, T>>,
+  key: string,
+  value: T | undefined,
+): Record<string, T> {
   const others = Object.fromEntries(Object.entries(object).filter(([other]) => other !== key));
   return value === undefined ? others : { ...others, [key]: value };
 }
@@ -96,7 +100,8 @@ function editParsed(lines: readonly Line[], name: string, valueText: string | un
  */
 function editMounted(text: string, name: string, valueText: string | undefined): string {
   if (valueText === undefined) return withoutLines(text, name);
-  if (linesIn(text).has(name)) return replaceLines(text, lineName => (lineName === name ? valueText : undefined));
+  if (linesIn(text).has(name))
+    return replaceLines(text, lineName => (lineName === name ? valueText : undefined));
 
   const newline = text.includes("\r\n") ? "\r\n" : "\n";
   return `${text}${text.endsWith("\n") ? "" : newline}${name}=${valueText}${newline}`;

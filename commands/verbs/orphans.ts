@@ -34,7 +34,8 @@ export async function main(source: Source, options: Json): Promise<void> {
  */
 export async function findOrphans(api: Api, resources: readonly StateResource[]): Promise<Orphan[]> {
   const tags = tagsIn(resources);
-  if (tags.length === 0) throw new CommandFailed("the stack has no cluster: choose another Pulumi stack with --stack");
+  if (tags.length === 0)
+    throw new CommandFailed("the stack has no cluster: choose another Pulumi stack with --stack");
 
   const idsInState = new Set(resources.filter(({ type }) => type === DROPLET).map(({ id }) => id));
   const orphans: Orphan[] = [];

@@ -4,7 +4,13 @@ import { hasHold, ROLE_LABEL, type Rollback } from "../../components/common/roll
 import { EXIT_PROBLEM, print, report } from "../common/print";
 import { CommandFailed } from "../common/process";
 import { confirm, prompt } from "../common/prompt";
-import { describeRelease, holdSentence, partialRollbackProblems, type Release, type Summary } from "../inspect/releases";
+import {
+  describeRelease,
+  holdSentence,
+  partialRollbackProblems,
+  type Release,
+  type Summary,
+} from "../inspect/releases";
 import { withView } from "../inspect/swarm";
 import type { Source } from "../pulumi/cli";
 import { clusterToChange } from "../pulumi/current-cluster";

@@ -90,7 +90,9 @@ export class Account {
   /** Returns a region's default VPC, if it has one. @throws UserError */
   public async defaultVpc(region: string): Promise<Partial<digitalocean.GetVpcResult> | undefined> {
     return (
-      await requiredQuery(orEmptyList(digitalocean.getVpc({ region }, this.opts), /unable to find default VPC/))
+      await requiredQuery(
+        orEmptyList(digitalocean.getVpc({ region }, this.opts), /unable to find default VPC/),
+      )
     )[0];
   }
 }

@@ -154,12 +154,17 @@ export function checkSameName(
   clusterTag?: string,
 ): Check[] {
   // Pulumi appends a hyphen and seven random hex digits to the names of the tag and the droplets.
-  const isTagOfNamesake = (tag: string) => tag !== clusterTag && tag.replace(/-[\da-f]{7}$/, " ") === `${cluster} `;
-  const otherDroplets = droplets.filter(({ name, tags }) => name.startsWith(`${cluster}-`) && tags.some(isTagOfNamesake));
+  const isTagOfNamesake = (tag: string) =>
+    tag !== clusterTag && tag.replace(/-[\da-f]{7}$/, " ") === `${cluster} `;
+  const otherDroplets = droplets.filter(
+    ({ name, tags }) => name.startsWith(`${cluster}-`) && tags.some(isTagOfNamesake),
+  );
   if (otherDroplets.length === 0) return [];
 
   const names = otherDroplets.map(({ name }) => name).sort();
-  const nameList = [...names.slice(0, 5), ...(names.length > 5 ? [`${names.length - 5} more`] : [])].join(", ");
+  const nameList = [...names.slice(0, 5), ...(names.length > 5 ? [`${names.length - 5} more`] : [])].join(
+    ", ",
+  );
   return [
     {
       what: `the account has droplets of a cluster named "${cluster}" that this stack does not know: ${nameList}. \`pulumi up\` will create a second cluster next to them`,

@@ -29,9 +29,9 @@ export class ExistingCluster {
 
     const ids = new Set(savedDroplets.map(({ id }) => id));
     const isManager = ({ name }: AccountDroplet) => Number(name.startsWith(`${this.cluster}-manager-`));
-    return (this.all?.filter(({ id, tags }) => ids.has(id) || tags.includes(tag ?? "")) ?? savedDroplets).sort(
-      (a, b) => isManager(b) - isManager(a) || Number(a.id) - Number(b.id),
-    );
+    return (
+      this.all?.filter(({ id, tags }) => ids.has(id) || tags.includes(tag ?? "")) ?? savedDroplets
+    ).sort((a, b) => isManager(b) - isManager(a) || Number(a.id) - Number(b.id));
   }
 
   /** Whether {@link droplets} is known to return all droplets of the cluster. */

@@ -34,7 +34,8 @@ export function readArguments<Args extends object>(
 
 /** Warns of the keys that {@link readArguments} has passed to `ignore`. */
 export function warnOfUnknownKeys(paths: readonly string[], component: pulumi.Resource): void {
-  for (const path of paths) void log.warn(`${path} is not an argument, so it is ignored. Remove it, or correct its name`, component);
+  for (const path of paths)
+    void log.warn(`${path} is not an argument, so it is ignored. Remove it, or correct its name`, component);
 }
 
 const isMissing = (value: unknown): value is undefined | null => value === undefined || value === null;

@@ -39,7 +39,9 @@ export async function missingVolumes(
   existingCluster: ExistingCluster,
 ): Promise<MissingVolume[]> {
   const keys = nodes.flatMap(node => Object.keys(node.volumes ?? {}).map(key => ({ node, key })));
-  const missing = (await Promise.all(keys.map(({ node, key }) => missingVolume(node, key, existingCluster)))).flat();
+  const missing = (
+    await Promise.all(keys.map(({ node, key }) => missingVolume(node, key, existingCluster)))
+  ).flat();
   const unhandled = missing.filter(
     ({ node, key, isDeleted, names }) =>
       isDeleted &&

@@ -88,7 +88,10 @@ export async function refuseFixedSettings(wanted: Wanted, existingCluster: Exist
  * Returns a validation error if the `vpc` argument describes a different VPC from the VPC that the droplets
  * are in.
  */
-async function vpcErrors({ network: { vpc } }: Wanted, existingCluster: ExistingCluster): Promise<ValidationError[]> {
+async function vpcErrors(
+  { network: { vpc } }: Wanted,
+  existingCluster: ExistingCluster,
+): Promise<ValidationError[]> {
   const { managedVpc, configuredVpc } = existingCluster.last;
   const currentVpc = existingCluster.droplets()[0]?.vpcId;
   if (!currentVpc) return [];

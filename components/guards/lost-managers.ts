@@ -15,7 +15,11 @@ import type { Wanted } from "./wanted";
  * @throws UserError if no manager runs, unless `swarm.generation` was raised and all of them are deleted or in `deleteData`.
  * @throws UserError if `swarm.generation` was lowered.
  */
-export function checkManagers({ swarm, args }: Wanted, existingCluster: ExistingCluster, last: LastSwarm): void {
+export function checkManagers(
+  { swarm, args }: Wanted,
+  existingCluster: ExistingCluster,
+  last: LastSwarm,
+): void {
   const latestGeneration = Math.max(0, ...last.generations);
   // The scripts rely on the generation to tell that services may have lost their data.
   if (swarm.generation < latestGeneration)

@@ -65,14 +65,18 @@ export async function checkVolumes(
     });
 
   const dropped = managedVolumes.filter(({ name }) => !keptNames.has(name));
-  const lost = dropped.filter(({ id, deleteDataEntries }) => !existingIds.includes(id) && deleteDataEntries.length === 0);
+  const lost = dropped.filter(
+    ({ id, deleteDataEntries }) => !existingIds.includes(id) && deleteDataEntries.length === 0,
+  );
   // In a preview, the ID in `existing` may still be unknown. It could refer to a volume that seems to be lost, so the
   // preview does not fail. The real update repeats the check with the known ID.
   const isUndecided = pulumi.runtime.isDryRun() && existingIds.includes(undefined);
   if (lost.length > 0 && !isUndecided) refuseLoss(lost.map(({ short }) => short));
 
   return {
-    unmatched: deleteData.filter(name => !managedVolumes.some(({ deleteDataEntries }) => deleteDataEntries.includes(name))),
+    unmatched: deleteData.filter(
+      name => !managedVolumes.some(({ deleteDataEntries }) => deleteDataEntries.includes(name)),
+    ),
     released: dropped.filter(({ id }) => existingIds.includes(id)).map(({ name, id }) => ({ name, id })),
   };
 }
@@ -82,7 +86,11 @@ export async function checkVolumes(
  *
  * @throws UserError if the cluster has a block volume, or a droplet that this update would delete.
  */
-export function refuseUncheckedDataLoss({ nodes }: Wanted, existingCluster: ExistingCluster, tag: string): void {
+export function refuseUncheckedDataLoss(
+  { nodes }: Wanted,
+  existingCluster: ExistingCluster,
+  tag: string,
+): void {
   if (existingCluster.last.isKnown) return;
   if (!existingCluster.all) throw withoutState("whether it would delete data");
 
@@ -114,12 +122,19 @@ function isManaged({ initialFilesystemType, snapshotId }: Partial<VolumeOutputs>
 }
 
 /** Refuses an edit of `snapshot` or `existing` that would replace an existing volume and lose its data. */
-async function refuseReplacement(node: WantedNode, key: string, savedVolume?: Partial<VolumeOutputs>): Promise<void> {
+async function refuseReplacement(
+  node: WantedNode,
+  key: string,
+  savedVolume?: Partial<VolumeOutputs>,
+): Promise<void> {
   if (!savedVolume) return;
 
   const { snapshot, existing } = node.volumes?.[key] ?? {};
   const hasOtherSnapshot = ((await known(snapshot)) ?? savedVolume.snapshotId) !== savedVolume.snapshotId;
-  if (hasOtherSnapshot || (isManaged(savedVolume) && ((await known(existing)) ?? savedVolume.id) !== savedVolume.id))
+  if (
+    hasOtherSnapshot ||
+    (isManaged(savedVolume) && ((await known(existing)) ?? savedVolume.id) !== savedVolume.id)
+  )
     throw new UserError(
       `workers.${node.pool}.volumes.${key}.${hasOtherSnapshot ? "snapshot" : "existing"} would replace a volume that exists, and its data would be lost. Add a volume with another name instead: see docs/backups.md`,
     );

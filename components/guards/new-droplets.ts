@@ -60,12 +60,19 @@ export async function checkNewDroplets(wanted: Wanted, existingCluster: Existing
  */
 async function newDroplet(node: WantedNode, { cluster, last }: ExistingCluster): Promise<NewDroplet[]> {
   const savedDroplet = ofNode(last.droplets, cluster, node);
-  const isReplacementRequested = process.env[REPLACED_DROPLETS]?.split(" ").includes(savedDroplet?.id ?? "none");
+  const isReplacementRequested = process.env[REPLACED_DROPLETS]?.split(" ").includes(
+    savedDroplet?.id ?? "none",
+  );
   if (savedDroplet && !isReplacementRequested && !node.volumes) return [];
 
   const [size, image] = await Promise.all([known(node.droplet.size), known(node.droplet.image)]);
   const { revision = "" } = ofNode(last.savedNodes, cluster, node) ?? {};
-  const isSame = savedDroplet && !isReplacementRequested && revision === node.revision && size === savedDroplet.size && image === savedDroplet.image;
+  const isSame =
+    savedDroplet &&
+    !isReplacementRequested &&
+    revision === node.revision &&
+    size === savedDroplet.size &&
+    image === savedDroplet.image;
   return isSame ? [] : [{ node, size, image, replaces: savedDroplet?.id }];
 }
 
@@ -122,18 +129,34 @@ async function checkLimits(
 
   if (last.droplets.size === 0) {
     const managers = droplets.filter(({ node }) => node.role === "manager").length;
-    return [...status, checkFirstDroplets({ managers, droplets: additionalDroplets }, accountDroplets.length, limits.dropletLimit)];
+    return [
+      ...status,
+      checkFirstDroplets(
+        { managers, droplets: additionalDroplets },
+        accountDroplets.length,
+        limits.dropletLimit,
+      ),
+    ];
   }
 
-  const { what, todo } = checkRoom("droplets", additionalDroplets, accountDroplets.length, limits.dropletLimit);
+  const { what, todo } = checkRoom(
+    "droplets",
+    additionalDroplets,
+    accountDroplets.length,
+    limits.dropletLimit,
+  );
   if (todo === undefined) return status;
 
   const replaceAdvice =
     "New droplets are created before old ones are deleted, so use `digitalocean-swarm replace`, which replaces one node at a time";
   const free = limits.dropletLimit - accountDroplets.length;
   const scaleAdvice = free > 0 ? `, or add only ${free}` : "";
-  const isReplacing = last.droplets.size + additionalDroplets > nodeCount || droplets.some(({ replaces }) => replaces);
-  return [...status, { what: `${what} more`, todo: isReplacing ? `${todo}. ${replaceAdvice}` : todo + scaleAdvice }];
+  const isReplacing =
+    last.droplets.size + additionalDroplets > nodeCount || droplets.some(({ replaces }) => replaces);
+  return [
+    ...status,
+    { what: `${what} more`, todo: isReplacing ? `${todo}. ${replaceAdvice}` : todo + scaleAdvice },
+  ];
 }
 
 /** Returns a failed check for each entry of `ssh.additionalKeys` that is not an SSH key of the account. */

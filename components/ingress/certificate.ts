@@ -64,7 +64,10 @@ async function hasRenewalFailed(name: string, parent: pulumi.Resource): Promise<
   try {
     return (await digitalocean.getCertificate({ name }, { parent })).state === "error";
   } catch (error) {
-    void log.warn(`could not read the certificate's state from DigitalOcean: ${reasonOf(error)}. To check that the certificate was renewed, run \`doctl compute certificate list\``, parent);
+    void log.warn(
+      `could not read the certificate's state from DigitalOcean: ${reasonOf(error)}. To check that the certificate was renewed, run \`doctl compute certificate list\``,
+      parent,
+    );
     return false;
   }
 }

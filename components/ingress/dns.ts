@@ -79,7 +79,8 @@ export async function checkNameServers(zone: string, parent: pulumi.Resource): P
   try {
     const servers = await lookUp(zone, "NS");
     if (servers.length > 0 && servers.every(server => /\.digitalocean\.com$/i.test(server))) return;
-    problem = servers.length > 0 ? `has the name servers ${servers.sort().join(", ")}` : "has no name servers";
+    problem =
+      servers.length > 0 ? `has the name servers ${servers.sort().join(", ")}` : "has no name servers";
   } catch (error) {
     problem = `has no name servers that this machine can look up (${reasonOf(error)})`;
   }

@@ -137,7 +137,10 @@ interface TraefikSettings {
 }
 
 /** Returns Traefik's settings for serving plain HTTP behind a load balancer. */
-function behindBalancer({ trusted, certificateNames }: BehindBalancer, timeoutSeconds: number): TraefikSettings {
+function behindBalancer(
+  { trusted, certificateNames }: BehindBalancer,
+  timeoutSeconds: number,
+): TraefikSettings {
   return {
     flags: [
       ...entryPointFlags("http", BEHIND_BALANCER, timeoutSeconds),

@@ -50,7 +50,8 @@ export function siteOf(access: SwarmIngressArgs["cluster"], isBalanced: boolean,
 
   // Make the four Outputs below wait for the check that an active manager can run the proxy. Every resource of the ingress
   // depends on one of them, so no resource is created if the check fails.
-  const afterCheck = <T>(value: pulumi.Output<T>) => pulumi.all([value, checked]).apply(([resolved]) => resolved);
+  const afterCheck = <T>(value: pulumi.Output<T>) =>
+    pulumi.all([value, checked]).apply(([resolved]) => resolved);
   return {
     ...site,
     tag: afterCheck(site.tag),

@@ -45,7 +45,10 @@ export class SwarmIngress extends pulumi.ComponentResource {
     const reader = new Reader(`SwarmIngress "${name}"`);
     const ignored: string[] = [];
     const parsedArgs = readArguments(reader, args, INGRESS, path => ignored.push(path));
-    const { hasBalancer, hasDns, domains, certificateNames, timeoutSeconds } = resolveIngress(parsedArgs, reader);
+    const { hasBalancer, hasDns, domains, certificateNames, timeoutSeconds } = resolveIngress(
+      parsedArgs,
+      reader,
+    );
     super("digitalocean-swarm:index:SwarmIngress", name, {}, opts);
     warnOfUnknownKeys(ignored, this);
 
@@ -99,7 +102,12 @@ export class SwarmIngress extends pulumi.ComponentResource {
     const form: pulumi.Output<Form> = balancer
       ? pulumi.output({ address, trusted: site.vpcRange, certificateNames })
       : pulumi.output({ ...parsedArgs.letsEncrypt, address, node: site.firstManager });
-    const proxy = this.deployProxy(name, { ...parsedArgs, cluster: args.cluster, timeoutSeconds }, site, form);
+    const proxy = this.deployProxy(
+      name,
+      { ...parsedArgs, cluster: args.cluster, timeoutSeconds },
+      site,
+      form,
+    );
     onProxyDeployed(known(proxy.services).then(() => proxy));
 
     const isReady = Promise.all(
@@ -126,7 +134,11 @@ export class SwarmIngress extends pulumi.ComponentResource {
    * When its droplets change, the firewall is replaced, so the old one stays until the end of the update. An update in place
    * would close the ports of a proxy that still serves requests.
    */
-  private makeFirewall(name: string, site: Site, balancer?: digitalocean.LoadBalancer): digitalocean.Firewall {
+  private makeFirewall(
+    name: string,
+    site: Site,
+    balancer?: digitalocean.LoadBalancer,
+  ): digitalocean.Firewall {
     if (balancer) {
       const rule = {
         protocol: "tcp",

@@ -151,11 +151,17 @@ export function clusterIn(state: LastState, name: string): LastCluster {
 function machinesOf(state: LastState, cluster: string, tag = ""): Pick<LastCluster, "droplets" | "volumes"> {
   const clusters = state.all("SwarmCluster").map(({ name }) => name);
   const droplets = state.all<DropletOutputs>("Droplet");
-  const belongsToCluster = ({ urn, name }: LastResource<object>, taggedDroplet?: LastResource<DropletOutputs>): boolean => {
+  const belongsToCluster = (
+    { urn, name }: LastResource<object>,
+    taggedDroplet?: LastResource<DropletOutputs>,
+  ): boolean => {
     if (!urn.includes(":NodePool$") || !name.startsWith(`${cluster}-`)) return false;
     const otherCandidates = clusters.filter(other => other !== cluster && name.startsWith(`${other}-`));
     if (otherCandidates.length === 0) return true;
-    return taggedDroplet?.outputs.tags?.includes(tag) ?? otherCandidates.every(other => other.length < cluster.length);
+    return (
+      taggedDroplet?.outputs.tags?.includes(tag) ??
+      otherCandidates.every(other => other.length < cluster.length)
+    );
   };
 
   const dropletWithVolume = (id = "") => droplets.find(({ outputs }) => outputs.volumeIds?.includes(id));
@@ -165,7 +171,9 @@ function machinesOf(state: LastState, cluster: string, tag = ""): Pick<LastClust
 
   return {
     droplets: new Map(
-      droplets.filter(droplet => belongsToCluster(droplet, droplet)).map(({ name, outputs }) => [name, outputs]),
+      droplets
+        .filter(droplet => belongsToCluster(droplet, droplet))
+        .map(({ name, outputs }) => [name, outputs]),
     ),
     volumes: new Map(volumes.map(({ name, outputs }) => [name, outputs])),
   };

@@ -67,7 +67,9 @@ function swarmSettingsOf(commands: Commands, cluster: string): Record<string, st
 
   // Take the swarm's ports from the managers' reconcile Command, which has verified them against the running swarm. Fall back
   // to the bootstrap Command's ports, unless the swarm was restored from a backup, in which case it uses the backup's ports.
-  const bootstrapPorts = bootstrapInput.restore ? {} : { listenPort, dataPathPort: bootstrapInput.data_path_port };
+  const bootstrapPorts = bootstrapInput.restore
+    ? {}
+    : { listenPort, dataPathPort: bootstrapInput.data_path_port };
   const reconcileInput = valuesIn(commands.get(`${cluster}-manager-reconcile`)?.stdin);
   return {
     "swarm.advertise": kindOf(advertised),
@@ -94,7 +96,9 @@ function endpointsOf(commands: Commands, cluster: string, { controlEndpoint, man
     peers,
     managers: peerAddresses = peers,
   } = valuesIn(commands.get(`${cluster}-${first.name}-join`)?.stdin);
-  const endpointAtJoin = String(listen).startsWith("0.0.0.0:") ? /([\d.]+):\d+$/.exec(String(peerAddresses))?.[1] : undefined;
+  const endpointAtJoin = String(listen).startsWith("0.0.0.0:")
+    ? /([\d.]+):\d+$/.exec(String(peerAddresses))?.[1]
+    : undefined;
 
   return [controlEndpoint, endpointAtJoin ?? controlEndpoint].map(address =>
     address === first.publicAddress ? "firstManager" : "reservedIp",

@@ -97,14 +97,16 @@ export async function historyOf(namePrefix: string, name: string): Promise<Stack
   const mountsByCommand = savedMountsOf(state);
   const namesakes = lastStacks.filter(stack => stack.name === name);
   const lastStack = namesakes.find(stack => stack.namePrefix === namePrefix) ?? namesakes.at(0);
-  const stdin = lastStack && state.byName<CommandOutputs>("Command").get(`${lastStack.namePrefix}-stack-deploy`)?.stdin;
+  const stdin =
+    lastStack && state.byName<CommandOutputs>("Command").get(`${lastStack.namePrefix}-stack-deploy`)?.stdin;
 
   // A renamed `SwarmStack` has no triggers under its new name.
   const hasSucceeded = deployedFor?.includes(uploadTrigger) ?? stdin !== undefined;
   return {
     // A renamed `SwarmStack` finds its saved mounts by the name in the swarm.
     savedMounts:
-      mountsByCommand.get(`${namePrefix}-stack-mounts`) ?? [...mountsByCommand.values()].find(({ stack }) => stack === name),
+      mountsByCommand.get(`${namePrefix}-stack-mounts`) ??
+      [...mountsByCommand.values()].find(({ stack }) => stack === name),
     isKnown: state.readError === undefined,
     isNew: !lastStack,
     removed: undeclaredStacks(state),

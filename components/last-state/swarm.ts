@@ -113,7 +113,8 @@ export class LastSwarm {
       // The script's last argument is the node's name. Comparing it skips the Commands of another cluster whose name has
       // the same prefix, such as `prod-eu` when this cluster is `prod`.
       const name = command.slice(0, -"-leave".length);
-      const belongsToCluster = typeof leave.delete !== "string" || leave.delete.replaceAll("'", "").endsWith(` ${name}`);
+      const belongsToCluster =
+        typeof leave.delete !== "string" || leave.delete.replaceAll("'", "").endsWith(` ${name}`);
       if (!command.endsWith("-leave") || !belongsToCluster) return [];
 
       return [

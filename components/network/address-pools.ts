@@ -25,7 +25,8 @@ export function parsePools(pools: readonly string[], poolSize: number, report: R
     }
 
     if (!isNetworkAddress(range)) reportPool(`${text} has host bits set; use the network address`);
-    if (range.prefix > poolSize) reportPool(`${text} is smaller than one overlay network (/${poolSize}): use a larger range`);
+    if (range.prefix > poolSize)
+      reportPool(`${text} is smaller than one overlay network (/${poolSize}): use a larger range`);
     for (const other of parsed.slice(0, i))
       if (other.range && overlap(other.range, range)) reportPool(`${text} overlaps ${other.text}`);
   });

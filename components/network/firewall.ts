@@ -116,7 +116,8 @@ export function parsePublished(texts: readonly string[], ports: SwarmPorts, repo
     }
 
     for (const guarded of guardedPorts(ports))
-      if (portsOverlap(published, guarded)) report(`"${text}" opens ${guarded.what} to the world: remove that port from the list`, `[${i}]`);
+      if (portsOverlap(published, guarded))
+        report(`"${text}" opens ${guarded.what} to the world: remove that port from the list`, `[${i}]`);
     return [published];
   });
 }
@@ -149,7 +150,11 @@ export function parseRule(
           `"${text}" opens ${guarded.what} to hosts outside the cluster; the swarm's nodes can reach that port without a rule`,
           ".ports",
         );
-      else if (addresses.some(isWorld)) report(`"${text}" opens ${guarded.what} to the world: list only the addresses that need the port`, ".ports");
+      else if (addresses.some(isWorld))
+        report(
+          `"${text}" opens ${guarded.what} to the world: list only the addresses that need the port`,
+          ".ports",
+        );
     }
 
   return { ...(range ? { ports: range } : {}), peers: { addresses, tags, loadBalancers } };

@@ -54,11 +54,14 @@ export class Network extends pulumi.ComponentResource {
     const tagName = existingCluster.then(({ last }) => last.tag) as Promise<string>;
     this.tag = new digitalocean.Tag(name, { name: tagName }, { ...child, ignoreChanges: ["name"] });
     // A preview may not know the name of a new tag, but must still know whether the cluster is new.
-    const firstDroplet = pulumi.output(known(this.tag.name).then(async tag => (await existingCluster).droplets(tag)[0]));
+    const firstDroplet = pulumi.output(
+      known(this.tag.name).then(async tag => (await existingCluster).droplets(tag)[0]),
+    );
     this.isNew = firstDroplet.apply(async droplet => !droplet && (await existingCluster).isComplete);
     if (vpc) this.vpc = vpcFor({ ...args, ...vpc }, this);
 
-    const keptVpcs = vpc && vpc.id === undefined ? [] : existingCluster.then(cluster => keepManagedVpc(cluster, this));
+    const keptVpcs =
+      vpc && vpc.id === undefined ? [] : existingCluster.then(cluster => keepManagedVpc(cluster, this));
     const currentVpc = this.vpc?.id ?? firstDroplet.apply(droplet => droplet?.vpcId);
     // The ID may resolve to `undefined`, which a droplet treats as an omitted property. The cast is needed because
     // Pulumi's types do not allow `undefined` here.

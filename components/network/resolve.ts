@@ -154,6 +154,8 @@ function resolveRule(
   const peers = (["addresses", "tags", "loadBalancers"] as const).filter(kind => rule[kind] !== undefined);
   return {
     ports: map(rule.ports, parsePorts),
-    peers: Object.fromEntries(peers.map(kind => [kind, parsed.apply(resolved => resolved.peers[kind] ?? [])])),
+    peers: Object.fromEntries(
+      peers.map(kind => [kind, parsed.apply(resolved => resolved.peers[kind] ?? [])]),
+    ),
   };
 }

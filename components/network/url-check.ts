@@ -114,7 +114,11 @@ export async function checkUrl(
     status: result.response.statusCode,
     responseMs: result.responseMs,
     ...(result.isForHost && { certificateExpires: result.expires.toISOString() }),
-    problems: [...responseProblems(route, result), ...recordProblems, ...certificateProblems(hostname, result, now)],
+    problems: [
+      ...responseProblems(route, result),
+      ...recordProblems,
+      ...certificateProblems(hostname, result, now),
+    ],
   };
 }
 
@@ -174,7 +178,9 @@ export async function checkPort(
  * returns.
  */
 export function unreported(problems: readonly UrlProblem[], reported: Set<string>): UrlProblem[] {
-  const newProblems = problems.filter(({ kind, what }) => !HOST_WIDE_KINDS.includes(kind) || !reported.has(what));
+  const newProblems = problems.filter(
+    ({ kind, what }) => !HOST_WIDE_KINDS.includes(kind) || !reported.has(what),
+  );
   for (const { what } of newProblems) reported.add(what);
   return newProblems;
 }
@@ -194,7 +200,12 @@ function get(
   address = host,
   extraHeaders: OutgoingHttpHeaders = {},
 ): Promise<HttpResult> {
-  const options = { servername: host, headers: { ...extraHeaders, host }, rejectUnauthorized: false, agent: false };
+  const options = {
+    servername: host,
+    headers: { ...extraHeaders, host },
+    rejectUnauthorized: false,
+    agent: false,
+  };
   const signal = AbortSignal.timeout(TIMEOUT_MS);
   return exchange(request(`https://${address}${path}`, { ...options, signal }), ({ socket }) => {
     assert.ok(socket instanceof TLSSocket);
@@ -241,7 +252,11 @@ function responseProblems(route: Route, { response, page }: Visit<HttpResult>): 
 
   // Traefik's own 502 and 504 have only the status text.
   const gatewayErrorLength = { 502: "11", 504: "15" }[statusCode];
-  if (gatewayErrorLength && !headers.server && (headers["content-length"] ?? gatewayErrorLength) === gatewayErrorLength)
+  if (
+    gatewayErrorLength &&
+    !headers.server &&
+    (headers["content-length"] ?? gatewayErrorLength) === gatewayErrorLength
+  )
     return problem(
       `responds with ${statusCode}, because ${service} does not respond to the proxy`,
       "Check the port in the service's `x-ports`, and the service's log",

@@ -59,7 +59,9 @@ export function exchange<More>(
   return new Promise((resolve, reject) => {
     let connectedAt = performance.now();
     const markConnected = () => (connectedAt = performance.now());
-    request.on("socket", socket => socket.once("connect", markConnected).once("secureConnect", markConnected));
+    request.on("socket", socket =>
+      socket.once("connect", markConnected).once("secureConnect", markConnected),
+    );
     request.on("response", response =>
       resolve({ ...read(response), response: response.destroy(), connectedAt }),
     );
@@ -88,7 +90,10 @@ async function visit<Result extends Exchange>(start: URL, send: Send<Result>): P
       // The query may have a token.
       const redirectClause =
         redirects > 0 ? `redirects to ${url.pathname.replace(/;.*/, "").slice(0, 100)}, which ` : "";
-      return { ...first, page: { status, headers, isLoop: false, symptom: `${redirectClause}responds with ${status}` } };
+      return {
+        ...first,
+        page: { status, headers, isLoop: false, symptom: `${redirectClause}responds with ${status}` },
+      };
     }
 
     for (const cookie of headers["set-cookie"] ?? []) {

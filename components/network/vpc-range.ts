@@ -21,6 +21,8 @@ export function parseVpcRange(text: string, report: Report): string {
   if (!isNetworkAddress(range)) report(`${text} has host bits set; use the network address`);
   for (const reserved of RESERVED)
     if (ranges(reserved).some(net => overlap(net, range)))
-      report(`${text} overlaps ${reserved}, which DigitalOcean reserves for its own use: choose another range`);
+      report(
+        `${text} overlaps ${reserved}, which DigitalOcean reserves for its own use: choose another range`,
+      );
   return text;
 }

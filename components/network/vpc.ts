@@ -30,7 +30,8 @@ export interface WantedVpc extends VpcOptions {
  * address pools, so the droplets that depend on the VPC are not created.
  */
 export function vpcFor(wanted: WantedVpc, parent: pulumi.Resource): pulumi.Output<FoundVpc> {
-  const configuredVpc = wanted.id === undefined ? pulumi.output(createVpc(wanted, parent)) : existingVpc(wanted);
+  const configuredVpc =
+    wanted.id === undefined ? pulumi.output(createVpc(wanted, parent)) : existingVpc(wanted);
   return pulumi.all([configuredVpc, wanted.addressPools]).apply(([vpc, pools]) => {
     const errors: ValidationError[] = [];
     keepOutOfVpc(pools, vpc.range, (reason, subpath = "") => {
@@ -69,10 +70,20 @@ export async function keepManagedVpc(
 }
 
 /** Looks up the VPC that `vpc.id` names. The Output fails if that VPC is in another region. */
-function existingVpc({ errorPrefix, id, region, found: existingCluster }: WantedVpc): pulumi.Output<FoundVpc> {
+function existingVpc({
+  errorPrefix,
+  id,
+  region,
+  found: existingCluster,
+}: WantedVpc): pulumi.Output<FoundVpc> {
   return pulumi.all([vpcOf(id, existingCluster), region]).apply(([vpc, wantedRegion]) => {
     if (!isUnitTest() && vpc.region !== wantedRegion)
-      raise(errorPrefix, [{ path: "vpc.id", reason: `is a VPC of ${vpc.region}, not of ${wantedRegion}: choose a VPC in the cluster's region` }]);
+      raise(errorPrefix, [
+        {
+          path: "vpc.id",
+          reason: `is a VPC of ${vpc.region}, not of ${wantedRegion}: choose a VPC in the cluster's region`,
+        },
+      ]);
     return vpc;
   });
 }

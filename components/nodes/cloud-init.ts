@@ -71,7 +71,10 @@ export function cloudConfig(config: object): string {
  * @throws if both configs have the same key and its value is not a list. `parseCloudInit` has already refused such
  * keys.
  */
-export function withExtra(baseConfig: Readonly<Record<string, unknown>>, extra: Extra["config"]): Extra["config"] {
+export function withExtra(
+  baseConfig: Readonly<Record<string, unknown>>,
+  extra: Extra["config"],
+): Extra["config"] {
   const added = Object.entries(extra).map(([key, value]) => {
     const baseValue = baseConfig[key];
     if (baseValue === undefined) return [key, value];
@@ -95,18 +98,21 @@ export function parseCloudInit(text: string, report: Report): Extra {
  */
 export function mergeExtras(clusterExtra: Extra, poolExtra: Extra, report: Report): Extra {
   const kept = Object.entries(clusterExtra.config).filter(
-    ([key, value]) => !(key in poolExtra.config) || (Array.isArray(value) && Array.isArray(poolExtra.config[key])),
+    ([key, value]) =>
+      !(key in poolExtra.config) || (Array.isArray(value) && Array.isArray(poolExtra.config[key])),
   );
   const config = withExtra(Object.fromEntries(kept), poolExtra.config);
   if (!clusterExtra.script || !poolExtra.script)
     return checkSize({ config, script: clusterExtra.script || poolExtra.script }, report);
 
   // Write the cluster's and the pool's script to separate files, because their interpreters may differ.
-  const files = Object.entries({ cluster: clusterExtra.script, pool: poolExtra.script }).map(([name, content]) => ({
-    path: `/usr/local/sbin/digitalocean-swarm-extra-${name}`,
-    permissions: "0700",
-    content,
-  }));
+  const files = Object.entries({ cluster: clusterExtra.script, pool: poolExtra.script }).map(
+    ([name, content]) => ({
+      path: `/usr/local/sbin/digitalocean-swarm-extra-${name}`,
+      permissions: "0700",
+      content,
+    }),
+  );
 
   const script = scriptOf(
     files.map(({ path }) => path),
@@ -122,7 +128,10 @@ export function mergeExtras(clusterExtra: Extra, poolExtra: Extra, report: Repor
  */
 function checkSize(extra: Extra, report: Report): Extra {
   const bytes = Buffer.byteLength(cloudConfig(extra));
-  if (bytes > MAX_BYTES) report(`needs ${bytes} bytes of user data, but the limit is ${MAX_BYTES}: shorten the text, or download large files at boot`);
+  if (bytes > MAX_BYTES)
+    report(
+      `needs ${bytes} bytes of user data, but the limit is ${MAX_BYTES}: shorten the text, or download large files at boot`,
+    );
   return extra;
 }
 

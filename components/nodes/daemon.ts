@@ -138,7 +138,8 @@ function logKeys(driver = DRIVER, options: Readonly<Record<string, string>> = {}
 function checkRaw(raw: Readonly<Record<string, unknown>>, report: Report): void {
   for (const key of Object.keys(raw)) {
     const dedicatedArgument = DEDICATED_ARGUMENTS[key];
-    if (dedicatedArgument !== undefined) report(`has an option of its own: use \`${dedicatedArgument}\``, `.raw.${key}`);
+    if (dedicatedArgument !== undefined)
+      report(`has an option of its own: use \`${dedicatedArgument}\``, `.raw.${key}`);
     const reason = REFUSED[key];
     if (reason !== undefined) report(reason, `.raw.${key}`);
   }

@@ -28,10 +28,13 @@ export function warnOfIgnoredEdits(
     names &&
     pulumi
       .all([droplet.volumeIds, disks.map(({ id }) => id)])
-      .apply(([attachedIds, ids]) => attachedIds.map(id => names[ids.indexOf(id)] ?? "another").sort(byPlaceIn(names)));
+      .apply(([attachedIds, ids]) =>
+        attachedIds.map(id => names[ids.indexOf(id)] ?? "another").sort(byPlaceIn(names)),
+      );
 
-  const keptSettingsOf = (settings: Partial<Record<(typeof KEPT)[number], pulumi.Input<string | boolean | undefined>>>) =>
-    Object.fromEntries(KEPT.map(key => [key, settings[key]]));
+  const keptSettingsOf = (
+    settings: Partial<Record<(typeof KEPT)[number], pulumi.Input<string | boolean | undefined>>>,
+  ) => Object.fromEntries(KEPT.map(key => [key, settings[key]]));
   pulumi
     .all([
       {
@@ -39,7 +42,11 @@ export function warnOfIgnoredEdits(
         publicAddress: droplet.ipv4Address.apply(Boolean),
         ...(attached ? { volumes: attached } : {}),
       },
-      { ...keptSettingsOf(wanted), publicAddress: wanted.publicNetworking ?? true, ...(names ? { volumes: names } : {}) },
+      {
+        ...keptSettingsOf(wanted),
+        publicAddress: wanted.publicNetworking ?? true,
+        ...(names ? { volumes: names } : {}),
+      },
       droplet.id,
     ])
     .apply(async ([actual, desired, id]) => {

@@ -65,7 +65,8 @@ export class NodePool extends pulumi.ComponentResource {
     // If the pool was renamed, give each child resource an explicit alias. An alias on the pool alone is not enough:
     // its children would not inherit that alias if an interrupted `pulumi up` has already saved the renamed pool in the
     // state.
-    const aliasesFor = (suffix: string) => (formerPool ? [{ name: `${args.cluster}-${formerPool}-${suffix}` }] : []);
+    const aliasesFor = (suffix: string) =>
+      formerPool ? [{ name: `${args.cluster}-${formerPool}-${suffix}` }] : [];
     const child = { parent: this };
 
     const key = new tls.PrivateKey(
@@ -99,7 +100,12 @@ export class NodePool extends pulumi.ComponentResource {
     const droplets = args.nodes.map(node => {
       const disks = makeVolumes(node, args, child);
       const volumes = disks.map(({ volume }) => volume);
-      const droplet = this.droplet(node, args, disks.length > 0 ? userDataWith(disks) : sharedUserData, disks);
+      const droplet = this.droplet(
+        node,
+        args,
+        disks.length > 0 ? userDataWith(disks) : sharedUserData,
+        disks,
+      );
 
       const address = node.hasReservedIp
         ? reserveAddress(`${name}-${node.index}`, args.region, droplet, {
@@ -129,7 +135,10 @@ export class NodePool extends pulumi.ComponentResource {
       poolVolumes && nodeToSave(node, droplet, disks, args),
     ]);
 
-    this.registerOutputs({ hostKey: this.hostKey, notes: poolVolumes && (Object.fromEntries(savedNodes) as object) });
+    this.registerOutputs({
+      hostKey: this.hostKey,
+      notes: poolVolumes && (Object.fromEntries(savedNodes) as object),
+    });
   }
 
   /** Combines a node's settings with its droplet's ID and addresses, in the form that `Swarm` takes. */

@@ -123,12 +123,20 @@ export function resolvePool(
     settingsByNode.set(Number(key), resolveNode(reader, at, node));
     if (!/^\d+$/.test(key)) reader.addError(at, `"${key}" is not a node's number; use "0" for the first`);
     else if (isValidCount && !numbers.includes(Number(key)))
-      reader.addError(at, "there is no such node in the pool: remove this entry, or check `count` and `skip`");
+      reader.addError(
+        at,
+        "there is no such node in the pool: remove this entry, or check `count` and `skip`",
+      );
   }
 
   const volumes = args.volumes && resolveVolumes(reader, `${path}.volumes`, args.volumes, args.count);
   return numbers.map(index => {
-    const { droplet, labels, availability, revision = poolSettings.revision } = settingsByNode.get(index) ?? {};
+    const {
+      droplet,
+      labels,
+      availability,
+      revision = poolSettings.revision,
+    } = settingsByNode.get(index) ?? {};
     // The name of a node with volumes omits the revision. A new name would make Pulumi create the new droplet first,
     // while the volumes are still attached to the old droplet.
     const nameIn = (poolName: string) =>

@@ -214,16 +214,20 @@ export function makeVolumes(node: WantedNode, site: VolumeSite, opts: pulumi.Cus
         ? createVolume(node, name, site, opts)
         : digitalocean.Volume.get(resource, existing, {}, opts);
 
-    const id = pulumi.all([volume.id, volume.region, site.region]).apply(async ([id, region, clusterRegion]) => {
-      if (existing !== undefined && region && region !== clusterRegion)
-        throw new UserError(`${pathOf(node, name)}.existing is a volume of ${region}, not of ${clusterRegion}: choose a volume in the cluster's region`);
+    const id = pulumi
+      .all([volume.id, volume.region, site.region])
+      .apply(async ([id, region, clusterRegion]) => {
+        if (existing !== undefined && region && region !== clusterRegion)
+          throw new UserError(
+            `${pathOf(node, name)}.existing is a volume of ${region}, not of ${clusterRegion}: choose a volume in the cluster's region`,
+          );
 
-      // Fail if the volume was deleted outside of Pulumi. Until a `pulumi refresh`, the state still lists its ID as
-      // valid.
-      const gone = (await site.missing).find(lost => lost.isDeleted && lost.id === id);
-      if (gone) throw new UserError(deletedVolume(gone));
-      return id;
-    });
+        // Fail if the volume was deleted outside of Pulumi. Until a `pulumi refresh`, the state still lists its ID as
+        // valid.
+        const gone = (await site.missing).find(lost => lost.isDeleted && lost.id === id);
+        if (gone) throw new UserError(deletedVolume(gone));
+        return id;
+      });
 
     return { name, resource, volume, id, isManaged: existing === undefined };
   });
@@ -247,7 +251,9 @@ function createVolume(
     const savedVolume = names.map(candidate => volumes.get(candidate)).find(Boolean);
     // If the volume already exists, take its size from the Pulumi state instead of looking up the snapshot's size,
     // because the snapshot may have been deleted since the volume was created.
-    const savedSize = (await missing).some(lost => lost.isDeleted && lost.id === savedVolume?.id) ? undefined : savedVolume?.size;
+    const savedSize = (await missing).some(lost => lost.isDeleted && lost.id === savedVolume?.id)
+      ? undefined
+      : savedVolume?.size;
     return size ?? savedSize ?? digitalocean.VolumeSnapshot.get(resource, id, {}, opts).minDiskSize;
   };
 

@@ -44,7 +44,10 @@ export function redial(name: string, seconds: number): Redial | undefined {
 
   return {
     options: { hooks: { onError: [hook] } },
-    round: totalSeconds => cliSupportsRetry.apply(isSupported => (isSupported ? Math.min(totalSeconds, ROUND_SECONDS) : totalSeconds)),
+    round: totalSeconds =>
+      cliSupportsRetry.apply(isSupported =>
+        isSupported ? Math.min(totalSeconds, ROUND_SECONDS) : totalSeconds,
+      ),
   };
 }
 

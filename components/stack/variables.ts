@@ -39,7 +39,9 @@ export function secretNames(variables: SwarmStackArgs["variables"] = {}): pulumi
     const inputs = variables as Record<string, pulumi.Input<string>>;
     const names = Object.keys(values);
     const isSecret = await Promise.all(
-      names.map(key => (isSingleOutput ? pulumi.isSecret(wholeMap) : pulumi.isSecret(pulumi.output(inputs[key])))),
+      names.map(key =>
+        isSingleOutput ? pulumi.isSecret(wholeMap) : pulumi.isSecret(pulumi.output(inputs[key])),
+      ),
     );
     return names.filter((_, i) => isSecret[i]);
   });

@@ -34,10 +34,16 @@ export function joinsAgainFor(
  * created the cluster.
  * @param versionAndMaintenance - The Docker version and `maintenance` value that the program requests now, as one string.
  */
-export function cameWithDaemon(last: LastSwarm, firstManager: string, versionAndMaintenance: string): boolean {
+export function cameWithDaemon(
+  last: LastSwarm,
+  firstManager: string,
+  versionAndMaintenance: string,
+): boolean {
   const { join, copiedTo } = last.node(firstManager);
   return (
-    join !== undefined && copiedTo === undefined && (last.savedSettings("rollout")?.[0] ?? "any ") === versionAndMaintenance
+    join !== undefined &&
+    copiedTo === undefined &&
+    (last.savedSettings("rollout")?.[0] ?? "any ") === versionAndMaintenance
   );
 }
 

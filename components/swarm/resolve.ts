@@ -66,7 +66,9 @@ export function resolveSwarm(
 
   const reconcile = swarm.reconcile === undefined ? "" : checkTrigger(swarm.reconcile, reportAt("reconcile"));
   if (swarm.unlockKeyRotation && !swarm.autolock)
-    reportAt("unlockKeyRotation")("there is no unlock key without `autolock`: turn on `autolock`, or remove `unlockKeyRotation`");
+    reportAt("unlockKeyRotation")(
+      "there is no unlock key without `autolock`: turn on `autolock`, or remove `unlockKeyRotation`",
+    );
 
   const addressPoolSize = readInteger("addressPoolSize", 24, [8, 29]);
   integer(swarm.certificateDays, [1, 3650], reportAt("certificateDays"));
@@ -134,7 +136,11 @@ export function resolveSwarmNodes(reader: Reader, nodes: readonly SwarmNode[]): 
           `"${value}" is not a valid name; use at most 63 letters, digits, "." and "-"`,
         );
 
-    if (names.has(name)) reader.addError(`${path}.name`, `another node is already named "${name}": give each node a different name`);
+    if (names.has(name))
+      reader.addError(
+        `${path}.name`,
+        `another node is already named "${name}": give each node a different name`,
+      );
     names.add(name);
     oneOf(role, ["manager", "worker"], reader.at(`${path}.role`));
     if ((roleByPool.get(pool) ?? role) !== role)

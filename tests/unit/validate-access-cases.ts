@@ -9,7 +9,12 @@ const HOST = "bastion.example.com";
 export const ACCESS_CASES: Record<string, Case[]> = {
   "SSH's port": [
     ["none", { ssh: { port: 0 } }, "ssh.port", "is 0; expected a whole number from 1 to 65535"],
-    ["the Docker API's port", { ssh: { port: 2376 } }, "ssh.port", "is 2376, which is in use on every node: choose another port"],
+    [
+      "the Docker API's port",
+      { ssh: { port: 2376 } },
+      "ssh.port",
+      "is 2376, which is in use on every node: choose another port",
+    ],
     ["the gossip port", { ssh: { port: 7946 } }, "ssh.port", /in use on every node$/],
     [
       "the managers' port",

@@ -69,7 +69,12 @@ export const BACKUP_CASES: Record<string, Case[]> = {
       /is not the https URL of an S3 API, such as/,
     ),
     one("a storage with a path", "endpoint", "https://s3.example.com/x", /contains "x"/),
-    one("no bucket", "bucket", "", `"" is not a bucket's name: use 3 to 63 lower case letters, digits, dots and hyphens`),
+    one(
+      "no bucket",
+      "bucket",
+      "",
+      `"" is not a bucket's name: use 3 to 63 lower case letters, digits, dots and hyphens`,
+    ),
     one("a bucket with capitals", "bucket", "Shop-Files", /write it in lower case, as "shop-files"/),
     one("a prefix that ends in a slash", "prefix", "prod/", /^"prod\/" is not a path made of letters/),
     one("no key", "secretAccessKey", "", "is empty, or contains spaces"),

@@ -1,7 +1,12 @@
 /** The commands and the preview read the labels of released commits' records. They parse JSON, so no type checks a key. */
 import { tmpdir } from "node:os";
 
-import { describeRelease, partialRollbackProblems, type Release, releaseLines } from "../../commands/inspect/releases";
+import {
+  describeRelease,
+  partialRollbackProblems,
+  type Release,
+  releaseLines,
+} from "../../commands/inspect/releases";
 import type { SwarmView } from "../../commands/inspect/swarm";
 import type { Cluster } from "../../commands/pulumi/cluster";
 import { checkUrls } from "../../commands/verbs/status/urls";

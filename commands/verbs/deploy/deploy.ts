@@ -39,13 +39,22 @@ export async function main(source: Source, { yes }: { readonly yes?: boolean }):
  * @param stateHash - The hash of Pulumi's state after the last full update.
  * @returns The exit status, or `undefined` if a preview is needed. In that case, nothing was changed.
  */
-async function releaseInOneRun(source: Source, screen: Screen, stateHash: string): Promise<number | undefined> {
+async function releaseInOneRun(
+  source: Source,
+  screen: Screen,
+  stateHash: string,
+): Promise<number | undefined> {
   const narrator = new PromptingNarrator(screen, true);
-  const status = await runPulumi(source, narrator, [...UP, ...RELEASE_TARGETS.map(urn => `--target=${urn}`)], {
-    ...DESCRIBE,
-    [ANSWER_VARIABLE]: narrator.answerFile,
-    [STATE_VARIABLE]: stateHash,
-  });
+  const status = await runPulumi(
+    source,
+    narrator,
+    [...UP, ...RELEASE_TARGETS.map(urn => `--target=${urn}`)],
+    {
+      ...DESCRIBE,
+      [ANSWER_VARIABLE]: narrator.answerFile,
+      [STATE_VARIABLE]: stateHash,
+    },
+  );
 
   const { phase } = narrator;
   if (phase === "declined") return reportDeclined();

@@ -58,7 +58,10 @@ export class Screen {
    * Runs `act`. Whenever nothing was printed for `SILENCE_MS`, shows the elapsed time and the current
    * activity.
    */
-  public async whileWaiting<Result>(describeActivity: () => string, act: () => Promise<Result>): Promise<Result> {
+  public async whileWaiting<Result>(
+    describeActivity: () => string,
+    act: () => Promise<Result>,
+  ): Promise<Result> {
     this.start = Date.now();
     this.timer = setInterval(
       () => this.status(`  ${Math.round((Date.now() - this.start) / 1000)} s: ${describeActivity()}`),

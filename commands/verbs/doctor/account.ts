@@ -44,7 +44,10 @@ export async function checkAccount(api: Api, wanted: Wanted, tag?: string): Prom
     ];
 
   const account = body.account as Account | undefined;
-  const [scopeChecks, availabilityChecks] = await Promise.all([checkScopes(api, wanted), checkAvailability(api, wanted)]);
+  const [scopeChecks, availabilityChecks] = await Promise.all([
+    checkScopes(api, wanted),
+    checkAvailability(api, wanted),
+  ]);
   return [
     { what: "DigitalOcean accepts the API token" },
     ...(account ? checkStatus(account.status, account.status_message) : []),
@@ -93,7 +96,11 @@ async function checkAvailability(api: Api, { region, sizes, images }: Wanted): P
     // If the size checks failed, the region itself may be wrong. In that case, do not also check that the image is available
     // in the region, because one wrong region would be reported twice.
     const validRegion = sizeChecks.some(({ todo }) => todo) ? undefined : region;
-    return checkImage(name, image && { regions: image.regions, minDiskSize: image.min_disk_size }, validRegion);
+    return checkImage(
+      name,
+      image && { regions: image.regions, minDiskSize: image.min_disk_size },
+      validRegion,
+    );
   });
   return [...sizeChecks, ...(await Promise.all(imageChecks))];
 }

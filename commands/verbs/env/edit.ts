@@ -102,7 +102,8 @@ function parseEditorFile(saved: string, values: Values): Line[] {
     const isAmbiguous = valueText.startsWith('"')
       ? valueText.replaceAll(/\\[^]/g, "").includes("$")
       : /\$| #/.test(valueText);
-    if (!isLiteral && isAmbiguous) refuse(line, 'has "$" or "#" in its value; put the value in single quotes');
+    if (!isLiteral && isAmbiguous)
+      refuse(line, 'has "$" or "#" in its value; put the value in single quotes');
 
     return {
       name,
@@ -134,13 +135,13 @@ function applyEdits(start: Values, before: readonly Line[], after: readonly Line
     const hasConflict = newLines
       .get(name)
       ?.some(other => other.value !== value && other.services.some(service => services.includes(service)));
-    if (hasConflict)
-      throw new CommandFailed(`a service has two lines for ${name}; delete one of the lines`);
+    if (hasConflict) throw new CommandFailed(`a service has two lines for ${name}; delete one of the lines`);
 
     // If only the heading has changed, the other services keep their references.
     const oldLineWithValue = oldLines.get(name)?.find(old => old.value === value);
     const addedServices = services.filter(service => !oldLineWithValue?.services.includes(service));
-    if (!oldLineWithValue || addedServices.length > 0) values = setValue(values, { name, services: addedServices }, value);
+    if (!oldLineWithValue || addedServices.length > 0)
+      values = setValue(values, { name, services: addedServices }, value);
   }
 
   for (const { name, services } of before) {
@@ -154,8 +155,7 @@ function applyEdits(start: Values, before: readonly Line[], after: readonly Line
     const hasLostServices = remainingLines.length > 0 && target.services.length > 0;
 
     if (remainingLines.length === 0 && values.named(name).length > 0) values = unsetValue(values, { name });
-    else if (services.length > 0 ? hasLostServices : isUnusedDeleted)
-      values = unsetValue(values, target);
+    else if (services.length > 0 ? hasLostServices : isUnusedDeleted) values = unsetValue(values, target);
   }
   return values;
 }

@@ -56,12 +56,16 @@ export async function get(source: Source, name: string, options: ForServices): P
     .named(name)
     .filter(entry => !services || values.servicesOf(entry).some(user => services.includes(user)));
   const serviceEntries = entries.filter(({ service }) => service !== undefined);
-  const [value, differentValue] = new Set((serviceEntries.length > 0 ? serviceEntries : entries).flatMap(entry => entry.value ?? []));
+  const [value, differentValue] = new Set(
+    (serviceEntries.length > 0 ? serviceEntries : entries).flatMap(entry => entry.value ?? []),
+  );
 
   if (value === undefined)
     throw new CommandFailed(`${name} has no value${services ? ` for ${services.join(", ")}` : ""}`);
   if (differentValue !== undefined)
-    throw new CommandFailed(`these services have different values of ${name}: name one service with --service`);
+    throw new CommandFailed(
+      `these services have different values of ${name}: name one service with --service`,
+    );
   process.stdout.write(process.stdout.isTTY ? `${value}\n` : value);
 }
 
@@ -97,7 +101,9 @@ async function stackOf(source: Source, options: InStack): Promise<ConfiguredStac
   const stacks = await configuredStacks(source);
   const [stack, secondMatch] = stacks.filter(({ name }) => name === (options.in ?? name));
   if (stack && !secondMatch) return stack;
-  throw new CommandFailed(`choose one of the stacks: ${stacks.map(({ name }) => `--in ${name}`).join(", or ")}`);
+  throw new CommandFailed(
+    `choose one of the stacks: ${stacks.map(({ name }) => `--in ${name}`).join(", or ")}`,
+  );
 }
 
 /**
@@ -126,7 +132,10 @@ function refuseNewErrors(before: Values, after: Values): void {
  * Applies `transform` to a stack's values, saves the result in the configuration, and prints what has
  * changed.
  */
-async function changeValues(stack: ConfiguredStack, transform: (values: Values) => Promise<Values>): Promise<void> {
+async function changeValues(
+  stack: ConfiguredStack,
+  transform: (values: Values) => Promise<Values>,
+): Promise<void> {
   const before = stack.read();
   const after = withSingleDefinitions(await transform(withSingleDefinitions(before)));
   refuseNewErrors(before, after);

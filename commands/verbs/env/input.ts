@@ -37,7 +37,11 @@ export function servicesNamed(typed: string, { services, sources }: Values): str
  * Returns the variable and the services that a command applies to. Without `--service`, prompts for the
  * services if the variable is new or has several values.
  */
-export async function targetOf(values: Values, name: string, serviceFlags?: readonly string[]): Promise<Target> {
+export async function targetOf(
+  values: Values,
+  name: string,
+  serviceFlags?: readonly string[],
+): Promise<Target> {
   const groups = groupsOf(
     values,
     values.named(name).filter(entry => entry.value !== undefined && !values.isUnused(entry)),
@@ -77,7 +81,9 @@ async function promptForValue(name: string): Promise<string> {
   const collectInput = (chunk: Buffer) => (typed += chunk.toString());
   process.stdin.prependListener("data", collectInput);
 
-  const value = await prompt(`Value of ${name}: `, true).finally(() => process.stdin.off("data", collectInput));
+  const value = await prompt(`Value of ${name}: `, true).finally(() =>
+    process.stdin.off("data", collectInput),
+  );
 
   if (/[\r\n]\s*\S/.test(typed))
     throw new CommandFailed(`the prompt takes one line. Run \`digitalocean-swarm env set ${name} <FILE\``);

@@ -106,7 +106,11 @@ export class ConfiguredStack {
     );
     const changes = Object.entries(desired)
       .flatMap(([key, tree]) =>
-        differences(this.settings[key], Object.keys(tree).length > 0 ? tree : undefined, `${stackPath}.${key}`),
+        differences(
+          this.settings[key],
+          Object.keys(tree).length > 0 ? tree : undefined,
+          `${stackPath}.${key}`,
+        ),
       )
       .map(change => {
         const variable = variablesByPath.get(change.path);

@@ -34,9 +34,12 @@ export function warningsOf(before: Values, after: Values): string[] {
 
     const staleNames = oldValue && otherNamesWhere(hasOldValue);
     if (staleNames)
-      warnings.add(`the old value of ${name} is still in ${staleNames}. If both must match, set the new value there too`);
+      warnings.add(
+        `the old value of ${name} is still in ${staleNames}. If both must match, set the new value there too`,
+      );
 
-    const brokenUrlNames = /[\s/?#@]/.test(value) && otherNamesWhere(other => valueContains(other, inUrl(value)));
+    const brokenUrlNames =
+      /[\s/?#@]/.test(value) && otherNamesWhere(other => valueContains(other, inUrl(value)));
     if (brokenUrlNames)
       warnings.add(
         `${name} has characters that break the URL in ${brokenUrlNames}. Choose letters and digits, or set the URL with the value percent-encoded`,

@@ -46,8 +46,10 @@ export class Droplets {
   public async snapshot(id: number, name: string): Promise<Snapshot> {
     if (!(await this.runAction(id, { type: "shutdown" }))) await this.runAction(id, { type: "power_off" });
     const hasSucceeded = await this.runAction(id, { type: "snapshot", name });
-    const snapshot = hasSucceeded && (await this.api.list<Snapshot>(`droplets/${id}/snapshots`, "snapshots"))[0];
-    if (!snapshot) throw new CommandFailed("DigitalOcean could not take the snapshot: run this command again");
+    const snapshot =
+      hasSucceeded && (await this.api.list<Snapshot>(`droplets/${id}/snapshots`, "snapshots"))[0];
+    if (!snapshot)
+      throw new CommandFailed("DigitalOcean could not take the snapshot: run this command again");
     return snapshot;
   }
 

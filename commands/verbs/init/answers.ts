@@ -90,7 +90,8 @@ async function reviewValues(
 
   const hasSample = site.draft.original().storedFiles.size > 0;
   const isUnconfigured = site.draft.application.newFile !== undefined;
-  const shouldPrompt = questions.mayChange && (warnings.length + earlierWarnings.length > 0 || hasSample || isUnconfigured);
+  const shouldPrompt =
+    questions.mayChange && (warnings.length + earlierWarnings.length > 0 || hasSample || isUnconfigured);
   const draft = shouldPrompt ? await promptForValues(questions, site.draft) : site.draft;
   const valueWarnings = draft === site.draft ? warnings : findWarnings(draft);
   if (earlierWarnings.length === 0) return { draft, open: valueWarnings };
@@ -112,7 +113,9 @@ async function nameCluster(api: Api, project: string, stack: string): Promise<st
   const words = `${project.slice(0, 15)} ${stack.slice(0, 8)}`.toLowerCase().match(/[a-z\d]+/g) ?? [];
   const name = words.join("-");
   say(`The account already has a cluster named "${DEFAULT_CLUSTER}", so the new cluster is named "${name}".`);
-  say(`If the existing cluster belongs to this project, stop here, and see "The state is lost" in docs/recovery.md.`);
+  say(
+    `If the existing cluster belongs to this project, stop here, and see "The state is lost" in docs/recovery.md.`,
+  );
   return name;
 }
 

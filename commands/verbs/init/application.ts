@@ -111,7 +111,12 @@ function printSelection(draft: Draft): void {
   const usedEnvFiles = envFilesOf(draft);
   const suitsProduction = (name: string) => PRODUCTION.test(name) || LOADED_FILES.includes(name);
   for (const file of pathsIn(draft.folder))
-    if (isEnvFile(file) && suitsProduction(path.basename(file)) && isFile(file) && !usedEnvFiles.includes(file))
+    if (
+      isEnvFile(file) &&
+      suitsProduction(path.basename(file)) &&
+      isFile(file) &&
+      !usedEnvFiles.includes(file)
+    )
       say(
         `Not used: ${displayPath(file)}. To use the file for \`\${NAME}\`, pass it with --env-file. To give its variables to a service, list it in that service's \`env_file\`.`,
       );

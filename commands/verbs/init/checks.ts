@@ -123,8 +123,12 @@ function buildErrors({ view, sources, variables }: Draft): ValidationError[] {
   const redacted = mapValues(sources.variables, (value, name) =>
     variables.get(name)?.isSecret ? HIDDEN : value,
   );
-  return checkBuilds(view.compose, readCompose({ ...sources, variables: redacted }).builds, "", () => undefined)
-    .errors;
+  return checkBuilds(
+    view.compose,
+    readCompose({ ...sources, variables: redacted }).builds,
+    "",
+    () => undefined,
+  ).errors;
 }
 
 /** Returns the warnings of the first preview. @param open - The ports that the firewall opens. */

@@ -47,7 +47,8 @@ async function selectFiles(questions: Questions, repositoryFiles: readonly strin
   );
   if (generated) return generated;
 
-  const onlyFile = repositoryFiles.length === 1 ? repositoryFiles.find(file => !DEVELOPMENT.test(file)) : undefined;
+  const onlyFile =
+    repositoryFiles.length === 1 ? repositoryFiles.find(file => !DEVELOPMENT.test(file)) : undefined;
   if (questions.isInteractive && repositoryFiles.some(file => file !== defaultFile))
     return { files: await promptFromList(questions, repositoryFiles, main ?? onlyFile) };
 
@@ -63,7 +64,9 @@ async function selectFiles(questions: Questions, repositoryFiles: readonly strin
     refuse(`${process.cwd()} has no compose.yaml or docker-compose.yml. ${advice}`);
   }
   if (flags)
-    warn(`${defaultFile} is deployed, but ${production} seems to be for production. To deploy that file, add ${flags}`);
+    warn(
+      `${defaultFile} is deployed, but ${production} seems to be for production. To deploy that file, add ${flags}`,
+    );
   return { files: [defaultFile] };
 }
 
@@ -113,7 +116,9 @@ function summarizeServices(...files: string[]) {
       Object.keys(treeOf(depends_on)).every(name => names.includes(name)) &&
       !listOf(volumes).map(treeOf).some(isUndeclared),
   );
-  const withPorts = services.filter(service => service.ports ?? service["x-ports"] ?? service.expose ?? service.labels);
+  const withPorts = services.filter(
+    service => service.ports ?? service["x-ports"] ?? service.expose ?? service.labels,
+  );
   return { names, isWhole, withPorts: withPorts.length };
 }
 
@@ -124,7 +129,9 @@ function summarizeServices(...files: string[]) {
 function baseOf(file: string, repositoryFiles: readonly string[]): string | undefined {
   const folder = path.dirname(file);
   const base = [
-    ...repositoryFiles.filter(other => path.dirname(other) === folder && /\b(base|common)\.ya?ml$/.test(other)),
+    ...repositoryFiles.filter(
+      other => path.dirname(other) === folder && /\b(base|common)\.ya?ml$/.test(other),
+    ),
     ...DEFAULT_NAMES.map(name => path.join(folder, name)),
     ...DEFAULT_NAMES,
   ].find(other => repositoryFiles.includes(other));
@@ -145,7 +152,10 @@ function baseOf(file: string, repositoryFiles: readonly string[]): string | unde
 const withBase = (file: string, repositoryFiles: readonly string[]): string[] =>
   [baseOf(file, repositoryFiles) ?? [], file].flat();
 
-function warnOfLoneOverlay([file = "", ...others]: readonly string[], repositoryFiles: readonly string[]): void {
+function warnOfLoneOverlay(
+  [file = "", ...others]: readonly string[],
+  repositoryFiles: readonly string[],
+): void {
   const base = others.length === 0 && baseOf(file, repositoryFiles);
   if (base) warn(`${file} seems to be an overlay of ${base}. To deploy both, use ${flagsFor([base, file])}`);
 }
@@ -168,7 +178,11 @@ function defaultFiles(proposed: string, repositoryFiles: readonly string[]): str
  * Lists the repository's compose files, and prompts for the files to deploy. Adds the base file of an
  * incomplete overlay.
  */
-function promptFromList(questions: Questions, repositoryFiles: readonly string[], proposed?: string): Promise<string[]> {
+function promptFromList(
+  questions: Questions,
+  repositoryFiles: readonly string[],
+  proposed?: string,
+): Promise<string[]> {
   say("Compose files:");
   for (const [i, file] of repositoryFiles.entries()) {
     const base = baseOf(file, repositoryFiles);
@@ -188,7 +202,9 @@ function promptFromList(questions: Questions, repositoryFiles: readonly string[]
       );
       const [first = refuse("name at least one file")] = typedFiles;
 
-      const chosen = summarizeServices(first).isWhole ? typedFiles : [...new Set([...withBase(first, repositoryFiles), ...typedFiles])];
+      const chosen = summarizeServices(first).isWhole
+        ? typedFiles
+        : [...new Set([...withBase(first, repositoryFiles), ...typedFiles])];
       warnOfLoneOverlay(chosen, repositoryFiles);
       return chosen;
     },

@@ -47,7 +47,8 @@ function findBuild(includesSubfolders: boolean): Build | undefined {
   const dockerfileFolder = path.dirname(dockerfile);
   const { copies = [], inputs = [] } = serviceOf(dockerfileFolder)?.stage ?? {};
   const isComplete =
-    hasCode(dockerfileFolder) && [...copies, ...inputs].every(({ from }) => from.includes("*") || existsSync(from));
+    hasCode(dockerfileFolder) &&
+    [...copies, ...inputs].every(({ from }) => from.includes("*") || existsSync(from));
   return isComplete ? dockerfileFolder : { context: ".", dockerfile };
 }
 
@@ -71,10 +72,13 @@ export async function offerComposeFile(
   const isWholeStack = (services: readonly ServiceView[]) =>
     services.length > 1 && services.some(isApplication);
   const hasAlternative =
-    hasApplication || (mainFiles.length === 0 && repositoryFiles.some(file => isWholeStack(servicesIn([file]))));
+    hasApplication ||
+    (mainFiles.length === 0 && repositoryFiles.some(file => isWholeStack(servicesIn([file]))));
   const { isInteractive, flags } = questions;
   if (!isInteractive && (repositoryFiles.length > 0 || !flags.applyChanges)) {
-    warn("no compose file builds this folder's Dockerfile. In a terminal, `init` offers to write a compose file");
+    warn(
+      "no compose file builds this folder's Dockerfile. In a terminal, `init` offers to write a compose file",
+    );
     return undefined;
   }
 
@@ -85,7 +89,9 @@ export async function offerComposeFile(
   const extendsMainFiles = !hasApplication && mainFiles.every(file => path.dirname(file) === ".");
   const name = mainFiles.length > 0 ? "compose.app.yaml" : "compose.yaml";
   if (existsSync(name))
-    refuse(`${name} already exists. Add a service with \`build: .\` to that file, and pass the file with --compose`);
+    refuse(
+      `${name} already exists. Add a service with \`build: .\` to that file, and pass the file with --compose`,
+    );
 
   const baseFiles = extendsMainFiles ? mainFiles : [];
   const newFile = { name, text: await composeText(questions, build, takenVolumesIn(baseFiles)) };

@@ -71,7 +71,9 @@ export async function promptForDroplet(questions: Questions, api: Api): Promise<
 /** Looks up this machine's public IPv4 address, unless `--address` is given. Prompts if the lookup fails. */
 async function promptForAddress(questions: Questions): Promise<string> {
   if (questions.flags.address === undefined) {
-    say("Asking api.ipify.org for this machine's address. The firewall will allow SSH only from that address.");
+    say(
+      "Asking api.ipify.org for this machine's address. The firewall will allow SSH only from that address.",
+    );
     const publicAddress = await fetchPublicAddress();
     if (publicAddress && isIPv4(publicAddress)) return publicAddress;
   }

@@ -36,7 +36,9 @@ export async function promptForImages(questions: Questions, compose: Compose): P
 
     const existingLogin = logins.find(({ server }) => server === imageRepository.server);
     // A registry may be reachable only from the droplet.
-    const isReadable = await mayPull(imageRepository, existingLogin).catch((error: unknown) => warn(messageOf(error)));
+    const isReadable = await mayPull(imageRepository, existingLogin).catch((error: unknown) =>
+      warn(messageOf(error)),
+    );
     if (image === repository && isReadable)
       warn(
         `${image} can be read without a login, so your built images, with their code, are public. Make the repository private, and add a login to the stack's \`registries\``,

@@ -117,7 +117,9 @@ async function install(dir: string, runProgram: RunProgram): Promise<void> {
 
 /** Writes the project's program, its unencrypted configuration and its additional files. */
 function writeFiles({ dir, name, stack, backendUrl, config, files }: Project): void {
-  const configEntries = Object.entries(config).map(([key, value]) => [`${name}:${key}`, value as unknown] as const);
+  const configEntries = Object.entries(config).map(
+    ([key, value]) => [`${name}:${key}`, value as unknown] as const,
+  );
   const textsByName = {
     ...files,
     ".gitignore": `node_modules/\n!${MANIFEST.name}-*.tgz\n!index.js\n!package-lock.json\n`,

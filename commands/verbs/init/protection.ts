@@ -103,11 +103,16 @@ function readBucket(typed: string): { name: string; endpoint?: string } {
     /^https:\/\/(?:cloud\.digitalocean\.com\/spaces|[\w.-]*(?:console\.aws\.amazon|dash\.cloudflare)\.com\/.*buckets)\/([^/?#]+)/.exec(
       typed,
     )?.[1];
-  const nameInAddress = nameInConsoleUrl ? undefined : (bucketIn(typed) ?? /^https:\/\/[^/]+\/([^/?]+)\/?$/.exec(typed)?.[1]);
+  const nameInAddress = nameInConsoleUrl
+    ? undefined
+    : (bucketIn(typed) ?? /^https:\/\/[^/]+\/([^/?]+)\/?$/.exec(typed)?.[1]);
   const name = nameInConsoleUrl ?? nameInAddress ?? typed.replaceAll(/^s3:\/\/|^arn:aws:s3:::|\/$/gi, "");
   if (/^(yes|y)?$|[/:]/i.test(name))
     refuse("write only the bucket's name, such as shop-volumes. Its endpoint is the next question");
-  return { name, endpoint: nameInAddress && readEndpoint({ endpoint: typed, bucket: name }, refuse).endpoint };
+  return {
+    name,
+    endpoint: nameInAddress && readEndpoint({ endpoint: typed, bucket: name }, refuse).endpoint,
+  };
 }
 
 /** Returns the region to propose for an endpoint that implies none. */

@@ -178,7 +178,8 @@ async function promptUser<T>(question: Question<T>): Promise<T> {
     const typed = await prompt(`${text}${byDefault ? ` [${byDefault}]` : ""}: `, isSecret);
     const answer = await parseAnswer(question, typed);
     if (answer instanceof CommandFailed) say(`  ${answer.message}`);
-    else if (isNew && (await prompt("Type it again: ", true)) !== typed) say("  the two entries do not match. Try again");
+    else if (isNew && (await prompt("Type it again: ", true)) !== typed)
+      say("  the two entries do not match. Try again");
     else return answer;
   }
 }

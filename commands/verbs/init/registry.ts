@@ -45,7 +45,9 @@ export async function mayPull({ server, path }: Repository, login?: Login): Prom
     throw new Error(`status ${response.status}`);
   } catch (error) {
     const cause = error instanceof Error ? (error.cause ?? error) : error;
-    throw new CommandFailed(`the registry ${server} cannot be checked (${messageOf(cause)}). Check the registry's name and this machine's network`);
+    throw new CommandFailed(
+      `the registry ${server} cannot be checked (${messageOf(cause)}). Check the registry's name and this machine's network`,
+    );
   }
 }
 

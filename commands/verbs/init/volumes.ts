@@ -43,7 +43,9 @@ export async function promptForVolumes(questions: Questions, start: Draft): Prom
   const [first] = folders;
   if (!first) {
     if (questions.flags.volumes)
-      warn("--volumes is ignored, because no service seems to lack a volume. Add volumes to the compose file");
+      warn(
+        "--volumes is ignored, because no service seems to lack a volume. Add volumes to the compose file",
+      );
     return start;
   }
 
@@ -68,7 +70,9 @@ export async function promptForVolumes(questions: Questions, start: Draft): Prom
     flag: "volumes",
     byDefault: [...new Set([...proposed, ...databases])].join(", ") || "none",
     parse(typed) {
-      const chosenFolders = isNone(typed) ? [] : itemsOf(typed).flatMap(item => parseDataFolder(item, folders));
+      const chosenFolders = isNone(typed)
+        ? []
+        : itemsOf(typed).flatMap(item => parseDataFolder(item, folders));
       return addVolumes(chosenFolders, draft);
     },
   });
@@ -114,7 +118,9 @@ async function promptForRemainingVolumes(
     const where = namesOf(uses.map(({ service }) => service));
     const what = `the volume ${volume} hides what later releases have at ${uses[0]?.mount.target}`;
     const report = questions.mayChange ? say : warn;
-    report(`${where}: ${what}. Keep the volume if it contains data. Remove the volume if it contains dependencies that the image installs.`);
+    report(
+      `${where}: ${what}. Keep the volume if it contains data. Remove the volume if it contains dependencies that the image installs.`,
+    );
     if (!questions.mayChange) continue;
 
     if ((await questions.choose(`The volume ${volume}`, ["keep", "remove"], "keep")) === "remove") {

@@ -74,7 +74,9 @@ export function newPlan(
 ): Replacement[] {
   const poolNodes = nodes.filter(({ pool }) => pool === target);
   const chosen =
-    poolNodes.length > 0 ? poolNodes : nodes.filter(({ name, hostname }) => [name, hostname].includes(target));
+    poolNodes.length > 0
+      ? poolNodes
+      : nodes.filter(({ name, hostname }) => [name, hostname].includes(target));
   if (chosen.length === 0) {
     const names = new Set([...nodes.map(({ pool }) => pool), ...nodes.map(({ name }) => name)]);
     throw new CommandFailed(
@@ -139,7 +141,11 @@ export async function replace(
     const interrupted = new AbortController();
     const onInterrupt = () => interrupted.abort();
     process.on("SIGINT", onInterrupt);
-    const code = await runInTerminal("pulumi", ["up", "--yes", "--skip-preview", ...stackFlag, ...flags], env);
+    const code = await runInTerminal(
+      "pulumi",
+      ["up", "--yes", "--skip-preview", ...stackFlag, ...flags],
+      env,
+    );
     process.off("SIGINT", onInterrupt);
     if (code === 0) return;
 

@@ -128,7 +128,11 @@ async function compareAccount(
     todo: REFRESH,
   };
 
-  const others = await Promise.all([firewallProblems(saved, api), reservedIpProblems(saved, api, droplets), ...nodeProblems]);
+  const others = await Promise.all([
+    firewallProblems(saved, api),
+    reservedIpProblems(saved, api, droplets),
+    ...nodeProblems,
+  ]);
   return {
     running: nodes.filter(({ droplet }) => droplet?.status === "active").map(node => node.name),
     findings: [...outages, ...(untagged.length > 0 ? [tagProblem] : []), ...others.flat()],

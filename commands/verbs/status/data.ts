@@ -42,7 +42,10 @@ export function anonymousVolumeProblems(cluster: Cluster, inspection: ClusterVie
     const nodes = [...new Set(atSamePath.map(({ hostname }) => nodeName(cluster.nodes, hostname)))];
     const id = name.slice(0, 12);
     const exportCommand = `\`digitalocean-swarm volumes export ${id} ${toFile(`${id}.tar`)}\``;
-    if (!volume.isCurrent && checkedServices.find(candidate => candidate.name === service)?.namedPaths.includes(path))
+    if (
+      !volume.isCurrent &&
+      checkedServices.find(candidate => candidate.name === service)?.namedPaths.includes(path)
+    )
       return {
         about: service,
         what: `an earlier task of the service ${service} has left files at ${path} in an anonymous volume on ${nodes.join(", ")}, which the swarm deletes with that task`,

@@ -52,7 +52,9 @@ export function diagnose(
     ...cluster.nodes.flatMap(node => {
       const host = inspection.hosts.get(node.name) ?? { error: "the host was not inspected" };
       const problems =
-        "error" in host ? [] : hostProblems(node.name, host.view, now).filter(problem => !causes.includes(problem));
+        "error" in host
+          ? []
+          : hostProblems(node.name, host.view, now).filter(problem => !causes.includes(problem));
       return [...(explained.has(node.name) ? [] : nodeProblems(node, swarm, host)), ...problems];
     }),
     ...(swarm
@@ -64,7 +66,10 @@ export function diagnose(
           ...anonymousVolumeProblems(cluster, inspection),
           ...missingStackProblems(cluster, swarm),
           ...(swarm.releases ?? []).flatMap(release =>
-            partialRollbackProblems(release.stack, release).map(problem => ({ about: release.stack, ...problem })),
+            partialRollbackProblems(release.stack, release).map(problem => ({
+              about: release.stack,
+              ...problem,
+            })),
           ),
         ]
       : []),
@@ -186,7 +191,11 @@ function isLocked(host: Inspected<HostView>): boolean {
 }
 
 /** Returns the problems with a host's disks, backups, provisioning, memory and certificate. */
-function hostProblems(nodeName: string, { problems, memory, certificate, lacking: setupProblem }: HostView, now: Date): Problem[] {
+function hostProblems(
+  nodeName: string,
+  { problems, memory, certificate, lacking: setupProblem }: HostView,
+  now: Date,
+): Problem[] {
   const allProblems = [...problems];
   const addProblem = (what: string, todo: string) => allProblems.push({ about: nodeName, what, todo });
   if (setupProblem !== "")

@@ -135,7 +135,12 @@ function diagnosePort(
   const port = `${number}/${protocol}`;
   const causes: ReachabilityProblem[] = [];
   const addCause = (mayBeIntended: boolean, what: string, todo: string) =>
-    causes.push({ about: name, what: `the port ${port} of ${name} ${what}`, todo, mayBeMeant: mayBeIntended });
+    causes.push({
+      about: name,
+      what: `the port ${port} of ${name} ${what}`,
+      todo,
+      mayBeMeant: mayBeIntended,
+    });
 
   // Treat the ingress proxy's ports as open to everyone, because a separate firewall opens them.
   const access = service.Spec.Labels?.[INGRESS_LABEL]

@@ -55,12 +55,17 @@ export function killedProcessProblems({ services, tasks }: SwarmView, { hosts }:
 export function clusterWithStacks(stack: Stack): Cluster {
   const cluster = clusterOf(stack);
   const component = componentOf(cluster, stack.state);
-  const clusterResources = stack.state.filter(({ deletedWith }) => component && deletedWith === component.urn);
+  const clusterResources = stack.state.filter(
+    ({ deletedWith }) => component && deletedWith === component.urn,
+  );
   return { ...cluster, stacks: stacksIn(new LastState(byUrn(clusterResources))).map(({ name }) => name) };
 }
 
 /** Finds the stacks that Pulumi's state has and the swarm lacks. */
-export function missingStackProblems({ stacks = [] }: Cluster, { services, violations }: SwarmView): Problem[] {
+export function missingStackProblems(
+  { stacks = [] }: Cluster,
+  { services, violations }: SwarmView,
+): Problem[] {
   return stacks
     .filter(stack => !violations.some(({ about }) => about === stack))
     .filter(stack => !services.some(service => stackOf(service) === stack))

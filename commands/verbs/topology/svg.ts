@@ -125,7 +125,11 @@ function serviceCard(
 }
 
 /** Draws a pool with a card for each node, or with a small tile for each node of a large pool. */
-function panel({ name, nodes }: PoolPicture, columnWidth: number, colourOf: (service: string) => string): Block {
+function panel(
+  { name, nodes }: PoolPicture,
+  columnWidth: number,
+  colourOf: (service: string) => string,
+): Block {
   const columns = nodes.length > MAX_CARDS ? COLUMNS : Math.min(COLUMNS, nodes.length);
   const width = columns * columnWidth + (columns - 1) * GAP;
   const innerWidth = width - 2 * PADDING;
@@ -192,7 +196,8 @@ function nodeCard(
       });
 
       const hiddenCount = tasks.length - visible.length;
-      const footer = tasks.length === 0 ? "no tasks" : hiddenCount > 0 ? `and ${hiddenCount} more services` : "";
+      const footer =
+        tasks.length === 0 ? "no tasks" : hiddenCount > 0 ? `and ${hiddenCount} more services` : "";
       return [
         rect([0, 0, width, height], 8, 'class="card"'),
         `<circle cx="17" cy="19" r="5" fill="${STATES[state] ?? WRONG}"/>`,

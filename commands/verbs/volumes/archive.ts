@@ -51,7 +51,9 @@ export async function exportData(
     const sending = origin.start("send", name, ...paused);
     const done = sending.done.catch((error: unknown) => {
       if (stop || !(error instanceof FilesChanged)) throw error;
-      report(`warning: ${error.message}, so the archive may be inconsistent. For a consistent archive, stop the services that write to the files, and export again`);
+      report(
+        `warning: ${error.message}, so the archive may be inconsistent. For a consistent archive, stop the services that write to the files, and export again`,
+      );
     });
 
     await transfer({ ...sending, done }, archiveOutput(out), bytes =>

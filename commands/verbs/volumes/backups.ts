@@ -64,7 +64,8 @@ export async function backUp(session: Session): Promise<void> {
   });
 
   const { loss } = await Manager.request<{ loss: string }>(session, { action: "report-loss" });
-  if (loss) session.report(`warning: ${loss}. \`digitalocean-swarm volumes backups\` lists the remaining backups`);
+  if (loss)
+    session.report(`warning: ${loss}. \`digitalocean-swarm volumes backups\` lists the remaining backups`);
   const names = [
     ...failed.flat(),
     ...hostnames.filter(name => !hosts.some(({ hostname }) => hostname === name)),

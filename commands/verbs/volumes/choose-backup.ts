@@ -47,7 +47,9 @@ export function chooseBackup(
 
   const nodes = new Set(new Map(usable.map(({ repository, node }) => [repository, node])).values());
   if (nodes.size > 1)
-    throw new CommandFailed(`${[...nodes].join(" and ")} each had their own ${name}: choose the node with --from`);
+    throw new CommandFailed(
+      `${[...nodes].join(" and ")} each had their own ${name}: choose the node with --from`,
+    );
 
   const withFiles = usable.findLast(({ size }) => size > 0) ?? newest;
   if (withFiles !== newest && at === undefined)
@@ -112,7 +114,9 @@ export function warningsOn({ backups, off }: BackupList, chosen: Backup, options
         backup => backup.isIncomplete && backup.time > time && backup.time <= (options.at ?? backup.time),
       )
       .slice(-1)
-      .map(backup => `${name} has a newer backup, which is incomplete. ${command(backup)} restores that backup`),
+      .map(
+        backup => `${name} has a newer backup, which is incomplete. ${command(backup)} restores that backup`,
+      ),
     ...history
       .filter(backup => backup.isBeforeShrinking && backup.time < time)
       .map(
@@ -141,10 +145,12 @@ export function reasonToSkip(
   if (isAwaited) return undefined;
 
   const isSpare = (data: string) => backups.every(backup => backup.name !== data || backup.isSpare);
-  if (isSpare(name)) return "it is a spare copy that an earlier restore has left. To restore this data, add its name to the command";
+  if (isSpare(name))
+    return "it is a spare copy that an earlier restore has left. To restore this data, add its name to the command";
 
   const expected = missing.filter(other => !deleted.includes(other) && !isSpare(other));
   const wasUnusedEarlier = lastBackupTime([name]) < lastBackupTime(expected) - DAY_MS;
-  if (wasUnusedEarlier) return "its backups ended earlier than the backups of the other data. To restore this data, add its name to the command";
+  if (wasUnusedEarlier)
+    return "its backups ended earlier than the backups of the other data. To restore this data, add its name to the command";
   return undefined;
 }

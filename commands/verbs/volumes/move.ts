@@ -107,7 +107,9 @@ function reportOutcome(
       ? `${name} stays on ${origin.name}, and its services start there again`
       : `Other services have started on the new copy, so ${name} is on ${target.name} now. The old copy stays on ${origin.name}`;
     throw new CommandFailed(
-      [`not all services run on ${target.name}:`, ...failures.map(failure => `  ${failure}`), location].join("\n"),
+      [`not all services run on ${target.name}:`, ...failures.map(failure => `  ${failure}`), location].join(
+        "\n",
+      ),
     );
   }
 

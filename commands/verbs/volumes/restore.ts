@@ -164,7 +164,9 @@ class Restore {
   private async swapFor({ backup, name, to }: Item, allCopies: readonly Copy[]): Promise<Swap[]> {
     // The import decides about a copy on a node that the program no longer has.
     const hostnames = this.session.cluster.nodes.map(({ hostname }) => hostname);
-    const copies = allCopies.filter(({ hostname }) => hostnames.includes(hostname) && [hostname, ""].includes(to));
+    const copies = allCopies.filter(
+      ({ hostname }) => hostnames.includes(hostname) && [hostname, ""].includes(to),
+    );
     const hostsWithData = new Set<string>();
     for (const { hostname } of copies.filter(isCopyOf(name)))
       if ((await new Disk(this.session, hostname).inspect([name], false))[name]?.content !== "missing")
@@ -184,7 +186,10 @@ class Restore {
   }
 
   /** Returns a warning if the restore would leave a service with volumes from different points in time. */
-  private async mixedTimeWarnings(items: readonly Item[], { staying: notRestored }: Effects): Promise<string[]> {
+  private async mixedTimeWarnings(
+    items: readonly Item[],
+    { staying: notRestored }: Effects,
+  ): Promise<string[]> {
     const { session, options } = this;
     const names = items.map(({ name }) => name);
     const newest = items.map(({ backup }) => backup).reduce((a, b) => (b.time > a.time ? b : a));
@@ -229,7 +234,8 @@ class Restore {
       const sameNamedHost = options.as
         ? undefined
         : session.cluster.nodes.find(node => node.name === backup.node)?.hostname;
-      const to = item.to || (awaited.includes(name) ? "" : (hostByFormerNode.get(backup.node) ?? sameNamedHost ?? ""));
+      const to =
+        item.to || (awaited.includes(name) ? "" : (hostByFormerNode.get(backup.node) ?? sameNamedHost ?? ""));
       try {
         const hasNestedPath = items.some(other => isInside(other.name, name));
         const swaps = hasNestedPath ? await this.swapFor(item, (await inspectData(session)).copies) : [];

@@ -19,7 +19,8 @@ export interface Entry {
 
 /** Returns the path of a build's `.dockerignore`, which may not exist. A `<Dockerfile>.dockerignore` takes precedence. */
 export function ignoreFileOf({ context, dockerfile }: Pick<Build, "context" | "dockerfile">): string {
-  const dockerfileIgnore = "path" in dockerfile ? `${path.resolve(context, dockerfile.path)}.dockerignore` : "";
+  const dockerfileIgnore =
+    "path" in dockerfile ? `${path.resolve(context, dockerfile.path)}.dockerignore` : "";
   return existsSync(dockerfileIgnore) ? dockerfileIgnore : path.join(context, ".dockerignore");
 }
 

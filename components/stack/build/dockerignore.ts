@@ -37,7 +37,9 @@ export class Dockerignore {
       try {
         return parse(line.trim());
       } catch {
-        throw new InvalidPattern(`line ${i + 1}: \`${line.trim()}\` is not a valid pattern; correct or remove the line`);
+        throw new InvalidPattern(
+          `line ${i + 1}: \`${line.trim()}\` is not a valid pattern; correct or remove the line`,
+        );
       }
     });
   }

@@ -185,7 +185,9 @@ function runsOf(real: Compose, images: ReadonlyMap<string, string>, settings: Bu
   const runs = new Map<string, BuildRun>();
   for (const [service, build] of Object.entries(real.builds)) {
     const image = images.get(service) ?? "";
-    const buildSecrets = Object.values(build.secrets).flatMap(secret => ("value" in secret ? secret.value : []));
+    const buildSecrets = Object.values(build.secrets).flatMap(secret =>
+      "value" in secret ? secret.value : [],
+    );
     const hide = (text: string) =>
       [...secrets, ...buildSecrets]
         .flatMap(secret => secret.split("\n"))

@@ -91,7 +91,9 @@ export function privateFilesIn(
   const stages = Object.values(stack.builds)
     .filter(other => ignoreFileOf(other) === ignoreFileOf(build))
     .map(imageOf);
-  const neededByBuild = uncommitted.filter(file => stages.some(other => buildNames(absolutePathOf(file), other)));
+  const neededByBuild = uncommitted.filter(file =>
+    stages.some(other => buildNames(absolutePathOf(file), other)),
+  );
   const warnings = neededByBuild
     .filter(pathInImage)
     .map(
@@ -112,9 +114,13 @@ export function privateFilesIn(
     .filter(folder => files.some(file => file.startsWith(`${folder}/`)));
   if (secrets.length + dataFolders.length === 0) return warnings;
 
-  const kinds = [secrets.length > 0 && "secrets", dataFolders.length > 0 && "data"].filter(Boolean).join(" and ");
+  const kinds = [secrets.length > 0 && "secrets", dataFolders.length > 0 && "data"]
+    .filter(Boolean)
+    .join(" and ");
   const mounted = listOf(stack.file.services[name]?.secrets).map(secret => treeOf(secret).target);
-  const unmountedEnvFiles = secrets.filter(file => envFiles.includes(file) && !mounted.includes(pathInImage(file)));
+  const unmountedEnvFiles = secrets.filter(
+    file => envFiles.includes(file) && !mounted.includes(pathInImage(file)),
+  );
   const advice = [
     unmountedEnvFiles[0] &&
       `If the application reads ${unmountedEnvFiles.join(" or ")} from its image, first add that file to the service's \`env_file\`, and mount it with \`:ro\` at its former path in the image, such as ${pathInImage(unmountedEnvFiles[0])}.`,

@@ -36,7 +36,10 @@ export function uncommittedFilesIn(service: string, build: Build, entries: reado
 
   const untrackedFiles = (...flags: string[]) =>
     gitFiles(context, "ls-files", "--others", "--exclude-standard", ...flags) ?? [];
-  const kinds = { uncommitted: [...edited, ...untrackedFiles()], "git-ignored": untrackedFiles("--ignored", "--directory") };
+  const kinds = {
+    uncommitted: [...edited, ...untrackedFiles()],
+    "git-ignored": untrackedFiles("--ignored", "--directory"),
+  };
   const descriptions = Object.entries(kinds).flatMap(([kind, files]) => {
     const names = files.filter(file => copied.has(file)).map(file => path.relative(context, file) || ".");
     return names.length > 0 ? `${kind} files (${briefly(names, MAX_NAMES)})` : [];

@@ -122,7 +122,10 @@ export function inspectCompose(sources: Sources): { compose: Compose; merged?: M
 }
 
 /** Loads, validates and translates a stack's compose files. Validation errors are added to `collector`. */
-function loadAndTranslate(sources: Sources, collector: ErrorCollector): Omit<Compose, "errors"> & { merged: Merged } {
+function loadAndTranslate(
+  sources: Sources,
+  collector: ErrorCollector,
+): Omit<Compose, "errors"> & { merged: Merged } {
   const { name: stack, variables, environment = {}, settingPrefix = "" } = sources;
   const { tree: loaded, project, disk, files, lookUp, used } = loadSources(sources, collector);
   const notes = new Set<string>();
@@ -297,7 +300,9 @@ function inProfiles(
 
   const isActive = (profile: string) => profiles.includes(profile) || profiles.includes("*");
   return Object.fromEntries(
-    Object.entries(services).filter(([, service]) => profilesOf(service).length === 0 || profilesOf(service).some(isActive)),
+    Object.entries(services).filter(
+      ([, service]) => profilesOf(service).length === 0 || profilesOf(service).some(isActive),
+    ),
   );
 }
 

@@ -40,7 +40,8 @@ export class Changes {
       before.prune === false && after.prune && "removes any service that `prune: false` has kept",
       (before.redeploy ?? after.redeploy) !== after.redeploy &&
         "looks up every image's tag again, because `redeploy` has changed",
-      leftOver.length > 0 && `undoes any change that the failed deployment has left in ${leftOver.join(", ")}`,
+      leftOver.length > 0 &&
+        `undoes any change that the failed deployment has left in ${leftOver.join(", ")}`,
     ].filter((line): line is string => typeof line === "string");
   }
 

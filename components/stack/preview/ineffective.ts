@@ -47,7 +47,9 @@ export function unpulledLatest(
   settingPrefix: string,
 ): string[] {
   const names = Object.entries(file.services)
-    .filter(([, { image }]) => (isStackUnchanged ? /(:latest|(^|\/)[\w.-]+)$/ : /:latest$/).test(String(image)))
+    .filter(([, { image }]) =>
+      (isStackUnchanged ? /(:latest|(^|\/)[\w.-]+)$/ : /:latest$/).test(String(image)),
+    )
     .map(([name]) => name)
     .filter(
       name =>

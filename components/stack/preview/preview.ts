@@ -95,7 +95,9 @@ async function describeRelease(
 
   if (!after || !sources) info("cannot tell what this release changes, because an input is not known yet");
   else if (!baseline)
-    info("cannot tell what this release changes, because Pulumi's state lacks the last successful deployment");
+    info(
+      "cannot tell what this release changes, because Pulumi's state lacks the last successful deployment",
+    );
   else {
     const changes = new Changes(baseline, after, new VariableSources(sources));
     const lines = changes.lines.length > 0 ? changes.lines : ["changes no service's settings"];
@@ -107,7 +109,9 @@ async function describeRelease(
 
   // A rollback leaves parts of the last deployed commit live, such as its databases.
   const origins = [live, live && !rollback ? undefined : baseline?.before.origin];
-  const [checkoutWarning] = sources ? origins.flatMap(origin => checkoutWarnings(folderOf(sources.files), origin)) : [];
+  const [checkoutWarning] = sources
+    ? origins.flatMap(origin => checkoutWarnings(folderOf(sources.files), origin))
+    : [];
   if (checkoutWarning) warn(checkoutWarning);
 
   const hold = rollback && `${name} is ${describeHold(name, rollback)}`;

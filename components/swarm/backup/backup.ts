@@ -35,7 +35,9 @@ export function backUp(
           )
       : pulumi
           .all([change, snapshotInput])
-          .apply(([CHANGE, snapshotParameters]) => input({ WANTED: "off", CHANGE, ...snapshotParameters } satisfies Inputs["backup"]));
+          .apply(([CHANGE, snapshotParameters]) =>
+            input({ WANTED: "off", CHANGE, ...snapshotParameters } satisfies Inputs["backup"]),
+          );
     context.run(
       {
         name: `${node.name}-backup`,

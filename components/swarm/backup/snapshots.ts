@@ -19,7 +19,12 @@ const MAX_SNAPSHOTS = 24;
 
 /** Validates `volumeSnapshots`, and fills in its defaults. */
 export function resolveSnapshots(reader: Reader, options: VolumeSnapshotOptions): SnapshotSettings {
-  const withDefaults = { schedule: "daily", keep: 7, apiEndpoint: "https://api.digitalocean.com", ...options };
+  const withDefaults = {
+    schedule: "daily",
+    keep: 7,
+    apiEndpoint: "https://api.digitalocean.com",
+    ...options,
+  };
   const read = (key: "token" | "apiEndpoint", pattern: RegExp, reason: string): pulumi.Input<string> =>
     reader.read(`volumeSnapshots.${key}`, withDefaults[key], (text, report) => {
       if (!pattern.test(text.trim())) report(reason);

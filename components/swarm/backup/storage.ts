@@ -67,7 +67,8 @@ export function resolveStorage(
  */
 function checkBucket(name: string, report: Report): void {
   const lowerCase = name.toLowerCase();
-  if (!/^[a-z0-9][a-z0-9.-]{1,61}[a-z0-9]$/.test(lowerCase)) report(`"${name}" is not a bucket's name: use 3 to 63 lower case letters, digits, dots and hyphens`);
+  if (!/^[a-z0-9][a-z0-9.-]{1,61}[a-z0-9]$/.test(lowerCase))
+    report(`"${name}" is not a bucket's name: use 3 to 63 lower case letters, digits, dots and hyphens`);
   else if (name !== lowerCase) report(`"${name}" has capitals: write it in lower case, as "${lowerCase}"`);
 }
 

@@ -117,7 +117,10 @@ export class SwarmContext {
     // Registered later, the uploads run while the swarm is being initialised.
     const firstUploadUrn = pulumi.output(managerUploads.get(first)).apply(([copy] = []) => copy?.urn);
     this.copies = new Map(
-      args.nodes.map(node => [node, managerUploads.get(node) ?? firstUploadUrn.apply(() => this.copyTo(node))]),
+      args.nodes.map(node => [
+        node,
+        managerUploads.get(node) ?? firstUploadUrn.apply(() => this.copyTo(node)),
+      ]),
     );
   }
 
@@ -129,7 +132,9 @@ export class SwarmContext {
     const { at = "create", on } = run;
     const copied = on === "control" ? this.copiesOfManagers : this.copies.get(on);
     const buildCommandLine = at === "delete" ? commandAtDeletion : command;
-    const commandLine = map(this.args.ssh.user, user => buildCommandLine(run.script, run.about, run.seconds, user));
+    const commandLine = map(this.args.ssh.user, user =>
+      buildCommandLine(run.script, run.about, run.seconds, user),
+    );
 
     const resource = new remote.Command(
       `${this.namePrefix}-${run.name}`,

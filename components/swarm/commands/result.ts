@@ -66,7 +66,10 @@ export function resultIn(stdout: string | undefined, what: ResultKind, command: 
  * @param lastTriggers - The Command's triggers in the last state. If they are unchanged, the script did not run and nothing is
  * logged.
  */
-export function relayWarnings(command: remote.Command, lastTriggers: Promise<readonly string[] | undefined>): void {
+export function relayWarnings(
+  command: remote.Command,
+  lastTriggers: Promise<readonly string[] | undefined>,
+): void {
   // `stderr` may be missing from a stored state, although its type says otherwise.
   const stderrOutput: pulumi.Output<string | undefined> = command.stderr;
   pulumi.all([stderrOutput, command.triggers]).apply(async ([stderr = "", triggers]) => {

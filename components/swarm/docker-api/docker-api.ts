@@ -112,7 +112,12 @@ export class DockerApi extends pulumi.ComponentResource {
       const stdin = pulumi
         .all([change, unlockKey ?? "", files])
         .apply(([CHANGE, UNLOCK_KEY, serverFiles]) =>
-          input({ WANTED: serverFiles ? "on" : "off", CHANGE, UNLOCK_KEY, ...serverFiles } satisfies Inputs["docker-api"]),
+          input({
+            WANTED: serverFiles ? "on" : "off",
+            CHANGE,
+            UNLOCK_KEY,
+            ...serverFiles,
+          } satisfies Inputs["docker-api"]),
         );
       const command = context.run(
         {

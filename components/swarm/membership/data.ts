@@ -98,18 +98,20 @@ export function saveDataLabels(
       script: "record-data",
       about: "swarm",
       on: context.firstManager,
-      stdin: pulumi.all([values, cluster?.unmatched ?? [...deleteData]]).apply(async ([parameters, names]) => {
-        const validNames = [
-          ...Object.values(parameters.FORMER),
-          ...nodes.map(({ name }) => name),
-          ...(await lastMounts()),
-        ];
-        return input({
-          ...parameters,
-          UNMATCHED: names.filter(name => !validNames.includes(name)),
-          START_SECONDS: settings.timeouts.drain,
-        } satisfies Inputs["record-data"]);
-      }),
+      stdin: pulumi
+        .all([values, cluster?.unmatched ?? [...deleteData]])
+        .apply(async ([parameters, names]) => {
+          const validNames = [
+            ...Object.values(parameters.FORMER),
+            ...nodes.map(({ name }) => name),
+            ...(await lastMounts()),
+          ];
+          return input({
+            ...parameters,
+            UNMATCHED: names.filter(name => !validNames.includes(name)),
+            START_SECONDS: settings.timeouts.drain,
+          } satisfies Inputs["record-data"]);
+        }),
       seconds: BOUNDS.LOCK_SECONDS + settings.timeouts.drain + 600,
       triggers: values.apply(async ({ MEMBERS, ASKED, DISKS, GONE, FORMER }) => [
         digest(JSON.stringify([MEMBERS, ASKED, DISKS, deleteData])),
@@ -142,12 +144,17 @@ function dropletsToDelete(
 ): Record<string, string> {
   const droplets = Object.fromEntries(former.map(({ nodeId }) => [nodeId, ""]));
   for (const { name, identity, nodeId } of leaving)
-    if (existingCluster && !existingCluster.isGone(identity)) droplets[nodeId] = existingCluster.droplet(identity)?.name ?? name;
+    if (existingCluster && !existingCluster.isGone(identity))
+      droplets[nodeId] = existingCluster.droplet(identity)?.name ?? name;
   return droplets;
 }
 
 /** Parses the `disk:` lines in the output of a node's join script. See scripts/shared/disk.sh. */
-function parseDiskReport({ name, formerName = "" }: SwarmNode, stdout: string, paths: readonly string[]): DiskReport {
+function parseDiskReport(
+  { name, formerName = "" }: SwarmNode,
+  stdout: string,
+  paths: readonly string[],
+): DiskReport {
   const lines = (word: string) =>
     [...stdout.matchAll(new RegExp(`\\bdisk: ${word} (.+)$`, "gm"))].map(([, text = ""]) => text);
   return {

@@ -27,7 +27,8 @@ export function reconcilePool(
   firstManagerJoined: pulumi.Resource,
 ): remote.Command {
   const { settings } = context;
-  const swarmSettings = role === "manager" ? map(settings.externalCas, urls => swarmWide(settings, urls)) : {};
+  const swarmSettings =
+    role === "manager" ? map(settings.externalCas, urls => swarmWide(settings, urls)) : {};
   const roster = members.map(({ node: { name, labels, availability, formerName }, id }) =>
     pulumi.output({ name, labels, availability, id, former_name: formerName }),
   );

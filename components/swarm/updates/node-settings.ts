@@ -57,7 +57,9 @@ export function planSetting(
     ]);
     const currentJoin = identity === join?.identity ? join : undefined;
     const existingCommand =
-      identity === appliedTo && appliedVersion !== undefined ? { version: appliedVersion, runs: false } : undefined;
+      identity === appliedTo && appliedVersion !== undefined
+        ? { version: appliedVersion, runs: false }
+        : undefined;
     if (version === (existingCommand?.version ?? setting.initial(currentJoin))) return existingCommand;
     // Behind a bastion, the program cannot check whether a node is down.
     const isDown =
@@ -85,7 +87,9 @@ export function applySettings(
 ): pulumi.Output<pulumi.Resource[]> {
   return settings.reduce(
     (earlier, setting) =>
-      pulumi.all([earlier, applySetting(context, members, setting, earlier)]).apply(commandLists => commandLists.flat()),
+      pulumi
+        .all([earlier, applySetting(context, members, setting, earlier)])
+        .apply(commandLists => commandLists.flat()),
     pulumi.output<pulumi.Resource[]>([]),
   );
 }

@@ -38,11 +38,16 @@ export function planUpdates(
   const { id, isApplied = false } = software ?? {};
   const softwareTrigger = id ? [id] : [];
 
-  const copyToWorkerIfNeeded = async (node: SwarmNode, copy: () => pulumi.Resource[]): Promise<pulumi.Resource[]> => {
+  const copyToWorkerIfNeeded = async (
+    node: SwarmNode,
+    copy: () => pulumi.Resource[],
+  ): Promise<pulumi.Resource[]> => {
     const { join, copiedTo, updatedFor } = (await last).node(node.name);
     if (!join || copiedTo === COPY) return copy();
 
-    const timerCommands = await Promise.all(timers.map(async ({ neededCommands }) => neededCommands.get(node)));
+    const timerCommands = await Promise.all(
+      timers.map(async ({ neededCommands }) => neededCommands.get(node)),
+    );
     const isJoined = join.identity === (await known(node.identity)) && join.rejoinTrigger === rejoinTrigger;
     const isUpdated =
       !id || (await known(isApplied)) === true || updatedFor.includes((await known(id)) ?? "");
@@ -51,6 +56,10 @@ export function planUpdates(
   const copyOf: CopyOf = (node, copy) =>
     node.role === "manager"
       ? pulumi.output([copy([node.identity, rejoinTrigger, PLACE, ...userTrigger])])
-      : pulumi.output(copyToWorkerIfNeeded(node, () => [copy([node.identity, rejoinTrigger, ...softwareTrigger, ...userTrigger])]));
+      : pulumi.output(
+          copyToWorkerIfNeeded(node, () => [
+            copy([node.identity, rejoinTrigger, ...softwareTrigger, ...userTrigger]),
+          ]),
+        );
   return { software, timers, copyOf };
 }

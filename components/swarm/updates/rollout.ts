@@ -198,7 +198,9 @@ function updateCommand(
     {
       ...run,
       triggers: [change.id, ...run.triggers],
-      alsoOnCreate: pulumi.all([context.isNew, change.isApplied]).apply(reasonsToSkip => !reasonsToSkip.includes(true)),
+      alsoOnCreate: pulumi
+        .all([context.isNew, change.isApplied])
+        .apply(reasonsToSkip => !reasonsToSkip.includes(true)),
     },
     { dependsOn: [...after] },
   );

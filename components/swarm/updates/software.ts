@@ -49,15 +49,19 @@ export function changeOf(
     ([pool, { dockerVersion, daemon }]) =>
       [pool, softwareOf({ ...settings, dockerVersion, daemon })] as const,
   );
-  if (requestsNoChange(wanted) && pools.every(([, poolSoftware]) => requestsNoChange(poolSoftware))) return undefined;
+  if (requestsNoChange(wanted) && pools.every(([, poolSoftware]) => requestsNoChange(poolSoftware)))
+    return undefined;
 
-  const poolTriggers = pools.map(([pool, poolSoftware]) => map(poolSoftware, resolved => `${pool} ${softwareText(resolved)}`));
+  const poolTriggers = pools.map(([pool, poolSoftware]) =>
+    map(poolSoftware, resolved => `${pool} ${softwareText(resolved)}`),
+  );
   const firstManager = nodes.find(({ role }) => role === "manager")?.name ?? "";
   const isApplied = pulumi
     .output(wanted)
     .apply(
       async software =>
-        pools.length === 0 && cameWithDaemon(await last, firstManager, softwareText({ ...software, DAEMON: "" })),
+        pools.length === 0 &&
+        cameWithDaemon(await last, firstManager, softwareText({ ...software, DAEMON: "" })),
     );
 
   return {

@@ -55,7 +55,11 @@ function alertsOf(args: ResolvedSwarmArgs): NodeSetting {
   const firstManager = nodes.find(({ role }) => role === "manager");
   const stdin = (URL = "", SET_UP = "") =>
     input({ PORT: settings.ports.report ?? 0, URL, SET_UP } satisfies Inputs["alerts"]);
-  const alertSettings = alertUrl && { url: alertUrl, address: controlAddress, ranges: cluster?.httpPorts ?? [] };
+  const alertSettings = alertUrl && {
+    url: alertUrl,
+    address: controlAddress,
+    ranges: cluster?.httpPorts ?? [],
+  };
 
   return {
     argument: "alerts",
@@ -64,7 +68,10 @@ function alertsOf(args: ResolvedSwarmArgs): NodeSetting {
       if (!alertSettings || node.role !== "manager") return stdin();
       return pulumi.output(alertSettings).apply(async resolved => {
         const { deployed: stacks = [], declared = [] } = (await cluster?.stacks()) ?? {};
-        return stdin(resolved.url, node === firstManager ? JSON.stringify({ ...resolved, stacks, declared }) : "");
+        return stdin(
+          resolved.url,
+          node === firstManager ? JSON.stringify({ ...resolved, stacks, declared }) : "",
+        );
       });
     },
     version: alertSettings ? versionOf(args, alertSettings) : OFF,

@@ -151,7 +151,10 @@ volumes: { modules: , logs: }`,
       { "compose.yaml": built("volumes: [./data:/data]"), "data/a.db": "1" },
       /`pulumi up` refuses this mount/,
     ],
-    [{ "compose.yaml": built('restart: "no"') }, /stays down after a crash or a reboot.\n +Set `restart: unless-stopped`/],
+    [
+      { "compose.yaml": built('restart: "no"') },
+      /stays down after a crash or a reboot.\n +Set `restart: unless-stopped`/,
+    ],
     [{ "compose.yaml": built("environment: [APP_ENV=local]") }, /NO PRODUCTION MODE.* in APP_ENV/],
   ])("%j gets the warning %s", async (files, warning) => {
     await interview(files);

@@ -186,7 +186,9 @@ test(
         const { containers } = readBack();
         const password = containers.db?.environment.POSTGRES_PASSWORD ?? "";
 
-        expect(password !== PASSWORD).toBe(listedFor("db").includes("Generate a random password, and use it"));
+        expect(password !== PASSWORD).toBe(
+          listedFor("db").includes("Generate a random password, and use it"),
+        );
         for (const [name, before] of Object.entries(containersOf(original))) {
           const { environment, mounts, ports } = containers[name] ?? {};
           expect({ name, environment, mounts, ports }).toEqual({

@@ -135,7 +135,10 @@ export const DATA: readonly Scenario[] = [
         log,
         /warning: services.nameless has a volume without a name at \/data, which each update empties/,
       );
-      assert.match(log, /warning: services.many is not pinned to shop_uploads, because its placement settings spread it/);
+      assert.match(
+        log,
+        /warning: services.many is not pinned to shop_uploads, because its placement settings spread it/,
+      );
       for (const service of ["shop_db", "shop_path"]) await write(world, service);
       await hasFile(world, "shop_reader");
       const rolled = { ...cluster(), ...app, daemon: { labels: { rack: "a" } } };

@@ -227,7 +227,10 @@ async function failure(project: Project): Promise<void> {
   await withEdit(project, "app/compose.yaml", `echo '    entrypoint: ["false"]' >>app/compose.yaml`, () =>
     assert.rejects(reader.run("pulumi up --yes --skip-preview")),
   );
-  assert.match(await deploy(project, "yes", ["up", "preview", "up"]), /the last deployment failed[^]*yes\/no/);
+  assert.match(
+    await deploy(project, "yes", ["up", "preview", "up"]),
+    /the last deployment failed[^]*yes\/no/,
+  );
 
   await edit(project);
   const interrupted = await reader.paste("bin/digitalocean-swarm deploy || true", [

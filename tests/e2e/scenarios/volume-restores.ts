@@ -127,7 +127,10 @@ async function nested(stack: DirectStack): Promise<void> {
   await write("old");
   await tick(world);
   await write("new");
-  assert.match(await restores("/srv/site --yes", "old", "new"), /\/srv\/site\/db, which will not be restored/);
+  assert.match(
+    await restores("/srv/site --yes", "old", "new"),
+    /\/srv\/site\/db, which will not be restored/,
+  );
   await restores("/srv/site/db --yes", "new", "old");
   await restores("/srv/site /srv/site/db --yes", "old", "old");
 

@@ -48,7 +48,9 @@ export function overrideText(suggestions: readonly Suggestion[], folder: string)
   for (const suggestion of suggestions)
     for (const entry of (suggestion.changes ?? []).flatMap(change => entriesOf(change, secretOf))) {
       const { keys, yaml } = entry.cancels ?? {};
-      const cancelledIndex = entries.findIndex(other => other.yaml === yaml && other.keys.join() === keys?.join());
+      const cancelledIndex = entries.findIndex(
+        other => other.yaml === yaml && other.keys.join() === keys?.join(),
+      );
       if (cancelledIndex >= 0) entries.splice(cancelledIndex, 1);
       else entries.push({ ...entry, comment: `${titleOf(suggestion)}.` });
     }
@@ -134,7 +136,9 @@ function yamlLinesOf(entries: readonly Entry[]): string[] {
     if (value) return withComment(value, `${inline(key)}: ${value.yaml}`);
 
     const isList = children.every(({ keys }) => keys.length === 0);
-    const lines = isList ? children.flatMap(entry => withComment(entry, `- ${entry.yaml}`)) : yamlLinesOf(children);
+    const lines = isList
+      ? children.flatMap(entry => withComment(entry, `- ${entry.yaml}`))
+      : yamlLinesOf(children);
     return [`${inline(key)}:`, ...lines.map(line => `  ${line}`)];
   });
 }

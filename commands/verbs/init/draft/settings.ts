@@ -45,7 +45,10 @@ export const settingsOf = (draft: Draft): Setting[] =>
   allSettingsOf(draft).filter(({ value }) => !hasErrorMarker(value));
 
 export const allSettingsOf = (draft: Draft): Setting[] =>
-  draft.view.services.flatMap(service => [...composeSettings(service, draft), ...containerSettings(service, draft)]);
+  draft.view.services.flatMap(service => [
+    ...composeSettings(service, draft),
+    ...containerSettings(service, draft),
+  ]);
 
 /** Returns whether a value is empty only because its variable has neither a value nor a default. */
 export const isUnset = ({ value, variable, template }: Setting, { view }: Draft): boolean =>
@@ -85,7 +88,9 @@ function* composeSettings(service: ServiceView, draft: Draft): Generator<Setting
   const { variables, view } = draft;
   const interpolationLines = linesOf(draft.envFiles, draft);
   const envFileLines = linesOf(listedFilesOf(service, draft), draft);
-  const definitions = new Map([...envFileLines, ...interpolationLines].filter(([name]) => !variables.has(name)));
+  const definitions = new Map(
+    [...envFileLines, ...interpolationLines].filter(([name]) => !variables.has(name)),
+  );
 
   const originInComposeFile = (name: string, written: unknown) => {
     const template = typeof written === "string" ? written : `\${${name}}`;

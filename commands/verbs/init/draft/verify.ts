@@ -76,7 +76,11 @@ export function verify(draft: Draft): void {
 }
 
 /** Returns the values that a suggestion changes indirectly, because they refer to a variable that it sets. */
-function dependentValuesOf({ changes = [], values = [] }: Suggestion, before: Draft, after: Draft): NewValue[] {
+function dependentValuesOf(
+  { changes = [], values = [] }: Suggestion,
+  before: Draft,
+  after: Draft,
+): NewValue[] {
   const variables = changes.flatMap(change => ("name" in change ? change.name : []));
   if (variables.length === 0) return [];
 

@@ -17,7 +17,8 @@ interface Counterpart {
   readonly needsChoice?: boolean;
 }
 
-const dockerfileOf = (build?: Build): string => (build && "path" in build.dockerfile ? build.dockerfile.path : "");
+const dockerfileOf = (build?: Build): string =>
+  build && "path" in build.dockerfile ? build.dockerfile.path : "";
 
 /** Names a service's stage or Dockerfile, if that is for development. */
 export function developmentBuildOf({ build, stage }: ServiceView): string | undefined {
@@ -114,7 +115,9 @@ export function counterpartOf({ build, stage, declared }: ServiceView): Counterp
     ({ name, isIntermediate }) => name && !isIntermediate && !DEVELOPMENT.test(name),
   );
   const usesLastStage =
-    finalStages.length === 0 || (finalStages.length === 1 && finalStages[0] === stages.at(-1)) || !stages.at(-1)?.name;
+    finalStages.length === 0 ||
+    (finalStages.length === 1 && finalStages[0] === stages.at(-1)) ||
+    !stages.at(-1)?.name;
 
   return {
     file,

@@ -77,16 +77,22 @@ export function* developmentCommands(draft: Draft): Generator<Suggestion> {
       : stage && !imageLine && imagePorts(service).includes(80);
 
     // A worker that shares the site's image must not become a second site.
-    const servicesWithSameBuild = services.filter(other => JSON.stringify(other.build) === JSON.stringify(build));
-    const site = servicesWithSameBuild.find(({ written }) => written.ports ?? written.expose ?? written["x-ports"]);
+    const servicesWithSameBuild = services.filter(
+      other => JSON.stringify(other.build) === JSON.stringify(build),
+    );
+    const site = servicesWithSameBuild.find(
+      ({ written }) => written.ports ?? written.expose ?? written["x-ports"],
+    );
     const isMain = servicesWithSameBuild.length === 1 || site === service;
 
     const line = `${lineOf(declared.entrypoint)} ${lineOf(declared.command)}`.trim();
     // The command may be a script that only the image for development has.
     const original = originals.find(other => other.name === name) ?? service;
     const command = lineOf(declared.command ?? declared.entrypoint);
-    const server = developmentServerIn(line, service, command) ?? developmentServerIn(line, original, command);
-    if (!server || !imageStartsServer || !isMain || developmentServerIn(imageLine, service, stage?.command)) continue;
+    const server =
+      developmentServerIn(line, service, command) ?? developmentServerIn(line, original, command);
+    if (!server || !imageStartsServer || !isMain || developmentServerIn(imageLine, service, stage?.command))
+      continue;
 
     const doesOtherWork = /&&|;|\n/.test(line) || withScripts(line, original).includes("migrat");
     yield {

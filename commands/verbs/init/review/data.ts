@@ -97,13 +97,14 @@ export function dataFoldersIn(code: CodeFolder, draft: Draft): string[] {
     .flatMap(({ declared }) => declared.volumes ?? [])
     .filter(isLocal)
     .map(({ source = "" }) => within(draft.folder, source));
-  const candidates = [...new Set([...namedLikeData, ...databasesIn(folder).map(file => path.dirname(file))])].filter(
-    local => local !== folder && !mountedByOthers.some(source => isInside(source, local)),
-  );
+  const candidates = [
+    ...new Set([...namedLikeData, ...databasesIn(folder).map(file => path.dirname(file))]),
+  ].filter(local => local !== folder && !mountedByOthers.some(source => isInside(source, local)));
 
   return candidates
     .filter(
-      local => !candidates.some(outer => outer !== local && isInside(local, outer) && !hasShippedFiles(outer)),
+      local =>
+        !candidates.some(outer => outer !== local && isInside(local, outer) && !hasShippedFiles(outer)),
     )
     .filter(local => !isKept(inContainer(local, code), service));
 }

@@ -30,7 +30,9 @@ export function* sourceMounts(draft: Draft): Generator<Suggestion> {
   const foldersBySourceMount = new Map(
     services.flatMap(({ declared, build }) => [...sourceMountsOf(declared, build, draft.folder)]),
   );
-  const otherMounts = services.flatMap(({ declared }) => declared.volumes ?? []).filter(mount => !foldersBySourceMount.has(mount));
+  const otherMounts = services
+    .flatMap(({ declared }) => declared.volumes ?? [])
+    .filter(mount => !foldersBySourceMount.has(mount));
 
   // A named volume may be the only way in which another service gets the files.
   const isShared = ({ type, source }: Mount) =>
@@ -62,7 +64,8 @@ function suggestUnmount(service: ServiceView, sources: SourceMounts, draft: Draf
     mount => sources.has(mount) || hasDependencies(mount, sources) || repeatsImage(mount, service, draft),
   );
   const moved = volumes.filter(
-    mount => !removed.includes(mount) && withImagePath(mount).target !== path.resolve("/", mount.target ?? ""),
+    mount =>
+      !removed.includes(mount) && withImagePath(mount).target !== path.resolve("/", mount.target ?? ""),
   );
   const added = moved.map(withImagePath);
 
@@ -185,7 +188,9 @@ export function mountsWithoutImage(service: ServiceView, draft: Draft): Mount[] 
     const volume = Object.values(draft.view.compose.folders).find(
       ({ absolutePath }) => absolutePath === folder,
     );
-    return volume?.hasFiles && !imageHasCode && !isNamedLikeData(folder, mount.target ?? "") && hasCode(folder);
+    return (
+      volume?.hasFiles && !imageHasCode && !isNamedLikeData(folder, mount.target ?? "") && hasCode(folder)
+    );
   });
 }
 

@@ -54,7 +54,9 @@ export function* sharedPasswords(draft: Draft): Generator<Suggestion> {
 export function weakPasswords(draft: Draft): Password[] {
   const settings = settingsOf(draft);
   const isWeak = knownSecretTest(draft);
-  const serverSettings = draft.view.services.filter(isDataStore).flatMap(service => serverPasswordsOf(service, settings));
+  const serverSettings = draft.view.services
+    .filter(isDataStore)
+    .flatMap(service => serverPasswordsOf(service, settings));
   const passwords = serverSettings.map(server => {
     const uses = settings.filter(setting => usesPassword(setting, server, draft));
     return { server, uses, isVisible: reachesClients(server, uses, draft) };
@@ -70,7 +72,9 @@ export function weakPasswords(draft: Draft): Password[] {
     serverSettings.filter(other => other.value === value && (value || other.name === name));
 
   return passwords
-    .filter(({ server }) => (server.value === "" || isWeak(server.value)) && withSamePassword(server)[0] === server)
+    .filter(
+      ({ server }) => (server.value === "" || isWeak(server.value)) && withSamePassword(server)[0] === server,
+    )
     .map(password => ({ ...password, isVisible: withSamePassword(password.server).every(clientsGet) }));
 }
 
@@ -79,7 +83,9 @@ export function weakPasswords(draft: Draft): Password[] {
  * `--requirepass`.
  */
 function serverPasswordsOf(service: ServiceView, stackSettings: readonly Setting[]): Setting[] {
-  const settings = stackSettings.filter(setting => setting.service === service && setting.place === "environment");
+  const settings = stackSettings.filter(
+    setting => setting.service === service && setting.place === "environment",
+  );
   const family = service.software
     .replace("mariadb", "mariadb mysql")
     .replace(/pg|timescale|postgis/, "postgres");
@@ -135,7 +141,8 @@ function reachesClients(server: Setting, uses: readonly Setting[], draft: Draft)
     server.service.name in (declared.depends_on ?? {}) ||
     Object.values(environment).some(value => namesHost(value, server.service));
   const getsPassword = (service: ServiceView) =>
-    uses.some(use => use.service === service && isRead(use)) || replaceInCommands(service, server, "").length > 0;
+    uses.some(use => use.service === service && isRead(use)) ||
+    replaceInCommands(service, server, "").length > 0;
 
   const applications = draft.view.services.filter(
     service => !isDataStore(service) && !PROXY.test(service.software),
@@ -163,7 +170,9 @@ export function replacementOf({ server, uses }: Password, draft: Draft): Suggest
   const variable = variableFor(server, draft);
   const value = randomSecret(PASSWORD_BYTES);
   const commandChanges = draft.view.services.flatMap(service => replaceInCommands(service, server, variable));
-  const servicesWithCommand = draft.view.services.filter(service => replaceInCommands(service, server, variable).length > 0);
+  const servicesWithCommand = draft.view.services.filter(
+    service => replaceInCommands(service, server, variable).length > 0,
+  );
   const edit = combine([
     { changes: [{ kind: "variable", name: variable, value, isSecret: true }, ...commandChanges], values: [] },
     ...uses.map(use => replaceInSetting(use, server.value, { variable, value }, draft)),

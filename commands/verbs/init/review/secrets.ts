@@ -56,7 +56,10 @@ export function knownSecretTest(draft: Draft): (value: string) => boolean {
  * Returns whether the key that a group of settings shares can be replaced safely: no service outside the
  * group has the same value, and no build argument has it.
  */
-export function isReplaceableKey(group: readonly [Setting, ...Setting[]], stackSettings: readonly Setting[]): boolean {
+export function isReplaceableKey(
+  group: readonly [Setting, ...Setting[]],
+  stackSettings: readonly Setting[],
+): boolean {
   const [{ value }] = group;
   const uses = value ? stackSettings.filter(other => other.value === value) : group;
   return uses.every(({ place, service }) => place !== "argument" && servicesOf(group).includes(service));

@@ -40,7 +40,10 @@ export function* profiles(draft: Draft): Generator<Suggestion> {
     fix: `Deploy ${forProduction.join(", ") || "none of them"}`,
     isRequired: services.length === 0,
     isInput: true,
-    changes: [{ kind: "profiles", profiles: forProduction }, ...(forProduction.length > 0 ? [] : [NO_PROFILES])],
+    changes: [
+      { kind: "profiles", profiles: forProduction },
+      ...(forProduction.length > 0 ? [] : [NO_PROFILES]),
+    ],
   };
 }
 
@@ -85,7 +88,9 @@ export function* tools(draft: Draft): Generator<Suggestion> {
 
 /** Suggests not publishing the ports of data stores. */
 export function* privatePorts(draft: Draft): Generator<Suggestion> {
-  for (const service of draft.view.services.filter(other => isDataStore(other) && !isMadePublic(other, draft))) {
+  for (const service of draft.view.services.filter(
+    other => isDataStore(other) && !isMadePublic(other, draft),
+  )) {
     const ports = publishedPortsOf(service, draft.view);
     if (ports.length > 0)
       yield {

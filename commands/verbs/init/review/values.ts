@@ -141,7 +141,9 @@ function rulesFor(draft: Draft, site: Site): Rule[] {
  */
 export function* unsuitableValues(draft: Draft, site: Site): Generator<Suggestion> {
   const rules = rulesFor(draft, site);
-  const settings = settingsOf(draft).filter((setting, _, stackSettings) => !isUnusedAddress(setting, stackSettings));
+  const settings = settingsOf(draft).filter(
+    (setting, _, stackSettings) => !isUnusedAddress(setting, stackSettings),
+  );
   for (const rule of rules) {
     const matches = settings.filter(setting => rules.find(({ test }) => test(setting)) === rule);
     // A database ignores most lines of an env file that it shares.

@@ -149,6 +149,10 @@ function suggestionOf({ group, from, to }: Candidate, draft: Draft): Suggestion 
     where: namesOf(servicesOf(group)),
     what: `${name} is the application's own address`,
     fix: `Use ${to} in ${name}`,
-    ...combine((currentSettings.length > 0 ? currentSettings : group).map(setting => replacePart(setting, from, to, draft))),
+    ...combine(
+      (currentSettings.length > 0 ? currentSettings : group).map(setting =>
+        replacePart(setting, from, to, draft),
+      ),
+    ),
   };
 }

@@ -85,7 +85,9 @@ export function frontsOf({ services }: Pick<View, "services">): Front[] {
     .sort((a, b) => score(b) - score(a))
     .flatMap(service =>
       containerPorts(service)
-        .filter((port, _, ports) => isHttp(port, service) && (ports.length === 1 || !DEBUG_PORTS.includes(port)))
+        .filter(
+          (port, _, ports) => isHttp(port, service) && (ports.length === 1 || !DEBUG_PORTS.includes(port)),
+        )
         .map(target => ({ service, target })),
     );
 }
@@ -132,7 +134,9 @@ export function defaultFront(services: View["services"]): Front | undefined {
     !(written.ports ?? written.expose) &&
     site?.written.ports;
 
-  const hasOtherCandidate = candidates.some(({ service }) => service !== site && !isDashboard(service) && !isWorker(service));
+  const hasOtherCandidate = candidates.some(
+    ({ service }) => service !== site && !isDashboard(service) && !isWorker(service),
+  );
   if (!site || hasOtherCandidate || possibleClientsOf(site, services).length > 0) return undefined;
 
   const isConfirmed = ({ service, target }: Front) =>

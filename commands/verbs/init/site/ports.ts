@@ -160,7 +160,9 @@ async function promptForServicePorts(
     mayRoute && "route the port over HTTPS if browsers call it",
     mayOpen && "open the port to everyone in the firewall",
   ];
-  say(`${service.name} also publishes ${rangeText(ports)}. The stack's other services do not need a published port.`);
+  say(
+    `${service.name} also publishes ${rangeText(ports)}. The stack's other services do not need a published port.`,
+  );
   if (explanations.some(Boolean)) say(`You can ${explanations.filter(Boolean).join(", or ")}.`);
 
   const choices = [...(mayRoute ? ["route"] : []), ...(mayOpen ? ["open"] : []), "close"];

@@ -87,7 +87,9 @@ export function promptForFront(questions: Questions, view: View, proxy?: Service
 
   // Without a terminal, a service is chosen only if it has no alternative.
   const [first, second] =
-    [fronts.filter(front => published.includes(front)), fronts, published].find(candidates => candidates.length > 0) ?? [];
+    [fronts.filter(front => published.includes(front)), fronts, published].find(
+      candidates => candidates.length > 0,
+    ) ?? [];
   const service = view.services.find(({ name }) => name === first?.split(":")[0]);
   const onlyCandidate = service && !second && !isBackingService(service, view) ? first : undefined;
   const proposed = defaultFront(proxy ? [proxy] : view.services);
@@ -110,7 +112,10 @@ function readFront(typed: string, view: View): Front {
     refuse(
       `write a service and its port, such as ${(service ?? view.services[0])?.name}:8000. The services are ${namesOf(view.services)}`,
     );
-  if (isTool(service)) warn(`${service.name} is a development tool, and everyone will be able to use it. Make sure that it requires a login`);
+  if (isTool(service))
+    warn(
+      `${service.name} is a development tool, and everyone will be able to use it. Make sure that it requires a login`,
+    );
 
   const target = service.declared.ports?.find(({ published }) => published === port)?.target;
   if (!target || [...containerPorts(service), ...imagePorts(service)].includes(port))

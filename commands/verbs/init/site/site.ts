@@ -12,7 +12,13 @@ import { promptForAddresses } from "./addresses";
 import { frontText, publishedPortsOf } from "./fronts";
 import { promptForFurtherPorts, promptForMainPort, firewallRule, isProxyPort } from "./ports";
 import { promptForFront, hostName, hostOf, type Route, routeSuggestion } from "./routes";
-import { promptForTlsProxy, suggestDroppingProxy, tlsProxyOf, warnOfKeptProxy, warnOfPlainHttp } from "./tls-proxy";
+import {
+  promptForTlsProxy,
+  suggestDroppingProxy,
+  tlsProxyOf,
+  warnOfKeptProxy,
+  warnOfPlainHttp,
+} from "./tls-proxy";
 
 /** In US dollars a month. The API has no prices of load balancers. */
 export const BALANCER_PRICE = 12;
@@ -63,7 +69,9 @@ export async function promptForSite(questions: Questions, api: GetApi, start: Dr
   if (proxy && answer === "keep") return siteBehindApplicationProxy(questions, proxy, url, start);
 
   const draft =
-    proxy && answer === "drop" ? announce(start, apply(start, suggestDroppingProxy(proxy, start.view))) : start;
+    proxy && answer === "drop"
+      ? announce(start, apply(start, suggestDroppingProxy(proxy, start.view)))
+      : start;
 
   const route = {
     url,

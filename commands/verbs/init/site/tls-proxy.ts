@@ -55,7 +55,9 @@ export function warnOfKeptProxy(name: string, host: string, draft: Draft): void 
   const texts = proxy
     ? [proxyConfiguration(proxy, draft), JSON.stringify([proxy.environment, proxy.declared])]
     : [];
-  const missingHostNote = texts.some(text => text.includes(host)) ? "" : ", which its configuration does not name yet";
+  const missingHostNote = texts.some(text => text.includes(host))
+    ? ""
+    : ", which its configuration does not name yet";
   warn(
     `${name} needs its own certificate for ${host}${missingHostNote}. Point that name at the address that the deployment prints, and again after each replacement of the droplet`,
   );

@@ -44,7 +44,9 @@ function suggestValue(typedName: string, typed: string, draft: Draft): Suggestio
   const value = typed === "random" ? randomFor(name, old) : typed;
   const isInBuild = settings.some(({ place }) => place === "argument");
   if (isInBuild && !mayBePublic(name))
-    refuse("a build argument cannot be secret. Press Enter to skip this variable, and pass the value with `build.secrets`");
+    refuse(
+      "a build argument cannot be secret. Press Enter to skip this variable, and pass the value with `build.secrets`",
+    );
 
   const edit = assign(settings, { value, isSecret: !isInBuild && isSecret(name, value, draft.names) }, draft);
   if (value.includes("'") && edit.changes.some(({ kind }) => kind === "edit-line")) refuse(QUOTE_IN_FILE);

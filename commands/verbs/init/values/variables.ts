@@ -20,7 +20,9 @@ export async function promptForVariables(questions: Questions, draft: Draft): Pr
   if (!name || !questions.isInteractive) return draft;
 
   const withEmptyValue = withVariable(name, { value: "", isSecret: false }, draft);
-  const mayBeEmpty = withEmptyValue.view.compose.errors.every(({ variable }) => variable && variable !== name);
+  const mayBeEmpty = withEmptyValue.view.compose.errors.every(
+    ({ variable }) => variable && variable !== name,
+  );
   const uses = allSettingsOf(withEmptyValue).filter(({ references }) => references.includes(name));
 
   // If only the database gets a password, its clients have theirs from elsewhere.
@@ -34,7 +36,9 @@ export async function promptForVariables(questions: Questions, draft: Draft): Pr
           String(service.templates.command).includes(name)),
     );
   if (INTERNAL_SECRET.test(name) && !isSharedWithDataStore && uses.length > 0)
-    say(`Only ${namesOf(servicesOf(uses))} gets ${name}, so the value is probably shared with a system outside this stack. Enter the value that the other system expects.`);
+    say(
+      `Only ${namesOf(servicesOf(uses))} gets ${name}, so the value is probably shared with a system outside this stack. Enter the value that the other system expects.`,
+    );
 
   const defaultsToRandom = SIGNING_KEY.test(name) || (INTERNAL_SECRET.test(name) && isSharedWithDataStore);
   const otherDefault = mayBeEmpty && isOptional(name) ? "empty" : undefined;

@@ -163,7 +163,8 @@ export class Disk {
       }
 
     // COMPOSE_PROFILES is never masked, because the masked stack in a preview must have the same services as the real one.
-    if (this.hides) for (const name of merged.keys()) if (name !== "COMPOSE_PROFILES") merged.set(name, HIDDEN);
+    if (this.hides)
+      for (const name of merged.keys()) if (name !== "COMPOSE_PROFILES") merged.set(name, HIDDEN);
     return merged;
   }
 

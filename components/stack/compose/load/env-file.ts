@@ -103,10 +103,13 @@ function closingQuote(text: string, start: number): number {
 function unescaped(text: string, quote: string): string {
   const inner = text.replaceAll(/\\[^]/g, pair => (pair[1] === quote ? quote : pair));
   if (quote === "'") return inner;
-  return inner.replaceAll(/\\(?:0(\d{0,3})|([abfnrtv$"\\]))/g, (sequence, octal?: string, character?: string) => {
-    if (octal === undefined) return ESCAPES[character ?? ""] ?? sequence;
-    return /^[0-3][0-7]{2}$/.test(octal) ? String.fromCharCode(parseInt(octal, 8)) : `\\${octal}`;
-  });
+  return inner.replaceAll(
+    /\\(?:0(\d{0,3})|([abfnrtv$"\\]))/g,
+    (sequence, octal?: string, character?: string) => {
+      if (octal === undefined) return ESCAPES[character ?? ""] ?? sequence;
+      return /^[0-3][0-7]{2}$/.test(octal) ? String.fromCharCode(parseInt(octal, 8)) : `\\${octal}`;
+    },
+  );
 }
 
 /** Quotes and escapes a value for one line of an env file, so that `parseEnvFile` reads the same value back. */
@@ -150,7 +153,11 @@ export function* valuesOf(
     // The message does not name the unknown variable, because the text after a "$" may really be part of a password.
     const reason = `the value of ${name} in ${file} has a "$" that is not followed by a known variable; put the value in single quotes, or write \${NAME:-} for a variable that may be empty`;
     const value =
-      written === undefined ? lookUp(name) : isLiteral ? written : interpolate(written, lookUpAnywhere, reason);
+      written === undefined
+        ? lookUp(name)
+        : isLiteral
+          ? written
+          : interpolate(written, lookUpAnywhere, reason);
     if (value === undefined) continue;
     above.set(name, value);
     yield [name, value];

@@ -130,7 +130,8 @@ export class Files {
     const documents = parseYaml(isText(source) ? source : disk.text(source, report), (line, reason) =>
       errors.add(file, line, reason),
     );
-    if (documents.length > MAX_DEPTH) throw new TooLarge(`${file} has more than ${MAX_DEPTH} YAML documents; merge some of the documents`);
+    if (documents.length > MAX_DEPTH)
+      throw new TooLarge(`${file} has more than ${MAX_DEPTH} YAML documents; merge some of the documents`);
 
     if (documents.some(document => document !== null && !isTree(document)))
       errors.add(
@@ -163,7 +164,10 @@ export class Files {
     if (sources.length === 0) return parsed === undefined ? {} : refuse("needs a `path`");
     if (sources.some(source => chain.includes(path.resolve(source))))
       return refuse("is circular: it leads back to this file; remove one of the includes");
-    if (chain.length > MAX_DEPTH) return refuse(`is nested in more than ${MAX_DEPTH} other included files; use fewer levels of \`include\``);
+    if (chain.length > MAX_DEPTH)
+      return refuse(
+        `is nested in more than ${MAX_DEPTH} other included files; use fewer levels of \`include\``,
+      );
 
     const baseFolder = project_directory ? within(folder, project_directory) : folderOf(sources);
     const envFiles = env_file?.length
@@ -187,7 +191,8 @@ export class Files {
     const service = getOwnProperty(treeOf(composeFile.tree.services), name);
     if (!isTree(service) || !service.extends) return service;
     if (composeFile.done.has(name)) return composeFile.done.get(name);
-    if (depth > MAX_BASES) throw new TooLarge(`more than ${MAX_BASES} services extend each other in a chain; shorten the chain`);
+    if (depth > MAX_BASES)
+      throw new TooLarge(`more than ${MAX_BASES} services extend each other in a chain; shorten the chain`);
 
     composeFile.done.set(name, undefined);
     const { extends: written, ...rest } = service;
@@ -199,7 +204,11 @@ export class Files {
       : composeFile;
     const base = this.resolveExtends(baseFile, baseName, scope, depth + 1);
     if (!isTree(base) && base !== null)
-      this.errors.add(composeFile.file, at, "names a service that does not exist, or that extends this service; name another service");
+      this.errors.add(
+        composeFile.file,
+        at,
+        "names a service that does not exist, or that extends this service; name another service",
+      );
     this.errors.layers.push({ file: baseFile.file, tree: { services: { [name]: base } } });
 
     const resets = composeFile.resets.get("services");
@@ -216,7 +225,10 @@ export class Files {
 
     const folder = path.dirname(file);
     const layers = this.readLayers(file, { ...scope, folder }, report);
-    const tree = layers.reduce((merged, layer) => merge(treeOf(without(merged, layer.resets)), layer.tree), {});
+    const tree = layers.reduce(
+      (merged, layer) => merge(treeOf(without(merged, layer.resets)), layer.tree),
+      {},
+    );
     const removals = layers.flatMap(layer => layer.removals);
     const baseFile = {
       file,

@@ -145,7 +145,8 @@ function interpolated(
 
   const interpolateChild = (entry: unknown, key: string) =>
     interpolated(entry, [...keys, key], [...above, value], resets, layerContext);
-  if (Array.isArray(value)) return value.map(item => interpolateChild(item, "")).filter(item => item !== undefined);
+  if (Array.isArray(value))
+    return value.map(item => interpolateChild(item, "")).filter(item => item !== undefined);
   const entries = Object.entries(treeOf(value)).map(([key, entry]) => [key, interpolateChild(entry, key)]);
   return Object.fromEntries(entries.filter(([, entry]) => entry !== undefined));
 }

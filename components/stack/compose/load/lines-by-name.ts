@@ -52,6 +52,7 @@ export function expandJsonLines(text: string, report: (line: number, reason: str
   const invalidIndex = Object.entries(lines).findIndex(
     ([name, line]) => typeof line !== "string" || !isLineOf(name, line),
   );
-  if (invalidIndex >= 0) return fail(`starts JSON whose entry ${invalidIndex + 1} is not in the form "NAME":"NAME=value"`);
+  if (invalidIndex >= 0)
+    return fail(`starts JSON whose entry ${invalidIndex + 1} is not in the form "NAME":"NAME=value"`);
   return above + joinLines(lines as Record<string, string>) + text.slice(above.length + json.length);
 }

@@ -25,7 +25,8 @@ const TOO_LONG = errorMarker(
 export function interpolate(text: string, lookUp: LookUp, reason?: string, depth = 0): string {
   const marker = (message: string, variable?: string, isRequired?: boolean) =>
     reason === undefined ? errorMarker(message, variable, isRequired) : errorMarker(reason);
-  if (depth > MAX_DEPTH) return marker(`has variables nested more than ${MAX_DEPTH} levels deep; reduce the nesting`);
+  if (depth > MAX_DEPTH)
+    return marker(`has variables nested more than ${MAX_DEPTH} levels deep; reduce the nesting`);
 
   const reference = /\$(?:\$|([a-z_]\w*)|\{(?:([a-z_]\w*)(?:\}|(:?)([-+?])))?)/gi;
   let result = "";
@@ -41,7 +42,8 @@ export function interpolate(text: string, lookUp: LookUp, reason?: string, depth
     const operand = operator ? text.slice(reference.lastIndex, end) : "";
     const rawValue = name === undefined ? "$" : lookUp(name);
     const value = colon && rawValue === "" ? undefined : rawValue;
-    if (operator === "+") result += value === undefined ? "" : interpolate(operand, lookUp, reason, depth + 1);
+    if (operator === "+")
+      result += value === undefined ? "" : interpolate(operand, lookUp, reason, depth + 1);
     else if (operator === "-") result += value ?? interpolate(operand, lookUp, reason, depth + 1);
     else result += value ?? marker(unsetMessage(String(name), operator && operand), name, operator === "?");
     if (result.length > MAX_VALUE_BYTES) return TOO_LONG;
@@ -116,5 +118,7 @@ export function plainValues(entries: readonly (readonly [string, string])[]): st
   const hasMixedCase = (value: string) => /[a-z].*[A-Z]/.test(value);
   return entries
     .map(([, value]) => value)
-    .filter(value => !secret.has(value) && value.length < 256 && PLAIN_VALUE.test(value) && !hasMixedCase(value));
+    .filter(
+      value => !secret.has(value) && value.length < 256 && PLAIN_VALUE.test(value) && !hasMixedCase(value),
+    );
 }

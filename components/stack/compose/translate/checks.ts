@@ -24,7 +24,10 @@ export function checkService(
   checkMounts(service, file, addError);
   for (const [dependency, { required = true }] of Object.entries(depends_on))
     if (required && !getOwnProperty(file.services, dependency))
-      addError(`depends_on.${dependency}`, "refers to a service that is not deployed; check the service's name and its `profiles`");
+      addError(
+        `depends_on.${dependency}`,
+        "refers to a service that is not deployed; check the service's name and its `profiles`",
+      );
   pre_start.forEach((hook, i) => {
     if (!hook.command && !hook.image) addError(`pre_start[${i}]`, "has nothing to run; give it a `command`");
   });
@@ -55,7 +58,11 @@ export function checkService(
 
 /** Reports an error if a service uses a network, volume, config or secret that the compose file does not declare. */
 function checkNames(service: Service, file: ComposeFile, addError: AddError): void {
-  const requireDeclared = (kind: "networks" | "volumes" | "configs" | "secrets", name: string, at: string) => {
+  const requireDeclared = (
+    kind: "networks" | "volumes" | "configs" | "secrets",
+    name: string,
+    at: string,
+  ) => {
     if (!getOwnProperty<unknown>(file[kind], name))
       addError(at, `is not declared under \`${kind}\` at the top level of the file; add it there`);
   };

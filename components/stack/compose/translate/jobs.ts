@@ -82,7 +82,10 @@ function triggersOf(written: unknown, at: string, { addError }: TranslationConte
       "cannot be true with a `schedule`; remove it, as a scheduled job can be run by hand too",
     );
   if (more.length > 0)
-    addError(`${at}.schedule`, "takes only one entry; use lists such as `6,18` in the cron expression, or add a second job");
+    addError(
+      `${at}.schedule`,
+      "takes only one entry; use lists such as `6,18` in the cron expression, or add a second job",
+    );
 
   const { cron = "", timezone = "UTC", ...rest } = typeof entry === "string" ? { cron: entry } : entry;
   const error = cronError(cron);

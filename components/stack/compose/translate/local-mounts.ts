@@ -128,7 +128,11 @@ export class LocalMounts {
       } catch (error) {
         const { code } = error as NodeJS.ErrnoException;
         if (!code) throw error;
-        this.translation.addError(bind.at, `${bind.absolutePath} cannot be read (${code})`, errorDetailsOf(bind));
+        this.translation.addError(
+          bind.at,
+          `${bind.absolutePath} cannot be read (${code})`,
+          errorDetailsOf(bind),
+        );
         return {};
       }
     });

@@ -36,11 +36,16 @@ export function releaseOf(file: ComposeFile, awaited: Awaited): Record<string, R
     const dependencies = Object.entries({ ...linked, ...depends_on })
       .filter(([dependency]) => getOwnProperty(services, dependency))
       .map(([dependency, { condition = "service_started" }]) => [dependency, condition] as const);
-    const areDependenciesReady = dependencies.length > 0 && dependencies.every(([, condition]) => condition !== "service_started");
+    const areDependenciesReady =
+      dependencies.length > 0 && dependencies.every(([, condition]) => condition !== "service_started");
 
     return {
       depends_on: Object.fromEntries(dependencies),
-      once: awaited.completed.has(name) && areDependenciesReady && restart === undefined && !deploy?.restart_policy,
+      once:
+        awaited.completed.has(name) &&
+        areDependenciesReady &&
+        restart === undefined &&
+        !deploy?.restart_policy,
       always_pull: pull_policy === "always",
       lifecycle: lifecycleOf(name, service, awaited),
       has_restart_policy: hasRestartPolicy(service),

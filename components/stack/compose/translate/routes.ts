@@ -96,7 +96,8 @@ export class Routes {
     const router = routerOf(route).toLowerCase();
     const conflictingUrl = this.routers.get(router);
     if (conflictingUrl !== undefined) {
-      const problem = conflictingUrl === url ? "a host name that" : `a path too similar to ${conflictingUrl}, which`;
+      const problem =
+        conflictingUrl === url ? "a host name that" : `a path too similar to ${conflictingUrl}, which`;
       const reason = `has ${problem} services.${this.urls[conflictingUrl]} already uses; give each name to only one service and one port`;
       this.translation.addError(at, reason);
       return undefined;

@@ -61,7 +61,9 @@ export function warnOfStoredFiles(
 
   warnOfRepeatedValues(translation);
   for (const copy of stored.used) {
-    const mountingServices = services.filter(service => mountedCopies(service, file, translation).includes(copy));
+    const mountingServices = services.filter(service =>
+      mountedCopies(service, file, translation).includes(copy),
+    );
     warnOfMountedLines(copy, mountingServices, translation);
     warnOfOverriddenLines(copy, mountingServices, translation);
 
