@@ -1,5 +1,6 @@
 # shellcheck shell=bash
-# Turns alerts on or off. Every node reports on its disks and sockets through a port of its address in the swarm, and reads nothing from it.
+# Turns alerts on or off. Every node reports the problems of its disks and sockets on a port of its swarm address.
+# The node reads no input from that port.
 # In: PORT (0 turns alerts off), URL (secret; empty for a worker),
 #     SET_UP (JSON for alerts/set_up.py; secret; empty except on the first manager).
 . shared/lib.sh

@@ -28,6 +28,7 @@ main() {
   python3 -ES report-swarm.py "$NODE" <<<"$REPORT"
 }
 
+# Initialises or restores the swarm unless this host is already a member, and then waits for a leader.
 find_or_init() {
   case $SWARM_STATE in
     inactive)

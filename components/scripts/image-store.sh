@@ -13,7 +13,7 @@ main() {
     return
   fi
   install_store "$ROLE" "$ADDRESS" "$STORE_PORT"
-  # A node that an earlier version has joined lacks it.
+  # A node that joined under an earlier version of this package lacks the host image.
   create_host_image
   # The timer may run an earlier version's script, which would keep the store's images forever.
   if [[ -e $TIMER_INPUTS/images.json ]] && ! grep -qF "$PWD/" "$UNITS/digitalocean-swarm-images.service"; then
@@ -21,6 +21,7 @@ main() {
   fi
 }
 
+# Fails if a service uses an image from the image store.
 refuse_if_used() {
   local used
   used=$(python3 -ES -c 'from images.usage import images_in_use; print(*sorted(image.name for image in images_in_use()))')

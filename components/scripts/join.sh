@@ -25,14 +25,14 @@ main() {
   wait_for_host "$BOOT_SECONDS"
   # A global service starts as soon as the node has joined.
   [[ ! ${STORE_PORT-} ]] || install_store "$ROLE" "${ADVERTISE%:*}" "$STORE_PORT"
-  local -r asked_for="$GENERATION $RECONCILE"
+  local -r desired_membership="$GENERATION $RECONCILE"
   local is_new=''
   # Do not search PATHS on a host that has never been a swarm member. Such a host has no service data, even if `cloudInit`
   # has put files at those paths.
   [[ -e $MEMBERSHIP ]] || PATHS=''
-  if [[ ! -e $MEMBERSHIP || $(<"$MEMBERSHIP") != "$asked_for" ]]; then
+  if [[ ! -e $MEMBERSHIP || $(<"$MEMBERSHIP") != "$desired_membership" ]]; then
     check_membership
-    record_membership "$asked_for"
+    record_membership "$desired_membership"
     is_new=yes
   fi
   # Prepare for the port checks of a new node. A host that has just left another swarm counts as new too.
@@ -44,7 +44,7 @@ main() {
   # Turning on the Docker API over TLS restarts the engine, so do it before joining. A manager that is restarted right after
   # joining cannot find the other managers again.
   [[ $SWARM_STATE != inactive || ! ${CERTIFICATE-} ]] || is_served || serve
-  local deadline=$((SECONDS + JOIN_SECONDS)) reason='' asked='' report_at=$((SECONDS + 30))
+  local deadline=$((SECONDS + JOIN_SECONDS)) reason='' has_tried='' report_at=$((SECONDS + 30))
   while [[ $SWARM_STATE != active || $SWARM_NODE == - ]]; do
     ((SECONDS < deadline)) || give_up "$reason"
     if ((SECONDS >= report_at)); then
@@ -101,6 +101,7 @@ check_membership() {
   fi
   leave_swarm
 }
+
 another_manager_answers() {
   local manager
   for manager in $MANAGERS; do
@@ -108,6 +109,8 @@ another_manager_answers() {
   done
   return 1
 }
+
+# Succeeds unless the swarm's node list (KNOWN) contradicts the node ID or the role that this host's engine reports.
 matches_managers_entry() {
   [[ $KNOWN ]] || return 0
   [[ $SWARM_STATE != pending ]] || wait_until "$WAIT_SECONDS" "the engine to find its swarm again" knows_its_state || true
@@ -126,6 +129,7 @@ matches_managers_entry() {
     *) return 0 ;;
   esac
 }
+
 knows_its_state() {
   read_swarm_state
   [[ -n $SWARM_STATE && $SWARM_STATE != pending ]]
@@ -150,7 +154,7 @@ join_through_first_answering() {
 join_through() {
   local answer
   local -r request='{"ListenAddr":"%s","AdvertiseAddr":"%s","DataPathAddr":"%s","RemoteAddrs":["%s"],"JoinToken":"%s"}'
-  asked=yes
+  has_tried=yes
   # shellcheck disable=SC2059 # $request is a format string
   answer=$(printf "$request" "$LISTEN" "$ADVERTISE" "$DATA_PATH" "$1" "$TOKEN" | curl --silent --show-error --max-time 60 --unix-socket "$DOCKER_SOCKET" \
     --header 'Content-Type: application/json' --data-binary @- --write-out '%{http_code}' http://docker/swarm/join 2>&1) || true
@@ -177,7 +181,7 @@ has_recovered() {
 leave_failed_join() {
   reason=$(swarm_field .Swarm.Error) || true
   ! has_expired || fail "the node's certificate expired while the node was off. If the managers have a leader, set swarm.reconcile to another value, or replace the node if it is the first manager. If they have no leader, raise swarm.generation by one"
-  if [[ ! $asked ]] && ! join_in_progress; then
+  if [[ ! $has_tried ]] && ! join_in_progress; then
     ! is_damaged || fail "the swarm's state on this host is damaged ($reason). Its volumes are not affected. If the other managers have a leader, set swarm.reconcile to another value. Otherwise raise swarm.generation by one. Then run 'pulumi up'; see docs/recovery.md"
     # An engine that could not start its swarm component may retry automatically, so wait before failing.
     wait_until "$WAIT_SECONDS" "the engine to start its swarm" has_recovered && return

@@ -1,6 +1,6 @@
 # shellcheck shell=bash
 # Starts or stops the unit that keeps the logs of removed tasks: see logs/. It restarts neither Docker nor a task.
-# In: LOG_DAYS (0 keeps none, and deletes those that are kept).
+# In: LOG_DAYS (0 turns log retention off, and deletes the kept logs).
 . shared/lib.sh
 . shared/host-image.sh
 . shared/units.sh
@@ -21,7 +21,7 @@ main() {
   require_python logRetention
   ! mountpoint -q "$root/containers" ||
     fail "logRetention needs $root/containers on the same file system as $root. Mount that disk at $root, or remove the setting"
-  # remove-stack.sh deletes a stack's logs through it.
+  # remove-stack.sh deletes a stack's logs in a container of the host image.
   create_host_image
   cat >"$UNITS/$UNIT" <<UNIT
 [Unit]

@@ -78,6 +78,7 @@ begin_change() {
   step "$1"
 }
 
+# Installs and starts the Docker version DOCKER_VERSION.
 change_engine() {
   begin_change "installing Docker $DOCKER_VERSION in place of $(engine_version)"
   add_docker_repository
@@ -141,6 +142,7 @@ knows_its_state() {
   [[ $SWARM_STATE == active || $SWARM_STATE == locked ]]
 }
 
+# Installs security updates once for each value of MAINTENANCE, and reboots the host if an update requires a reboot.
 maintain() {
   if [[ $(cat "$MAINTAINED" 2>/dev/null || true) != "$MAINTENANCE" ]]; then
     begin_change "installing security updates"

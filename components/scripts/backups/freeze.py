@@ -68,7 +68,8 @@ def frozen_copy(
             raise BackupError(f"the pause was ended, because {too_slow(limit)}") from timeout
         except (BackupError, EngineError):
             changed = writers ^ writers_of(names)
-            if not (retries and changed and all(container.job for container in changed)):
+            have_only_jobs_changed = bool(changed) and all(container.job for container in changed)
+            if not (retries and have_only_jobs_changed):
                 raise
 
         retries -= 1

@@ -99,7 +99,8 @@ def current_outcomes(who: str, histories: Sequence[tuple[Job, History]]) -> Outc
     as incomplete since then."""
     outcomes = read_outcomes(who)
     for job, history in histories:
-        if job.history.started and not (history.started or history.error):
+        has_just_succeeded = job.history.started and not (history.started or history.error)
+        if has_just_succeeded:
             for name in affected_data(outcomes, job.name, job.definition.spec.data):
                 outcomes.setdefault(name, {})[job.name] = True
     return outcomes

@@ -68,7 +68,8 @@ class Repository:
                     status = process.returncode
                     if status and "wrong password" in errors:
                         raise BackupError(WRONG_PASSWORD)
-                    if status and not (status == FILES_SKIPPED and only_lacks_deleted_files(errors)):
+                    is_harmless = status == FILES_SKIPPED and only_lacks_deleted_files(errors)
+                    if status and not is_harmless:
                         raise BackupError(f"`restic {args[0]}` exited with {status}: {cause_in(errors)}")
                     return output
             finally:

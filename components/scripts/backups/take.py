@@ -194,10 +194,9 @@ class Run:
         """Prepares a source's restic repository. Records a loss if the repository of an earlier successful
         backup is gone."""
         repository, target = Repository(self.settings, source.folder), source.target
-        # The volumes of a template share one result, which says nothing about a new one.
-        if not (target.patterns or repository.exists) and self.bucket.read(f"results/{target.key}").get(
-            "good"
-        ):
+        # The volumes of a template share one result, which says nothing about a new volume.
+        lacks_repository = not (target.patterns or repository.exists)
+        if lacks_repository and self.bucket.read(f"results/{target.key}").get("good"):
             record_loss(self.bucket, source.name)
         repository.open()
 

@@ -30,7 +30,8 @@ def services_to_relocate(swarm: Swarm, node_ids: Collection[str]) -> list[Servic
         current_node_ids = {task.node_id for task in swarm.active_tasks(service) if task.is_running}
         fitting = swarm.fitting(spec.template.constraints)
         other_nodes = [node for node in fitting if node.takes_tasks and node.id not in node_ids]
-        if current_node_ids and current_node_ids <= set(node_ids) and reserve(capacity, spec, other_nodes):
+        would_lose_all_tasks = bool(current_node_ids) and current_node_ids <= set(node_ids)
+        if would_lose_all_tasks and reserve(capacity, spec, other_nodes):
             chosen.append(service)
     return chosen
 

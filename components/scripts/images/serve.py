@@ -85,7 +85,8 @@ class EngineHandler(Handler):
         """Serves a manifest or a blob to this node's engine, from the local store or from a manager."""
         match = re.fullmatch(rf"/v2/({REPOSITORY})/(?:manifests|blobs)/(?:({DIGEST})|({TAG}))", self.path)
         digest = match and (match[2] or store.digest_of(f"{match[1]}:{match[3]}"))
-        if not (digest and (self.send_local_blob(digest) or self.relay(digest))):
+        was_sent = digest and (self.send_local_blob(digest) or self.relay(digest))
+        if not was_sent:
             self.send_status(self.path == "/v2/")
 
     def relay(self, digest: str) -> bool:

@@ -6,6 +6,7 @@
 # In: CA, CERTIFICATE, KEY (secret); UNLOCK_KEY (secret) of a manager that may be locked.
 DAEMON_JSON=${DAEMON_JSON:-/etc/docker/daemon.json}
 
+# Turns on the Docker API over TLS, and restarts the engine. Turns the API off again if the engine does not start.
 serve() {
   ! has_hosts ||
     fail "$DAEMON_JSON has \"hosts\", which conflicts with the addresses of docker.service: remove that key, then run 'pulumi up' again"
@@ -33,6 +34,7 @@ has_hosts() {
   [[ -e $DAEMON_JSON ]] && python3 -I -S -c 'import json, sys; sys.exit("hosts" not in json.load(open(sys.argv[1])))' "$DAEMON_JSON"
 }
 
+# Succeeds if the engine serves the Docker API with the desired certificates.
 is_served() {
   [[ -e $API_DIR/served ]] || ! was_served_before || record_served "$CA" "$CERTIFICATE" "$KEY"
   [[ -e $API_DIR/served && $(<"$API_DIR/served") == "$(served_with "$CA" "$CERTIFICATE" "$KEY")" ]] && answers "127.0.0.1:$API_PORT"

@@ -7,7 +7,7 @@ NEARLY_FULL=97
 
 block_volume_folders() { awk '$1 ~ /^[^#]*scsi-0DO_Volume_/ { print $2 }' "${FSTAB:-/etc/fstab}"; }
 
-# problem KEY WHAT FIX
+# problem KEY WHAT FIX: prints a problem as a line of tab-separated fields.
 problem() { printf 'problem\t%s\t%s\t%s\n' "$@"; }
 
 # disk_problems NODE DATA_ROOT: prints a line for each problem.
@@ -19,7 +19,7 @@ disk_problems() {
       "$folder of $1 is not mounted: the services that use this block volume cannot read their data" \
       "Attach the volume if it was detached, and reboot the droplet. Docker then starts after $folder is mounted"
   done
-  # Each file system is reported once, under its first mount point. One without a limit on inodes shows "-".
+  # Each file system is reported once, under its first mount point. A file system without a limit on inodes shows "-".
   df --output=source,size,pcent,ipcent,target "${folders[@]}" 2>/dev/null |
     awk 'NR > 1 && !seen[$1, $2]++ { print $3 + 0, $4 + 0, $5 }' | while read -r space inodes folder; do
     if ((space >= NEARLY_FULL)) && stops_docker "$folder" "$2"; then
@@ -38,8 +38,8 @@ disk_problems() {
   problem backup "the last backup of the volumes on $1 failed: $reason" "\`digitalocean-swarm volumes backup\` tries again"
 }
 
-# Docker marks a paused container as unhealthy. The swarm replaces a task only when its health changes, so it never replaces
-# one whose health check has not passed since a backup.
+# unhealthy_since_pause NODE: prints a problem for each task whose health check has not passed since a backup paused the
+# task. Docker marks a paused container as unhealthy, and the swarm replaces a task only when its health changes.
 unhealthy_since_pause() {
   local failures retries name
   timeout 3 docker ps --quiet --filter health=unhealthy --filter status=running --filter label=com.docker.swarm.task.id |
@@ -57,12 +57,13 @@ stops_docker() {
     [[ ! $(timeout 5 docker info --format '{{.Swarm.LocalNodeState}}' 2>/dev/null) =~ active|locked ]]
 }
 
-# See shared/reserve.py.
+# how_to_start NODE DATA_ROOT: prints advice on starting Docker on a full disk. See shared/reserve.py.
 how_to_start() {
   local -r free="rm -f $2/digitalocean-swarm-reserve; apt-get clean; journalctl --vacuum-size=50M"
   echo "This deletes a reserve file and old system logs, and starts Docker: \`digitalocean-swarm ssh $1 '$free; systemctl reset-failed; systemctl restart containerd docker'\`. Then run \`status\` again"
 }
 
+# how_to_free NODE FOLDER: prints advice on getting more space on the file system of FOLDER.
 how_to_free() {
   local folder
   for folder in $(block_volume_folders); do

@@ -48,19 +48,20 @@ report_data() {
   done
 }
 
-# report_volume NAME FOLDER DEVICE OPTIONS: a volume's device and its option `bind` follow its name, separated by tabs. Other
-# options are left out, because they may contain a password.
+# report_volume NAME FOLDER DEVICE OPTIONS: prints a volume's "disk: found" line. The device and the option `bind` follow
+# the name, separated by tabs. Other options are left out, because they may contain a password.
 report_volume() {
   local bind=''
   if [[ $3 ]]; then
     [[ ! ,$4, =~ ,r?bind, ]] || bind=$'\tbind'
     printf 'disk: found %s\t%s%s\n' "$1" "$3" "$bind"
-  # A task that only reads a volume creates an empty one on its node, which must not be mistaken for the lost original.
+  # A task that only reads a volume creates an empty volume on its node, which must not be mistaken for the lost original.
   elif [[ ! -e $WRITTEN || $(ls -A "$2") ]] || grep -qsFx -- "$1" "$WRITTEN" "$RECORDED.old"; then
     echo "disk: found $1"
   fi
 }
 
+# Succeeds if Docker stores its volumes on a mounted block volume.
 volumes_are_persistent() {
   local device folder here
   grep -qs scsi-0DO_Volume_ "$FSTAB" || return 1

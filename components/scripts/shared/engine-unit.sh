@@ -17,6 +17,7 @@ ExecStart=
 ExecStart=$command"
 }
 
+# Prints the engine's command line with the flags that serve the Docker API over TLS.
 api_command() {
   local command
   command=$(unit_command)
@@ -58,6 +59,8 @@ back_in_swarm() {
   wait_until "$WAIT_SECONDS" "the managers to reach each other, and the nodes to report" is_swarm_settled || true
   warn_of_mixed_up_manager
 }
+
+# Succeeds if the swarm has a leader, all managers are reachable, and the status of every node is known.
 is_swarm_settled() {
   local states
   states=$(docker node ls --format '{{.Status}} {{.ManagerStatus}}' 2>/dev/null) &&

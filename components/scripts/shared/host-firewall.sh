@@ -24,6 +24,8 @@ active_host_firewall() {
   fi
 }
 
+# iptables_that_drop PORT...: describes the first iptables rule that drops all incoming traffic, or traffic to a PORT.
+# Fails if there is no such rule.
 iptables_that_drop() {
   command -v iptables >/dev/null || return
   local rules ports=${*:-none} found

@@ -36,6 +36,7 @@ wait_for_host() {
   fail "the Docker engine does not answer; see 'journalctl -u docker', $PREPARATION_LOG and /var/log/cloud-init-output.log on the host"
 }
 
+# Succeeds if the host's preparation has finished and the engine responds. Ends the script if the preparation has failed.
 is_prepared() {
   local result
   result=$(preparation)
@@ -47,6 +48,7 @@ is_prepared() {
   engine_answers
 }
 
+# Loads the firewall rules of boot/guard.sh if they are missing on a host that this project created.
 guard_host() {
   ! is_ours || is_guarded || systemctl restart digitalocean-swarm-guard.service ||
     fail "the firewall rules that keep containers from the metadata service and the swarm's ports could not be loaded: see 'journalctl -u digitalocean-swarm-guard' on the host"

@@ -9,7 +9,7 @@ STORE_SCRIPTS=/usr/local/lib/$STORE
 STORE_FOLDER=/var/lib/digitalocean-swarm-images
 STORE_UNITS=("$STORE"-{engine,members}.{socket,service} "$STORE-sync.path")
 
-# install_store ROLE ADDRESS PORT
+# install_store ROLE ADDRESS PORT: installs and starts the image store's systemd units, unless they are up to date.
 install_store() {
   local -r version="${PWD##*/} $*"
   [[ ! -e $STORE_SCRIPTS/version || $(<"$STORE_SCRIPTS/version") != "$version" ]] || return 0
@@ -22,7 +22,7 @@ install_store() {
   write_store_guard "$3"
 
   local sockets=("$STORE-engine.socket")
-  # It asks the engine for the managers' addresses.
+  # The server needs the group `docker` to read the managers' addresses from the engine.
   write_store_socket engine "127.0.0.1:$3" SupplementaryGroups=docker
   if [[ $1 == manager ]]; then
     install --directory --mode 755 "$STORE_FOLDER"
@@ -43,7 +43,8 @@ install_store() {
   echo "$version" >"$STORE_SCRIPTS/version"
 }
 
-# write_store_guard PORT: like boot/guard.sh, which running nodes already have without this port.
+# write_store_guard PORT: writes the firewall rules that block containers from the image store's port. The rules of
+# boot/guard.sh do not include that port.
 write_store_guard() {
   local hook
   local -r private='ip daddr { 10.0.0.0/8, 127.0.0.0/8, 172.16.0.0/12, 192.168.0.0/16 }'
@@ -55,7 +56,8 @@ write_store_guard() {
   } >"$STORE_SCRIPTS/guard.nft"
 }
 
-# write_store_socket CLIENT ADDRESS:PORT [LINE]: the socket does not listen unless the guard is in place.
+# write_store_socket CLIENT ADDRESS:PORT [LINE]: writes a socket unit and its service for CLIENT (engine or members). LINE
+# is an extra line for the service unit. The socket listens only after the firewall rules are loaded.
 write_store_socket() {
   printf '%s\n' '[Unit]' After=nftables.service '[Socket]' "ListenStream=$2" FreeBind=yes \
     "ExecStartPre=nft -f $STORE_SCRIPTS/guard.nft" >"$UNITS/$STORE-$1.socket"

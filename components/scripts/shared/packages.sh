@@ -14,7 +14,8 @@ require_package() {
   wait_until $((3 * WAIT_SECONDS)) "$1 to be installed" install_package "${3:-$1}" || fail "$1, which $2, could not be installed: $reason"
 }
 
-# Makes one attempt. The caller retries, because another process may hold apt's locks, or a mirror may be down briefly.
+# Tries once to install a package, and sets `reason` to apt's errors on failure. The caller retries,
+# because another process may hold apt's locks, or a mirror may be down briefly.
 install_package() {
   # update_lists writes $LOG.lists. These packages are not Docker's, so its repository may be unsigned too.
   reason=$(

@@ -26,6 +26,8 @@ refuse_overlapping_pools() {
 # /proc/net/route lists addresses in hexadecimal, in little-endian byte order.
 little_endian() { echo $((16#${1:6:2}${1:4:2}${1:2:2}${1:0:2})); }
 dotted() { echo "$(($1 >> 24 & 255)).$(($1 >> 16 & 255)).$(($1 >> 8 & 255)).$(($1 & 255))"; }
+
+# prefix_of MASK: prints the prefix length of a network mask that is given as an integer.
 prefix_of() {
   local mask=$1 bits=0
   while ((mask & 1 << 31)); do mask=$((mask << 1 & 0xffffffff)) bits=$((bits + 1)); done
