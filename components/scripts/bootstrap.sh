@@ -41,12 +41,12 @@ find_or_init() {
         say "initialised the swarm"
       else
         init
-        say "warning: initialised a new swarm, which has no service, secret, config or network of an earlier one. The volumes on the nodes are kept. Run 'pulumi up' in other projects that have stacks on this cluster, and recreate what you deployed by hand; see docs/recovery.md"
+        say "warning: initialised a new swarm, which has no service, secret, config or network of an earlier swarm. The volumes on the nodes are kept. Run 'pulumi up' in other projects that have stacks on this cluster, and recreate what you deployed by hand; see docs/recovery.md"
       fi
       ;;
     active) say "already in a swarm" ;;
     locked) fail "the engine's swarm state is locked: unlock it with 'docker swarm unlock', then run 'pulumi up' again" ;;
-    *) wait_until "$WAIT_SECONDS" "the engine to find its swarm again" is_active || ((GENERATION > 0)) || fail "the engine's swarm state is $SWARM_STATE" ;;
+    *) wait_until "$WAIT_SECONDS" "the engine to find its swarm again" is_active || ((GENERATION > 0)) || fail "the engine's swarm state is $SWARM_STATE; see 'journalctl -u docker' on the host" ;;
   esac
   # restore-backup.py also runs if the swarm exists, because an earlier restore may have been interrupted. The script does
   # nothing if the restore is already complete.

@@ -211,7 +211,7 @@ def warn_of_missed_data(inventory: Inventory) -> None:
     for (name, _), services in missing_data(inventory.swarm).items():
         copies = titles(inventory.swarm.nodes_with(name))
         fix = (
-            f"There are copies on {copies}. Choose one: digitalocean-swarm volumes move {name} NODE"
+            f"There are copies on {copies}. Choose a copy: digitalocean-swarm volumes move {name} NODE"
             if copies
             else f"{how_to_restore(inventory.swarm, name)}, or add it to deleteData to start empty"
         )

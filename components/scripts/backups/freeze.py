@@ -18,8 +18,8 @@ MIB = 2**20
 # The copy must leave this much of the disk to the applications.
 SPARE_BYTES = 256 * MIB
 INSTEAD = (
-    f"If files are only added to it, give it the label `{BACKUP_LABEL}: live`. For a large database, set that"
-    f" label to `off`, and back up a dump: {DUMP_RECIPE}"
+    f"If files are only added, give the volume the label `{BACKUP_LABEL}: live`. For a large database,"
+    f" set that label to `off`, and back up a dump: {DUMP_RECIPE}"
 )
 
 

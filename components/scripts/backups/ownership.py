@@ -42,7 +42,7 @@ def refuse_other_owner(settings: Settings, owner: Json) -> None:
     if owner["id"] != settings.owner:
         raise BackupError(
             f"the backups under {settings.storage.prefix} belong to another cluster, so nothing is written"
-            " there. If this cluster replaces that one, for example after `pulumi destroy`, set"
+            " there. If this cluster replaces that cluster, for example after `pulumi destroy`, set"
             f" `volumeBackups.takeOver` to {owner['id']} and run `pulumi up`: the stacks then wait until you"
             " restore their data. For a separate cluster, whose volumes start empty, set another"
             " `volumeBackups.prefix`"

@@ -133,7 +133,7 @@ def swap_all(swaps: Sequence[Swap]) -> None:
     second call with the same pairs swaps the contents back."""
     for writer in writers_of([name for swap in swaps for name in (swap.name, swap.kept)]):
         if writer.has_process:
-            raise BackupError(f"the container {writer.name} writes to the data: stop it first")
+            raise BackupError(f"the container {writer.name} writes to the data: stop that container first")
 
     folders = [(path_of(swap.name), path_of(swap.kept), swap.inner) for swap in swaps]
     with ExitStack() as undo:

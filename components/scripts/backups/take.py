@@ -128,7 +128,7 @@ class Run:
         sources = sources_of(target)
         if not sources and self.bucket.read(f"results/{target.key}").get("good"):
             raise BackupError(
-                f"it is gone from the disk. Run `digitalocean-swarm volumes restore {target.name}`"
+                f"the data is gone from the disk. Run `digitalocean-swarm volumes restore {target.name}`"
             )
         return sources
 
@@ -264,7 +264,7 @@ class Run:
             if after.time != taken_at or before.time <= deleted_at:
                 return
             if not after.size:
-                raise BackupError("it has become empty. Its last backups with files are kept")
+                raise BackupError("the data has become empty. Its last backups with files are kept")
             self.log(
                 f"warning: {source.name} has shrunk by more than half, so its backup of"
                 f" {iso_time(before.time)} is kept"

@@ -49,7 +49,7 @@ class Upload:
         with gzip.open(store.blob_path(digest)) as content:
             actual_diff_id, unpacked = store.hash_of(content)
         if actual_diff_id != diff_id:
-            raise StoreError(f"the layer {digest} does not have the content that its image names")
+            raise StoreError(f"the layer {digest} does not match its digest. Build the image again")
         size_file_of(digest).write_text(str(size + unpacked))
         store.link(diff_id, digest)
         return {}

@@ -73,7 +73,7 @@ def fetch(managers: list[str], image: Image) -> None:
 def fetch_blob(managers: list[str], digest: str) -> None:
     response = peers.request(managers, "GET", f"/blobs/{digest}")
     if response is None:
-        raise StoreError("no reachable manager has it")
+        raise StoreError("no reachable manager has the image")
     with response:
         size = int(response.headers["Content-Length"])
         store.require_room(size)

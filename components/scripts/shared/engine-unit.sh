@@ -21,7 +21,7 @@ ExecStart=$command"
 api_command() {
   local command
   command=$(unit_command)
-  [[ -n $command && $command != *\\ ]] || fail "docker.service has no ExecStart of one line: see 'systemctl cat docker.service'"
+  [[ -n $command && $command != *\\ ]] || fail "docker.service has no single-line ExecStart: see 'systemctl cat docker.service'"
   echo "$command -H tcp://0.0.0.0:$API_PORT --tlsverify --tlscacert=$API_DIR/ca.pem --tlscert=$API_DIR/cert.pem --tlskey=$API_DIR/key.pem"
 }
 

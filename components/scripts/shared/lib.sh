@@ -90,6 +90,6 @@ save_files() {
   if has_python; then
     python3 -ES save-files.py "$NODE" "$@" </dev/null || exit
   else
-    say "warning: without Python 3.9, files outside volumes are unchecked, and may be deleted"
+    say "warning: without Python 3.9, files outside volumes are unchecked, and may be deleted. Install Python 3.9 or newer on this host to have them checked"
   fi
 }

@@ -18,7 +18,7 @@ refuse_overlapping_pools() {
     [[ " $PEERED " != *" $(dotted "$destination")/$(prefix_of "$mask") "* ]] || continue
     for pool in $1; do
       ! overlaps "$pool" "$destination" "$mask" ||
-        fail "the address pool $pool overlaps $(dotted "$destination")/$(prefix_of "$mask"), which this host reaches through $device: containers could not reach that network. Give swarm.addressPools other ranges"
+        fail "the address pool $pool overlaps $(dotted "$destination")/$(prefix_of "$mask"), which this host reaches through $device: containers could not reach that network. Set swarm.addressPools to other ranges"
     done
   done <"$ROUTES"
 }

@@ -6,7 +6,7 @@
 # as managers can prevent that quorum. A restart would then leave the swarm without a leader until this manager is back.
 wait_for_quorum_margin() {
   local count=0 dead=
-  wait_until "$WAIT_SECONDS" "the managers to have a quorum without this one" may_stop && return
+  wait_until "$WAIT_SECONDS" "the managers to have a quorum without this manager" may_stop && return
   ((count > 0)) || fail "is not restarted: without this manager, the swarm might have no quorum, and it does not list its managers. Check 'docker node ls' on a manager, then run 'pulumi up' again"
   fail "is not restarted: without this manager, the $count managers would have no quorum. These managers do not respond: $dead. Bring them back, or demote them with 'docker node demote', then run 'pulumi up' again"
 }

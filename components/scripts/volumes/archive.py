@@ -54,7 +54,7 @@ def against_stop(node: Node, name: str, on_disk: OnDisk) -> Iterator[str]:
     for service in (writer.service for writer in on_disk.writers if writer.service):
         if ANONYMOUS.fullmatch(name):
             yield (
-                f"{name[:12]} is an anonymous volume, so {service} would start again with an empty one."
+                f"{name[:12]} is an anonymous volume, so {service} would start again with an empty volume."
                 " Export it without --stop, or make a dump"
             )
         elif is_path(name) and node.is_persistent(name):

@@ -93,7 +93,7 @@ def against_a_stopped_copy(group: Group, disk: Mapping[str, OnDisk]) -> Iterator
             )
         for writer in on_disk.writers:
             if writer.service not in stopped:
-                fix = "Stop it, or mount the data read-only"
+                fix = f"Stop {writer.title}, or mount the data read-only"
                 yield f"{writer.title} writes to {name} on {node}, and this command cannot stop it. {fix}"
 
 
@@ -131,7 +131,7 @@ def against_target(swarm: Swarm, group: Group, target: Node) -> Iterator[str]:
         copy_id = target.copy_id(name)
         users = [user.name for user in swarm.users(name) if copy_id and user.spec.pins.get(name) == copy_id]
         if users:
-            yield f"{target.title} has a {name} of its own, which {users[0]} uses. Choose another node"
+            yield f"{target.title} has a separate {name}, which {users[0]} uses. Choose another node"
 
     specs = [service.spec for service in group.due if may_run_on(target, group, service)]
     other_services = (service for service in swarm.services.values() if service not in group.services)
