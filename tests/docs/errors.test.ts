@@ -15,7 +15,6 @@ const CLEAR = [
   "its node does not respond",
   "a line of the log is too long",
   "logRetention needs",
-  "the engine's swarm state is ...",
   "no leader",
   "the address pool ",
   " was rotated, which cannot be taken back",

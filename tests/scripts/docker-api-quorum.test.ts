@@ -9,7 +9,7 @@ const among = (others: Others) =>
     (host, [id, Reachability]) => host.node(id, { Role: "manager", Hostname: `host-of-${id}`, Reachability }),
     manager(),
   );
-const WAITED = "manager-0: waited 1 s for the managers to have a quorum without this one\n";
+const WAITED = "manager-0: waited 1 s for the managers to have a quorum without this manager\n";
 const healthy = { a: "reachable", b: "reachable" } as const;
 const oneDead = { a: "reachable", b: "unreachable" } as const;
 

@@ -117,11 +117,11 @@ test.each<[string, () => FakeHost, RegExp]>([
     () => manager().write("daemon.json", '{"hosts": []}'),
     /daemon.json has "hosts", which conflicts/,
   ],
-  ["no unit", () => manager(""), /docker.service has no ExecStart of one line/],
+  ["no unit", () => manager(""), /docker.service has no single-line ExecStart/],
   [
     "a command line of several lines",
     () => manager("ExecStart=/usr/bin/dockerd \\\n  -H fd://\n"),
-    /docker.service has no ExecStart of one line/,
+    /docker.service has no single-line ExecStart/,
   ],
 ])("%s: refused before anything is changed", async (_, prepare, message) => {
   const host = prepare();

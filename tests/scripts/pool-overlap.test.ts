@@ -35,7 +35,7 @@ describe("address pools", () => {
     ["0.0.0.0/0", "10.114.0.0/20"],
   ])("such as %s that overlap the VPC %s are refused with both ranges and advice", async (pool, vpc) => {
     expect(await say(`172.20.0.0/14 ${pool}`, { eth1: vpc })).toBe(
-      `m0: error: the address pool ${pool} overlaps ${vpc}, which this host reaches through eth1: containers could not reach that network. Give swarm.addressPools other ranges\n`,
+      `m0: error: the address pool ${pool} overlaps ${vpc}, which this host reaches through eth1: containers could not reach that network. Set swarm.addressPools to other ranges\n`,
     );
   });
 

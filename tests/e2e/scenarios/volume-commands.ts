@@ -294,7 +294,7 @@ async function findsUnnamedVolumes(world: World): Promise<void> {
     /add `- (\S+)`.*volumes export (\w+) >\2\.tar/.exec(said) ?? assert.fail(said);
   assert.match(
     await command(world, `volumes export --stop ${name}`, 2),
-    /would start again with an empty one/,
+    /would start again with an empty volume/,
   );
   await deploy(world, "app", file("third", [line]));
   assert.equal(await inContainer(world, "app_db", "cat /state/file"), "second");
