@@ -7,7 +7,7 @@ from copy import deepcopy
 
 from deploy.model.request import CONTENT_KINDS, Request
 from deploy.plan.networks import wanted_networks
-from deploy.plan.pre_start import step_service
+from deploy.plan.pre_start import hook_service
 from deploy.plan.translate import translate
 from deploy.plan.versions import versions_of
 
@@ -19,7 +19,7 @@ def docker_objects(request: Request) -> list[object]:
         objects.extend(versions_of(request, kind, "salt"))
 
     for name, service in request.compose["services"].items():
-        hooks = [step_service(service, hook, {}) for hook in service.get("pre_start", [])]
+        hooks = [hook_service(service, hook, {}) for hook in service.get("pre_start", [])]
         objects.extend(translate(request, request.compose, name, settings) for settings in [service, *hooks])
     return objects
 

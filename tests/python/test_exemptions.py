@@ -25,7 +25,11 @@ NFS = {"driver_opts": {"type": "nfs", "o": "addr=10.0.0.9", "device": ":/files"}
         (service("files", replicas=3), NFS, ""),
         (service("files", replicas=3), TMPFS, ""),
         (service("files", replicas=3), {"name": "{{.Task.Slot}}"}, "each may have its own copy"),
-        (service("files", replicas=3, deploy={"placement": {"max_replicas_per_node": 1}}), {}, "be spread"),
+        (
+            service("files", replicas=3, deploy={"placement": {"max_replicas_per_node": 1}}),
+            {},
+            "settings spread",
+        ),
     ],
 )
 def test_a_service_is_not_pinned(web, volume, warning):

@@ -31,7 +31,7 @@ def test_a_server_may_restart_also_while_it_is_restarting(entry):
         (lambda spec: spec.with_replicas(0), "scaled to 0"),
         (lambda spec: spec.with_labels({"digitalocean-swarm.lifecycle": "one-off"}), "run shop_web"),
         (lambda spec: spec.with_template(spec.template.changed(Placement={})), "without its data"),
-        (lambda spec: spec.with_template(spec.template.with_container(Image="app:2")), "another version"),
+        (lambda spec: spec.with_template(spec.template.with_container(Image="app:2")), "a different version"),
     ],
 )
 def test_refusals(change, reason):

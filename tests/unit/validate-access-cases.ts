@@ -15,7 +15,7 @@ export const ACCESS_CASES: Record<string, Case[]> = {
       "ssh.port",
       "is 2376, which is in use on every node: choose another port",
     ],
-    ["the gossip port", { ssh: { port: 7946 } }, "ssh.port", /in use on every node$/],
+    ["the gossip port", { ssh: { port: 7946 } }, "ssh.port", /in use on every node: choose another port$/],
     [
       "the managers' port",
       { ssh: { port: 2222 }, swarm: { listenPort: 2222 } },
