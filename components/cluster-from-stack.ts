@@ -54,6 +54,7 @@ export function clusterFromStack(reference: pulumi.StackReference): ClusterOutpu
       get: () => outputOf(reference, name, presence),
     });
 
+  // Reading `access` also registers the cluster's ID and open ports, for the stacks that are deployed to it.
   const get = () => {
     const access = accessOf(reference);
     otherClusters.set(access, {
@@ -84,6 +85,7 @@ function accessOf(reference: pulumi.StackReference): pulumi.Output<unknown> {
         `stack "${stack}" does not export ${missing.join(", ")}: export these outputs of its \`SwarmCluster\`, and deploy that stack`,
       );
 
+    // `dockerHost` has the form ssh://USER@HOST[:PORT].
     const [, user = "root", port = 22] =
       /^ssh:\/\/(.+)@[^:]+(?::(\d+))?$/.exec(String(exported.dockerHost)) ?? [];
     return {

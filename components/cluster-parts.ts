@@ -90,6 +90,8 @@ export function createPools(context: ClusterContext, network: Network, key: Logi
 export function createSwarm(context: ClusterContext, network: Network, key: LoginKey, pools: Pools): Swarm {
   const { name, settings, gates, child } = context;
   const { managers, workers, firstManager } = pools;
+
+  // The user raises `generation` to recover a broken swarm, which needs a running first manager.
   const { generation } = settings.swarm;
 
   const first =

@@ -57,6 +57,8 @@ export function readConfig(): ClusterConfig {
   const values = Object.fromEntries(
     configuredKeys.map(key => [key, parse(config.get(key) ?? "", KEYS[key])]),
   );
+
+  // Validate the values. The reader collects all errors, and `raise` throws them together.
   const reader = new ConfigReader("Stack configuration");
   if (isTree(values.stacks))
     values.stacks = mapValues(values.stacks, (stack, key) =>
@@ -100,6 +102,9 @@ class ConfigReader extends Reader {
     return saved?.isString ? undefined : saved?.text;
   }
 
+  /**
+   * Adds a validation error for the key at `path`. If the key is missing, appends the command that sets the key.
+   */
   public override addError(path: string, reason: string): void {
     const advice = reason.startsWith("is missing")
       ? `: \`pulumi config set --path '${path}' VALUE\`, or in Pulumi.STACK.yaml`

@@ -20,8 +20,8 @@ Object.defineProperty(UserError.prototype, "metadata", {
 });
 
 /**
- * Wraps the SDK's listeners for uncaught errors. Call this function after the plugin's gRPC server has added its
- * listener.
+ * Makes an uncaught `UserError` print only once, by passing it to just one of the listeners of Pulumi's SDK. Other
+ * errors still reach all listeners. Call this function after the plugin's gRPC server has added its listener.
  */
 export function reportRefusalsOnce(): void {
   const emitter: NodeJS.EventEmitter = process;
@@ -33,6 +33,7 @@ export function reportRefusalsOnce(): void {
         return;
       }
 
+      // The last listener is the gRPC server's. It fails the pending calls, which adds the error to `reported`.
       listeners.at(-1)?.(error);
       // If no gRPC call was pending, the engine has not received the error yet, so log it.
       if (!reported.has(error)) void pulumi.log.error(error.message);

@@ -96,7 +96,12 @@ function clusterArgs(name: string, { swarm, ...args }: Lenient<SwarmClusterArgs>
   } as Args;
 }
 
-/** Converts deprecated swarm options: renames `rejoin` to `reconcile`, and refuses `encryptedOverlays`. */
+/**
+ * Converts deprecated swarm options: renames `rejoin` to `reconcile`, and refuses `encryptedOverlays`.
+ *
+ * @param errorPrefix - Names the component in the error.
+ * @param path - The name of the argument that contains the options.
+ */
 function swarmOptions(
   errorPrefix: string,
   path: string,
@@ -148,6 +153,7 @@ export class Swarm extends TodaysSwarm {
    * @throws InvalidArgsError that lists every validation error, before any resource is created.
    */
   public constructor(name: string, args: SwarmArgs, opts?: pulumi.ComponentResourceOptions) {
+    // Convert the deprecated forms of the arguments to the current forms, which the base class takes.
     const options = args.options && swarmOptions(`Swarm "${name}"`, "options", args.options);
     const deletedWith = "lifetime" in args ? args.lifetime : args.deletedWith;
     const todays = {

@@ -75,6 +75,7 @@ export function resolve(name: string, given: SwarmClusterArgs): ClusterSettings 
     return slug;
   });
 
+  // Nodes, SSH, the swarm and the network.
   const nodes = resolveNodes(reader, name, args);
   const ssh = resolveSsh(reader, args.ssh);
   const { autolock = false, certificateDays = 90 } = args.swarm ?? {};
@@ -98,6 +99,7 @@ export function resolve(name: string, given: SwarmClusterArgs): ClusterSettings 
   const network = resolveNetwork(reader, args, swarm.ports, swarm.addressPools);
   checkSsh(reader, args.ssh);
 
+  // The droplets' tags and project.
   const tags = reader.read("tags", args.tags ?? [], parseTags);
   const poolTags = poolsIn(args).map(
     ({ name, path, pool }) => [name, reader.read(`${path}.tags`, pool.tags ?? [], parseTags)] as const,
@@ -106,6 +108,7 @@ export function resolve(name: string, given: SwarmClusterArgs): ClusterSettings 
   const { renewal = 0 } = args.dockerApi ?? {};
   integer(renewal, [0, 1e9], reader.at("dockerApi.renewal"));
 
+  // The hosts' software, which each pool may override.
   const { maintenance, parallel } = resolveRollout(reader, args);
   const software = resolveSoftware(reader, args, maintenance);
   const pools = poolsIn(args).map(
@@ -115,6 +118,8 @@ export function resolve(name: string, given: SwarmClusterArgs): ClusterSettings 
     ([, poolSoftware]) =>
       poolSoftware.dockerVersion !== software.dockerVersion || poolSoftware.daemon !== software.daemon,
   );
+
+  // Cleanup, log retention and backups of volumes.
   const { days } = args.imageCleanup ?? {};
   integer(days, [0, 3650], reader.at("imageCleanup.days"));
 

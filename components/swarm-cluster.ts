@@ -104,6 +104,7 @@ export class SwarmCluster extends pulumi.ComponentResource {
     // URN, and a warning that waits for that URN would block all later log messages.
     this.urn.apply(() => warnOfArguments(settings, this));
 
+    // Create the SSH key, the network, the droplets and the swarm.
     const context = { name, settings, gates, child: { parent: this } };
     const key = loginKey(name, settings.args.ssh, context.child);
     const network = createNetwork(context);
@@ -111,6 +112,7 @@ export class SwarmCluster extends pulumi.ComponentResource {
     const swarm = createSwarm(context, network, key, pools);
     assignWorkerAddresses(context, pools, swarm);
 
+    // Set the outputs. `orLast` falls back to the previous update's value if Pulumi has skipped a resource.
     const { user, port, proxy } = settings.ssh;
     const vpc = network.vpc ?? vpcOf(pools.managers.vpcId, gates.found);
     const orLast = <T>(key: keyof SwarmCluster, output: pulumi.Output<T>): pulumi.Output<T> =>
@@ -143,7 +145,10 @@ export class SwarmCluster extends pulumi.ComponentResource {
     this.registerOutputs({ ...outputsOf(this), stateFormat: STATE_FORMAT });
   }
 
-  /** Builds `access`. It is secret as a whole, because Pulumi YAML loses a secret that is nested in a plain output. */
+  /**
+   * Returns the address and SSH credentials with which stacks are deployed, once the swarm is ready for them. The
+   * whole object is secret, because Pulumi YAML loses a secret that is nested in a plain output.
+   */
   private accessTo(swarm: Swarm): pulumi.Output<AccessOutput> {
     // A stack is deployed only once its backups, alerts and image store are known to work.
     const { volumeBackups, alertUrl, settings } = swarm.context.args;

@@ -100,7 +100,12 @@ export function checkImage(name: string, image: Image | undefined, region?: stri
   return { what: `the image ${name} exists` };
 }
 
-/** Checks that the account's limit on droplets or reserved IPs allows `wanted` more of them. */
+/**
+ * Checks that an account's limit allows `wanted` more resources. The result has advice (`todo`) only if the check
+ * fails.
+ *
+ * @param what - The kind of resource, in the plural, such as "droplets".
+ */
 export function checkRoom(what: string, wanted: number, used: number, limit: number): Check {
   const usage = `${used} of ${limit} ${what} are in use, and the cluster needs ${wanted}`;
   return used + wanted <= limit
@@ -120,6 +125,8 @@ export function checkFirstDroplets(
 
   // Keep one droplet spare, because replacing a node creates the new droplet before it deletes the old one.
   const nodes = Math.max(free - 1, 1);
+
+  // Suggest the largest odd number of managers that fits, up to the requested number.
   const managers = Math.max(1, Math.min(wanted.managers, nodes % 2 === 0 ? nodes - 1 : nodes));
   const workers = Math.min(nodes - managers, wanted.droplets - wanted.managers);
   const spare = free > 1 ? "leaves room" : "leaves no room";

@@ -61,6 +61,7 @@ async function missingVolume(
   key: string,
   existingCluster: ExistingCluster,
 ): Promise<MissingVolume[]> {
+  // Compare the volume that the node had in the last Pulumi state with the droplet's current attachments.
   const { cluster, last, all: accountDroplets, account } = existingCluster;
   const { dropletId = "", volumes = [] } = ofNode(last.savedNodes, cluster, node) ?? {};
   const resources = volumeNames(cluster, node, key);
@@ -68,11 +69,14 @@ async function missingVolume(
   const droplet = accountDroplets?.find(({ id }) => id === dropletId);
   if (!accountDroplets || !volume || droplet?.volumeIds.includes(volume.id)) return [];
 
+  // The old volume no longer matters if the argument `existing` now names a different volume.
   const { existing = volume.id } = node.volumes?.[key] ?? {};
   if ((await known(existing)) !== volume.id) return [];
 
   const isDeleted = (await account.hasVolume(volume)) === false;
   const names = namesInDeleteData(cluster, resources[0], volume);
+
+  // A volume that is unattached only because its droplet is gone does not count as missing.
   return isDeleted || droplet ? [{ node, key, id: volume.id, names, dropletId, isDeleted }] : [];
 }
 

@@ -34,7 +34,12 @@ export class DeletionProtection {
   /** The components that share the cluster's marker; `undefined` once that list is final. */
   private shared?: pulumi.Resource[];
 
-  /** @param complete - Resolves when all of the cluster's resources have been constructed. */
+  /**
+   * Protects the cluster through a marker: an empty resource with Pulumi's `protect` option, which depends on the
+   * cluster and on the components in `shared`. If `isOn` is false, unprotects an existing marker instead.
+   *
+   * @param complete - Resolves when all of the cluster's resources have been constructed.
+   */
   public constructor(
     name: string,
     cluster: pulumi.Resource,

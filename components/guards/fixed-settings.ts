@@ -32,6 +32,7 @@ export async function refuseFixedSettings(wanted: Wanted, existingCluster: Exist
   const { last } = existingCluster;
   const running: RunningSettings = { ...last.settings, region: last.region ? [last.region] : [] };
 
+  // Returns an error if the argument at `path` differs from the running cluster's value. Unknown values pass.
   const compare = (
     path: string,
     value: string | number | undefined,
@@ -48,6 +49,7 @@ export async function refuseFixedSettings(wanted: Wanted, existingCluster: Exist
         ];
   };
 
+  // Like `compare`, but allows the change if `ssh.formerPort` or `ssh.formerUser` names the running value.
   const compareSshSetting = (
     key: "port" | "user",
     formerKey: string,
@@ -96,6 +98,7 @@ async function vpcErrors(
   const currentVpc = existingCluster.droplets()[0]?.vpcId;
   if (!currentVpc) return [];
 
+  // A managed VPC is a VPC that this cluster created.
   const isManaged = managedVpc?.id === currentVpc;
   const error = (path: string, problem: string, howToRevert: string): ValidationError[] => [
     {
@@ -105,17 +108,21 @@ async function vpcErrors(
   ];
 
   const howToRevert = `Set \`vpc\` to \`${isManaged ? `{ range: ${managedVpc.ipRange} }` : `{ id: ${currentVpc} }`}\``;
+
+  // Without `vpc`, the arguments ask for the region's default VPC.
   if (!vpc) {
     const wouldLeaveVpc =
       configuredVpc === currentVpc && (isManaged || !(await existingCluster.account.vpc(currentVpc)).default);
     return wouldLeaveVpc ? error("vpc", "is not set", howToRevert) : [];
   }
 
+  // With `vpc.id`, the arguments ask for an existing VPC.
   if (vpc.id !== undefined) {
     const id = (await known(vpc.id)) ?? currentVpc;
     return id.toLowerCase() === currentVpc ? [] : error("vpc.id", `is ${id}`, howToRevert);
   }
 
+  // Otherwise, the arguments ask for a VPC that the cluster creates.
   if (!isManaged) {
     const takeBackAdvice = managedVpc
       ? `. If you changed \`vpc.range\` with an earlier version of this package, run ${TAKE_BACK} instead`
@@ -139,6 +146,8 @@ async function refuseOtherAddress(
   { errorPrefix, network }: Wanted,
   { last, account }: ExistingCluster,
 ): Promise<void> {
+  // From the last state: the IP that the cluster reserved, the IP that points to the first manager, and the argument
+  // `reservedIp`. The first two differ if an earlier update stopped while it replaced the IP.
   const { reserved, assigned, named: lastConfiguredIp } = last.control;
   if (assigned === undefined) return;
 

@@ -31,8 +31,9 @@ export interface PreflightResult extends CheckedVolumes {
 }
 
 /**
- * Runs all preflight checks. If nothing has changed, they send a single API request, which lists the account's
- * droplets.
+ * Checks the desired settings of the cluster `name` against its last Pulumi state and the DigitalOcean account,
+ * before any resource changes. Returns the existing cluster and the findings about its volumes. If nothing has
+ * changed, the only API request lists the account's droplets.
  *
  * @throws UserError if a check refuses the update.
  */
@@ -60,6 +61,8 @@ export async function runPreflightChecks(
   if (missing.length > 0) await requirePreview("a volume is missing");
   const volumes = await checkVolumes(wanted, existingCluster, missing);
   await checkNewDroplets(wanted, existingCluster);
+
+  // Before a new cluster gets droplets, wait for the checks of its Docker stacks.
   if (last.droplets.size === 0) await Promise.all(stackChecks());
   warnOfDroplets(existingCluster);
   if (last.isKnown && last.droplets.size === 0)

@@ -20,6 +20,7 @@ export function checkManagers(
   existingCluster: ExistingCluster,
   last: LastSwarm,
 ): void {
+  // The user raises `swarm.generation` by one for each recovery of a broken swarm.
   const latestGeneration = Math.max(0, ...last.generations);
   // The scripts rely on the generation to tell that services may have lost their data.
   if (swarm.generation < latestGeneration)
@@ -32,6 +33,8 @@ export function checkManagers(
   const managers = last
     .managersOf(latestGeneration)
     .map(({ name, dropletId }) => ({ name, droplet: existingCluster.droplet(dropletId) }));
+
+  // A recovery does not need the managers whose droplets are deleted, or are listed in `deleteData`.
   const requiredManagers = managers.filter(
     ({ droplet }) => !isRecovery || (droplet && !args.deleteData?.includes(droplet.name)),
   );

@@ -23,7 +23,14 @@ export interface CheckedVolumes {
   readonly released: { readonly name: string; readonly id: string }[];
 }
 
-/** Compares the configured block volumes with those in the last state. @throws UserError if a volume would be lost. */
+/**
+ * Compares the configured block volumes with the volumes in the last Pulumi state. Returns the entries of
+ * `deleteData` that match no volume (`unmatched`), and the volumes that Pulumi must stop managing without deleting
+ * them (`released`).
+ *
+ * @param missing - The volumes that were detached or deleted outside of Pulumi.
+ * @throws UserError if a volume would be lost, or is attached to another node.
+ */
 export async function checkVolumes(
   wanted: Wanted,
   existingCluster: ExistingCluster,
@@ -32,6 +39,8 @@ export async function checkVolumes(
   const { cluster, last } = existingCluster;
   const { deleteData = [] } = wanted.args;
   const existingIds = await Promise.all(wanted.existingVolumes.map(known));
+
+  // Check each configured volume, and collect its name in the state.
   const keptNames = new Set<string | undefined>();
 
   for (const node of wanted.nodes)
@@ -52,6 +61,7 @@ export async function checkVolumes(
       if (!isRestored) await refuseReplacement(node, key, last.volumes.get(name ?? ""));
     }
 
+  // Find the volumes that the cluster created, and that the arguments neither keep nor allow to be deleted.
   const managedVolumes = [...last.volumes]
     .filter(([, volume]) => isManaged(volume))
     .map(([name, volume]) => {
@@ -121,7 +131,13 @@ function isManaged({ initialFilesystemType, snapshotId }: Partial<VolumeOutputs>
   return [initialFilesystemType, snapshotId].some(Boolean);
 }
 
-/** Refuses an edit of `snapshot` or `existing` that would replace an existing volume and lose its data. */
+/**
+ * Throws if the argument `snapshot` or `existing` (a volume ID) has changed so that Pulumi would replace a block
+ * volume and lose its data. An argument that is omitted or still unknown counts as unchanged.
+ *
+ * @param key - The volume's name in the node's `volumes`.
+ * @param savedVolume - The volume in the last Pulumi state.
+ */
 async function refuseReplacement(
   node: WantedNode,
   key: string,

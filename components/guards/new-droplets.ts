@@ -40,6 +40,7 @@ export async function checkNewDroplets(wanted: Wanted, existingCluster: Existing
     ...droplets.map(droplet => checkAttachedVolumes(droplet, existingCluster)),
   ]);
 
+  // Only a failed check has advice (`todo`). `of` lists the droplets that the check applies to.
   const lines = results.flat().flatMap(({ what, todo, of = [] }) => {
     const nodes = of.map(({ node }) => node.name).join(", ");
     return todo === undefined ? [] : `  - ${nodes && `${nodes}: `}${what}. ${todo}`;
@@ -127,6 +128,7 @@ async function checkLimits(
   const status = limits.status === "locked" ? checkStatus(limits.status, limits.statusMessage) : [];
   if (!accountDroplets || additionalDroplets === 0 || !limits.dropletLimit) return status;
 
+  // A new cluster gets a check that suggests smaller node counts.
   if (last.droplets.size === 0) {
     const managers = droplets.filter(({ node }) => node.role === "manager").length;
     return [
@@ -139,6 +141,7 @@ async function checkLimits(
     ];
   }
 
+  // For an existing cluster, the advice depends on whether nodes are replaced or added.
   const { what, todo } = checkRoom(
     "droplets",
     additionalDroplets,

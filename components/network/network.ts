@@ -58,6 +58,9 @@ export class Network extends pulumi.ComponentResource {
       known(this.tag.name).then(async tag => (await existingCluster).droplets(tag)[0]),
     );
     this.isNew = firstDroplet.apply(async droplet => !droplet && (await existingCluster).isComplete);
+
+    // Choose the VPC. A VPC that the cluster once created is kept while droplets are in it, even if `vpc` no longer
+    // asks for a new VPC.
     if (vpc) this.vpc = vpcFor({ ...args, ...vpc }, this);
 
     const keptVpcs =

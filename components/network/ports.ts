@@ -84,6 +84,8 @@ export function httpRanges({ toAll }: OpenPortsOutput): number[][] {
     if (range?.protocol !== "tcp") return [];
 
     const excludedPorts = NOT_HTTP.filter(port => range.first <= port && port <= range.last);
+
+    // Return the gaps between the excluded ports. `before` is the port just before a gap.
     return [range.first - 1, ...excludedPorts].flatMap((before, i) => {
       const last = (excludedPorts[i] ?? range.last + 1) - 1;
       return before < last ? [[before + 1, last]] : [];

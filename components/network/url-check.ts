@@ -92,6 +92,8 @@ export async function checkUrl(
   requests = 2,
 ): Promise<UrlStatus> {
   const { url, service } = route;
+
+  // For a wildcard domain, request an arbitrary subdomain.
   const start = new URL(url.replace("*", "ingress-check"));
   const { hostname } = start;
 
@@ -102,6 +104,7 @@ export async function checkUrl(
     address ? dnsProblems(hostname, address.replace(/:\d+$/, "")) : [],
   ]);
 
+  // A string is the reason why the request failed.
   if (typeof result === "string") {
     const what = `${url} does not respond to this machine${address ? ` at ${address}` : ""} (${result})`;
     const todo = "Check that this machine may connect to port 443, and that the proxy of the ingress runs";
@@ -122,7 +125,11 @@ export async function checkUrl(
   };
 }
 
-/** Checks the URL of a published port. Returns nothing for a port that accepts the connection, but does not speak HTTP. */
+/**
+ * Requests a service's published port at `address` up to `requests` times, and returns the HTTP status and any
+ * problems. Returns `undefined` if the port may use another protocol: it has never answered in HTTP, and does not
+ * refuse the connection.
+ */
 export async function checkPort(
   route: PortRoute,
   address: string,
@@ -193,7 +200,11 @@ export function respondsOk(host: string, path: string, address: string): Promise
   );
 }
 
-/** Sends a GET request. The request contains no secret, so it is sent even if the server's certificate is invalid. */
+/**
+ * Sends an HTTPS GET request for `host` to `address`. Returns the response, the certificate's expiry date, whether
+ * the certificate covers the host, and any reason to distrust it. The request contains no secret, so it is sent even
+ * if the certificate is invalid.
+ */
 function get(
   host: string,
   path: string,
@@ -223,7 +234,10 @@ function reasonOf(error: unknown): string {
   return name === "AbortError" ? `no response within ${TIMEOUT_MS / 1000} s` : (code ?? message);
 }
 
-/** Checks that the first response came from the right service. */
+/**
+ * Returns at most one problem with a URL's response: the request missed the proxy (Traefik) or the service, the proxy
+ * reported an error, or the page after any redirects has a bad status.
+ */
 function responseProblems(route: Route, { response, page }: Visit<HttpResult>): UrlProblem[] {
   const { url, service, ids, allows5xx } = route;
   const { statusCode = 0, headers } = response;
@@ -238,6 +252,7 @@ function responseProblems(route: Route, { response, page }: Visit<HttpResult>): 
         : "Check that the proxy of the ingress runs, and that the load balancer finds it healthy",
     );
 
+  // The proxy sets this header to identify the service that it chose. `ids` lists the expected values.
   const id = headers["x-route-id"];
   if (id === "unavailable")
     return problem(
@@ -300,6 +315,8 @@ function statusProblems(
   const ifIntended = (statuses: string) =>
     `If this status is intended, add \`digitalocean-swarm.allow-${statuses}: "${name}"\` to the service's \`deploy.labels\``;
 
+  // `needsPage` is set if the URL showed a page before. A 400, 403 or 404 is then an error (true) or a warning
+  // (false).
   if (NO_PAGE.includes(status) && needsPage !== undefined)
     return [
       {

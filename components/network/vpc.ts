@@ -94,6 +94,8 @@ async function createVpc(
   parent: pulumi.Resource,
 ): Promise<Record<keyof FoundVpc, pulumi.Output<string>>> {
   const [{ cluster, account, last }, regionSlug] = await Promise.all([existingCluster, known(region)]);
+
+  // A preview may not know the region. The empty object then skips the check.
   const defaultVpc = regionSlug === undefined ? {} : await account.defaultVpc(regionSlug);
   if (!defaultVpc) raise(errorPrefix, [{ path: "vpc", reason: wouldBeDefault(String(regionSlug)) }]);
 

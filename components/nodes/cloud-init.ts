@@ -93,8 +93,9 @@ export function parseCloudInit(text: string, report: Report): Extra {
 }
 
 /**
- * Merges a pool's `cloudInit` into the cluster's. The pool's lists are appended, and its other keys replace the
- * cluster's keys.
+ * Merges a pool's parsed `cloudInit` into the cluster's, and reports an error if the result is too large. The pool's
+ * lists are appended, and its other keys replace the cluster's keys. The pool's script runs after the cluster's
+ * script.
  */
 export function mergeExtras(clusterExtra: Extra, poolExtra: Extra, report: Report): Extra {
   const kept = Object.entries(clusterExtra.config).filter(

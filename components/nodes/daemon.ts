@@ -94,7 +94,10 @@ export function parseDaemon(options: pulumi.Unwrap<DaemonOptions>, report: Repor
   return { defaults: configuresLogs ? {} : logs, wanted };
 }
 
-/** Merges a pool's engine settings over the cluster's settings. Labels are merged by key. */
+/**
+ * Merges a pool's daemon.json settings (`wanted`) over the cluster's settings. Labels, written as `KEY=VALUE`, are
+ * merged by key. `defaults` has the default log settings, which are dropped if a log driver is set.
+ */
 export function mergeDaemons(clusterDaemon: Daemon, poolDaemon: Daemon): Daemon {
   const labels = [clusterDaemon, poolDaemon].flatMap(({ wanted }) => (wanted.labels ?? []) as string[]);
   const byKey = new Map(labels.map(label => [label.split("=")[0], label]));

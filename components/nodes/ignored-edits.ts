@@ -24,6 +24,8 @@ export function warnOfIgnoredEdits(
 ): void {
   const { name, droplet: wanted, volumes } = node;
   const names = volumes && Object.keys(volumes);
+
+  // The names of the attached volumes, in the configured order. A volume that is not configured is called "another".
   const attached =
     names &&
     pulumi
@@ -32,6 +34,7 @@ export function warnOfIgnoredEdits(
         attachedIds.map(id => names[ids.indexOf(id)] ?? "another").sort(byPlaceIn(names)),
       );
 
+  // Picks the settings that a running droplet cannot change, to compare their actual and desired values.
   const keptSettingsOf = (
     settings: Partial<Record<(typeof KEPT)[number], pulumi.Input<string | boolean | undefined>>>,
   ) => Object.fromEntries(KEPT.map(key => [key, settings[key]]));
@@ -61,7 +64,10 @@ export function warnOfIgnoredEdits(
     });
 }
 
-/** Returns the `revision` of a node's droplet. It differs from the node's `revision` if Pulumi has skipped the replacement. */
+/**
+ * Returns the value of `revision`, the argument that users change to replace a droplet, that applies to this droplet.
+ * That is the saved value if the droplet is in the last Pulumi state, and otherwise the configured value.
+ */
 export async function revisionOf(
   node: WantedNode,
   dropletId: string,

@@ -59,6 +59,9 @@ export class NodePool extends pulumi.ComponentResource {
   /** Id of the VPC that the droplets are in. `undefined` if there is no droplet. */
   public readonly vpcId?: pulumi.Output<string>;
 
+  /**
+   * Creates the pool's SSH host key, and each node's block volumes, droplet and optional reserved IP.
+   */
   public constructor(name: string, args: NodePoolArgs, opts?: pulumi.ComponentResourceOptions) {
     super("digitalocean-swarm:index:NodePool", name, {}, opts);
     const { volumes: poolVolumes, formerPool } = args.nodes[0] ?? {};
@@ -77,6 +80,8 @@ export class NodePool extends pulumi.ComponentResource {
 
     const dockerVolumes = Object.keys(poolVolumes ?? {}).find(volume => poolVolumes?.[volume]?.docker);
     this.hostKey = ifCreated(key, key.publicKeyOpenssh);
+
+    // Returns the cloud-init user data for a droplet with these block volumes.
     const userDataWith = (disks: readonly Disk[]): pulumi.Output<string> => {
       const mounts = pulumi.all(disks.map(disk => pulumi.interpolate`${disk.name}=${disk.volume.name}`));
       return pulumi.secret(
@@ -130,6 +135,8 @@ export class NodePool extends pulumi.ComponentResource {
 
     const first = droplets[0]?.droplet;
     this.vpcId = first && ifCreated(first, first.vpcUuid);
+
+    // Save each node's volumes in the state, so that the next update can detect detached or deleted volumes.
     const savedNodes = droplets.map(({ node, droplet, disks }) => [
       `${args.cluster}-${node.name}`,
       poolVolumes && nodeToSave(node, droplet, disks, args),

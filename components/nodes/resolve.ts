@@ -35,7 +35,10 @@ export function checkName(name: string, what: string, report: Report): void {
   if (!HOSTNAME_LABEL.test(name)) report(`"${name}" cannot ${what} a hostname: ${HOSTNAME_RULE}`);
 }
 
-/** Returns the nodes of all pools, the managers first. */
+/**
+ * Validates the names and arguments of all pools, and returns their nodes, the managers first. `reader` collects the
+ * errors.
+ */
 export function resolveNodes(
   reader: Reader,
   cluster: string,
@@ -54,6 +57,8 @@ export function resolveNodes(
     checkName(pool, "be part of", reader.at(path));
     if (pool === MANAGERS)
       reader.addError(path, `"${MANAGERS}" is the managers' own pool; choose another name`);
+
+    // For example, `web-1-a-0` could be node 0 of the pool `web-1-a`, or node 1 of the pool `web` with a revision.
     const confusablePool = pools.find(
       candidate => pool.startsWith(`${candidate}-`) && /^\d+-[a-z]/.test(pool.slice(candidate.length + 1)),
     );
@@ -96,7 +101,12 @@ function checkManagers(reader: Reader, { count, allowEvenCount }: ManagerPoolOpt
     );
 }
 
-/** Returns the nodes of one pool, in the order of their numbers. */
+/**
+ * Validates a pool's arguments, and returns its nodes in the order of their numbers. Each node gets the pool's
+ * settings, overridden by the node's entry in `nodes`.
+ *
+ * @param path - The location of the arguments, for errors, such as `workers.web`.
+ */
 export function resolvePool(
   reader: Reader,
   path: string,

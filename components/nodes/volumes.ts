@@ -24,7 +24,11 @@ const REPLACING = ["region", "snapshotId", "initialFilesystemType", "initialFile
 /** A volume's name at DigitalOcean has at most 64 characters. The last 8 are added by Pulumi. */
 const LONGEST_NAME = 56;
 
-/** Reads the volumes of a pool. */
+/**
+ * Validates the number, names and options of a pool's block volumes, and returns the volumes by name.
+ *
+ * @param count - The number of nodes in the pool.
+ */
 export function resolveVolumes(
   reader: Reader,
   path: string,
@@ -203,8 +207,9 @@ export function namesInDeleteData(
 }
 
 /**
- * Creates the volumes of one node. They are named after the node's number in the pool, so a replacement droplet gets
- * the same volumes.
+ * Creates a node's block volumes, or looks them up if `existing` gives an ID. They are named after the node's number
+ * in the pool, so a replacement droplet gets the same volumes. A volume's `id` Output fails if the volume is deleted
+ * or in another region.
  */
 export function makeVolumes(node: WantedNode, site: VolumeSite, opts: pulumi.CustomResourceOptions): Disk[] {
   return Object.entries(node.volumes ?? {}).map(([name, { existing }]) => {

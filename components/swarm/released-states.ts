@@ -39,6 +39,7 @@ export function cameWithDaemon(
   firstManager: string,
   versionAndMaintenance: string,
 ): boolean {
+  // The first saved setting has the form "VERSION MAINTENANCE". "any " means that neither was set.
   const { join, copiedTo } = last.node(firstManager);
   return (
     join !== undefined &&
@@ -61,6 +62,7 @@ export function sentBefore(
   savedSettings: readonly unknown[] | undefined,
   values: Inputs["reconcile-pool"],
 ): string | undefined {
+  // The old script ends with the Python call `run(main, key=value, ...)`. Look for each current value in that call.
   const keywordArguments = Object.entries<unknown>({ ...values }).map(([key, value]) => {
     const argument = typeof value === "object" ? JSON.stringify(value) : value;
     return `${key.toLowerCase()}=${JSON.stringify(argument)}`;

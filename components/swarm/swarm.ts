@@ -100,6 +100,8 @@ export class Swarm extends pulumi.ComponentResource {
     completePlainMocks();
     super("digitalocean-swarm:index:Swarm", name, {}, opts);
     warnOfUnknownKeys(unknownKeys, this);
+
+    // Decide which running hosts need updates, and prepare the SSH connections and certificates.
     const { software, timers, copyOf } = planUpdates(name, resolved, this);
     const context = new SwarmContext(name, resolved, this, copyOf);
     const api = new DockerApi(
@@ -107,6 +109,8 @@ export class Swarm extends pulumi.ComponentResource {
       { context, managers: context.managers, renewal: resolved.dockerApi?.renewal },
       { parent: this },
     );
+
+    // Form the swarm, and apply the nodes' roles and labels.
     const joined = joinAll(context, api, software);
     const { clusterId, members } = joined;
     const { pools, recorded } = reconcileNodes(context, joined);
@@ -119,6 +123,8 @@ export class Swarm extends pulumi.ComponentResource {
     // joined and have their roles and labels.
     const change = saveSettings(`${name}-managers`, settingsOfManagers(resolved), this);
     const apiCommands = api.reconcile(change, [...this.settled, recorded], this.unlockKey);
+
+    // Install the timers and backups, and then update the hosts' software.
     this.scheduled = applySettings(context, members, timers);
     backUp(context, clusterId, change, this.settled);
     if (software)

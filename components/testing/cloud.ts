@@ -20,7 +20,10 @@ export class MockCloud {
   private otherAddresses = 0;
   private readonly vpcRanges = new Map<unknown, string>();
 
-  /** Returns the ID of a resource, and the outputs that its provider adds to its inputs. */
+  /**
+   * Returns the ID of a mocked resource, and the outputs that its provider would add. The ID is `givenId`, which
+   * comes from the test's own mocks, or else the ID of an existing resource, or else a made-up ID.
+   */
   public create(resource: MockResource, givenId?: string): { id: string; outputs: Values } {
     const newId = resource.type === DROPLET ? String(400_000_000 + ++this.droplets) : `${resource.name}-id`;
     // The components pass a droplet's ID on as a number.

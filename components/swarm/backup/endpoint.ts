@@ -46,7 +46,10 @@ export function bucketIn(address: string): string | undefined {
   return provider && (provider.inHost ?? path ?? "");
 }
 
-/** Normalizes an endpoint, and derives its region unless one is given. */
+/**
+ * Returns an S3 endpoint as an https URL without a bucket, and its region, which is derived from the host unless it
+ * is given. Reports an error if the address is malformed or names a different bucket.
+ */
 export function readEndpoint(given: Endpoint & { readonly bucket: string }, report: Report): Endpoint {
   const written = given.endpoint.trim();
   const { host, port, path, provider } = parseAddress(written);
@@ -66,6 +69,7 @@ export function readEndpoint(given: Endpoint & { readonly bucket: string }, repo
   if (endpoint !== AWS_GLOBAL)
     return { endpoint, region: region ?? (provider && (provider.region ?? DEFAULT_REGION)) };
 
+  // Amazon's global endpoint serves only the default region, so other regions need their regional endpoint.
   const isOtherRegion = region !== undefined && region !== DEFAULT_REGION;
   return { endpoint: isOtherRegion ? `https://s3.${region}.amazonaws.com` : endpoint, region };
 }

@@ -39,6 +39,7 @@ function fromCron(text: string, report: Report): string {
     return text;
   }
 
+  // Expand each field to a comma-separated list. systemd needs names for the weekdays, which are field 4.
   const values = cronValues(fields);
   const [minute, hour, day, month, weekday] = values.map((numbers = [], i) => {
     const spelled = numbers.map(n => (i === 4 ? WEEKDAYS[n % 7] : String(n).padStart(2, "0")));

@@ -25,7 +25,10 @@ export const stringReader =
     });
 
 /**
- * Returns the schedule, and the bucket as secret JSON for `storage.py`.
+ * Validates a backup's S3 settings and schedule. Returns the schedule, and the bucket's address and credentials as
+ * secret JSON for `storage.py`.
+ *
+ * @param path - The argument's name, for errors: `backup` or `volumeBackups`.
  * @param name - The cluster's name.
  */
 export function resolveStorage(

@@ -56,8 +56,11 @@ export function resolveVolumeBackups(
 }
 
 /**
- * Returns the input of `volume-backups.sh`.
+ * Returns the JSON input of `volume-backups.sh`, which schedules a node's backups. `OWNER` tells this cluster's
+ * backups from the backups of other clusters.
+ *
  * @param id - A random ID that the cluster keeps for as long as it has backups.
+ * @param GENERATION - `swarm.generation`, which counts the recoveries of the swarm.
  */
 export function volumeBackupInput(
   settings: VolumeBackupSettings,

@@ -84,6 +84,11 @@ export class SwarmContext {
   private readonly copies: ReadonlyMap<SwarmNode, Copies>;
   private readonly copiesOfManagers: Copies;
 
+  /**
+   * Prepares the SSH connections to the swarm's hosts, and registers the uploads of the scripts.
+   *
+   * @param copyOf - Decides whether a node needs an upload.
+   */
   public constructor(
     public readonly namePrefix: string,
     public readonly args: ResolvedSwarmArgs,
@@ -226,7 +231,11 @@ export class SwarmContext {
    */
   private to(on: Run["on"], at: Run["at"]): pulumi.Output<Connection> {
     const totalSeconds = at === "update" ? DEFAULT_TIMEOUTS.ssh : this.settings.timeouts.ssh;
+
+    // Through a bastion, `redial` retries the Command, so a connection gets only the time for one round of attempts.
     const seconds = this.redial && at !== "delete" ? this.redial.round(totalSeconds) : totalSeconds;
+
+    // "control" means the control endpoint, an address that points to the first manager.
     if (on !== "control") return this.connections.toNode(on, seconds);
     if (seconds === this.settings.timeouts.ssh) return this.toControl;
     return this.connections.to(this.controlAddress, this.firstManager.hostKey, seconds);

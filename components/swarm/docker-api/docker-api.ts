@@ -42,6 +42,11 @@ export class DockerApi extends pulumi.ComponentResource {
   public readonly output?: DockerApiOutput;
   private readonly files = new Map<SwarmNode, pulumi.Output<ServerFiles>>();
 
+  /**
+   * Creates a certificate authority, a server certificate for each manager, and a client certificate. `args.renewal`
+   * is a number that users raise to replace all certificates. If it is undefined, the API is off, and no certificate
+   * is created.
+   */
   public constructor(
     name: string,
     private readonly args: DockerApiServers,
@@ -70,6 +75,8 @@ export class DockerApi extends pulumi.ComponentResource {
         this.files.set(node, pulumi.secret(files));
       }
       const client = authority.client("client");
+
+      // If Pulumi skips a certificate, as with `--target`, keep the previous update's output.
       const last = lastOutput("DockerApi", name, "output") as Promise<Record<string, string> | undefined>;
       const orLast = (field: keyof DockerApiOutput, value: pulumi.Output<string>): pulumi.Output<string> =>
         orLastValue(

@@ -40,8 +40,11 @@ export interface Initialised {
 const RESTORE_SECONDS = 900;
 
 /**
- * Initialises the swarm, once for each value of `generation`. The Command does not run again if the first manager or the
- * script changes.
+ * Creates the Command that initialises the swarm on the first manager, or restores it from a backup. Returns facts
+ * about the swarm, such as its ID, and its first join tokens. The Command runs again only when the user raises
+ * `swarm.generation`.
+ *
+ * @param change - The hosts' desired software settings, if the program has any.
  */
 export function bootstrap(context: SwarmContext, change?: SoftwareChange): Initialised {
   const { firstManager, settings } = context;

@@ -66,6 +66,7 @@ export function saveDataLabels(
   ]);
 
   const values = nodeFacts.apply(async ([CLUSTER, outputs, identities, paths]) => {
+    // Each node's join script printed the data that it `found`, and the `lasting` paths that outlive the host.
     const disks = nodes.map((node, i) => parseDiskReport(node, outputs[i] ?? "", paths[i] ?? []));
     for (const [i, { name }] of nodes.entries())
       if (cluster?.withPersistentVolumes.includes(name) && !disks[i]?.lasting.includes("volumes"))
@@ -74,6 +75,9 @@ export function saveDataLabels(
         );
 
     const [last, existingCluster] = await Promise.all([context.last, cluster?.found]);
+
+    // Compare with the last update's nodes. `identity` identifies a host. `former` nodes are no longer members. Of
+    // those, `leaving` nodes also lose their host, and `gone` nodes have lost it already.
     const currentMembers = new Set(disks.map(({ id }, i) => `${identities[i]} ${id}`));
     const former = last.leaves.filter(node => !currentMembers.has(`${node.identity} ${node.nodeId}`));
     const leaving = former.filter(node => !identities.includes(node.identity));
@@ -88,6 +92,7 @@ export function saveDataLabels(
       // last `pulumi up`. Emptying the list would change the Command's input, and make it run again needlessly.
       GONE: gone.length > 0 ? gone : last.goneNodes,
       FORMER: dropletsToDelete(former, leaving, existingCluster),
+      // Nodes whose removal script comes from an older version, and does not check for data loss.
       UNGUARDED: leaving.filter(node => node.isUnguarded).map(node => node.nodeId),
     };
   });
@@ -108,6 +113,7 @@ export function saveDataLabels(
           ];
           return input({
             ...parameters,
+            // The entries of `deleteData` that match no known volume, droplet, node or mount.
             UNMATCHED: names.filter(name => !validNames.includes(name)),
             START_SECONDS: settings.timeouts.drain,
           } satisfies Inputs["record-data"]);
@@ -134,8 +140,12 @@ export function saveDataLabels(
 }
 
 /**
- * Maps the node ID of each former member to the name of the droplet that is deleted with it, for scripts/data/former.py. The
- * name is empty if the host has joined again, is gone, or belongs to a standalone `Swarm`, which deletes no hosts.
+ * Maps the ID of each former swarm node to the name of the droplet that this update deletes, or to "" if no droplet
+ * is deleted. scripts/data/former.py reads the result.
+ *
+ * @param former - The last update's nodes that are no longer members. `identity` is the droplet's ID.
+ * @param leaving - The former nodes whose hosts have not joined again.
+ * @param existingCluster - Omitted for a standalone `Swarm`, which deletes no hosts.
  */
 function dropletsToDelete(
   former: readonly LastLeave[],
@@ -149,7 +159,12 @@ function dropletsToDelete(
   return droplets;
 }
 
-/** Parses the `disk:` lines in the output of a node's join script. See scripts/shared/disk.sh. */
+/**
+ * Parses the output of a node's join script. A line `disk: found X` names data on the host, and `disk: lasting X`
+ * names storage that survives the host's replacement. See scripts/shared/disk.sh.
+ *
+ * @param paths - Further paths that survive, such as the mount points of block volumes.
+ */
 function parseDiskReport(
   { name, formerName = "" }: SwarmNode,
   stdout: string,

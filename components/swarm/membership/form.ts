@@ -60,6 +60,8 @@ export function joinAll(context: SwarmContext, api: DockerApi, software?: Softwa
   const firstHost = hostOnceJoined(first, bootstrapped);
   const controlAddress = assignToFirstManager(context, firstHost);
   const membershipOf = knownMembers(context, clusterId, first.joined);
+
+  // All other hosts join with the workers' token. Managers are promoted afterwards.
   const workerAdmission = admission(context, bootstrapped, tokens.worker);
 
   const members = args.nodes.map(node =>
@@ -76,7 +78,12 @@ export function joinAll(context: SwarmContext, api: DockerApi, software?: Softwa
   return { clusterId, tokens, first, firstHost, controlAddress, members };
 }
 
-/** Returns the first manager's host once it is in the swarm. The host that initialised the swarm need not wait for its `join`. */
+/**
+ * Returns the first manager's name and addresses once its host is in the swarm. The host that initialised the swarm
+ * is a member at once. A replacement host waits for its node ID, which resolves when the host has joined.
+ *
+ * @param bootstrapped - The report of the swarm's initialisation, which names the host that ran it.
+ */
 function hostOnceJoined(
   { node, id }: Member,
   bootstrapped: pulumi.Output<Bootstrap>,

@@ -42,6 +42,8 @@ export function warnOfWrongRoles(
 
 /** Returns a warning for each node whose role in the swarm differs from the role of its pool. */
 export function roleWarnings(pools: readonly ReconciledPool[]): string[] {
+  // Each pool's script gets the desired role and the pool's nodes (`roster`) on stdin, and prints the roles of all
+  // nodes.
   const reports = pools.map(({ hasRun, stdout }) => (hasRun ? reportedRoles(stdout) : undefined));
   const anyReport = reports.find(report => report !== undefined);
   if (!anyReport) return [];

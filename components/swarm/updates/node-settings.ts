@@ -38,7 +38,12 @@ export interface PlannedSetting extends NodeSetting {
   readonly neededCommands: ReadonlyMap<SwarmNode, NeededCommand>;
 }
 
-/** Decides which nodes need a Command. An unreachable node causes a warning, and is updated by a later `pulumi up`. */
+/**
+ * Returns the setting together with the remote Command that each node needs to apply it, if any. The setting's
+ * `version` is a string that changes with its value. An unreachable or exempt node is left unchanged, with a warning.
+ *
+ * @param last - The swarm in the last Pulumi state.
+ */
 export function planSetting(
   setting: NodeSetting,
   { nodes, ssh }: ResolvedSwarmArgs,
@@ -46,6 +51,7 @@ export function planSetting(
   parent: pulumi.Resource,
 ): PlannedSetting {
   const neededCommandOf = async (node: SwarmNode): NeededCommand => {
+    // Read from the state how the node joined, and which version was last applied to which host.
     const { join } = (await last).node(node.name);
     const [appliedTo, appliedVersion] = (await last).triggersOf(`${node.name}-${setting.script}`) ?? [];
     if (appliedVersion === undefined && setting.version === setting.initial(join)) return undefined;
@@ -55,6 +61,8 @@ export function planSetting(
       known(node.host),
       known(setting.version),
     ]);
+
+    // The saved facts count only if the node still has the same host (`identity`).
     const currentJoin = identity === join?.identity ? join : undefined;
     const existingCommand =
       identity === appliedTo && appliedVersion !== undefined

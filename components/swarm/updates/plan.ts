@@ -23,7 +23,10 @@ export interface UpdatePlan {
   readonly copyOf: CopyOf;
 }
 
-/** Plans the updates by comparing the swarm's arguments with the state of the last `pulumi up`. */
+/**
+ * Compares the swarm's arguments with the last Pulumi state. Returns the software change, the timer settings to
+ * apply, and a function (`copyOf`) that uploads the scripts to a node if necessary.
+ */
 export function planUpdates(
   namePrefix: string,
   args: ResolvedSwarmArgs,
@@ -38,11 +41,14 @@ export function planUpdates(
   const { id, isApplied = false } = software ?? {};
   const softwareTrigger = id ? [id] : [];
 
+  // A worker keeps its older scripts unless it must join again, update its software or change a timer.
   const copyToWorkerIfNeeded = async (
     node: SwarmNode,
     copy: () => pulumi.Resource[],
   ): Promise<pulumi.Resource[]> => {
     const { join, copiedTo, updatedFor } = (await last).node(node.name);
+
+    // A new worker needs the upload. An existing upload of the current scripts stays registered.
     if (!join || copiedTo === COPY) return copy();
 
     const timerCommands = await Promise.all(

@@ -56,6 +56,8 @@ export function changeOf(
     map(poolSoftware, resolved => `${pool} ${softwareText(resolved)}`),
   );
   const firstManager = nodes.find(({ role }) => role === "manager")?.name ?? "";
+
+  // Hosts that an early version of this package created got their daemon.json settings at boot, and need no update.
   const isApplied = pulumi
     .output(wanted)
     .apply(
@@ -76,6 +78,7 @@ export function changeOf(
 function softwareOf(settings: RolloutSettings): pulumi.Input<Software> {
   const { dockerVersion, dockerMirror, daemon, maintenance } = settings;
   return map({ dockerVersion, dockerMirror, daemon }, resolved => ({
+    // Only a version number changes a running host's Docker engine. Keywords such as `any` do not.
     DOCKER_VERSION: /^\d/.test(resolved.dockerVersion) ? resolved.dockerVersion : NO_SOFTWARE.DOCKER_VERSION,
     DOCKER_MIRROR: resolved.dockerMirror,
     DAEMON: daemonText(resolved.daemon),
