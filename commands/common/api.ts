@@ -62,8 +62,9 @@ export class Api {
   }
 
   /**
-   * Sends one request, without retries. It avoids `fetch`, whose first call takes a third of a second of CPU
-   * time.
+   * Sends one request, without retries, and returns the response's status, `Retry-After` header and JSON
+   * body. Avoids `fetch`, whose first call takes a third of a second of CPU time.
+   * @throws CommandFailed if the API does not respond.
    */
   private async send(method: Method, path: string, body?: object): Promise<ApiResponse> {
     const url = new URL(`/v2/${path}`, this.endpoint).href;

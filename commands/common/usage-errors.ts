@@ -10,6 +10,7 @@ const UNEXPECTED = /^error: (unknown option|unknown command|too many arguments)/
 export function withoutSecrets(error: string, words: readonly string[] = []): string {
   const problem = UNEXPECTED.exec(error)?.[0];
   const command = words.find(word => !word.startsWith("-"));
+  // Outside `env`, only an option's value is removed: `--token=abc` becomes `--token`.
   if (!problem || command !== "env") return error.replace(UNKNOWN_WITH_VALUE, "$1'");
 
   const suggestion = /\(Did you mean [\w ,-]+\?\)\n$/.exec(error)?.[0] ?? "";

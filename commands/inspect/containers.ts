@@ -38,9 +38,9 @@ export async function withOtherNodes(session: Session, swarm: SwarmView): Promis
 }
 
 /**
- * Has a node scan its containers, and returns its report or error in the format of
- * components/scripts/nodes/messages.py. A worker is not trusted, so the report is truncated, and only the
- * manager parses it.
+ * Has a node check its containers, and returns the node's report or error as JSON text. `subjects` and
+ * `probes` are the manager's instructions on which files and ports to check. A worker is not trusted, so the
+ * report is truncated, and only the manager parses it.
  */
 async function fetchContainerReport(session: Session, { id, subjects, probes }: OtherNode): Promise<string> {
   const node = session.cluster.nodes.find(({ nodeId }) => nodeId === id);

@@ -65,6 +65,7 @@ export async function inspectHost(ssh: Ssh, name: string): Promise<HostView> {
   const { code, stdout: printed, stderr } = await ssh.bash(name, SCRIPT, [name], { seconds: SECONDS });
   if (code !== 0) throw new Error(stderr.trim());
 
+  // Each line is `KEY<tab>VALUE`. A value is either `TOTAL FREE` in KiB, rows separated by `;`, or text.
   const fields = fieldsIn(printed);
   const share = (key: string): Share => shareOf((fields.get(key) ?? "").trim().split(/\s+/));
   const rows = (key: string) =>
@@ -82,6 +83,7 @@ export async function inspectHost(ssh: Ssh, name: string): Promise<HostView> {
       folder,
       ...(kib.length > 0 ? { share: shareOf(kib) } : {}),
     })),
+    // The last two fields of a `problem` line are the description and the fix.
     problems: [...printed.matchAll(/^problem\t.*\t(.*)\t(.*)/gm)].map(([, what = "", todo = ""]) => ({
       about: name,
       what,

@@ -47,6 +47,7 @@ export async function inspectCluster(
   const startedAt = Date.now();
   setMaxListeners(0, done.signal);
   const ssh = access.until(done.signal);
+  // Query the managers. If none responds, `swarmResponded` stays pending, so the timeout below never starts.
   const { control, first: firstResponse } = querySwarm(cluster, ssh, {
     action: "status",
     checks_assets: checksAssets,
@@ -58,16 +59,18 @@ export async function inspectCluster(
   const completeSwarm = firstResponse.then(async result =>
     "view" in result ? { view: await withOtherNodes(session, result.view) } : result,
   );
+  // The timeout for slow hosts grows with the time that the fastest host needed.
   let onHost: (ms: number) => void;
   const firstHostMs = new Promise<number>(resolve => (onHost = resolve));
-  const errorAfterTimeout = async (since: number, error: string) => {
+  const errorAfterTimeout = async (attemptStartedAt: number, error: string) => {
     const [ms] = await Promise.all([firstHostMs, swarmResponded]);
-    const remainingMs = since + Math.max(SLOW_HOST_TIMEOUT_MS, SLOWER * ms) - Date.now();
+    const remainingMs = attemptStartedAt + Math.max(SLOW_HOST_TIMEOUT_MS, SLOWER * ms) - Date.now();
     return sleep(Math.max(remainingMs, ms), { error }, { ref: false });
   };
 
   const endpoint = Promise.race([control, errorAfterTimeout(startedAt, "it did not respond in time")]);
   try {
+    // Inspect the hosts, and then collect the managers' results.
     const hosts = await eachOf(cluster.nodes, AT_A_TIME, async ({ name }) => {
       const host = await Promise.race([
         inspected(inspectHost(ssh, name)),

@@ -34,7 +34,10 @@ export function describeRelease(release: Summary): string {
   );
 }
 
-/** Formats releases as a table, followed by a paragraph for each rollback that later deployments will keep. */
+/**
+ * Formats releases as a table. Adds a paragraph for each live release that has a hold, which means that the
+ * release is a rollback and later deployments keep it in place.
+ */
 export function releaseLines(releases: readonly Release[] = []): string[] {
   if (releases.length === 0) return [];
 

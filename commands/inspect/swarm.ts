@@ -136,8 +136,10 @@ export async function inspectSwarm<Action extends keyof Views>(
 }
 
 /**
- * Queries the preferred host, and all managers if that fails or is slow. The caller closes the connections that remain.
- * @returns The preferred host's result, and the first view of any manager.
+ * Sends a request to the preferred manager, and also to all other managers if the preferred manager fails or
+ * is slow. The caller closes the connections that remain.
+ * @returns Two promises. `control` is the preferred manager's response or error. `first` is the first
+ * successful response of any manager, or the preferred manager's error if all fail.
  */
 export function querySwarm<Action extends keyof Views>(
   cluster: Cluster,

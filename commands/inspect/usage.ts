@@ -10,7 +10,11 @@ export interface Usage {
 
 const SAMPLE = /^sample\t(\w+) (\S+) (\d+) (\d*)$/gm;
 
-/** Returns the usage of each container that has two samples, by its ID. */
+/**
+ * Calculates each container's CPU and memory usage from two consecutive samples. Returns the usage by
+ * container ID.
+ * @param printed - Lines of the form `sample<tab>ID TIME CPU_NANOSECONDS MEMORY_BYTES`.
+ */
 export function usageIn(printed: string): ReadonlyMap<string, Usage> {
   const earlier = new Map<string, { ms: number; cpuMs: number }>();
   const usage = new Map<string, Usage>();
@@ -19,6 +23,7 @@ export function usageIn(printed: string): ReadonlyMap<string, Usage> {
     const first = earlier.get(id);
     earlier.set(id, sample);
     // A container that has stopped has a sample of the year 1.
+    // So the comparison of times skips stopped containers.
     if (first && sample.ms > first.ms)
       usage.set(id, {
         cpuPercent: (100 * (sample.cpuMs - first.cpuMs)) / (sample.ms - first.ms),

@@ -25,6 +25,7 @@ export class Backlog {
 
   public constructor(private readonly runBytes = RUN_BYTES) {}
 
+  /** Adds a log entry. Once the entries exceed the memory limit, moves them to the temporary file. */
   public add(entry: Entry): void {
     this.entries.push(entry);
     this.bytes += ENTRY_BYTES + entry.text.length;

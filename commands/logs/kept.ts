@@ -90,7 +90,9 @@ function validated(kept: Kept): Kept {
 }
 
 /**
- * Returns a note for each service whose logs may not reach back to `--since`, with the reason.
+ * Returns a note for each service whose logs may not reach back to `--since`, with the reason. All times are
+ * Unix times. `isKept` says whether `logRetention` is on, with which the nodes archive logs.
+ * @param kept - A summary of each node's log archive.
  * @param jobs - When each job was created. Docker knows only of a job's current run.
  */
 export function missingLogNotes(
@@ -101,21 +103,23 @@ export function missingLogNotes(
   const names = [services, ...kept.flatMap(({ first, trimmed }) => [first, trimmed])].flatMap(Object.keys);
   return [...new Set(names)].sort().flatMap(name => {
     const nodes = kept.filter(({ first, trimmed }) => name in first || name in trimmed);
-    const began = Math.min(...nodes.map(node => node.began));
-    const first = Math.min(...nodes.flatMap(node => node.first[name] ?? []));
-    const trimmed = Math.max(0, ...nodes.flatMap(node => node.trimmed[name] ?? []));
+    const archivingStartedAt = Math.min(...nodes.map(node => node.began));
+    const oldestContainerAt = Math.min(...nodes.flatMap(node => node.first[name] ?? []));
+    const trimmedUntil = Math.max(0, ...nodes.flatMap(node => node.trimmed[name] ?? []));
 
+    // Lines are also missing if Docker deleted them before the nodes began to archive logs.
     const service = name in jobs ? undefined : services[name];
-    const created = service?.created ?? jobs[name] ?? first;
-    const lostUntil = service?.lostUntil ?? services[name]?.created ?? began;
-    const missingUntil = began < created + HEAD_START_SECONDS ? 0 : Math.min(lostUntil, began);
-    const incompleteUntil = Math.max(trimmed, missingUntil);
+    const created = service?.created ?? jobs[name] ?? oldestContainerAt;
+    const lostUntil = service?.lostUntil ?? services[name]?.created ?? archivingStartedAt;
+    const wasAlwaysArchived = archivingStartedAt < created + HEAD_START_SECONDS;
+    const missingUntil = wasAlwaysArchived ? 0 : Math.min(lostUntil, archivingStartedAt);
+    const incompleteUntil = Math.max(trimmedUntil, missingUntil);
     if (incompleteUntil <= since) return [];
 
     const note = `${name} may lack lines before ${new Date(incompleteUntil * 1000).toISOString().replace(/\..*/, "Z")}, because`;
     if (!isKept)
       return `${note} Docker deletes old logs. To keep them from now on, set \`logRetention.days\``;
-    if (trimmed > missingUntil) return `${note} of \`logRetention.days\` or its limit on disk`;
+    if (trimmedUntil > missingUntil) return `${note} of \`logRetention.days\` or its limit on disk`;
     if (nodes.length > 0) return `${note} its nodes kept no logs until then`;
     return `${note} no node has kept any of its logs. Only the logs of stacks with the driver json-file are kept`;
   });

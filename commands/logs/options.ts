@@ -23,6 +23,7 @@ const TIME = /^(\d{4}-\d\d-\d\d)(?:[T ](\d\d)(:\d\d(?::\d\d(?:\.\d+)?)?)?)?(Z|[+
 
 /** Validates `--tail`, and returns a number of lines or `all`. */
 export function tailOf({ since, tail = since === undefined ? "100" : "all" }: LogOptions): string {
+  // A negative number, or a number of ten digits or more, also means all lines.
   if (/^(all|-\d+|[1-9]\d{9,})$/.test(tail)) return "all";
   if (/^\d+$/.test(tail)) return tail;
   throw new CommandFailed(`--tail: "${tail}" is neither a number of lines nor \`all\``);
@@ -35,13 +36,16 @@ export function tailOf({ since, tail = since === undefined ? "100" : "all" }: Lo
 export function sinceOf({ since }: LogOptions): number | null {
   const text = since?.trim();
   if (!text) return null;
+  // A duration, such as `1h30m`.
   if (text.replaceAll(DURATION, "") === "")
     return -[...text.matchAll(DURATION)].reduce(
       (sum, [, count, unit = ""]) => sum + Number(count) * (SECONDS[unit] ?? 0),
       0,
     );
+  // A Unix time.
   if (/^\d{1,10}(\.\d+)?$/.test(text)) return Math.max(1, Number(text));
 
+  // A date with an optional time and zone. A day that does not exist, such as February 30, is rejected.
   const [, day = "", hour = "00", rest = ":00", zone = "Z"] = TIME.exec(text) ?? [];
   const time = Date.parse(`${day}T${hour}${rest}${zone}`);
   if (Number.isNaN(time) || !new Date(day).toISOString().startsWith(day))

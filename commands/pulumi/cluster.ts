@@ -61,6 +61,7 @@ export function readCluster(outputs: Values): Cluster {
   const objects: readonly object[] = objectsIn(outputs);
   const dockerApi = objects.find(isDockerApi);
   const plain = objects.filter(object => object !== dockerApi && !isLogin(object)) as Values[];
+  // Finds a string output by its name, or else by a pattern that its value matches.
   const findOutput = (name: string, shape?: RegExp): string | undefined => {
     const named = plain.map(object => object[name]).find(isText);
     if (named !== undefined || !shape) return named;
@@ -69,6 +70,7 @@ export function readCluster(outputs: Values): Cluster {
       .find((value): value is string => typeof value === "string" && shape.test(value));
   };
 
+  // Collect the nodes, with the managers first.
   const nodesById = new Map(objects.filter(isNode).map(node => [node.nodeId, node]));
   const nodes = [...nodesById.values()].sort(
     (first, second) => Number(second.role === "manager") - Number(first.role === "manager"),
@@ -79,6 +81,7 @@ export function readCluster(outputs: Values): Cluster {
       `the outputs describe several clusters: two nodes are named "${duplicate.name}". Pass the outputs of one cluster with \`--outputs\``,
     );
 
+  // Find the address and the key for SSH.
   const sshTarget = parseDockerHost(findOutput("dockerHost", /^ssh:\/\//));
   const controlEndpoint = findOutput("controlEndpoint") ?? sshTarget?.host;
   const access = objects.filter(isLogin).find(({ host }) => host === controlEndpoint);

@@ -68,6 +68,7 @@ export class ConfigFile {
    */
   public isEncrypted(key: string, ...nestedPath: string[]): boolean {
     this.parsed ??= parseDocument(this.text, YAML_OPTIONS).toJS({ maxAliasCount: -1 });
+    // Pulumi stores a secret as `{secure: CIPHERTEXT}`, so look for `config.KEY.PATH.secure`.
     return [key, key.replace(/^.*:/, "")].some(
       spelling =>
         ["config", spelling, ...nestedPath, "secure"].reduce(
@@ -143,6 +144,7 @@ export async function encryptTogether(
     cwd,
     env: { PULUMI_OPTION_SECRET: fields },
   });
+  // Read the configuration back, and check that each secret is among its JSON strings.
   const { code, stdout } = await run("pulumi", ["config", "--json", "--show-secrets", ...options], { cwd });
   const written =
     code === 0 && !before.equals(readFileSync(file)) ? JSON.stringify(parse(stdout, "`pulumi config`")) : "";

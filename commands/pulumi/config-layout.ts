@@ -17,10 +17,14 @@ const MAP_OR_SCALAR = new RegExp(`^(?:${MAP_OF_SECRETS}|${BLOCK_SCALAR})`, "gm")
 const keyOf = (secret: string): string => /^ +["']?([^\s#].*?)["']?:\s/m.exec(secret)?.[1] ?? "";
 const indentOf = (secret: string): string | undefined => /^ +(?=[^\s#])/m.exec(secret)?.[0];
 
-/** Sorts each map that has only secrets. It moves lines, because parsing thousands of secrets is slow. */
+/**
+ * Returns a YAML text in which each map that contains only secrets is sorted by key, which avoids merge
+ * conflicts. Moves lines instead of parsing, because parsing thousands of secrets is slow.
+ */
 export function withSortedSecrets(text: string): string {
   const lines = inBlockStyle(text.replaceAll("\r\n", "\n"));
   return lines.replaceAll(MAP_OR_SCALAR, (match, heading: string, _indent, body?: string) => {
+    // A match without a body is a multi-line string, which must not change.
     if (body === undefined) return match;
 
     const secrets = [...body.matchAll(new RegExp(SECRET, "g"))].map(([secret]) => secret);

@@ -22,7 +22,10 @@ export async function clusterToChange(source: Source): Promise<Cluster> {
   return clusterOf(stack);
 }
 
-/** @throws CommandFailed if a newer version of this package has changed the stack. */
+/**
+ * Checks that this version of the package supports the format of the Pulumi stack's state.
+ * @throws CommandFailed if a newer version has written a later format.
+ */
 export function refuseNewerFormat({ outputs, state }: Stack): void {
   const format = formatIn([outputs, ...state.filter(isCluster).map(cluster => cluster.outputs ?? {})]);
   if (format > STATE_FORMAT)
@@ -75,9 +78,11 @@ export function withUnlisted(cluster: Cluster, state: readonly StateResource[]):
   const parents = new Map(state.map(({ urn, parent }) => [urn, parent]));
   const droplets = state.filter(({ type }) => type === DROPLET);
   const isListed = ({ id }: StateResource) => cluster.nodes.some(({ dropletId }) => dropletId === id);
+  // A droplet's parent is its pool, and the pool's parent is the cluster.
   const clusterUrn = parents.get(droplets.find(isListed)?.parent ?? "") ?? componentOf(cluster, state)?.urn;
   if (clusterUrn === undefined) return cluster;
 
+  // Turns a URN that ends in `::CLUSTER-web-1` into `web-1`.
   const nameWithoutCluster = (urn = "") =>
     urn.slice(urn.lastIndexOf("::") + 2 + (clusterUrn.split("::").at(-1) ?? "").length + 1);
   const unlisted = droplets

@@ -82,6 +82,7 @@ export class Disk {
   public async inspect(names: readonly string[], measure: boolean): Promise<Record<string, OnDisk>> {
     const printed = await this.run("inspect", String(measure ? MEASURE_SECONDS : 0), ...names);
     const entries: [string, OnDisk][] = [];
+    // Each `data` line describes a volume or path, and is followed by a `container` line for each of its users.
     for (const [kind, name = "", ...fields] of printed.split("\n").map(line => line.split("\t"))) {
       if (kind === "data") {
         const [content = "", size = "", space = ""] = fields;

@@ -30,7 +30,10 @@ export interface Inventory {
 /** The inventories of the hosts that responded, by hostname. */
 export type Inventories = ReadonlyMap<string, Inventory>;
 
-/** Reads the output of scripts/inventory.sh. Other lines are ignored. */
+/**
+ * Parses a host's volumes from the tab-separated lines `volume NAME` and `anonymous NAME CONTAINER STATE
+ * SERVICE PATH`, which scripts/inventory.sh prints. Other lines are ignored.
+ */
 export function inventoryIn(printed: string): Inventory {
   const rows = printed.split("\n").map(line => line.split("\t"));
   return {
@@ -72,6 +75,7 @@ export function anonymousVolumes(
  */
 export function withRealNames(copies: readonly Copy[], inventories: Inventories): Copy[] {
   return copies.flatMap(({ patterns = {}, ...copy }) => {
+    // A volume that `copies` already lists under its own name cannot belong to a template.
     const labelledNames = copies.filter(({ hostname }) => hostname === copy.hostname).map(({ name }) => name);
     const volumes =
       inventories.get(copy.hostname)?.volumes.filter(name => !labelledNames.includes(name)) ?? [];

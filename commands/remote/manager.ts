@@ -46,7 +46,8 @@ export class Manager {
   }
 
   /**
-   * Starts the script and calls `talk`. When `talk` returns or throws, waits for the script to roll back unfinished work
+   * Starts the Python script for a request on a host, and calls `talk` to exchange messages with the script.
+   * Sends heartbeats meanwhile. When `talk` returns or throws, waits for the script to undo unfinished work
    * and exit.
    */
   public static async with<T>(
@@ -81,7 +82,9 @@ export class Manager {
   }
 
   /**
-   * Sends `word`, if given, and returns the script's next response.
+   * Sends `word`, if given, to the script on the manager, and returns the script's next JSON response. Until
+   * then, prints the script's progress messages, answers its requests to inspect a disk, and skips lines that
+   * are not JSON.
    * @throws CommandFailed with the script's error, if the script exits without responding.
    */
   public async response<Result>(word?: "go" | "done" | "yes" | "no"): Promise<Result> {

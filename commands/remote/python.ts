@@ -32,6 +32,7 @@ export function packModules(...names: readonly string[]): string {
     const source = sourceOf(name);
     if (source === undefined) continue;
     sources[name] = source;
+    // Add the parent package, and everything that an `import X` or a `from X import Y` names.
     modules.add(name.replace(/\.\w+$/, ""));
     for (const [, plain, from = plain ?? "", members = ""] of source.matchAll(IMPORT)) {
       modules.add(from);

@@ -108,7 +108,7 @@ export const HANDLERS: Readonly<Record<Request["action"], readonly [string, stri
 
 export const ACTIONS = Object.keys(HANDLERS) as Request["action"][];
 
-/** Returns a request as components/scripts/cli/main.py reads it. */
+/** Converts a request into the Python module, function and keyword arguments that handle it on the host. */
 export function callOf({ action, ...values }: Request): {
   module: string;
   function: string;

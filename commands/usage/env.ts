@@ -11,6 +11,7 @@ const IN_FLAG = [
 const SERVICE_FLAG = ["--service <name>", "only for this service; can be repeated", collect] as const;
 const NAME = ["<name>", "the variable's name"] as const;
 
+/** Declares the command `env` and its subcommands. */
 export function addEnv(program: Command): void {
   const env = program
     .command("env")

@@ -90,6 +90,7 @@ export async function revokeAccess(source: Source, options: RevokeOptions): Prom
 async function removeLeftovers(api: Api, cluster: string): Promise<void> {
   const tags = (await api.list<{ name: string }>("tags", "tags")).map(({ name }) => name);
   const leftovers = (await api.list<Firewall>("firewalls", "firewalls")).filter(firewall => {
+    // The name is `TAG-access` or `TAG-access-OWNER`, where TAG is the cluster's name and seven hex digits.
     const [, tag = "", name] = /^((.+)-[\da-f]{7})-access(?:-|$)/.exec(firewall.name) ?? [];
     const isInUse =
       [tag, ...(firewall.tags ?? [])].some(firewallTag => tags.includes(firewallTag)) ||

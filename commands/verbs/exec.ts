@@ -26,8 +26,10 @@ export async function main(
   words: readonly string[],
   leading: ExecOptions,
 ): Promise<void> {
+  // Parse twice: first to find `--stack`, and again once the names of that stack's nodes are known.
   const typed = splitCommand(words, []);
-  if (words.at(-typed.command.length - 1) !== "--") refuseTrailingStack("exec", typed.command);
+  const hasSeparator = words.at(-typed.command.length - 1) === "--";
+  if (!hasSeparator) refuseTrailingStack("exec", typed.command);
 
   const cluster = await currentCluster(withStack(source, typed.options.stack));
   const { options, command } = splitCommand(
@@ -68,6 +70,7 @@ export function splitCommand(
     .argument("[command...]");
 
   const { args: command } = parser.parse(words, { from: "user" });
+  // Match a final `--node NAME` or `--node=NAME`. NUL joins the words, because no argument can contain NUL.
   const [, node = ""] = /\0--node[\0=]([^\0]+)$/.exec(command.join("\0")) ?? [];
   if (!nodes.includes(node) || words.includes("--")) return { options: parser.opts(), command };
 

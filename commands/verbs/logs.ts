@@ -73,12 +73,14 @@ async function resolveNames(
   const { jobs = [], removedJobs = [] } = names.some(name => mayBeJob(swarm, name))
     ? await Manager.request<JobList>(session, { action: "jobs" }, swarm.from)
     : {};
+  // Sort the names into removed jobs, services, stacks and unknown names.
   const removed = removedJobs.filter(({ name }) => names.includes(name));
   const otherNames = names.filter(name => !removed.some(job => job.name === name));
   const nonServiceNames = otherNames.filter(name => !swarm.services.some(service => isNamed(service, name)));
   const stacks = nonServiceNames.filter(name => swarm.services.some(service => stackOf(service) === name));
   const unknown = nonServiceNames.filter(name => !stacks.includes(name));
 
+  // For a job, `service` is the ID of the service of its newest run, or empty if that service is gone.
   const deployed = servicesIn(
     swarm,
     otherNames.filter(name => !unknown.includes(name)),
@@ -113,6 +115,7 @@ async function printBacklog(
     if (process.stderr.isTTY) report("waiting for the nodes to send their logs");
   }, SLOW_MS).unref();
 
+  // Collect Docker's logs, and then the logs that the nodes have archived for `logRetention`.
   const { history, down, warnings: taskWarnings } = await receive<Summary>(script, add);
   const { kept, warnings: nodeWarnings } = history?.isKept
     ? await readKept(session, swarm, { ...selection, ...history }, add)
@@ -128,6 +131,7 @@ async function printBacklog(
       swarm,
       selection.names.unknown.filter(name => !isKept(name)),
     );
+  // A job that is not running and has no archived log still has the log of its last run.
   for (const job of selection.idleJobs.filter(({ name }) => !isKept(name))) {
     await printLastRun(session.ssh, swarm.from, job, selection.tail);
     if (history && isCertain && job.lastRun !== "")

@@ -65,7 +65,10 @@ export async function main(source: Source, stackName: string | undefined, option
   });
 }
 
-/** Returns the stack to roll back. @throws CommandFailed unless exactly one fits. */
+/**
+ * Returns the stack to roll back: the named stack, or else the only stack that has releases.
+ * @throws CommandFailed if that stack has no releases, or if there are several stacks and none is named.
+ */
 export function stackIn(releases: readonly Release[], stackName?: string): string {
   const stacks = [...new Set(releases.map(({ stack }) => stack))];
   const [match, second] = stacks.filter(stack => (stackName ?? stack) === stack);
@@ -103,7 +106,11 @@ async function confirmDatabaseRollback({ service, change }: Question): Promise<"
   return /^y(es)?$/i.test(answer.trim()) ? "yes" : "no";
 }
 
-/** Prints the result of a rollback, and returns the exit status. */
+/**
+ * Prints the result of a rollback, and returns the exit status. The rollback counts as failed if it left
+ * services on a later version, or if the restored release has not passed its health checks. After a success,
+ * also says whether later deployments will keep the rollback in place (a hold).
+ */
 function reportOutcome(stack: string, { hasPassed, isLive, release }: Outcome): number {
   const { restores = 0 } = release;
   const [partial] = isLive ? partialRollbackProblems(stack, release) : [];

@@ -13,9 +13,9 @@ export async function main(source: Source): Promise<void> {
 }
 
 /**
- * Swaps the old and the new resource of each pending replacement in a state, so that Pulumi keeps the old resource.
- *
- * @returns One line for each resource that is kept.
+ * Cancels each pending replacement of a reserved IP or a VPC whose old resource is still in use. Swaps the
+ * old and the new resource in `resources`, in place, so that Pulumi deletes the new resource instead.
+ * @returns A message for each resource that is kept.
  */
 export function swapBack(resources: readonly StateResource[]): string[] {
   const present = resources.filter(resource => !resource.delete);
@@ -46,7 +46,10 @@ export function swapBack(resources: readonly StateResource[]): string[] {
   });
 }
 
-/** Edits the state of a stack, and returns a message for the user. The secrets in the state stay encrypted. */
+/**
+ * Cancels the pending replacements of a reserved IP or a VPC by editing Pulumi's state, and returns a message
+ * for the user. The secrets in the state stay encrypted.
+ */
 export async function takeBack(source: Source): Promise<string> {
   const state = JSON.parse(await pulumi(source, ["stack", "export"])) as { deployment?: Deployment };
   announceStackOf(state.deployment);

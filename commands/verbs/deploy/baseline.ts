@@ -37,9 +37,10 @@ export async function saveBaseline(source: Source, settings: string): Promise<vo
     const exported = await pulumi(source, ["stack", "export"]);
     const { deployment } = JSON.parse(exported) as { deployment: ExportedState };
     const stateHash = clusterHash(deployment);
-    // Without a stack, the program would never ask for confirmation.
+    // Cache nothing if no Docker stack is deployed: only a stack's deployment prompts without a preview.
     if (!stateHash || !deployment.resources?.some(({ urn }) => isOfRelease(urn))) return;
     // The user may have selected another Pulumi stack during the update.
+    // The third field of a URN is the name of its Pulumi stack.
     if (announcedStack() && announcedStack() !== deployment.resources[0]?.urn.split(":")[2]) return;
 
     mkdirSync(path.dirname(fileOf(source)), { recursive: true, mode: 0o700 });

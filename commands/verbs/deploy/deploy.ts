@@ -58,6 +58,7 @@ async function releaseInOneRun(
 
   const { phase } = narrator;
   if (phase === "declined") return reportDeclined();
+  // Discard the cached hashes if they are outdated or the update has failed, so that the next run has a preview.
   if (phase === "needs-preview" || (!narrator.isPreview && status !== 0)) discardBaseline(source);
   return phase === "needs-preview" ? undefined : status;
 }
@@ -80,6 +81,7 @@ async function updateEverything(
   }
 
   const status = await runPulumi(source, new Narrator(screen, false), UP, yes ? DESCRIBE : {});
+  // The baseline is the cache that lets the next run skip its preview. It is valid only for unchanged settings.
   if (status === 0 && settings && settings === settingsHash()) await saveBaseline(source, settings);
   else discardBaseline(source);
   return status;

@@ -42,6 +42,7 @@ export async function runEngine(
   });
 
   let errors = "";
+  // An event is one line of JSON. A truncated event is dropped.
   createInterface({ input: child.stdout }).on("line", line => {
     if (/^\{"sequence".*\}$/.test(line)) listener.onEvent(JSON.parse(line) as EngineEvent);
     else if (!line.startsWith('{"sequence"')) listener.onText(line);
@@ -51,6 +52,7 @@ export async function runEngine(
     else listener.onText(line);
   });
 
+  // A second signal makes Pulumi exit without saving its state, so forward only a deliberate second Ctrl-C.
   let interruptedAt = 0;
   const interrupt = (signal: NodeJS.Signals) => {
     if (interruptedAt > 0 && (signal !== "SIGINT" || Date.now() - interruptedAt < REPEATED_MS)) return;

@@ -64,7 +64,10 @@ const isInternal = ({ op, urn, type }: StepEventMetadata): boolean =>
 const titleOf = ({ urn, type }: StepEventMetadata): string =>
   `${type.slice(type.lastIndexOf(":") + 1)} ${nameOf(urn)}`;
 
-/** Shortens Pulumi's warning. An interrupted script just runs again, but a cloud resource may have been left behind. */
+/**
+ * Rewrites Pulumi's warning about the pending operations of an interrupted update as short advice. Names the
+ * resources that may have been left behind. Omits this package's scripts, which simply run again.
+ */
 function explainPendingOperations(warning: string): string {
   const resources = [...warning.matchAll(/^ {2}\* (.+), interrupted while creating$/gm)]
     .map(([, urn = ""]) => urn)
@@ -187,9 +190,11 @@ export class Narrator implements Listener {
 
     this.hasChanges = true;
     this.isNewCluster ||= type === `${PACKAGE}SwarmCluster` && op === "create";
+    // Components and providers are not cloud resources, so they are not printed.
     if (!(step.new ?? step.old)?.custom || type.startsWith("pulumi:providers:")) return;
 
     if (isInternal(step)) {
+      // The step runs a script or creates a key. Print only a stack's removal and the proxy's deployment.
       const stackCommand = STACK_COMMAND.exec(urn);
       this.setActivity(urn, stackCommand ? "waiting for the manager" : `running ${nameOf(urn)}`);
       const removedStack = op === "delete" && stackCommand?.groups?.removed;
@@ -201,6 +206,7 @@ export class Narrator implements Listener {
       this.setActivity(urn, `${verb} ${titleOf(step)}`);
       this.screen.line(`  ${verb} ${titleOf(step)}`);
     } else if (!this.replaced.has(urn)) {
+      // In a preview, list the changed properties. A replacement has several steps, but is printed once.
       if (op === "replace") this.replaced.add(urn);
       const keys = op === "replace" ? step.keys : step.diffs;
       this.screen.line(`${verb} ${titleOf(step)}${keys?.length ? `: ${keys.join(", ")}` : ""}`);
@@ -260,12 +266,13 @@ export class Narrator implements Listener {
   private onScriptLine(urn: string, line: string): void {
     const messages = this.messages.get(urn) ?? [];
     this.messages.set(urn, messages);
+    // `message` is undefined if the line continues the previous message.
     const message = addLine(messages, line);
     const stack = this.stacks.of(urn);
     const continuesProgress = !message && messages.at(-1)?.kind === "progress";
     if (continuesProgress && isDeployment(urn))
       this.screen.verbatim(`  ${this.stacks.prefixOf(stack)}${line}`);
-    // The progress says the same as the plan, when it happens.
+    // Skip planned changes, because a progress message reports each change when it happens.
     if (!message || message.kind === "plan") return;
 
     if (message.kind === "error" && message.source) this.onScriptError(urn, message);
@@ -293,6 +300,7 @@ export class Narrator implements Listener {
     else if (kind === "url") stack?.urls.add(text);
     else if (kind === "changes") this.screen.once(`${nameOf(urn)}: ${text}`);
     else if (kind === "activity") {
+      // The text is `ACTIVITY: DETAILS` while the activity runs, and only `ACTIVITY` otherwise.
       const [activity = "", details] = text.split(": ");
       if (details) this.setActivity(urn, text);
       else this.running.delete(urn);

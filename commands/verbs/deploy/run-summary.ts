@@ -70,12 +70,13 @@ export class RunSummary {
    * advice is the last line.
    */
   public printFailure(): void {
-    const [first, second] = this.stacks.applications;
-    if (!second && (first?.state === "deployed" || first?.state === "started"))
+    const [first] = this.stacks.applications;
+    const hasSeveralStacks = this.stacks.applications.size > 1;
+    if (!hasSeveralStacks && (first?.state === "deployed" || first?.state === "started"))
       this.screen.paragraph(first.result());
 
     this.printMessages("error");
-    if (second) this.screen.paragraph(this.results().join("\n"));
+    if (hasSeveralStacks) this.screen.paragraph(this.results().join("\n"));
   }
 
   /** Returns one line for each stack, with the result of its deployment. */

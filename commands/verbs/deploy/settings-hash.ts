@@ -36,6 +36,7 @@ export function settingsHash(): string | undefined {
     const manifest = readTree("package.json");
     const program = readText((readTree("Pulumi.yaml").main ?? manifest.main) as string);
     const installed = packageFiles();
+    // A custom program, a build that pushes to a registry, and settings from elsewhere all need a preview.
     const needsPreview =
       !STANDARD_PROGRAM.test(program.replaceAll(/\/\/.*|[\s;]/g, "")) ||
       REGISTRY.test(JSON.stringify(settings)) ||

@@ -146,6 +146,7 @@ async function checkKeys(api: Api, { ssh, droplets }: Wanted): Promise<Check[]> 
     "ssh_keys",
   );
 
+  // A public key is `TYPE DATA COMMENT`. Only the data identifies the key.
   const isSame = (first: string, second: string) => first.split(/\s+/)[1] === second.split(/\s+/)[1];
   if (publicKey !== undefined) {
     const duplicate = keys.find(key => isSame(key.public_key, publicKey.trim()));

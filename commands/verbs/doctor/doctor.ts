@@ -49,6 +49,7 @@ async function doctor(source: Source, options: DoctorOptions): Promise<Check[]> 
 async function checkStack(source: Source, { config, address }: DoctorOptions): Promise<Check[]> {
   const values = await readConfig(source, config);
   const wanted = wantedOf(values);
+  // With only a configuration file, there is no Pulumi stack to read.
   const stack =
     config !== undefined && source.outputs === undefined
       ? { outputs: {}, state: [] }
@@ -56,6 +57,7 @@ async function checkStack(source: Source, { config, address }: DoctorOptions): P
 
   // There are no outputs until `pulumi up` has created a cluster.
   const cluster = Object.keys(stack.outputs).length > 0 ? clusterWithStacks(stack) : undefined;
+  // An existing cluster needs no new droplets, so the account's limits do not matter.
   const account: Check[] = wanted.token
     ? await checkAccount(
         new Api(wanted.token, wanted.endpoint),

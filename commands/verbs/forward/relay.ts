@@ -58,9 +58,10 @@ export class Relay {
     if (status.code !== 0 && !this.child.killed) throw new CommandFailed(reasonOf(status));
   }
 
+  /** Ends the SSH process of this connection, and closes its pipes. */
   public close(): void {
     this.child.kill();
-    // A shared login has its own copies of these pipes.
+    // A multiplexed SSH connection would otherwise keep the pipes open.
     for (const pipe of [this.child.stdin, this.child.stdout, this.child.stderr]) pipe.destroy();
   }
 }

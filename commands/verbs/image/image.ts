@@ -132,6 +132,7 @@ async function prepare(ssh: Ssh, droplets: Droplets, say: Say): Promise<string> 
       .bash(HOST, PROVISIONING_STATUS)
       .then(({ stdout }) => stdout.trim(), progressOfSshError);
     if (status === "ok") return true;
+    // The host reports a failure as "while STEP: ...". Any other text is progress.
     if (status.startsWith("while ")) throw new CommandFailed(`the droplet could not be prepared: ${status}`);
 
     if (status !== "" && status !== lastStatus) say(status);

@@ -23,6 +23,7 @@ export async function pendingMoves(
   const { copies } = await inSession(cluster, inspectData);
   return nodes.flatMap(node => {
     const hostname = dropletOf(state, node.dropletId)?.outputs?.name;
+    // `holdsNode` means that removing the node would lose this data.
     return copies.filter(copy => copy.holdsNode && copy.hostname === hostname).map(copy => ({ node, copy }));
   });
 }

@@ -149,6 +149,7 @@ export async function replace(
     process.off("SIGINT", onInterrupt);
     if (code === 0) return;
 
+    // Pulumi refuses to remove a node that has data. Move the data, and then finish the update.
     let moveError = "";
     const hasMoved =
       !interrupted.signal.aborted &&

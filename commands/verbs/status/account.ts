@@ -38,8 +38,9 @@ function apiIn(state: readonly StateResource[]): Api | undefined {
 }
 
 /**
- * Returns a function that checks the account. With `--outputs` there is no API token or state, so the function returns no
- * findings.
+ * Returns a function that compares the DigitalOcean account with Pulumi's state. The function tries the API
+ * token in the state first, and then the token in the configuration. If neither works, `unasked` in its
+ * result says why. Without a state, the function reports no problems.
  */
 export function accountOf(
   cluster: Cluster,
@@ -80,6 +81,7 @@ async function compareAccount(
   api: Api,
 ): Promise<AccountView> {
   const state = new LastState(byUrn(resources));
+  // Find the cluster in the state, and its droplets in the account.
   const [name] =
     [...state.byName<Cluster>("SwarmCluster")].find(
       ([, candidate]) => candidate.controlEndpoint === cluster.controlEndpoint,
@@ -99,6 +101,7 @@ async function compareAccount(
   // The token may belong to another account, in which all other resources would seem deleted too.
   if (droplets.size === 0) return { findings: outages, running: [] };
 
+  // Check each droplet's VPC and block volumes.
   const [clusterVpcId] = cluster.nodes.flatMap(({ dropletId = "" }) => droplets.get(dropletId)?.vpcId ?? []);
   const nodeProblems = nodes.map(async ({ name: node, dropletId = "", droplet }): Promise<Problem[]> => {
     const problem = (what: string, todo: string) => ({ about: node, what, todo });
@@ -119,6 +122,7 @@ async function compareAccount(
     );
   });
 
+  // The firewall protects only the droplets that have the cluster's tag.
   const untagged = cluster.nodes
     .filter(({ dropletId = "" }) => saved.tag && droplets.get(dropletId)?.tags.includes(saved.tag) === false)
     .map(node => node.name);

@@ -37,6 +37,7 @@ export function anonymousVolumeProblems(cluster: Cluster, inspection: ClusterVie
   return volumes.flatMap(volume => {
     const { name, service, path, container } = volume;
     const atSamePath = volumes.filter(other => other.service === service && other.path === path);
+    // Report each path of a service only once.
     if (atSamePath[0] !== volume) return [];
 
     const nodes = [...new Set(atSamePath.map(({ hostname }) => nodeName(cluster.nodes, hostname)))];
@@ -52,6 +53,7 @@ export function anonymousVolumeProblems(cluster: Cluster, inspection: ClusterVie
         todo: `If you need the files, save them: ${exportCommand}. Then remove them: \`docker rm --volumes ${container}\` on ${nodeName(cluster.nodes, volume.hostname)}`,
       };
 
+    // Propose a named volume, with instructions for a compose file or for a service that was created by hand.
     const swarmService = services.find(({ Spec }) => Spec.Name === service);
     const stack = swarmService && stackOf(swarmService);
     const volumeName = `${stack ? service.slice(stack.length + 1) : service}-${basename(path)}`.replaceAll(

@@ -36,6 +36,7 @@ export function diagnose(
   if (unreachable) return [...account.findings, ...unreachable];
 
   const swarm = "view" in inspection.swarm ? inspection.swarm.view : undefined;
+  // Find the root causes first. `explained` has the nodes and addresses whose symptoms need no report.
   const causes = [...account.findings, ...fullDiskProblems(inspection), ...damagedStateProblems(inspection)];
   const explained = new Set(causes.map(({ about }) => about));
   const isOutageExplained =
@@ -162,6 +163,7 @@ function nodeProblems(
           `does not respond to SSH (${host.error}), but is ready in the swarm`,
           `${ALLOW_ACCESS}. Otherwise check that sshd runs on the host`,
         );
+  // The host responds to SSH, so check its Docker engine and its membership.
   if (!host.view.engine)
     return problem(
       "has a Docker engine that does not respond",

@@ -20,6 +20,7 @@ export function sshOutageProblems(
   const errors = [...hosts].flatMap(([name, host]) =>
     "error" in host && host.error !== TOO_SLOW ? { name, ...host } : [],
   );
+  // Quote one host's error, preferably from a droplet that DigitalOcean reports as running.
   const first = errors.find(({ name }) => running?.includes(name)) ?? errors[0];
   if (!first || errors.length < hosts.size) return undefined;
   if (running?.length === 0 && findings.length > 0) return [];

@@ -154,6 +154,7 @@ function diagnosePort(
   if (reachableOn?.length === 0 && access === "some")
     addCause(true, "is open only to the sources in `firewall.inbound`", howToOpen);
 
+  // Check whether and where the service's tasks run.
   if (taskCounts(service, swarm).running === 0)
     // Report the silent port only as a note. Its cause, the service's missing tasks, is already reported as a problem.
     addCause(
@@ -176,6 +177,7 @@ function diagnosePort(
   if (!reachableOn?.length && listenerProblems[0] && listenerProblems.every(Boolean))
     addCause(false, ...listenerProblems[0]);
 
+  // If nothing above explains an unreachable port, suspect the network.
   const unreachable = nodes.filter(node => node.publicAddress && reachableOn?.includes(node.name) === false);
   if (causes.length === 0 && unreachable.length > 0)
     addCause(

@@ -234,6 +234,7 @@ export function textOf(report: StatusReport, now = new Date()): string {
 
 const paragraphOf = ({ what, todo }: Problem): string => `\n  ${what}.\n    ${todo}.`;
 
+/** Formats the services as a table, with their task counts and their CPU and memory usage. */
 function serviceTable({ services }: StatusReport): string {
   const rows = services.map(({ name, stack = "", running, desired, cpuPercent, memoryBytes }) => {
     const unknown = running > 0 ? "unknown" : "";
@@ -248,6 +249,7 @@ function serviceTable({ services }: StatusReport): string {
   return table(["SERVICE", "STACK", "TASKS", "CPU", "MEMORY"], rows);
 }
 
+/** Formats the jobs as a table, with the result of each job's last run and the time of its next run. */
 function jobTable({ jobs }: StatusReport): string {
   const rows = jobs.map(({ name, isRunning, lastRun, error, nextRun }) => [
     name,
@@ -259,6 +261,7 @@ function jobTable({ jobs }: StatusReport): string {
   return table(["JOB", "LAST RUN", "RESULT", "NEXT RUN", "NOW"], rows);
 }
 
+/** Formats the published ports as a table, with the nodes on which each port accepts connections. */
 function portTable({ ports, nodes }: StatusReport): string {
   const where = (names?: readonly string[]) =>
     !names ? "not probed" : names.length === nodes.length ? "all nodes" : names.join(", ") || "no node";

@@ -51,10 +51,11 @@ export function killedProcessProblems({ services, tasks }: SwarmView, { hosts }:
   });
 }
 
-/** Returns the cluster with the Docker stacks that Pulumi's state has on it. */
+/** Reads the cluster from a Pulumi stack, and adds the names of the Docker stacks that are deployed to it. */
 export function clusterWithStacks(stack: Stack): Cluster {
   const cluster = clusterOf(stack);
   const component = componentOf(cluster, stack.state);
+  // A Docker stack's resources refer to their cluster through Pulumi's `deletedWith` option.
   const clusterResources = stack.state.filter(
     ({ deletedWith }) => component && deletedWith === component.urn,
   );

@@ -13,19 +13,23 @@ const AT_A_TIME = 20;
 /** Enough to notice that half of all requests fail. */
 const REQUESTS = 10;
 
-/** Checks the URLs of all services that have at least one desired task. */
+/**
+ * Requests each URL of the ingress and each public HTTP port from this machine, and returns the results. Adds
+ * the problems that the manager has found with each page's scripts and styles.
+ */
 export async function checkUrls(
   { openPorts, controlEndpoint }: Cluster,
   { services, routes, ports = [], releases = [], assets = [] }: SwarmView,
 ): Promise<UrlStatus[]> {
   const address = services.map(({ Spec }) => Spec.Labels?.[ADDRESS_LABEL]).find(Boolean);
+  // For each URL that has served a page before: whether 400, 403 or 404 is now an error, or only a warning.
   const pages = new Map(releases.flatMap(release => Object.entries(release.pages ?? {})));
   const sorted = routes.toSorted((first, second) => first.url.localeCompare(second.url));
   const publicPorts = ports.filter(({ port }) => openPorts && hasUrl(port, openPorts));
   const portResults = await eachOf(publicPorts, AT_A_TIME, async route => {
     const needsPage = pages.get(urlAt(controlEndpoint, route.port));
     const result = await checkPort({ ...route, needsPage }, controlEndpoint, REQUESTS);
-    // ports.ts explains a port that is closed.
+    // Keep the result only if the port has responded to HTTP or is meant to. ports.ts reports closed ports.
     return result && (result.status ?? route.isHttp) ? [result] : [];
   });
 
@@ -66,6 +70,7 @@ export function causesOfUrls(urls: readonly UrlStatus[]): ReachabilityProblem[] 
   });
 }
 
+/** Formats the URL checks as a table, with each URL's HTTP status, response time and certificate expiry. */
 export function urlTable(urls: readonly UrlStatus[], now: Date): string {
   const expiry = (time?: string) => {
     if (!time) return "";

@@ -74,6 +74,7 @@ function summaryOf({ pools }: Topology): string {
   return `${plural(managers, "manager")}, ${plural(nodes.length - managers, "worker")}`;
 }
 
+/** Draws a section's title in bold, followed by a grey note. */
 function heading(title: string, note: string): Block {
   return {
     width: 0,

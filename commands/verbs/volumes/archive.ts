@@ -28,7 +28,11 @@ export interface ExportOptions {
   readonly stop?: boolean;
 }
 
-/** Writes the content of a volume or host path to a stream, as a tar archive. */
+/**
+ * Writes the content of a volume or host path to `out`, as a tar archive. With `stop`, nothing writes to the
+ * data during the export. Otherwise warns about the services that may write to the data.
+ * @param requested - A volume's name, a path, or the beginning of an anonymous volume's name.
+ */
 export async function exportData(
   session: Session,
   requested: string,
@@ -61,6 +65,7 @@ export async function exportData(
     );
   };
 
+  // No manager can stop the services of a node outside a working swarm, so pause its containers instead.
   if (source && !(await isReady(session, source))) {
     const origin = new Disk(session, source);
     const writers = await writersOn(origin, name);
@@ -72,6 +77,7 @@ export async function exportData(
   await Manager.with(session, { action: "export", name, source, stop }, async manager => {
     const plan = await manager.response<{ from: string; writers: string[]; hold?: VolumeLock }>();
     const origin = new Disk(session, plan.from);
+    // `hold` is set if the manager stops the services. They start again at `finish`.
     if (plan.hold) await awaitStop(session, origin, [name], plan.hold);
     await send(origin, plan.writers);
     if (plan.hold) await manager.finish();
@@ -130,6 +136,7 @@ export async function importData(
   } as const;
 
   await Manager.with(session, request, async manager => {
+    // The manager chooses the node, prepares the import after "go", and records the data's location after "done".
     const plan = await manager.response<{ to: string }>();
     const target = new Disk(session, plan.to);
     reportCompleted(session, (await manager.response<Pick<VolumeLock, "completed">>("go")).completed);

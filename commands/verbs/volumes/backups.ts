@@ -48,6 +48,7 @@ interface NodeResult {
 
 /** Takes the backups of all nodes now. @throws CommandFailed if any has failed. */
 export async function backUp(session: Session): Promise<void> {
+  // The manager tells the nodes what to back up, and returns the nodes that have data.
   const { hostnames } = await Manager.request<{ hostnames: string[] }>(session, { action: "publish" });
   if (hostnames.length === 0) session.report("no node has data to back up");
   const { nodes, unlisted = [] } = session.cluster;
@@ -63,6 +64,7 @@ export async function backUp(session: Session): Promise<void> {
     return hasSucceeded ? [] : name;
   });
 
+  // Warn if earlier backups have disappeared from the bucket.
   const { loss } = await Manager.request<{ loss: string }>(session, { action: "report-loss" });
   if (loss)
     session.report(`warning: ${loss}. \`digitalocean-swarm volumes backups\` lists the remaining backups`);
@@ -77,8 +79,8 @@ export async function backUp(session: Session): Promise<void> {
 }
 
 /**
- * Backs up one node's data. If the node first had to wait for another backup, publishes the list of data
- * again, and retries once.
+ * Backs up one node's data. If the node first had to wait for another backup, its list of volumes may be
+ * outdated. In that case, has the manager publish a current list, and retries once.
  */
 async function backUpNode(session: Session, node: string, mayWait = true): Promise<NodeResult> {
   const result = await Manager.request<NodeResult | { wasBusy: true }>(

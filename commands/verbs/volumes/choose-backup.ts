@@ -17,7 +17,12 @@ export interface RestoreOptions {
   readonly yes?: boolean;
 }
 
-/** Returns the newest backup that the options allow. @throws CommandFailed if there is none, or the choice is not obvious. */
+/**
+ * Returns the newest backup of the volume or path `name` that matches `--at` and `--from`. `off` lists the
+ * data whose backups are turned off.
+ * @throws CommandFailed if no complete backup matches, if backups of several nodes match, or if the newest
+ * backup is empty although an earlier backup has files and `--at` is not given.
+ */
 export function chooseBackup(
   { backups, prefix, off }: BackupList,
   name: string,
@@ -45,6 +50,7 @@ export function chooseBackup(
       `there is no backup of ${name}${from ? ` from ${from}` : ""}${at ? ` until ${at}` : ""} under ${prefix}; ${listHint}`,
     );
 
+  // Each repository has the backups of one copy of the data. Find the node that last had each copy.
   const nodes = new Set(new Map(usable.map(({ repository, node }) => [repository, node])).values());
   if (nodes.size > 1)
     throw new CommandFailed(
@@ -86,7 +92,11 @@ export function commonTime({ backups }: BackupList, { time }: Backup, names: rea
   return closest.reduce((latest, backup) => (backup.time > latest ? backup.time : latest), time);
 }
 
-/** Returns the reasons why the user may want another backup. */
+/**
+ * Returns warnings about the backup that was chosen for a restore. There are four cases: backups were turned
+ * off later, the chosen backup may be incomplete, a newer but incomplete backup exists, or the data shrank by
+ * more than half after an earlier backup.
+ */
 export function warningsOn({ backups, off }: BackupList, chosen: Backup, options: RestoreOptions): string[] {
   const { name, time, repository } = chosen;
   const history = backups.filter(backup => backup.repository === repository);

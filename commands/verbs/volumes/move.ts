@@ -37,6 +37,7 @@ export async function move(session: Session, name: string, to: string, from?: st
     { action: "move", name, to: target.hostname, source },
     async manager => {
       const plan = await manager.response<Plan>();
+      // If the data is already on the target, only the copies that an earlier move has left need to be removed.
       if ("isThere" in plan) {
         report(`${name} is on ${target.name}`);
         return plan.old.map(hostname => ({ name, disk: new Disk(session, hostname) }));
@@ -44,6 +45,7 @@ export async function move(session: Session, name: string, to: string, from?: st
 
       const origin = new Disk(session, plan.from);
       const { names, uncreated } = plan;
+      // After "go", the manager stops the services. After "done", it starts them on the target.
       const lock = await manager.response<VolumeLock>("go");
       const { stopped } = lock;
 

@@ -38,7 +38,10 @@ const isCopyOf = (name: string) => (copy: Copy) =>
   ["current", "held"].includes(copy.state) &&
   (copy.name === name || Object.values(copy.patterns ?? {}).some(pattern => new RegExp(pattern).test(name)));
 
-/** Restores volumes and paths. @param words - Their names, and optionally a node. */
+/**
+ * Restores the named volumes and paths, each from the newest backup that the options allow.
+ * @param words - The names, optionally followed by the node to restore to.
+ */
 export async function restore(
   session: Session,
   words: readonly string[],
@@ -71,6 +74,7 @@ export async function restoreMissing(session: Session, options: RestoreOptions):
     inspectData(session),
   ]);
 
+  // Consider the data that a service is waiting for, that has a backup, or whose backups are turned off.
   const awaited = missed.map(({ name }) => name);
   const names = [...new Set([...awaited, ...list.backups.map(({ name }) => name), ...list.off])];
   const missing = names.filter(name => awaited.includes(name) || !copies.some(isCopyOf(name)));
@@ -114,6 +118,7 @@ class Restore {
   public async run(items: readonly Item[]): Promise<void> {
     const { session, list, options } = this;
     const { copies, missed } = await inspectData(session);
+    // Plan a swap, which replaces existing files with a backup, for each item that a node already has.
     const swaps: Swap[] = [];
     for (const item of items) {
       // A service may wait for its own copy, while another node has data of the same name.
@@ -126,6 +131,7 @@ class Restore {
       );
     }
     const names = items.map(({ name }) => name);
+    // Tell the user how the restore affects the services, and ask for confirmation.
     const effects = await Manager.request<Effects>(session, {
       action: "check-restore",
       names,
@@ -144,6 +150,7 @@ class Restore {
       throw new CommandFailed("nothing was restored");
 
     const missing = items.filter(item => !swaps.some(({ name }) => name === item.name));
+    // Restore. `contents` describes each volume's state, and is printed if the restore stops early.
     await reportingContents(session, async contents => {
       for (const { name } of swaps) contents.set(name, "is unchanged");
       for (const { name } of missing) contents.set(name, "is not restored");
@@ -162,7 +169,7 @@ class Restore {
    * path. Returns an empty list if there are no files to replace.
    */
   private async swapFor({ backup, name, to }: Item, allCopies: readonly Copy[]): Promise<Swap[]> {
-    // The import decides about a copy on a node that the program no longer has.
+    // Consider only the nodes that the Pulumi program declares, and only the node `to` if the user chose one.
     const hostnames = this.session.cluster.nodes.map(({ hostname }) => hostname);
     const copies = allCopies.filter(
       ({ hostname }) => hostnames.includes(hostname) && [hostname, ""].includes(to),
@@ -174,6 +181,7 @@ class Restore {
     if (hostsWithData.size > 1)
       throw new CommandFailed(`several nodes have a copy of ${name}: name the node after the volume`);
 
+    // If no node has the path itself, use the node that has its parent or child.
     const overlapping = copies.find(
       copy =>
         copy.state === "current" &&
@@ -193,6 +201,7 @@ class Restore {
     const { session, options } = this;
     const names = items.map(({ name }) => name);
     const newest = items.map(({ backup }) => backup).reduce((a, b) => (b.time > a.time ? b : a));
+    // If all volumes of the services are restored, warn only if other backups are closer to each other in time.
     if (notRestored.length === 0) {
       const time = commonTime(this.list, newest, names);
       return time === newest.time || options.as !== undefined || newest.isIncomplete
@@ -200,6 +209,7 @@ class Restore {
         : [`${restoreCommand(names, time, options)} selects backups that are closer in time`];
     }
 
+    // Otherwise suggest a command that also restores the services' other volumes.
     const list = await listBackups(session, [...names, ...notRestored], options.prefix);
     const restorable = notRestored.filter(
       name => !list.off.includes(name) && list.backups.some(backup => backup.name === name),
@@ -237,6 +247,7 @@ class Restore {
       const to =
         item.to || (awaited.includes(name) ? "" : (hostByFormerNode.get(backup.node) ?? sameNamedHost ?? ""));
       try {
+        // Restoring a nested path has already created its parent, whose files must then be replaced.
         const hasNestedPath = items.some(other => isInside(other.name, name));
         const swaps = hasNestedPath ? await this.swapFor(item, (await inspectData(session)).copies) : [];
         if (swaps.length > 0) await replaceData(session, swaps, options, contents);
@@ -257,7 +268,10 @@ class Restore {
   }
 }
 
-/** Lists the one-offs and `pre_start` hooks that the user may have to run again on the restored data. */
+/**
+ * Prints the commands that may be database migrations, which the user may have to repeat after a restore: the
+ * services that run only once (one-offs), and the `pre_start` hooks.
+ */
 function reportMigrations({ report }: Session, { oneOffs, withPreStart }: Effects): void {
   const commands = [
     ...oneOffs.map(name => `digitalocean-swarm run ${name}`),

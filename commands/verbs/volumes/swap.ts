@@ -116,7 +116,12 @@ export function download(
   });
 }
 
-/** Downloads all backups, and then swaps them in during one stop of their services. */
+/**
+ * Replaces the files of volumes and paths with backups. Downloads each backup into a spare volume or path
+ * (`kept`), stops the services once, and exchanges the files, so that the spare ends up with the former
+ * files.
+ * @param contents - Is updated with what each volume contains, for the report after an interruption.
+ */
 export async function replaceData(
   session: Session,
   swaps: readonly Swap[],
@@ -155,6 +160,7 @@ export async function replaceData(
   }
 }
 
+/** Groups the planned replacements of files by the node on whose disk they happen. */
 function byDisk(swaps: readonly Swap[]): [Disk, Swap[]][] {
   const disks = new Map(swaps.map(({ disk }) => [disk.hostname, disk]));
   return [...disks].map(([hostname, disk]) => [disk, swaps.filter(swap => swap.disk.hostname === hostname)]);
@@ -176,7 +182,8 @@ async function swapAll(session: Session, swaps: readonly Swap[], contents: Conte
     setStage(contents, nodeSwaps, result);
   };
 
-  // These descriptions stay true wherever the command is interrupted.
+  // First store descriptions of the volumes that stay true even if the exchange is interrupted.
+  // `kept` is the spare volume with the download. "Doubts" are the jobs whose output may be incomplete.
   const { formerDoubts } = await saveOrigins(
     session,
     swaps.flatMap(({ backup, name, kept }) => [
