@@ -22,7 +22,10 @@ export function certificateNames(domains: readonly string[], records: readonly s
 
 /**
  * Creates the certificate.
- * @param zones - Resolves once the DNS zones are checked. DigitalOcean issues certificates only for domains in its own DNS.
+ * @param zones - Resolves once the DNS zones are checked. DigitalOcean issues certificates only for domains in its own
+ * DNS.
+ * @param ingress - The Pulumi name of the `SwarmIngress`.
+ * @param names - The host names that the certificate must cover.
  */
 export function makeCertificate(
   ingress: string,
@@ -44,7 +47,9 @@ export function makeCertificate(
 
 /**
  * Returns the certificate's name, or `undefined` to let Pulumi choose it. If DigitalOcean failed to renew the
- * certificate, returns a new name, which makes Pulumi replace the certificate.
+ * certificate, returns a new name, which makes Pulumi replace the certificate. A certificate that was never verified
+ * is replaced too. A replacement keeps its name until the host names change.
+ * @param names - The host names that the certificate must cover.
  */
 async function chooseCertificateName(
   ingress: string,

@@ -54,6 +54,8 @@ export class SwarmIngress extends pulumi.ComponentResource {
 
     const owner = { errorPrefix: reader.errorPrefix, ingress: name, parent: this };
     const site = siteOf(args.cluster, hasBalancer, reader.errorPrefix);
+
+    // Find each domain's DNS zone, and check the zones' name servers.
     const zones = (hasDns ? domains : []).map(wanted => ({
       ...wanted,
       zone: pulumi.output(zoneOf(owner, wanted)),
@@ -67,6 +69,8 @@ export class SwarmIngress extends pulumi.ComponentResource {
     const [proxyDeployed, onProxyDeployed] = deferred<pulumi.Resource>();
     const formerAddress = balancerWithoutProxyProtocol(name);
     const dependsOn = formerAddress.then(async address => (address ? [await proxyDeployed] : []));
+
+    // Create the certificate and the load balancer, if the ingress has them.
     const certificateName = certificateNames
       ? makeCertificate(name, certificateNames, checkedZones, this).name
       : parsedArgs.certificate;
@@ -80,6 +84,8 @@ export class SwarmIngress extends pulumi.ComponentResource {
 
     const firewall = this.makeFirewall(name, site, balancer);
     const isOpen = known(firewall.id);
+
+    // Create the DNS records. If this update turns the load balancer on or off, they wait for the proxy to switch.
     const recordDependencies = switchOf(name, site.controlAddress, balancerAddress).then(async change => {
       if (!change || (balancer && (await wasSkipped(balancer)))) return [];
       void log.warn(interruptionOf(change, hasDns, parsedArgs.letsEncrypt?.retrySeconds), this);
@@ -110,6 +116,7 @@ export class SwarmIngress extends pulumi.ComponentResource {
     );
     onProxyDeployed(known(proxy.services).then(() => proxy));
 
+    // Resolve `access` once the proxy, the firewall and the DNS records exist.
     const isReady = Promise.all(
       [proxy.services, firewall.id, ...records.map(({ id }) => id)].map(output => known<unknown>(output)),
     );

@@ -156,6 +156,8 @@ function machinesOf(state: LastState, cluster: string, tag = ""): Pick<LastClust
     taggedDroplet?: LastResource<DropletOutputs>,
   ): boolean => {
     if (!urn.includes(":NodePool$") || !name.startsWith(`${cluster}-`)) return false;
+
+    // If the name fits several clusters, the droplet's tag decides. Without a droplet, the longest cluster name wins.
     const otherCandidates = clusters.filter(other => other !== cluster && name.startsWith(`${other}-`));
     if (otherCandidates.length === 0) return true;
     return (

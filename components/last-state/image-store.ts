@@ -4,8 +4,8 @@ import type { CommandOutputs } from "./commands";
 import { lastState } from "./read";
 
 /**
- * Returns whether the last update left the image store enabled on any node. swarm/updates/timers.ts sets the
- * triggers.
+ * Returns whether the last `pulumi up` left the cluster's image store enabled on any node. Each node has a Command
+ * `CLUSTER-NODE-image-store`, whose second trigger is "off" if the store is disabled: see swarm/updates/timers.ts.
  */
 export async function hadImageStore(cluster: string): Promise<boolean> {
   return (await lastState())
@@ -16,7 +16,10 @@ export async function hadImageStore(cluster: string): Promise<boolean> {
     );
 }
 
-/** Returns the stacks whose last successful deployment has used the store. */
+/**
+ * Returns the names of the stacks whose last successful deployment used an image from the cluster's image store. The
+ * triggers of the Command `STACK-stack-deploy` contain the deployed compose file.
+ */
 export async function stacksOnImageStore(): Promise<string[]> {
   return (await lastState())
     .all<CommandOutputs>("Command")

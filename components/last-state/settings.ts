@@ -55,6 +55,7 @@ export function runningSettings(
  * swarm.
  */
 function swarmSettingsOf(commands: Commands, cluster: string): Record<string, string | number | undefined> {
+  // The Command that formed the swarm is named `CLUSTER-bootstrap`, or `CLUSTER-bootstrap-gN` in generation N.
   const [, bootstrap] =
     [...commands].find(([name]) => name.replace(/-g\d+$/, "") === `${cluster}-bootstrap`) ?? [];
   const bootstrapInput = valuesIn(bootstrap?.stdin);

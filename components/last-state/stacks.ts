@@ -88,6 +88,9 @@ export async function historyOf(namePrefix: string, name: string): Promise<Stack
   namesInProgram().add(name);
   const state = await lastState();
   const lastStacks = stacksIn(state);
+
+  // The trigger of the last upload of the scripts has the form `HASH #ATTEMPT`. If that attempt succeeded, the deploy
+  // Command has the same trigger.
   const [uploadTrigger = "#0"] =
     state.byName<CommandOutputs>("CopyToRemote").get(`${namePrefix}-stack-scripts`)?.triggers ?? [];
   const deployedFor = state.byName<CommandOutputs>("Command").get(`${namePrefix}-stack-deploy`)?.triggers;

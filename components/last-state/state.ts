@@ -36,12 +36,16 @@ export interface LastResource<Outputs> {
 export class LastState {
   private readonly byType = new Map<string, LastResource<object>[]>();
 
-  /** @param readError - Why the state could not be read. If this is set, `resources` is empty. */
+  /**
+   * Indexes the resources by the last part of their type, such as `Droplet`.
+   * @param readError - Why the state could not be read. If this is set, `resources` is empty.
+   */
   public constructor(
     private readonly resources: OutputsByUrn,
     public readonly readError?: string,
   ) {
     for (const [urn, { outputs = {} }] of Object.entries(resources)) {
+      // A URN has the form `urn:pulumi:STACK::PROJECT::TYPES::NAME`.
       const [, , types = "", ...name] = urn.split("::");
       const type = types.slice(types.lastIndexOf(":") + 1);
       const key = types.includes("command:local:") ? `local ${type}` : type;

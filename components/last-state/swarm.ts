@@ -36,6 +36,11 @@ export class LastSwarm {
   private readonly copies: ReadonlyMap<string, Partial<CommandOutputs>>;
   private readonly localCommands: ReadonlyMap<string, Partial<CommandOutputs>>;
 
+  /**
+   * Indexes the Commands and the file uploads of a Pulumi state.
+   * @param namePrefix - The swarm's Pulumi name, with which the names of its Commands begin.
+   * @param pending - The Commands that were replaced, but are not deleted yet.
+   */
   public constructor(
     state: LastState,
     private readonly namePrefix: string,
@@ -128,14 +133,21 @@ export class LastSwarm {
     });
   }
 
-  /** The values of `swarm.generation` for which a swarm was initialised or recovered. */
+  /**
+   * The values of `swarm.generation` for which a swarm was initialised or recovered. They are read from the Commands'
+   * names: `bootstrap` for generation 0, and `bootstrap-gN` for generation N.
+   */
   public get generations(): number[] {
     return this.withPending.flatMap(({ name }) =>
       /^bootstrap(-g\d+)?$/.test(name) ? Number(name.slice("bootstrap-g".length)) : [],
     );
   }
 
-  /** Returns a cluster's managers that have joined the swarm of a generation, and have not been removed since. */
+  /**
+   * Returns a cluster's managers that have joined the swarm of a generation, and have not been removed since. The
+   * triggers of a join Command are the droplet's ID, and a string that begins with the generation.
+   * @param generation - A value of `swarm.generation`, which the user increases to form a new swarm.
+   */
   public managersOf(generation: number): { readonly name: string; readonly dropletId: string }[] {
     return this.withPending.flatMap(({ name, outputs: { triggers = [] } }) =>
       /^manager-\d.*-join$/.test(name) && parseInt(triggers[1] ?? "0") === generation

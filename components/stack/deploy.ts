@@ -195,6 +195,8 @@ function logServices({ name, parent }: StackContext, { file }: Compose): void {
 /**
  * Sends the built images to the cluster's image store unless the stack is unchanged, and then returns the trigger
  * `attempt`. The deploy Command waits for that trigger, so a failed build leaves the old Command in the state.
+ * @param attempt - Identifies this deployment's inputs. The stack is unchanged if the last successful deployment had
+ * the same trigger.
  */
 async function afterUpload(context: StackContext, planned: Plan["upload"], attempt: string): Promise<string> {
   const upload = await planned;
@@ -228,6 +230,7 @@ function watchManager(
   if (pulumi.runtime.isDryRun()) return;
   // The upload begins when `attempt` has resolved, which is after the images are built.
   pulumi.output({ login: connection, sshFrom: cluster?.sshFrom, attempt }).apply(({ login, sshFrom }) => {
+    // `begin` starts the watch, and returns the function that ends it. The URN resolves when the upload has finished.
     const { host, port = 22 } = login.proxy ?? login;
     copied.urn.apply(silence().begin({ host, port, sshFrom: login.proxy ? undefined : sshFrom }));
   });

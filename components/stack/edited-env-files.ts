@@ -39,8 +39,8 @@ export function editedEnvFileNotes(stack: string, merged: Merged, warnings: read
 }
 
 /**
- * Returns whether a local env file differs from its stored copy in a variable that production needs. A local value
- * that equals the value in the stack's `variables` is not a difference.
+ * Returns whether a local env file differs from its copy in the stack's `storedFiles`. Ignores variables that are only
+ * for local use, and local values that equal the overriding value in the stack's `variables`.
  */
 function differsFromCopy(file: string, { disk, file: compose }: Merged): boolean {
   const local = readLocalEntries(file);
@@ -62,18 +62,21 @@ function isFromGit(file: string): boolean {
 }
 
 /**
- * Returns the latest time, in milliseconds, at which an entry of `storedFiles` can have changed. Uses Git's history
- * if the entry is committed, and otherwise the modification time of the configuration file.
+ * Estimates when the copy of an env file in Pulumi's configuration was last changed, in milliseconds since the epoch.
+ * The estimate is never too early.
+ * @param configFile - The path of Pulumi.STACK.yaml, which has the copy at `stacks.<stack>.storedFiles.<key>`.
  */
 function lastChangeOfCopy(configFile: string, stack: string, key: string): number {
   const folder = path.dirname(configFile);
   const name = path.basename(configFile);
   const savedAt = statSync(configFile).mtimeMs;
 
+  // If the copy has uncommitted changes, only the configuration file's modification time is known.
   const committed = findCopy(git(folder, "show", `HEAD:./${name}`) ?? "", stack, key);
   if (!committed || committed.json !== findCopy(readFileSync(configFile, "utf8"), stack, key)?.json)
     return savedAt;
 
+  // Get the time, in seconds, of the last commit that changed the copy's lines.
   const log = git(
     folder,
     "log",
@@ -87,7 +90,10 @@ function lastChangeOfCopy(configFile: string, stack: string, key: string): numbe
   return log ? Math.min(savedAt, (parseInt(log) + 1) * 1000) : savedAt;
 }
 
-/** Returns an encrypted copy in the text of Pulumi.STACK.yaml, and its range of lines as `FIRST,LAST`. */
+/**
+ * Finds the entry `stacks.<stack>.storedFiles.<key>` in the text of Pulumi.STACK.yaml. Returns the entry as JSON, and
+ * its line numbers as `FIRST,LAST`. Returns `undefined` if there is no such entry.
+ */
 function findCopy(text: string, stack: string, key: string): { json: string; lines: string } | undefined {
   const document = parseDocument(text, { schema: "failsafe", uniqueKeys: false });
   const copy = [`${pulumi.getProject()}:stacks`, "stacks"]

@@ -17,7 +17,11 @@ export interface Mounts {
   readonly new_mounts: string[];
 }
 
-/** Returns the mounts of earlier deployments, and those that a translated compose file adds. */
+/**
+ * Returns the volumes and host paths that earlier deployments of a stack mounted, and those that the compose file
+ * `file` mounts for the first time. `deployedFor[0]` is the last deployed compose file, with its secrets masked as
+ * `HIDDEN`.
+ */
 export function mountsOf(
   stack: string,
   file: unknown,
@@ -45,10 +49,13 @@ function sourcesIn(stack: string, file: unknown): string[] {
 }
 
 /**
- * Saves the mounts in a Command that runs nothing. It is updated in place before each deployment, so the list survives a
- * deployment that fails or is interrupted. For the same reason, the Command stores what the next preview compares with.
- *
- * @param copied - The upload of the scripts. Waiting for it keeps a mount out of the list while the manager is unreachable.
+ * Saves the mounts in a Command that runs nothing. It is updated in place before each deployment, so the list survives
+ * a deployment that fails or is interrupted. For the same reason, the Command stores what the next preview compares
+ * with.
+ * @param copied - The upload of the scripts. Waiting for it keeps a mount out of the list while the manager is
+ * unreachable.
+ * @param snapshot - The hashes of the settings that are about to be deployed.
+ * @param attempt - The trigger that identifies this deployment. If `deployedFor` includes it, the stack is unchanged.
  */
 export function saveMounts(
   { resourceName, name, parent, clusterId, history }: StackContext,

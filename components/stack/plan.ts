@@ -36,7 +36,8 @@ export interface Plan {
 
 /**
  * Reads and validates the stack's compose files. The Outputs fail with an InvalidArgsError that lists every validation
- * error.
+ * error. Also logs the notes and warnings, and starts the image builds. Returns the stack both with its secret values
+ * (`real`) and with placeholders (`redacted`).
  */
 export function planOf(context: StackContext): Plan {
   const { errorPrefix, settingPrefix, name, args, cluster, history, openPorts, parent } = context;

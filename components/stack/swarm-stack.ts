@@ -104,7 +104,10 @@ export class SwarmStack extends pulumi.ComponentResource {
   }
 }
 
-/** Returns the services of a deployment, once their URLs have been checked. */
+/**
+ * Returns the services that the deploy Command has printed. Unless Pulumi has skipped that Command, first checks the
+ * services' URLs, and warns if `pull_policy: always` had no effect because the stack is unchanged.
+ */
 function servicesOf(
   context: StackContext,
   plan: Plans.Plan,

@@ -82,7 +82,10 @@ export async function checkUrls(context: StackContext, deployed: Deployed): Prom
     );
 }
 
-/** Checks the URLs that a cluster without an ingress has at its control endpoint. */
+/**
+ * For a cluster without an ingress, requests the stack's open HTTP ports at the manager's address, and returns their
+ * statuses. After a new deployment, a port that does not respond is retried for `PORT_TIMEOUT_MS`.
+ */
 async function checkPorts(
   { cluster, connection }: StackContext,
   { services, stdout, isNew }: Deployed,

@@ -54,14 +54,23 @@ export class VariableSources {
     this.services = new Map(definitions.map(([key, service]) => [deployedName(key), service]));
   }
 
-  /** Returns the sources of a variable in a service's environment. */
+  /**
+   * Returns the places, such as an env file or the stack's `variables`, that supply the value of a service's
+   * environment variable `name`: the place that defines the variable, and the places that define each `${OTHER}` in
+   * its value.
+   */
   public of(service: string, name: string): Source[] {
     const { source, references } = this.definitionOf(service, name);
     const referenced = this.ofReferences(references);
+
+    // Omit the compose file if it takes the value from other variables, as in `PASSWORD: ${DB_PASSWORD}`.
     return source === COMPOSE_FILE && referenced.length > 0 ? referenced : [source, ...referenced];
   }
 
-  /** Returns where a service's environment variable is defined, without following references to other variables. */
+  /**
+   * Returns where a service's environment variable is defined, without following references to other variables. The
+   * stack's `environment` takes precedence over the service's `environment`, which takes precedence over `env_file`.
+   */
   public definitionOf(service: string, name: string): Definition {
     if (getOwnProperty(getOwnProperty(this.sources.environment, service), name) !== undefined)
       return {
@@ -89,6 +98,8 @@ export class VariableSources {
     const { services, jobs, secrets, configs } = this.loaded.tree;
     const partsOf = (...trees: unknown[]) => trees.flatMap(tree => Object.values(treeOf(tree))).map(treeOf);
     const settings = partsOf(services, jobs).map((service): Tree => ({ ...service, environment: undefined }));
+
+    // A build argument or a hook's variable without a value inherits the variable of the same name.
     const passedOn = settings
       .flatMap(({ build, pre_start }) => [
         treeOf(build).args,
@@ -162,7 +173,11 @@ export class VariableSources {
     return lines;
   }
 
-  /** Finds the last line that sets a variable. */
+  /**
+   * Finds the last of the env files that sets the variable `name`. Returns the variables that the value refers to, and
+   * the value's source: the local file, its copy in `storedFiles`, or the stack's `variables` if they override that
+   * copy.
+   */
   private lineOf(files: readonly Omit<EnvFile, "report">[], name: string): Definition | undefined {
     const { disk } = this.loaded;
     for (const file of [...files].reverse()) {

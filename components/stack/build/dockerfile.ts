@@ -114,6 +114,7 @@ export function stagesOf(build: Build): Stage[] {
         stage.volumes.push(...words);
         break;
       case "RUN": {
+        // A `--mount` without `from=` and without another type than `bind` gives the command the build context.
         const bindMounts = /--mount=(?!\S*(type=(?!bind)|from=))/.test(flags)
           ? [{ from: build.context, to: stage.workdir }]
           : [];
@@ -146,7 +147,11 @@ export function imageOf(build: Build): Stage {
   return stagesOf(build).findLast(({ name }) => !target || name === target) ?? emptyStage();
 }
 
-/** Returns the paths at which a build's `copies` put a local file or folder. */
+/**
+ * Returns the paths in an image at which a local file or folder ends up. Returns no paths if `.dockerignore` excludes
+ * it.
+ * @param copies - The source and the destination of each `COPY` or `ADD`.
+ */
 export function destinationsOf(local: string, build: Build, copies: readonly Copy[]): string[] {
   if (isIgnored(build, local)) return [];
   return copies

@@ -83,9 +83,12 @@ function parse(line: string): Pattern {
   const written = isException ? line.slice(1).trim() : line;
   if (written === "") throw new SyntaxError();
 
+  // Normalize the path, and remove its leading and trailing slash.
   const text = path.posix.normalize(written).replaceAll(/^\/(?=.)|(?<=.)\/$/g, "");
   if (isException && text === "/") throw new SyntaxError();
   const hasWildcard = /[*?[\]\\^]/.test(text);
+
+  // Find the literal text before the first wildcard. A pattern with alternatives has no such prefix.
   const prefix = hasWildcard ? text.replace(/.*\|.*|[*?[\]\\^].*|.?\{.*/s, "") : text;
   return { isException, prefix, hasWildcard, matches: matcherOf(text) };
 }
@@ -95,6 +98,7 @@ function parse(line: string): Pattern {
  * @throws SyntaxError if the pattern is invalid.
  */
 function matcherOf(text: string): (name: string) => boolean {
+  // A literal pattern, with at most a `**` at one end, needs only a string comparison.
   const isPlain = (part: string) => !/[*?[\]\\]/.test(part);
   if (isPlain(text)) return name => name === text;
   if (text === "**") return () => true;
@@ -102,6 +106,7 @@ function matcherOf(text: string): (name: string) => boolean {
     return name => name.endsWith(text.slice(2)) || `/${name}` === text.slice(2);
   if (text.endsWith("**") && isPlain(text.slice(0, -2))) return name => name.startsWith(text.slice(0, -2));
 
+  // Convert any other pattern to a regular expression. `isInClass` is true between `[` and `]`.
   let isInClass = false;
   // In a pattern with a wildcard, BuildKit does not escape `|` and `{2}`, so they act as regular expression syntax.
   const tokens = /\*\*\/?|\\\W|\{\d+,?\d*\}|[*?.+(){}$[\]]/gu;

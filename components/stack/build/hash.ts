@@ -45,7 +45,8 @@ export class Hasher {
 
   /**
    * Returns a hash of a build that ignores the stack's compose files, and the commit's hash in arguments and labels. A
-   * deployment uses this hash to tell whether the code has changed since a rollback.
+   * deployment uses this hash to tell whether the code has changed since a rollback. The result has the form
+   * `SOURCES+REDEPLOY`, where the second part is a hash of the stack's `redeploy` argument.
    */
   public sourceOf(build: Build, commit: string): string {
     const withoutCommit = (value: string) =>
@@ -66,7 +67,10 @@ export class Hasher {
     return createHash("sha256").update(JSON.stringify(inputs)).digest("hex").slice(0, 16);
   }
 
-  /** Returns the entries of a build's context, and their hash. */
+  /**
+   * Returns the files of a build context with two hashes: `hash` covers all files, and `sourceHash` omits the stack's
+   * compose files. The result is cached.
+   */
   public contextOf(build: Build): Context {
     const key = `${build.context} ${ignoreFileOf(build)}`;
     const cached = this.contexts.get(key);

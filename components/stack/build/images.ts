@@ -56,6 +56,8 @@ export interface ProvidedImages {
  * Writes the names of the built images into both copies of the stack (with real and with masked secrets). Except in a
  * preview or a unit test, also builds and pushes the images that their registry lacks.
  * @throws UserError if an image cannot be built or pushed.
+ * @returns The hash of each image's sources. If the images go to the cluster's image store instead of a registry, also
+ * returns the `Upload` that builds and sends them.
  */
 export async function provideImages(
   real: Compose,
@@ -73,6 +75,8 @@ export async function provideImages(
 
   const changed = runs.filter(({ image }) => !deployed.includes(`"${image}"`));
   const usesStore = repository === CLUSTER_REPOSITORY;
+
+  // Check that this machine can build the images that the last deployment did not have.
   if (hasEngine() && settings.isNew && changed.length > 0) {
     const check = requireDocker(changed, settings);
     stackChecks().push(check);
@@ -127,7 +131,13 @@ export function repositoryErrors(repository: string): ValidationError[] {
   return [{ path: "build.repository", reason }];
 }
 
-/** Reads each build's files. Returns the content hashes by service, and the validation errors. */
+/**
+ * Reads each build's files. Returns the content hashes by service, and the validation errors. Warns about leaked
+ * secrets and mismatched platforms.
+ * @param real - The stack with its secret values.
+ * @param masked - The same builds with each secret variable replaced by a placeholder.
+ * @param redeploy - The stack's `redeploy` argument, which is part of each hash.
+ */
 export function checkBuilds(
   real: Compose,
   masked: Compose["builds"],
@@ -179,7 +189,11 @@ function setImages({ file: { services } }: Compose, images: ReadonlyMap<string, 
   }
 }
 
-/** Returns one `BuildRun` for each distinct image. Several services may share an image. */
+/**
+ * Returns the settings for building each distinct image, with functions that mask secrets in the output and log the
+ * progress. Several services may share an image.
+ * @param images - Maps each service to the name of its image.
+ */
 function runsOf(real: Compose, images: ReadonlyMap<string, string>, settings: BuildSettings): BuildRun[] {
   const { redeploy, secrets, parent } = settings;
   const runs = new Map<string, BuildRun>();

@@ -88,6 +88,8 @@ export function privateFilesIn(
   const uncommitted = [...new Set([...stack.secretFiles.map(inContext), ...envFiles])].filter(
     file => files.includes(file) && !isCommitted(absolutePathOf(file)),
   );
+
+  // A file that a Dockerfile names cannot go into `.dockerignore`, so each such file gets a separate warning.
   const stages = Object.values(stack.builds)
     .filter(other => ignoreFileOf(other) === ignoreFileOf(build))
     .map(imageOf);
@@ -114,6 +116,7 @@ export function privateFilesIn(
     .filter(folder => files.some(file => file.startsWith(`${folder}/`)));
   if (secrets.length + dataFolders.length === 0) return warnings;
 
+  // Write one warning for the other files, with the lines to add to `.dockerignore`.
   const kinds = [secrets.length > 0 && "secrets", dataFolders.length > 0 && "data"]
     .filter(Boolean)
     .join(" and ");

@@ -21,6 +21,7 @@ export function uncommittedFilesIn(service: string, build: Build, entries: reado
   const edited = gitFiles(context, "diff", "--name-only", "--relative", "HEAD", "--");
   if (!edited) return [];
 
+  // Collect the local files that the Dockerfile copies.
   const stage = imageOf(build);
   const copies = [...stage.copies, ...stage.inputs, ...stage.runs.flatMap(run => run.copies)];
   const roots = [...new Set(copies.map(({ from }) => from))].map(patternOf);
@@ -34,6 +35,7 @@ export function uncommittedFilesIn(service: string, build: Build, entries: reado
   // Git lists an ignored folder or a submodule as one name. The loop also visits the folders that it adds.
   for (const file of copied) copied.add(path.dirname(file));
 
+  // List the copied files that differ from the commit.
   const untrackedFiles = (...flags: string[]) =>
     gitFiles(context, "ls-files", "--others", "--exclude-standard", ...flags) ?? [];
   const kinds = {

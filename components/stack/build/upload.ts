@@ -49,7 +49,10 @@ export class Upload {
     setMaxListeners(0, this.stopper.signal);
   }
 
-  /** Starts the builds of a new stack, while its droplets boot. A failure is shown at once, and `send` then fails. */
+  /**
+   * Starts all image builds in the background while a new stack's droplets boot. A failed build is logged as a warning
+   * at once, unless the builds were cancelled, or `send` is already running and will report the failure.
+   */
   public startBuilds(): void {
     for (const run of this.runs)
       allBuilt(this.errorPrefix, [run], () => this.build(run)).catch((error: unknown) => {
@@ -61,7 +64,10 @@ export class Upload {
       });
   }
 
-  /** Starts builds while Pulumi compares the cluster. `send` reports a failure, unless the store already has that image. */
+  /**
+   * Starts image builds in the background while Pulumi checks the cluster's resources. Failures are ignored here:
+   * `send` awaits the same builds later, and reports a failure if the cluster lacks that image.
+   */
   public startEarly(runs: readonly BuildRun[]): void {
     for (const run of runs) {
       this.earlySteps.set(run, "starting");

@@ -23,6 +23,8 @@ const CLOSERS: Readonly<Record<string, string>> = { '"': '"', "'": "'", "`": "`"
 export function wordsOf(line: string, report: (reason: string) => void): string[] | undefined {
   const words: string[] = [];
   let word: string | undefined;
+
+  // The character that ends the current quotation. Empty outside quotes.
   let closer = "";
   const add = (part: string) => (word = (word ?? "") + part);
   const keepsDelimiters = () => closer === "`" || closer === ")";

@@ -104,11 +104,17 @@ const NOTHING: Omit<Compose, "errors"> = {
 /** Reads and translates a stack's compose files, collecting all validation errors instead of stopping at the first. */
 export const readCompose = (sources: Sources): Compose => inspectCompose(sources).compose;
 
-/** Like `readCompose`, but also returns the merged files, unless they are too large. */
+/**
+ * Reads a stack's compose files. Returns their translation for Swarm with all validation errors (`compose`), and the
+ * untranslated files (`merged`). If the files exceed a size limit, returns an empty stack with that one error.
+ */
 export function inspectCompose(sources: Sources): { compose: Compose; merged?: Merged } {
   const collector = new ErrorCollector();
   try {
     const { merged, ...compose } = loadAndTranslate(sources, collector);
+
+    // For a stack in Pulumi's configuration, an error about an unset variable names the command that sets the
+    // variable.
     const errors = collector.all.map(error =>
       sources.settingPrefix && error.variable
         ? { ...error, reason: error.reason.replace(ADD_VARIABLE, setValue(error.variable, sources)) }
@@ -191,6 +197,8 @@ function loadAndTranslate(
 
   // From here on, `used` also gets the names that the lines of an `env_file` refer to.
   const referenced = new Set([...used, ...deployed.flatMap(inheritedNames)]);
+
+  // Check and translate each service.
   const awaited = awaitedIn(file);
   const services = mapValues(file.services ?? {}, (service, name) => {
     if (!service.image && !getOwnProperty(builds, name))
@@ -212,6 +220,7 @@ function loadAndTranslate(
     return translate(name, mounted, awaited.completed.has(name), translation);
   });
 
+  // Warn about the mounts, ports and variables that exist locally, but do not reach production.
   const deployedServices = Object.entries(file.services ?? {}).map(([name, declared]) => ({
     name,
     declared,

@@ -17,7 +17,11 @@ export const errorMarker = (reason: string, variable?: string, isRequired = fals
 
 export const hasErrorMarker = (text: string): boolean => text.includes("\0");
 
-/** Reports the errors that the markers in a string encode. */
+/**
+ * Reports the errors that interpolation has embedded in a string as markers: hex-encoded messages between NUL
+ * characters. A NUL character without any marker is an error too.
+ * @param at - The string's key path in the compose file.
+ */
 export function reportMarkers(text: string, at: string, addError: AddError): void {
   if (!hasErrorMarker(text)) return;
 
@@ -27,8 +31,13 @@ export function reportMarkers(text: string, at: string, addError: AddError): voi
     addError(at, Buffer.from(hex, "hex").toString(), variable ? { kind: "unset-variable", variable } : {});
 }
 
-/** If a string starts with the marker of an unset variable that is not required, returns its name and the rest. */
+/**
+ * If a string starts with the placeholder that interpolation inserts for an unset variable, returns the variable's
+ * name and the remaining text. Otherwise, or if the variable is required (`${NAME:?}`), returns the whole string as
+ * `rest`.
+ */
 export function leadingUnset(text: string): { variable?: string; rest: string } {
+  // Group 2 is the variable's name. Group 3 is present if the variable is required.
   const [marker] = text.matchAll(MARKER);
   return marker?.index === 0 && !marker[3]
     ? { variable: marker[2], rest: text.slice(marker[0].length) }

@@ -31,6 +31,9 @@ export class ErrorCollector {
   /** Records an error at a key path of the merged compose files, such as `services.web.image`. */
   public readonly addError: AddError = (at, reason, details) => {
     if (this.all.length >= MAX_ERRORS) return;
+
+    // Merging renumbers list items. For a path such as `services.web.ports[2]`, report the item's original file and
+    // index.
     const [, service = "", key = "", index, rest] = /^services\.([^.]+)\.(\w+)\[(\d+)\](.*)$/.exec(at) ?? [];
     const item = listOf(getOwnProperty(treeOf(getOwnProperty(this.services, service)), key))[Number(index)];
     const origin = isTree(item) ? this.origins.get(item) : undefined;

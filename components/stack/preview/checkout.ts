@@ -30,7 +30,8 @@ export function checkoutWarnings(folder: string, live?: Origin & Partial<LiveRel
 
 /**
  * Returns a warning if another person has released uncommitted changes. Those changes count as pulled once this
- * checkout has a later commit by the same person.
+ * checkout has a later commit by the same person. The second parameter describes the running release: `dirty` is set
+ * if it had uncommitted changes, and `restores` is set if it is a rollback.
  */
 function uncommittedWarnings(
   folder: string,

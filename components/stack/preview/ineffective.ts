@@ -20,6 +20,7 @@ export function changedPasswords({ file }: Compose, before: Snapshot, after: Sna
     if (!old || !next || !DATA_FOLDER.test(JSON.stringify(listOf(volumes)))) return [];
 
     return Object.entries(treeOf(environment)).flatMap(([variable, value]) => {
+      // A variable such as POSTGRES_PASSWORD_FILE names a secret, whose hash is under the key `secret TARGET`.
       const files = [String(value), path.basename(String(value))].map(target => `secret ${target}`);
       const hasChanged =
         old.variables[variable] !== next.variables[variable] ||
@@ -46,6 +47,7 @@ export function unpulledLatest(
   isStackUnchanged: boolean,
   settingPrefix: string,
 ): string[] {
+  // Select the services that use `latest`, whose `image` is unchanged, and that lack `pull_policy: always`.
   const names = Object.entries(file.services)
     .filter(([, { image }]) =>
       (isStackUnchanged ? /(:latest|(^|\/)[\w.-]+)$/ : /:latest$/).test(String(image)),

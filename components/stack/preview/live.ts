@@ -25,8 +25,9 @@ export interface LiveRelease extends Origin, Rollback {
 const waiting = oncePerRun(() => deferred<unknown>());
 
 /**
- * Returns a stack's live release, or `undefined` if the stack has no release or its manager does not respond.
- * @param otherWork - What the stack's preview waits for anyway. The manager's time limit starts after this work.
+ * Returns the release of a stack that is running now, as reported by its manager over SSH. Returns `undefined` if
+ * there is no login, no release or no response.
+ * @param otherWork - Work that the preview must wait for anyway. The query's timeout starts when this work has ended.
  */
 export async function liveRelease(
   stack: string,
@@ -36,6 +37,8 @@ export async function liveRelease(
   if (!login || !hasEngine()) return undefined;
   const [, startWaiting] = waiting();
   void otherWork.then(startWaiting, startWaiting);
+
+  // All stacks on a manager share one query, which returns the releases by stack name.
   return (await (await queries()).get(keyOf(login)))?.get(stack);
 }
 

@@ -43,8 +43,11 @@ export async function previewRelease(
 const isBeforeConfirmation = (): boolean => pulumi.runtime.isDryRun() || promptsDuringUpdate();
 
 /**
- * Starts the manager's planner for a changed stack. The planner uses the last deployment's login, so that it runs while
- * Pulumi still compares the cluster's resources.
+ * Starts a dry run of the deployment on the manager, to get its warnings before the user confirms. Returns `undefined`
+ * if the stack is new or unchanged, or if no confirmation follows. Uses the last deployment's SSH login, which is
+ * known before Pulumi has checked the cluster.
+ * @param attempt - The trigger that changes with any input of the deployment.
+ * @param request - The input of the deployment script.
  */
 async function plannerFor(
   context: StackContext,
@@ -84,6 +87,7 @@ async function describeRelease(
     startedPlanner,
   ]);
 
+  // A rollback "holds" while deployments keep the restored version. The baseline is the last successful deployment.
   const rollback = live && hasHold(live) ? live : undefined;
   const baseline = baselineOf(history);
   if (redacted && baseline && after)
@@ -127,7 +131,11 @@ async function describeRelease(
   }
 }
 
-/** Returns whether the last successful deployment had the same inputs, so that Pulumi will not deploy the stack again. */
+/**
+ * Returns whether the last successful deployment had the same inputs, so that Pulumi will not deploy the stack again.
+ * @param attempt - The trigger that changes with any input. `deployedFor` has the last successful deployment's
+ * triggers.
+ */
 async function isUnchanged(context: StackContext, attempt: pulumi.Output<string>): Promise<boolean> {
   const { deployedFor, login } = await context.history;
   if (!deployedFor?.includes((await known(attempt)) ?? "")) return false;

@@ -16,7 +16,11 @@ export function snapshotOf(deployment: Deployment): Snapshot {
   return { services, redeploy, prune, origin };
 }
 
-/** Returns the last successful deployment, and what has been tried since. `undefined` if the state does not tell. */
+/**
+ * Returns what a preview compares with: the last successful deployment (`before`), and the names of the services that
+ * failed deployments have tried to change since (`touched`). Returns `undefined` if Pulumi's state lacks this
+ * information.
+ */
 export function baselineOf({
   isKnown,
   isNew,
@@ -36,8 +40,10 @@ export function baselineOf({
 }
 
 /**
- * Returns the last successful deployment, and the services that any later deployment changes, including `next`. The
- * next preview needs both if `next` fails.
+ * Returns the data to save before the deployment `next` starts, so that a later preview can describe its changes even
+ * if `next` fails. Returns `undefined` if the last successful deployment is unknown.
+ * In the result, `before` is the last successful deployment. `touched` names the services that may differ from
+ * `before`, because `next` or an earlier failed deployment changes them.
  */
 export function withAttempt(history: StackHistory, next: Snapshot): Attempts | undefined {
   const baseline = baselineOf(history);

@@ -92,7 +92,10 @@ export class Disk {
     return content;
   }
 
-  /** Returns the contents of a secret: the stored copy, whose values are then masked, or else the local file. */
+  /**
+   * Returns the contents of a secret's file. A copy in the stack's `storedFiles` takes precedence over the local file.
+   * Such a copy is registered as mounted, and its variables are registered for masking in messages.
+   */
   public readSecret(file: string, report: Report, limit: SizeLimit): Buffer | undefined {
     const content = this.readCopyOrFile(file, report, limit);
     if (this.stored.has(file)) this.stored.mounted.add(path.resolve(file));
@@ -105,7 +108,10 @@ export class Disk {
     return isEnvFile(file) || this.envPaths.has(path.resolve(file));
   }
 
-  /** Returns the entries of a stored env file as they are written. Any other file has none. */
+  /**
+   * Returns the uninterpolated variables in an env file's copy in the stack's `storedFiles`. The map is empty if the
+   * file has no copy, or is not an env file.
+   */
   public storedEntries(file: string): ReadonlyMap<string, string> {
     const text = this.isEnvFile(file) ? (this.stored.read(file) ?? "") : "";
     // `settingsOf` has reported the errors of a parsed file.
@@ -150,8 +156,9 @@ export class Disk {
   }
 
   /**
-   * Returns the merged values of env files, where later files win. @param lookUp - The variables that the files may refer
-   * to.
+   * Returns the merged variables of env files, where later files win. Registers the values for masking in messages. If
+   * `hides` is set, returns placeholders instead of the values.
+   * @param lookUp - The variables that the files may refer to.
    */
   public envFiles(files: readonly EnvFile[], lookUp: LookUp): Map<string, string> {
     const merged = new Map<string, string>();

@@ -112,7 +112,11 @@ function unescaped(text: string, quote: string): string {
   );
 }
 
-/** Quotes and escapes a value for one line of an env file, so that `parseEnvFile` reads the same value back. */
+/**
+ * Quotes and escapes a value for one line of an env file, so that `parseEnvFile` reads the same value back. A simple
+ * value needs no quotes. A value with a single quote, a backslash or a line break gets double quotes. Any other value
+ * gets single quotes.
+ */
 export function escaped(value: string): string {
   if (/^(?!=)[\w@%+=:,./-]*$/.test(value)) return value;
   if (!/['\\\r\n]/.test(value)) return `'${value}'`;

@@ -162,7 +162,10 @@ function isDecimalMode(mode: number, at: string): boolean {
   return /^(services|jobs)\..*\.(configs|secrets)\.\.mode$/.test(at);
 }
 
-/** Adds a key path to the tree of the paths that are tagged `!reset` or `!override`. */
+/**
+ * Adds a key path to the tree of the paths that are tagged `!reset` or `!override`. The last key maps to `true`, and
+ * each earlier key maps to a subtree. Nothing is added below a key that is already tagged.
+ */
 function addReset(resets: Resets, [first = "", ...rest]: readonly string[]): void {
   const inner = rest.length === 0 || (resets.get(first) ?? new Map<string, Resets>());
   resets.set(first, inner);

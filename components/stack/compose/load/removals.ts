@@ -29,7 +29,11 @@ export class Removals {
     return [...this.matches].flatMap(([entry, hasMatched]) => (hasMatched ? [] : entry));
   }
 
-  /** Returns the earlier files without what a layer removes or resets. */
+  /**
+   * Returns the merged earlier compose files without the items that the next file (`layer`) lists in `x-remove`, and
+   * without the keys that it tags `!reset` or `!override`. Saves the list items that those tags drop in `discarded`,
+   * for later warnings.
+   */
   public apply(earlier: Tree, layer: Layer): Tree {
     for (const entry of layer.removals) if (!this.matches.has(entry)) this.matches.set(entry, false);
     this.discarded = this.discarded.filter(discarded => !this.isListed(discarded, layer));
@@ -63,8 +67,10 @@ export class Removals {
   }
 
   /**
-   * Adds to `discarded` the items of each list that a service had before a layer's resets (`earlier`), and no longer
-   * has after them (`kept`).
+   * Saves in `discarded` the volumes, ports and env files that a service loses because a compose file tags their list
+   * `!reset` or `!override`.
+   * @param earlier - The service before the tags were applied.
+   * @param kept - The service after the tags were applied.
    */
   private collectRemoved(service: string, earlier: Tree, kept: Tree, { file }: Layer): void {
     for (const key of ["volumes", "ports", "env_file"] as const)

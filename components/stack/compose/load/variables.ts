@@ -28,6 +28,8 @@ export function interpolate(text: string, lookUp: LookUp, reason?: string, depth
   if (depth > MAX_DEPTH)
     return marker(`has variables nested more than ${MAX_DEPTH} levels deep; reduce the nesting`);
 
+  // Matches `$$`, `$NAME`, `${NAME}`, or the start of `${NAME:-default}`, `${NAME:+alternative}` or
+  // `${NAME:?message}`.
   const reference = /\$(?:\$|([a-z_]\w*)|\{(?:([a-z_]\w*)(?:\}|(:?)([-+?])))?)/gi;
   let result = "";
   let from = 0;

@@ -35,7 +35,10 @@ const itemsOf = ({ discarded }: DeployedService, list: string): Tree[] =>
 export const discardedMounts = (service: DeployedService): Mount[] =>
   SERVICE_KEYS.volumes(itemsOf(service, "volumes"), "", ignore) ?? [];
 
-/** Validates the entries of `x-remove` that match nothing, and adds a note for each. */
+/**
+ * Reports the entries of `x-remove` that match no mount or port of an earlier compose file. An invalid entry is an
+ * error. An entry with a target gets a note that it can be deleted.
+ */
 export function reportUnmatched(
   { unmatched }: Removals,
   errors: ErrorCollector,
@@ -43,6 +46,8 @@ export function reportUnmatched(
 ): void {
   for (const { file, service, key, item } of unmatched) {
     const at = `services.${service}.x-remove.${key}[${errors.origins.get(item)?.index}]`;
+
+    // The entry is validated as a list of one item, so replace that list's `[0]` with the entry's real key path.
     const addError: AddError = (below, reason, details) =>
       errors.add(
         file,

@@ -31,8 +31,8 @@ export const isLocal = ({ type, source = "" }: Mount): boolean => type === "bind
 export const displayPathOf = ({ source = "" }: Mount): string => source.replace(/^\.\/(?=\.\.(\/|$))/, "");
 
 /**
- * Returns the key of a folder's volume: `data-db` for `./data/db`. This mapping must never change, or existing data would
- * not be found.
+ * Returns the key of a folder's volume: `data-db` for `./data/db`. This mapping must never change, or existing data
+ * would not be found. A key that is too long or has invalid characters is sanitized, and gets a hash as a suffix.
  */
 export function keyOf(folder: string): string {
   const parts = folder.split("/").filter(part => !["", ".", ".."].includes(part));

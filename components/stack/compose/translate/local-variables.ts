@@ -96,6 +96,7 @@ export class LocalVariables {
         .filter(name => !deployedNames.has(name))
         .map(name => ({ file, name, service: service.name }));
 
+    // Production does not read a local `env_file` that has a copy in `storedFiles`, or that an override file drops.
     const unread = [
       ...listed.filter(file => disk.stored.has(file)),
       ...resetFiles(service).filter(file => !listed.includes(file)),

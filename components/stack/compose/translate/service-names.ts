@@ -65,8 +65,9 @@ export function withLoopbackHostEntry(
 }
 
 /**
- * Returns whether a command uses `host` as a host name. Searching for the word is not enough: in
- * `pg_isready -U postgres`, for example, `postgres` is a user and not the service's host name.
+ * Returns whether a command uses `host` as a host name. Searching for the word is not enough: in `pg_isready -U
+ * postgres`, for example, `postgres` is a user and not the service's host name. The four patterns match a URL, an
+ * option such as `-h HOST`, `HOST:PORT`, and an argument of curl, wget or nc.
  */
 function calls(command: string, host: string): boolean {
   const name = `${host.replaceAll(/\W/g, "\\$&")}(?![\\w.-])`;

@@ -56,6 +56,7 @@ export function translate(
   if (kept.healthcheck?.disable) kept.healthcheck = { disable: true };
   for (const mount of kept.volumes ?? []) delete mount.bind?.create_host_path;
 
+  // Resolve the environment. The stack's `environment` overrides the service's, which overrides each `env_file`.
   const withValues = (written: typeof environment = {}) =>
     mapValues(written, (value, key) => value ?? translation.lookUp(key));
   const valuesOf = (key: string, entries: Service["env_file"] = [], lookUp: LookUp): Tree => {
@@ -81,6 +82,8 @@ export function translate(
 
   const stackEnvironment = translation.disk.asSecrets(getOwnProperty(translation.environment, name) ?? {});
   warnOfContradictions(name, fromFiles, { ...environment, ...stackEnvironment }, translation);
+
+  // Convert the keys that only Compose has to their Swarm equivalents.
   const translated = {
     environment: reportMarkedErrors("environment", {
       ...fromFiles,

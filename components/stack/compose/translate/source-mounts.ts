@@ -78,6 +78,7 @@ function isInImage(folder: string, target: string, service: Service, build: Buil
   const destinations = destinationsOf(folder, build, candidateCopies);
   if (destinations.includes(target)) return true;
 
+  // The Dockerfile may copy only parts of the folder, to the paths where the mount would put them.
   const partialCopies = candidateCopies.filter(
     ({ from, to }) => isInside(from, folder) && to === path.join(target, path.relative(folder, from)),
   );

@@ -30,7 +30,10 @@ export function setValue(
   return `set ${name} in ${services.length > 0 ? `the stack's \`environment\` of ${services.join(", ")}` : "`variables`"}`;
 }
 
-/** Returns the absolute paths of the stored files that a service mounts. */
+/**
+ * Returns the absolute paths of the files in the stack's `storedFiles` that a service gets as a secret or through a
+ * bind mount.
+ */
 export function mountedCopies(
   { declared }: DeployedService,
   file: ComposeFile,
@@ -103,6 +106,9 @@ const isOverridden = (name: string, written: string, variables: Variables): bool
 /**
  * Warns about the lines of a stored env file that the stack's `variables` override. A stack in a program gets no
  * warning, because a program may override a line on purpose, for example with another resource's output.
+ * @param copy - The absolute path of a file in the stack's `storedFiles`.
+ * @param mountingServices - The services that mount the file. A line still has an effect if one of these services
+ * lacks the variable in its environment.
  */
 function warnOfOverriddenLines(
   copy: string,
@@ -144,7 +150,10 @@ function warnOfRepeatedValues(translation: TranslationContext): void {
   }
 }
 
-/** Warns if `variables` overrides a line of a stored file, but a service that mounts the file sees only the old value. */
+/**
+ * Warns if `variables` overrides a line of a stored file, but a service that mounts the file sees only the old value.
+ * @param copy - The absolute path of an env file in the stack's `storedFiles`.
+ */
 function warnOfMountedLines(
   copy: string,
   mountingServices: readonly DeployedService[],
