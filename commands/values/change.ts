@@ -35,6 +35,7 @@ export function setValue(start: Values, target: Target, value: string): Values {
       `the value of ${name} is not UTF-8 text, or has a NUL character. Save it as UTF-8, or encode it in base64`,
     );
 
+  // Find the services that must receive the value.
   const entries = entriesOf(start, target);
   const servicesWithEntry = entries.flatMap(entry => start.servicesOf(entry));
   const receivers = [
@@ -46,6 +47,7 @@ export function setValue(start: Values, target: Target, value: string): Values {
 
   const keepsOtherServices = (values: Values) => keepsValues(start, values, name, receivers);
 
+  // Edit the existing definitions, where that affects no other service or variable.
   let values = start;
   for (const place of placesOf(start, entries)) {
     const changed = withValueAt(values, place, value);
@@ -62,6 +64,7 @@ export function setValue(start: Values, target: Target, value: string): Values {
     if (keepsOtherServices(changed) && receiversWithoutValue(changed).length === 0) return changed;
   }
 
+  // The remaining services get the value in their `environment`.
   for (const service of receiversWithoutValue(values))
     values = withValueAt(values, { kind: "environment", service, name }, value);
 
@@ -157,6 +160,7 @@ export function unsetValue(start: Values, target: Target): Values {
     );
   refuseSharedVariable(start, values, target);
 
+  // Restore the value of each other service that shared a removed definition.
   for (const { service, value } of start.named(name).filter(entry => !entries.includes(entry)))
     if (service !== undefined && values.find({ name, service })?.value !== value)
       values = withValueAt(values, { kind: "environment", service, name }, value);

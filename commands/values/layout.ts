@@ -22,12 +22,16 @@ export function withSingleDefinitions(start: Values): Values {
 
     const withValueInLine = (line: (typeof lines)[0]) =>
       whyUnfit(value, line.file, values) ? values : withValueAt(values, line, value);
+
+    // If only one file defines the name, try to move the value into that file.
     const [firstLine, secondLine] = lines;
     if (firstLine && !secondLine)
       values = values.replaceIfEquivalent(
         withValueAt(withValueInLine(firstLine), { kind: "variable", name }, undefined),
       );
 
+    // If the variable remains, its lines refer to it. Mounted and raw files cannot have references, and get
+    // the value.
     for (const line of Object.hasOwn(values.sources.variables, name) ? lines : [])
       values = values.replaceIfEquivalent(
         isMounted(line.file, values) || isRaw(line.file, values)

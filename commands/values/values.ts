@@ -196,6 +196,8 @@ export class Values {
     const declared = treeOf(
       Object.entries(this.merged.written).find(([key]) => deployedName(key) === service)?.[1],
     );
+
+    // A value that is exactly `${NAME}` has the source of the variable NAME.
     const inEnvironment = Object.keys({ ...treeOf(declared.environment), ...environment }).map(
       (name): Entry => {
         const { source, variable } = this.origins.definitionOf(service, name);
@@ -235,6 +237,9 @@ export class Values {
       files.composeFiles.map(name => disk.text(name, () => undefined)).join() + this.sources.files.join();
 
     const words = new Set(composeText.match(/\w+/g));
+
+    // The candidates are the configured variables, the lines of stored files, and the references in compose
+    // files.
     const names = new Set([
       ...Object.keys(this.sources.variables),
       ...files.variableFiles.flatMap(name => [...disk.storedEntries(name).keys()]),

@@ -19,6 +19,7 @@ export function cronError(cron: string): string | undefined {
     if (!values[i])
       return `its ${name}, "${fields[i]}", must be \`*\` or numbers from ${least} to ${most}, with lists, ranges and steps`;
 
+  // Detect a date such as February 30. If a weekday is given, cron runs on that weekday anyway.
   const [, , days = [], months = []] = values;
   const hasDay = months.some(month => Math.min(...days) <= new Date(LEAP_YEAR, month, 0).getDate());
   const isAnyWeekday = /(^|,)\*(\/1)?(,|$)/.test(fields[4] ?? "");
@@ -34,6 +35,7 @@ export function cronValues(fields: readonly string[]): (number[] | undefined)[] 
 function valuesOf(field: string, least: number, most: number): number[] | undefined {
   const values = [];
   for (const part of field.split(",")) {
+    // Each part is `FIRST[-LAST][/STEP]`, and `*` stands for the whole range.
     const [, first, last, step] =
       /^(\d+)(?:-(\d+))?(?:\/0*([1-9]\d*))?$/.exec(part.replace(/^\*(?=\/|$)/, `${least}-${most}`)) ?? [];
     const from = Number(first);

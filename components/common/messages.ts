@@ -59,6 +59,9 @@ export function parseMessage(formatted: string): Message {
 export function addLine(messages: Message[], line: string): Message | undefined {
   const last = messages.at(-1);
   const message = parseMessage(line);
+
+  // An indented line continues the last message. An error continues until its source sends a message that is
+  // not progress.
   const continuesError =
     last?.kind === "error" &&
     last.source !== undefined &&

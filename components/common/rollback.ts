@@ -24,6 +24,8 @@ export const hasHold = ({ restores, deployed, held }: Rollback): boolean =>
  * "shop is" or "shop stays".
  */
 export function describeHold(stack: string, { restores = 0, deployed = 0, held, partial }: Rollback): string {
+  // `held` lists the settings that stay rolled back. `restores` is the restored release, and `deployed` is
+  // the last release that `pulumi up` has made. `partial` lists the services that still run a later version.
   const parts = held ? ` (${held.join("; ")})` : "";
   const undo =
     restores === deployed

@@ -55,6 +55,7 @@ export function isStartedByCli(): boolean {
 export function oncePerRun<Value>(make: () => Value): () => Value {
   const valuesByRun = new WeakMap<object, Value>();
   return () => {
+    // Each run has its own resource monitor. A plugin serves a single run, so any constant key will do.
     const run = plugin ? valuesByRun : (pulumi.runtime.getMonitor() ?? valuesByRun);
     if (!valuesByRun.has(run)) valuesByRun.set(run, make());
     return valuesByRun.get(run) as Value;

@@ -68,6 +68,11 @@ export function writeClientFiles(
   return write("config", hosts.map(host => hostBlock(host, knownHosts)).join("\n"));
 }
 
+/**
+ * Returns the bastion's entry for the SSH configuration.
+ * @param prefix - The prefix of the host's alias.
+ * @param key - The path of the bastion's private key.
+ */
 function bastionHost({ host, port, user, hostKey }: BastionOutput, prefix: string, key: string): Host {
   return {
     alias: prefix + BASTION,

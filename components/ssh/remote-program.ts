@@ -41,7 +41,10 @@ export class RemoteProgram {
   private readonly exit: Promise<RemoteError>;
   private readonly folder = new PrivateFolder();
 
-  /** @param command - A line for the login shell. */
+  /**
+   * Writes the login's keys to a temporary folder, and starts a command on the host with `ssh`.
+   * @param command - A line for the login shell.
+   */
   public constructor({ proxy, ...login }: Login, command: string) {
     atExit.add(this.close);
     const host = { alias: ALIAS, address: login.host, hostKeys: login.hostKey ? [login.hostKey] : [] };

@@ -102,6 +102,9 @@ export async function isPortOpen(host: string, port: number): Promise<boolean> {
   return (await tryConnect(host, port, CONNECT_TIMEOUT_MS)) === "connect";
 }
 
+/**
+ * Opens and closes a TCP connection, and returns how the attempt has ended. `timeout` is in milliseconds.
+ */
 function tryConnect(host: string, port: number, timeout: number): Promise<"timeout" | "connect" | "error"> {
   return new Promise(resolve => {
     const socket = connect({ host, port, timeout });

@@ -58,6 +58,7 @@ export async function editValues(values: Values, check: (edited: Values) => void
   }
 }
 
+/** Opens a file in $VISUAL, $EDITOR or vi, and waits for the editor to exit. Throws if the editor fails. */
 async function openEditor(file: string): Promise<void> {
   const editor = [process.env.VISUAL, process.env.EDITOR].find(Boolean);
   if (!editor && !process.stdin.isTTY)
@@ -93,11 +94,13 @@ function parseEditorFile(saved: string, values: Values): Line[] {
   let heading: string | undefined;
   let line = 1;
   return parseEnvFile(text, refuse).map(({ name, value, isLiteral, span: [start, end] }, i, entries) => {
+    // Update the line number, and take the last heading between the previous entry and this entry.
     line += text.slice(entries[i - 1]?.span[0], start).split("\n").length - 1;
     heading = [...text.slice(entries[i - 1]?.span[1], start).matchAll(HEADING)].at(-1)?.[1] ?? heading;
     if (heading === undefined) return refuse(line, 'has no heading such as "# Services: web" above it');
     if (value === undefined) return refuse(line, "is not in the form NAME=value");
 
+    // Refuse a value in which "$" could start a reference, or " #" a comment.
     const valueText = text.slice(start, end).replace(/^[^=:]*.\s*/, "");
     const isAmbiguous = valueText.startsWith('"')
       ? valueText.replaceAll(/\\[^]/g, "").includes("$")
@@ -125,6 +128,7 @@ function applyEdits(start: Values, before: readonly Line[], after: readonly Line
     line => !oldLines.get(line.name)?.some(old => isDeepStrictEqual(old, line)),
   );
 
+  // Set the added and changed lines.
   let values = start;
   for (const line of changedLines) {
     const { name, services, value } = line;
@@ -144,6 +148,8 @@ function applyEdits(start: Values, before: readonly Line[], after: readonly Line
       values = setValue(values, { name, services: addedServices }, value);
   }
 
+  // Unset each variable for the services that no longer have a line for it. A line without services is an
+  // unused value.
   for (const { name, services } of before) {
     const remainingLines = newLines.get(name) ?? [];
     const target = {

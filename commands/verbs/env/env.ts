@@ -116,6 +116,7 @@ function existingTarget(values: Values, name: string, { service }: ForServices):
   throw new CommandFailed(`the stack has no ${name}: see \`digitalocean-swarm env list\``);
 }
 
+/** Throws if the changed values cause compose errors that the stack did not have before. */
 function refuseNewErrors(before: Values, after: Values): void {
   const errors = before
     .newErrors(after)

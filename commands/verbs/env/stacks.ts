@@ -72,6 +72,7 @@ export class ConfiguredStack {
     if (blockingErrors.length > 0)
       throw new CommandFailed(`fix the stack ${this.name} first:${errorLines(blockingErrors)}`);
 
+    // Parse each stored env file now, so that a syntax error is thrown early.
     for (const file of Object.keys(sources.storedFiles ?? {}))
       if (isParsed(file, values)) parsedLines(file, values);
 
@@ -94,12 +95,14 @@ export class ConfiguredStack {
       ),
     };
 
+    // Refuse a change that grows the configuration beyond the size limit.
     const bytes = encodedBytes({ ...this.all, [this.name]: { ...this.settings, ...desired } });
     if (bytes > Math.max(MAX_KIB * 1024, encodedBytes(this.all)))
       throw new CommandFailed(
         `the configuration's \`stacks\` would exceed ${MAX_KIB} KiB, which Pulumi cannot pass to its program. Mount a large value from a local file`,
       );
 
+    // Write only the keys that differ. Everything is encrypted, except for the variables that may be plain.
     const stackPath = pathBelow("stacks", this.name);
     const variablesByPath = new Map(
       Object.keys(variables).map(name => [pathBelow(`${stackPath}.variables`, name), name]),

@@ -76,8 +76,8 @@ export async function promptForAnswers(questions: Questions): Promise<Answers> {
 }
 
 /**
- * Warns of values that do not suit production, and offers to set them. Returns the resulting draft, and the
- * warnings that still apply.
+ * Warns of values that do not suit production, and offers to set them. Returns the planned stack as `draft`,
+ * and the warnings that still apply as `open`.
  */
 async function reviewValues(
   questions: Questions,

@@ -29,6 +29,7 @@ export function excludeFromBuilds(projectDir: string, draft: Draft): void {
   ].filter(file => !draft.view.services.some(({ stage }) => stage && mayBeNamedByBuild(file, stage)));
   const unneeded = [...new Set(composeFiles), projectDir].map(file => ({ file, kept: undefined }));
 
+  // For a data folder, `kept` lists the files that must stay in the image. They become `!` exceptions.
   for (const [ignoreFile, context] of contexts)
     for (const { file, kept } of [...draft.changes("exclude"), ...unneeded]) {
       if (!isInside(file, context)) continue;
@@ -43,6 +44,7 @@ export function excludeFromBuilds(projectDir: string, draft: Draft): void {
 
 /** Returns whether a build stage may refer to a file, by its name or through a wildcard in a `COPY`. */
 function mayBeNamedByBuild(file: string, stage: Stage): boolean {
+  // A wildcard pattern may match if the path contains all literal parts between its wildcards.
   const matches = (parts: string[]) => parts.length > 1 && parts.every(part => file.includes(part));
   const sources = [...stage.copies, ...stage.inputs].map(({ from }) => from.split(/[*?]|\[.*?]/));
   return buildNames(file, stage) || sources.some(matches);

@@ -131,7 +131,11 @@ function buildErrors({ view, sources, variables }: Draft): ValidationError[] {
   ).errors;
 }
 
-/** Returns the warnings of the first preview. @param open - The ports that the firewall opens. */
+/**
+ * Returns the warnings that `pulumi preview` would print for the planned stack: about its compose files,
+ * mounted folders, closed ports and builds.
+ * @param open - The ports that the firewall opens, such as `80/tcp`.
+ */
 export function previewWarnings(draft: Draft, open: readonly string[]): string[] {
   const { compose } = draft.values;
   const { services } = draft.view;

@@ -52,6 +52,7 @@ async function selectFiles(questions: Questions, repositoryFiles: readonly strin
   if (questions.isInteractive && repositoryFiles.some(file => file !== defaultFile))
     return { files: await promptFromList(questions, repositoryFiles, main ?? onlyFile) };
 
+  // Without a prompt, only the default file is deployed. Messages suggest the flags for a production file.
   const flags = production && flagsFor(withBase(production, repositoryFiles));
   if (!defaultFile) {
     const alternative = isFile("Dockerfile")
@@ -128,6 +129,8 @@ function summarizeServices(...files: string[]) {
  */
 function baseOf(file: string, repositoryFiles: readonly string[]): string | undefined {
   const folder = path.dirname(file);
+
+  // The only candidate is a base.yaml or common.yaml in the same folder, or else a file with a default name.
   const base = [
     ...repositoryFiles.filter(
       other => path.dirname(other) === folder && /\b(base|common)\.ya?ml$/.test(other),
@@ -139,12 +142,17 @@ function baseOf(file: string, repositoryFiles: readonly string[]): string | unde
 
   const inFile = summarizeServices(file);
   const inBase = summarizeServices(base);
+
+  // A file that cannot be deployed alone is an overlay if the candidate completes it.
   if (!inFile.isWhole) return summarizeServices(base, file).isWhole ? base : undefined;
 
+  // A file that names the candidate already includes or extends it. Override syntax marks an overlay.
   const text = codeOf(file);
   if (text.includes(path.basename(base))) return undefined;
   if (file.includes(".override.") || /\s!(reset|override)\b/.test(text)) return base;
 
+  // Otherwise an overlay adds no service, and either completes the candidate or relies on the candidate's
+  // ports.
   const changesBase = inFile.names.every(name => inBase.names.includes(name));
   return changesBase && (!inBase.isWhole || (inBase.withPorts && !inFile.withPorts)) ? base : undefined;
 }
@@ -152,6 +160,9 @@ function baseOf(file: string, repositoryFiles: readonly string[]): string | unde
 const withBase = (file: string, repositoryFiles: readonly string[]): string[] =>
   [baseOf(file, repositoryFiles) ?? [], file].flat();
 
+/**
+ * Warns if the only chosen compose file seems to be meant for merging over another file of the repository.
+ */
 function warnOfLoneOverlay(
   [file = "", ...others]: readonly string[],
   repositoryFiles: readonly string[],

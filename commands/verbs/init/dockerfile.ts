@@ -67,6 +67,7 @@ export async function offerComposeFile(
   const build = findBuild(repositoryFiles.length === 0);
   if (!build || repositoryFiles.some(file => servicesIn([file]).some(buildsHere))) return undefined;
 
+  // The default answer is no if the existing compose files already seem to run an application.
   const isApplication = (service: ServiceView) => !isDataStore(service) && !isTool(service);
   const hasApplication = servicesIn(mainFiles).some(isApplication);
   const isWholeStack = (services: readonly ServiceView[]) =>

@@ -43,6 +43,10 @@ export function promptForToken(questions: Questions, isRepeated = false): Promis
   });
 }
 
+/**
+ * Prompts for the droplet's region and size. Also returns its price, its memory, and the address that may use
+ * SSH.
+ */
 export async function promptForDroplet(questions: Questions, api: Api): Promise<Droplet> {
   const sizes = await api.list<Size & Record<"price_monthly" | "memory", number>>("sizes", "sizes");
   const regions = [...new Set(sizes.flatMap(size => size.regions))].sort();

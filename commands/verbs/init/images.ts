@@ -47,6 +47,8 @@ export async function promptForImages(questions: Questions, compose: Compose): P
       warn(
         `Docker Hub makes a new repository public by default. Create ${imageRepository.path} as a private repository before a deployment pushes your code`,
       );
+
+    // A login is needed only if the registry has refused access. `undefined` means that the check has failed.
     if (isReadable !== false) continue;
     if (existingLogin) {
       const reason = `${existingLogin.username} may not pull ${image}. Check the image's name, and that user's permissions`;

@@ -30,6 +30,7 @@ export interface Project {
 
 type RunProgram = (program: string, args: readonly string[], stdin?: string) => Promise<void>;
 
+/** Throws if the path for the new project's folder already exists. */
 export function refuseExisting(dir: string): void {
   if (fs.existsSync(path.join(dir, "Pulumi.yaml")))
     refuse(

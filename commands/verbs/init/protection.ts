@@ -31,6 +31,7 @@ export async function promptForBackups(questions: Questions, state: string): Pro
     password: "",
   };
 
+  // Prompts for one setting, saves the answer in `answers`, and validates it as the cluster would.
   const prompt = (key: keyof Backups, question: Partial<Question<string>> & { text: string }) =>
     questions.prompt({
       ...question,
@@ -53,6 +54,8 @@ export async function promptForBackups(questions: Questions, state: string): Pro
       if (!backupFlag && isNone(typed)) return "";
       const { name, endpoint } = readBucket(typed);
       pastedEndpoint = endpoint;
+
+      // Compare with the bucket name in the state's URL.
       if (/^\w+:\/\/([^/?]+)/.exec(state)?.[1] === name)
         (questions.isInteractive ? refuse : warn)(
           `${name} has Pulumi's state, which the droplet could then overwrite. Use another bucket for backups, with its own key`,
@@ -97,7 +100,10 @@ export async function promptForBackups(questions: Questions, state: string): Pro
   return { ...answers, endpoint, region: region === DEFAULT_REGION ? answers.region : region };
 }
 
-/** Reads a bucket's name, its `s3://` URL, its ARN, or its address at a provider. */
+/**
+ * Returns the bucket name in a typed name, `s3://` URL, ARN, web console URL or HTTPS address. For an HTTPS
+ * address, also returns the endpoint. Throws if the text has no bucket name.
+ */
 function readBucket(typed: string): { name: string; endpoint?: string } {
   const nameInConsoleUrl =
     /^https:\/\/(?:cloud\.digitalocean\.com\/spaces|[\w.-]*(?:console\.aws\.amazon|dash\.cloudflare)\.com\/.*buckets)\/([^/?#]+)/.exec(

@@ -27,8 +27,13 @@ import {
 import { pathInImage } from "./review/mounts";
 import { announce } from "./review/review";
 
-/** Prompts for the folders in which the application writes data, and mounts a named volume at each folder. */
+/**
+ * Prompts for the folders in which the application writes data. Returns the planned stack `start` with a
+ * named volume at each chosen folder.
+ */
 export async function promptForVolumes(questions: Questions, start: Draft): Promise<Draft> {
+  // Find the code folders that may contain data: code whose bind mount `init` has removed, and code in built
+  // images.
   const isGeneratedFile = start.application.newFile !== undefined;
   const unmountedCode = unmountedFolders(start);
   const lacksVolume = (code: CodeFolder) =>
@@ -49,7 +54,11 @@ export async function promptForVolumes(questions: Questions, start: Draft): Prom
     return start;
   }
 
+  // Let the user remove the existing volumes that only cache dependencies.
   const draft = await promptForRemainingVolumes(questions, unmountedCode, start);
+
+  // Propose the data folders without tracked files or code, and the folders of SQLite databases. A path needs
+  // the prefix `SERVICE:` unless all services share one code folder.
   const isShared = new Set(folders.map(({ folder }) => folder)).size === 1;
   const proposed = folders.flatMap(code =>
     dataFoldersIn(code, draft)
@@ -62,6 +71,7 @@ export async function promptForVolumes(questions: Questions, start: Draft): Prom
 
   const databases = folders.flatMap(code => databaseFolderOf(code, draft) ?? []);
 
+  // Mention any SQLite database without a volume, and then prompt.
   for (const { service } of questions.isInteractive ? folders : [])
     for (const suggestion of unkeptSqlite(service, draft)) say(`${titleOf(suggestion)}.`);
 
@@ -79,7 +89,10 @@ export async function promptForVolumes(questions: Questions, start: Draft): Prom
   return announce(draft, changed);
 }
 
-/** Returns the folders of the source mounts that were removed. */
+/**
+ * Returns the source code folders whose bind mounts `init` has removed, each with its service and its path in
+ * the image.
+ */
 function unmountedFolders(draft: Draft): CodeFolder[] {
   return draft.view.services.flatMap(service => {
     const volumes = draft
@@ -182,6 +195,9 @@ function parseDataFolder(typed: string, codeFolders: readonly CodeFolder[]): Cod
   const matches = codeFolders.flatMap(({ service, folder, target: root }) => {
     const isLocalPath = !path.isAbsolute(typedPath) && isInside(path.resolve(typedPath), folder);
     const target = path.resolve(root, isLocalPath ? path.relative(folder, typedPath) : typedPath);
+
+    // Without `SERVICE:`, the path applies to the only service, or to each service whose code contains the
+    // path.
     if (serviceName ? serviceName !== service.name : !hasSingleService && !isInside(target, root)) return [];
 
     // A path outside the code has no local folder, but needs a name for its volume.
@@ -204,6 +220,8 @@ function parseDataFolder(typed: string, codeFolders: readonly CodeFolder[]): Cod
     refuse(
       `${typed} is not below a service's code. Write SERVICE:PATH, such as ${codeFolders[0]?.service.name}:/data`,
     );
+
+  // Keep one folder for each service, unless that folder already has a mount.
   return [...new Map(matches.map(data => [data.service, data])).values()].filter(
     ({ service, target }) =>
       !service.declared.volumes?.some(mount => mount.source && mount.target === target),

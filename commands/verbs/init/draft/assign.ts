@@ -67,6 +67,8 @@ export function assign(settings: readonly Setting[], value: Value, draft: Draft)
  * application reads.
  */
 function assignSetting(setting: Setting, { value, isSecret }: Value, draft: Draft): Edit {
+  // First edit the env files that the application reads itself. That suffices if the setting comes from such
+  // a file.
   const changes = editOpenedCopy(setting, () => quoted(value), draft);
   if (isInOpenedCopy(setting, draft)) return { changes, values: [] };
 
@@ -113,6 +115,8 @@ export function replacePart(setting: Setting, from: string, to: string, draft: D
   if (value === to) return assignSetting(setting, { value, isSecret: false }, draft);
 
   const values = place === "file" ? [] : [newValue(setting, value)];
+
+  // Prefer to edit the text where it is written: in a stored env file, or else in the compose file's value.
   if (line && draft.isStored(line.file) && line.written.includes(from))
     return {
       changes: [{ kind: "edit-line", file: line.file, name: line.name, text: replace(line.written) }],
@@ -120,6 +124,7 @@ export function replacePart(setting: Setting, from: string, to: string, draft: D
     };
   if (!line && template.includes(from)) return { changes: [overriding(setting, replace(template))], values };
 
+  // Otherwise set the whole value. Encrypt it, unless the repository has the old value as plain text.
   const isPublic = line ? isCommitted(line.file) && !line.written.includes("$") : references.length === 0;
   return assignSetting(setting, { value, isSecret: !isPublic }, draft);
 }

@@ -47,6 +47,7 @@ export function overrideText(suggestions: readonly Suggestion[], folder: string)
   const secretOf = secretNamer(folder);
   for (const suggestion of suggestions)
     for (const entry of (suggestion.changes ?? []).flatMap(change => entriesOf(change, secretOf))) {
+      // The removal of a mount or port that an earlier entry has added only deletes that earlier entry.
       const { keys, yaml } = entry.cancels ?? {};
       const cancelledIndex = entries.findIndex(
         other => other.yaml === yaml && other.keys.join() === keys?.join(),
@@ -128,6 +129,7 @@ function yamlLinesOf(entries: readonly Entry[]): string[] {
     return [...comments, ...yaml.split("\n")];
   };
 
+  // Group the entries by their first key. Each group becomes a single value, a list or a nested map.
   return [...new Set(entries.map(({ keys }) => keys[0]))].flatMap(key => {
     const children = entries
       .filter(({ keys }) => keys[0] === key)

@@ -92,6 +92,8 @@ function* composeSettings(service: ServiceView, draft: Draft): Generator<Setting
     [...envFileLines, ...interpolationLines].filter(([name]) => !variables.has(name)),
   );
 
+  // An origin has the env file's `line` with the value, the stack `variable` that would replace the whole
+  // value, and the `references` to other variables.
   const originInComposeFile = (name: string, written: unknown) => {
     const template = typeof written === "string" ? written : `\${${name}}`;
     const variable = onlyVariable(template);

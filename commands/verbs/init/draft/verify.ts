@@ -97,7 +97,10 @@ function dependentValuesOf(
     });
 }
 
-/** Describes each difference between two drafts that the suggestions do not account for. */
+/**
+ * Returns the side effects of suggested edits, such as "DEBUG of web". Predicts each service's values, mounts
+ * and ports from the stack `before` and the suggestions, and compares the prediction with the stack `after`.
+ */
 function unlistedChanges(before: Draft, after: Draft, suggestions: readonly Suggestion[]): string[] {
   const expected = effectiveOf(before);
   for (const { changes = [], values = [] } of suggestions) {
@@ -145,6 +148,7 @@ function predict(change: Change, services: Map<string, Effective>): void {
       if (text) files.set(change.file, replaceLines(text, replace));
     }
 
+  // A change's key path looks like ["services", "web", "build", "args"].
   const [section = "", name = "", key, nestedKey] = "keys" in change ? change.keys : [];
   const service = ["services", "jobs"].includes(section) && services.get(deployedName(name));
   if (!service) return;

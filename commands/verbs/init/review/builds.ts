@@ -103,13 +103,17 @@ function suggestBuild(service: ServiceView, file: string, target?: string, isCho
  */
 export function counterpartOf({ build, stage, declared }: ServiceView): Counterpart | undefined {
   if (!build || !stage || !declared.build) return undefined;
+
+  // First choice: a matching production stage in the same Dockerfile.
   const target = DEVELOPMENT.test(stage.name) && productionStage(stage.name, build);
   if (target) return { file: dockerfileOf(build), targets: [target] };
 
+  // Second choice: a file such as Dockerfile.prod. Without that file, offer the stages with similar names.
   const file = productionFile(build);
   if (!file) return DEVELOPMENT.test(stage.name) ? possibleStages(stage.name, build) : undefined;
   if (build.target) return { file, targets: [build.target] };
 
+  // Use that file's last stage, unless other stages could be the final image too.
   const stages = stagesOf({ ...build, dockerfile: { path: file } });
   const finalStages = stages.filter(
     ({ name, isIntermediate }) => name && !isIntermediate && !DEVELOPMENT.test(name),
@@ -129,7 +133,10 @@ export function counterpartOf({ build, stage, declared }: ServiceView): Counterp
 const baseStageName = (name: string, pattern: RegExp): string =>
   name.replace(pattern, "").replaceAll(/[-_]|stage|envs?/g, "");
 
-/** Returns the stages with a name such as `hosted-production`, which may also belong to another service. */
+/**
+ * Returns the Dockerfile's production stages whose names resemble the development stage `current`, such as
+ * `hosted-production`. The user must choose, because such a stage may belong to another service.
+ */
 function possibleStages(current: string, build: Build): Counterpart {
   const targets = stagesOf(build)
     .map(({ name }) => name)
@@ -158,6 +165,9 @@ function productionStage(current: string, build: Build): string | undefined {
 /** Returns the production variant of a build's Dockerfile, such as `Dockerfile.prod`, if that file exists. */
 function productionFile(build: Build): string | undefined {
   const current = dockerfileOf(build);
+
+  // For Dockerfile.dev, try Dockerfile.prod, Dockerfile.production and Dockerfile. "\0" marks the word to
+  // remove.
   const candidates = DEVELOPMENT.test(current)
     ? [
         current.replace(DEVELOPMENT, "prod"),

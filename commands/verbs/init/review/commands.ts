@@ -13,11 +13,16 @@ import { counterpartOf, developmentBuildOf } from "./builds";
 
 const lineOf = (command?: string | readonly string[]): string => [command ?? []].flat().join(" ");
 
-/** Returns a command, followed by the package.json scripts that it runs. With `readsFiles`, its script files follow too. */
+/**
+ * Returns a command, followed by the text of the package.json scripts that it runs.
+ * @param readsFiles - Whether to append the shell and Python scripts that the command names too.
+ * @param depth - How many levels of nested scripts to follow.
+ */
 function withScripts(command: string, service: ServiceView, readsFiles = true, depth = 2): string {
   const { build, stage, declared } = service;
   if (!build || !stage || depth === 0) return command;
 
+  // Finds the local file that the Dockerfile copies to a path in the command, or returns "".
   const localFile = (word: string) => {
     const inImage = path.resolve(declared.working_dir ?? stage.workdir, word);
     const copied = stage.copies
@@ -27,6 +32,7 @@ function withScripts(command: string, service: ServiceView, readsFiles = true, d
     return [...copied.reverse(), ...onPath, path.join(build.context, word)].find(isFile) ?? "";
   };
 
+  // For each `npm run NAME` or its equivalent, read the string at "NAME" in package.json.
   const scripts = [...command.matchAll(/\b(?:npm|yarn|pnpm|bun)(?: run)? ([\w:-]+)/g)].flatMap(
     ([, name]) =>
       new RegExp(`"${name}":\\s*"((?:\\\\.|[^"\\\\])*)"`).exec(textOf(localFile("package.json")))?.[1] ?? [],
@@ -106,7 +112,10 @@ export function* developmentCommands(draft: Draft): Generator<Suggestion> {
   }
 }
 
-/** Finds a port of a development server on which the production image does not listen. */
+/**
+ * Suggests publishing the production image's port instead of the development server's port. Applies to each
+ * service whose build or command `init` has changed, and that publishes no port on which its image listens.
+ */
 export function* movedPorts(draft: Draft): Generator<Suggestion> {
   const original = draft.original().view.services;
   const startOf = (service?: ServiceView) =>

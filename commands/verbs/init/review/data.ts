@@ -75,9 +75,14 @@ const databasesIn = (folder: string): string[] =>
     file => DATABASE_FILE.test(file) && !DEVELOPMENT.test(path.dirname(path.relative(folder, file))),
   );
 
-/** Returns the local folders that look like data, and have no volume. A fresh clone has some only in .gitignore. */
+/**
+ * Returns the local folders in a service's code that seem to contain data, and have no volume: folders with a
+ * name such as `uploads`, and folders with a database file.
+ */
 export function dataFoldersIn(code: CodeFolder, draft: Draft): string[] {
   const { folder, service } = code;
+
+  // In a fresh clone, some data folders exist only as lines of .gitignore.
   const ignored = codeOf(path.join(folder, ".gitignore"))
     .split("\n")
     .map(line => line.trim().replaceAll(/^\/|\/\**$/g, ""))
@@ -92,6 +97,7 @@ export function dataFoldersIn(code: CodeFolder, draft: Draft): string[] {
     );
   });
 
+  // Leave out the folders whose data belongs to other services.
   const mountedByOthers = draft.view.services
     .filter(other => other.build?.context !== folder && !PROXY.test(other.software))
     .flatMap(({ declared }) => declared.volumes ?? [])
@@ -101,6 +107,7 @@ export function dataFoldersIn(code: CodeFolder, draft: Draft): string[] {
     ...new Set([...namedLikeData, ...databasesIn(folder).map(file => path.dirname(file))]),
   ].filter(local => local !== folder && !mountedByOthers.some(source => isInside(source, local)));
 
+  // Leave out the folders that an outer candidate or an existing volume covers.
   return candidates
     .filter(
       local =>
@@ -148,7 +155,10 @@ export const hasSamePath = (local: string, code: CodeFolder): boolean =>
       from === code.folder || (isFolder(from) && to === inContainer(from, code) && !hasShippedFiles(local)),
   );
 
-/** Returns `SERVICE:FOLDER` for a SQLite database outside the code that has no volume. */
+/**
+ * Returns `SERVICE:FOLDER`, with the container folder of a service's SQLite database. Returns `undefined` if
+ * that folder is unknown, overlaps the code's folder, or already has a volume.
+ */
 export function databaseFolderOf({ service, target }: CodeFolder, draft: Draft): string | undefined {
   const folder = path.dirname(sqliteOf(service, draft)?.file ?? "/");
   const codeRoots = [target, codeFolderOf(service)?.target ?? target];
@@ -161,6 +171,8 @@ export function databaseFolderOf({ service, target }: CodeFolder, draft: Draft):
 export function unkeptFolders(service: ServiceView, draft: Draft): string[] {
   const code = codeFolderOf(service);
   if (!code) return [];
+
+  // Keep the folders whose path in the image is known, and that have no volume in a subfolder either.
   return dataFoldersIn(code, draft)
     .filter(local => DATA_FOLDER.test(path.basename(local)) && hasSamePath(local, code))
     .map(local => inContainer(local, code))
@@ -187,6 +199,7 @@ export function* unkeptSqlite(service: ServiceView, draft: Draft): Generator<Sug
  * and the database's path in the container if that is known.
  */
 function sqliteOf(service: ServiceView, draft: Draft): { source: string; file?: string } | undefined {
+  // First, look for a variable with a database file or a `sqlite` URL.
   const settings = settingsOf(draft).filter(setting => setting.service === service);
   const withPath = settings.find(({ value }) => /\.(db|sqlite3?)($|[?;])/.test(value));
   const setting = withPath ?? settings.find(({ value }) => /^sqlite/i.test(value));
@@ -195,11 +208,13 @@ function sqliteOf(service: ServiceView, draft: Draft): { source: string; file?: 
   const file = /(?:^|=|:\/\/\/|:)(\/[^/][^?;]*)/.exec(withPath?.value ?? "")?.[1];
   if (setting) return { source: setting.name, file };
 
+  // Next, look for a database file in the start command.
   const argument = startScriptOf(service)
     .split(/[\s="']/)
     .find(word => word.startsWith("/") && DATABASE_FILE.test(word));
   if (argument) return { source: "its command", file: argument };
 
+  // Finally, look in the code's folder: for a database file, a settings file, or an import of SQLite.
   const code = codeFolderOf(service);
   if (!code) return undefined;
 

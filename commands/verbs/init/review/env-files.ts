@@ -55,7 +55,10 @@ function overriddenDefaults(sample: string, file: string, { application, folder 
     : "";
 }
 
-/** Returns the env files that the stack needs, whether or not they exist. */
+/**
+ * Returns the env files that the stack needs, whether or not they exist: required `env_file` entries, mounted
+ * env files, the `.env` of mounted source code, and the compose file's `.env` if a variable has no value.
+ */
 function neededEnvFiles(draft: Draft): string[] {
   const { services, compose } = draft.view;
   const files = services.flatMap(service => {
@@ -98,6 +101,9 @@ function sampleFor(file: string, draft: Draft): string | undefined {
 
   const isNamedByBuild = (sample: string) =>
     draft.view.services.some(({ stage }) => stage && buildNames(sample, stage));
+
+  // In order: a sample for production, a sample with the same name, a sample that a Dockerfile names, a
+  // generic sample, and a sample in the current folder that defines a missing variable.
   const matchesByPriority = [
     samples.filter(sample => isDotEnv && PRODUCTION.test(path.basename(sample))),
     samples.filter(sample => baseNameOf(sample) === baseNameOf(file)),
@@ -126,6 +132,7 @@ export function* uncommittedEnvFiles(draft: Draft): Generator<Suggestion> {
     const text = draft.textOf(file) || "\n";
     totalBytes += Buffer.byteLength(text);
 
+    // A file that is already in the Pulumi configuration may still need a mount.
     if (draft.isStored(file)) {
       if (mounting.changes.length > 0)
         yield { ...title, what: "may be read by the application", ...mounting };
@@ -144,8 +151,9 @@ export function* uncommittedEnvFiles(draft: Draft): Generator<Suggestion> {
 }
 
 /**
- * Returns the changes that mount an env file's stored copy wherever a container had the local file, and
- * their description.
+ * Returns the changes that mount the Pulumi configuration's copy of an env file wherever a container had the
+ * local file. Also excludes the file from images that do not need it. `fix` describes the changes to the
+ * user.
  */
 function mountStoredFile(file: string, draft: Draft): { fix: string; changes: Change[] } {
   const { services } = draft.view;
@@ -184,7 +192,10 @@ function mountStoredFile(file: string, draft: Draft): { fix: string; changes: Ch
   return { fix: fix.join(". "), changes };
 }
 
-/** Returns the env file or sample beside a built service's code, if the service lacks most of its settings. */
+/**
+ * Returns the env file or sample beside a built service's code, if the service gets at most half of that
+ * file's variables. Returns `undefined` for proxies, data stores, and services that already get an env file.
+ */
 function unreadFileOf(service: ServiceView, draft: Draft): string | undefined {
   const { build, declared, stage, environment, software } = service;
   const hasFile =

@@ -60,6 +60,7 @@ function suggestUnmount(service: ServiceView, sources: SourceMounts, draft: Draf
     target: pathInImage(mount.target ?? "", service, sources),
   });
 
+  // Decide which mounts are removed, and which mounts only get a new target.
   const removed = volumes.filter(
     mount => sources.has(mount) || hasDependencies(mount, sources) || repeatsImage(mount, service, draft),
   );
@@ -70,9 +71,12 @@ function suggestUnmount(service: ServiceView, sources: SourceMounts, draft: Draf
   const added = moved.map(withImagePath);
 
   const files = envFilesIn(service, draft).map(withImagePath);
+
+  // The change is required if a deployment could not upload a mounted folder.
   const isRefused = (folder: string) =>
     hasProject(folder, draft) || Object.values(folders).some(({ absolutePath }) => absolutePath === folder);
 
+  // Describe the changes for the user.
   const targets = [...removed, ...moved].map(({ target }) => target).join(", ");
   const mounted = [
     ...added.map(mountText),
@@ -143,7 +147,11 @@ export function pathInImage(target: string, { build, stage }: ServiceView, sourc
   );
 }
 
-/** Returns whether a volume only keeps a source mount from hiding the image's dependencies. */
+/**
+ * Returns whether a mount is a volume for dependencies such as node_modules, which only keeps mounted source
+ * code from hiding the image's packages. An anonymous volume always counts. A named volume must be at the
+ * root of the mounted code, or beside a package.json in that code.
+ */
 function hasDependencies({ type, source, target = "" }: Mount, sources: SourceMounts): boolean {
   if (type !== "volume" || !DEPENDENCY_FOLDER.test(target)) return false;
   if (!source) return true;
@@ -185,6 +193,7 @@ export function mountsWithoutImage(service: ServiceView, draft: Draft): Mount[] 
     const folder = path.resolve(within(draft.folder, mount.source ?? ""));
     if (hasProject(folder, draft)) return true;
 
+    // `compose.folders` lists the local folders that become volumes instead of being uploaded.
     const volume = Object.values(draft.view.compose.folders).find(
       ({ absolutePath }) => absolutePath === folder,
     );

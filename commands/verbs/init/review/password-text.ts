@@ -23,10 +23,13 @@ export function replacePassword(text: string, password: string, replacement: str
   const spellings = [password, encodeURIComponent(password)];
   const anySpelling = `(?:${spellings.map(escaped).join("|")})`;
   const inUrl = `(?<=:)${anySpelling}(?=@)`;
+
+  // An empty password matches only in a URL such as `postgres://user:@host`.
   const pattern = password
     ? `${inUrl}|(?<=${BEFORE.source})${anySpelling}(?=${AFTER.source})`
     : String.raw`(?<=://[\w.-]+:)(?=@)`;
 
+  // The pattern ignores case for the sake of the keys, but the password itself must match exactly.
   return text.replaceAll(new RegExp(pattern, "gi"), match =>
     spellings.includes(match) ? replacement : match,
   );

@@ -49,7 +49,8 @@ export function* sharedPasswords(draft: Draft): Generator<Suggestion> {
 
 /**
  * Returns the data stores' passwords that are empty, samples or committed. A shared password is returned
- * once.
+ * once. In each result, `server` is the variable that defines the password, `uses` are the variables that
+ * contain it, and `isVisible` says whether all clients would get a replacement.
  */
 export function weakPasswords(draft: Draft): Password[] {
   const settings = settingsOf(draft);
@@ -86,6 +87,8 @@ function serverPasswordsOf(service: ServiceView, stackSettings: readonly Setting
   const settings = stackSettings.filter(
     setting => setting.service === service && setting.place === "environment",
   );
+
+  // The variable prefixes that this image reads. For example, MariaDB also reads MYSQL_PASSWORD.
   const family = service.software
     .replace("mariadb", "mariadb mysql")
     .replace(/pg|timescale|postgis/, "postgres");
@@ -100,6 +103,7 @@ function serverPasswordsOf(service: ServiceView, stackSettings: readonly Setting
     return prefix && family.includes(prefix) && (value || needsPassword);
   });
 
+  // Without such a variable, take the password and its `${NAME}` from Redis's command line.
   const value = /--requirepass ["']?([^\s"'$]+)/.exec([service.declared.command].flat().join(" "))?.[1];
   if (!value || logins.length > 0) return logins;
 
@@ -112,6 +116,7 @@ function serverPasswordsOf(service: ServiceView, stackSettings: readonly Setting
  * value or in a URL.
  */
 function usesPassword({ name, value, variable }: Setting, server: Setting, { view }: Draft): boolean {
+  // An equal value counts if it has the same name or source, or a name such as DB_PASSWORD.
   if (value === server.value)
     return (
       name === server.name ||
@@ -193,7 +198,12 @@ export function replacementOf({ server, uses }: Password, draft: Draft): Suggest
   };
 }
 
-/** Names a place that has the password, and in which `init` cannot replace it. */
+/**
+ * Names a place where `init` cannot replace a data store's password: a build argument, an existing local
+ * database, a command or a mounted file. Returns `undefined` if there is no such place.
+ * @param server - The data store's variable that defines the password.
+ * @param uses - The variables that contain the password.
+ */
 function replacementBlocker(
   server: Setting,
   uses: readonly Setting[],
@@ -243,9 +253,13 @@ function replaceInSetting(
     values: [newValue(use, value)],
   });
 
+  // The application reads the value from an env file itself, so only that file changes.
   if (isInOpenedCopy(use, draft)) return { changes: fileChanges, values: [] };
+
+  // The value already refers to the password's variable.
   if (use.variable === password.variable || references.includes(password.variable)) return edit();
 
+  // The value is in an env file in the Pulumi configuration. Single quotes would prevent a reference.
   if (line && draft.isStored(line.file) && hasOldPassword(line.written) && !line.written.startsWith("'")) {
     if (openedCopies(draft).includes(line.file)) return edit();
     return edit({
@@ -255,6 +269,8 @@ function replaceInSetting(
       text: replace(line.written, fromVariable),
     });
   }
+
+  // Otherwise override the value in the compose file, or store the whole value as a secret.
   if (isWholeValue || (place === "environment" && !line && hasOldPassword(template)))
     return edit(overriding(use, replace(template ?? "", fromVariable)));
   return assign([use], { value, isSecret: true }, draft);

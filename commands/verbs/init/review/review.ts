@@ -46,8 +46,9 @@ export interface Review {
 }
 
 /**
- * Finds the development settings, and applies each suggestion that `accepts` approves. Returns the other
- * suggestions as `open`.
+ * Finds a stack's development settings, and applies each suggested change that `accepts` approves. Returns
+ * the changed stack as `draft`. `open` lists what is left to the user: warnings, declined changes, and
+ * changes with side effects.
  */
 export function review(start: Draft, accepts: (suggestion: Suggestion) => boolean): Review {
   const open: Suggestion[] = [];

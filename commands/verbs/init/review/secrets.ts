@@ -38,7 +38,10 @@ function sampleFilesOf(draft: Draft): string[] {
   return [...folders].flatMap(samplesIn);
 }
 
-/** Returns a test for secrets that look made up, or that the repository contains. */
+/**
+ * Returns a predicate for weak secrets: values that look like placeholders, or that occur in a sample, a
+ * compose file or a committed env file. A value that was typed or generated during `init` is never weak.
+ */
 export function knownSecretTest(draft: Draft): (value: string) => boolean {
   const files = [
     ...sampleFilesOf(draft),

@@ -103,8 +103,9 @@ export function* privatePorts(draft: Draft): Generator<Suggestion> {
 }
 
 /**
- * Suggests a restart policy for servers with `restart: "no"`. Other services with that setting may be
- * one-offs, so they only get a warning, and only if a server has the setting too.
+ * Suggests a restart policy for servers with `restart: "no"`. A server has ports, or is a data store with a
+ * volume. If there is such a server, also warns of the other services with that setting, which may be meant
+ * to run only once.
  */
 export function* neverRestarted({ view }: Draft): Generator<Suggestion> {
   const withoutRestart = view.services.filter(

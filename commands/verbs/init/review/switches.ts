@@ -32,10 +32,13 @@ export function* switches(draft: Draft): Generator<Suggestion> {
  */
 function productionValue(group: readonly [Setting, ...Setting[]]): string | undefined {
   const [{ name, value }] = group;
+
+  // Some switches need a fixed value, because their application reads even "false" as on.
   const offValue = DEBUG_SWITCHES.get(name);
   if (offValue && /^false$/i.test(value)) return offValue;
   if (DEBUG_SWITCHES.has(name) && ON.test(value)) return offValue ?? OFF[value] ?? "false";
 
+  // Each row of MODES has a name pattern, a pattern for development values, and the production value.
   const mode = MODES.find(([names, values]) => names.test(name) && values.test(value))?.[2];
   // A development server, or an image that was built for development, may not start in another mode.
   return mode && !group.some(({ service, place }) => place === "image" || whyDevelopment(service))

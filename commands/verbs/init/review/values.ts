@@ -61,7 +61,11 @@ const isLocalAddress = ({ name, value }: Setting): boolean =>
   (ADDRESS_VARIABLE.test(name) || value.includes("://")) &&
   (LOCAL_ADDRESS.test(value) || value.includes("://0.0.0.0"));
 
-/** Returns whether a setting is the address for a driver that its service has not selected. */
+/**
+ * Returns whether a variable is the address for a Laravel driver that its service has not selected, such as
+ * MEMCACHED_HOST with `CACHE_DRIVER=redis`.
+ * @param settings - The variables of all services.
+ */
 function isUnusedAddress(setting: Setting, settings: readonly Setting[]): boolean {
   const others = settings.filter(other => other.service === setting.service && other !== setting);
   return DRIVER_ADDRESSES.some(
@@ -105,6 +109,7 @@ function rulesFor(draft: Draft, site: Site): Rule[] {
     .filter(setting => isReachable(setting) && !isServiceUrl(setting))
     .map(secretOf);
 
+  // The address of a service that `init` has left out counts as a local address.
   const removedServices = draft
     .original()
     .view.services.map(({ name }) => name)

@@ -43,6 +43,8 @@ export async function promptForAddresses(
 
   const settings = settingsOf(start).filter(({ service }) => !isDataStore(service));
   const allCandidates = grouped(settings).flatMap(group => candidateOf(group, routes, start) ?? []);
+
+  // A variable that refers to another candidate changes with that candidate, so it is not listed.
   const isDerived = ({ group: [{ name, references }] }: Candidate) =>
     allCandidates.some(({ group: [other] }) => other.name !== name && references.includes(other.name));
   const candidates = allCandidates
@@ -59,6 +61,7 @@ export async function promptForAddresses(
       `${String(i + 1).padStart(3)}. ${namesOf(servicesOf(group))}: ${group[0].name}, from ${from} to ${to}`,
     );
 
+  // Applies one item of the answer: a number in the list, or the name of any variable.
   const choose = (draft: Draft, item: string): Draft => {
     const listed = candidates[Number(item) - 1] ?? candidates.find(({ group }) => group[0].name === item);
     if (listed) return replaceAddress(listed, draft);
@@ -104,12 +107,14 @@ function replaceAddress(candidate: Candidate, draft: Draft): Draft {
   return group ? apply(draft, suggestionOf({ ...candidate, group }, draft)) : draft;
 }
 
+/** Returns the site's URL for a variable that seems to expect a URL, and otherwise the bare host name. */
 const addressFor = ({ name, value }: Setting, host: string): string =>
   /UR[LI]|ORIGIN/i.test(name) && !/^localhost|\./.test(value) ? `https://${host}` : host;
 
 /**
- * Returns how to put the site's domain into a variable, or `undefined` if its value does not look like the
- * application's address.
+ * Proposes replacing a part (`from`) of a variable's value with the site's address (`to`). Returns
+ * `undefined` if the value does not look like the application's address.
+ * @param group - The services' variables with the same name and value.
  */
 function candidateOf(group: Group, routes: readonly Route[], draft: Draft): Candidate | undefined {
   const [{ name, value }] = group;
@@ -118,6 +123,7 @@ function candidateOf(group: Group, routes: readonly Route[], draft: Draft): Cand
   const isUnrelated = SECRET.test(name) || /mail|smtp|db_|database/i.test(name) || DATA_STORE.test(name);
   if (isUnrelated || hosts.some(host => value.includes(host))) return undefined;
 
+  // In a URL, replace the origin. The URL's port selects the route.
   for (const [from, scheme, host = "", port] of value.matchAll(ORIGIN)) {
     const route = port ? routes.find(other => portsOf(other, draft).includes(Number(port))) : routes[0];
     const to = `${scheme}s://${hostOf(route?.url ?? mainHost)}`;
@@ -126,6 +132,7 @@ function candidateOf(group: Group, routes: readonly Route[], draft: Draft): Cand
       return { group, from, to, isDefault: route && host === "localhost" };
   }
 
+  // Otherwise the whole value must be a local or placeholder `HOST[:PORT]`.
   const [from] = /^\.?[\w.<>-]+(:\d+)?$/.exec(value) ?? [];
   if (!from || !ADDRESS_VARIABLE.test(name) || !(LOCAL_ADDRESS.test(from) || PLACEHOLDER.test(from)))
     return undefined;

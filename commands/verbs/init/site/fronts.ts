@@ -93,8 +93,8 @@ export function frontsOf({ services }: Pick<View, "services">): Front[] {
 }
 
 /**
- * Returns the applications that may use a service, if its pulled image is a database or a tool that `init`
- * does not recognize.
+ * Returns the other application services that might use a service as their database or tool. Returns none for
+ * a proxy or a service with a `build`, because such a service is neither.
  */
 function possibleClientsOf(service: ServiceView, services: View["services"]): ServiceView[] {
   if (service.build || PROXY.test(`${service.name} ${service.software}`)) return [];
@@ -139,6 +139,7 @@ export function defaultFront(services: View["services"]): Front | undefined {
   );
   if (!site || hasOtherCandidate || possibleClientsOf(site, services).length > 0) return undefined;
 
+  // Among several ports, choose the only port that is 80, or that the image, PORT or the health check names.
   const isConfirmed = ({ service, target }: Front) =>
     imagePorts(service).includes(target) ||
     target === 80 ||

@@ -57,6 +57,7 @@ export async function promptForMainPort(questions: Questions, view: View): Promi
     return isFree && (isInteractive || flags.port) ? [{ service, port: { published: local, target } }] : [];
   });
 
+  // Offer each port number once, beginning with the likeliest HTTP ports.
   const candidates = [...fronts, ...published].filter(
     ({ port }, i, ports) => ports.findIndex(other => other.port.published === port.published) === i,
   );
@@ -103,7 +104,12 @@ const rangeText = (ports: readonly Port[]): string =>
     ? `${portText(ports[0] ?? {})} and ${ports.length - 1} more`
     : ports.map(portText).join(", ");
 
-/** Prompts whether to route, open or close each port that is still published. Without a terminal, none is opened. */
+/**
+ * Prompts whether to route, open or close each published port that the firewall does not open yet. Returns
+ * the updated stack, routes and open ports.
+ * Without prompts, a routed service loses its published ports. Other services keep theirs, but a port that
+ * the HTTPS proxy needs is an error.
+ */
 export async function promptForFurtherPorts(
   questions: Questions,
   start: Entrances,

@@ -38,6 +38,7 @@ export function hostName(typed: string): string {
     : refuse(`"${typed}" is not a host name such as shop.example.com`);
 }
 
+/** Converts a typed URL to `HOST[/PATH]`. Throws if the host name is invalid. */
 export function routeUrl(typed: string): string {
   const written = typed.replaceAll(/^https?:\/\/|\/$/gi, "");
   return hostName(hostOf(written)) + written.slice(hostOf(written).length);
@@ -103,7 +104,11 @@ export function promptForFront(questions: Questions, view: View, proxy?: Service
   });
 }
 
-/** Parses `SERVICE[:PORT]`. A published port is translated to its container port. */
+/**
+ * Parses `SERVICE[:PORT]` into the service and container port that serve the site. The default is the
+ * service's likeliest HTTP port. A published port is translated to its container port. Warns if the service
+ * is a development tool.
+ */
 function readFront(typed: string, view: View): Front {
   const [, serviceName = "", digits] = /^([^:\s]+)(?:[:\s]+([1-9]\d*))?$/.exec(typed) ?? [];
   const service = view.services.find(({ name, keys }) => [name, keys[1]].includes(serviceName));

@@ -90,11 +90,16 @@ function declaredRoutes({ services, compose }: View): Route[] {
       .map((url, i) => ({
         url,
         service,
+        // An item of `x-ports` looks like `shop.example.com:8000/https`.
         target: parseInt(service.declared["x-ports"]?.[i]?.split(":")[1] ?? ""),
       })),
   );
 }
 
+/**
+ * Prompts for the site's domain. Returns `undefined` if the user wants no domain, or has passed only
+ * `--port`.
+ */
 async function promptForDomain(questions: Questions): Promise<string | undefined> {
   const { domain, port, service, loadBalancer } = questions.flags;
   if (port !== undefined && !domain) return undefined;

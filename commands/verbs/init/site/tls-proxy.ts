@@ -63,6 +63,9 @@ export function warnOfKeptProxy(name: string, host: string, draft: Draft): void 
   );
 }
 
+/**
+ * Warns if a routed service publishes an HTTPS port, because the cluster's proxy will send it plain HTTP.
+ */
 export function warnOfPlainHttp({ service, url, target }: Route, view: View): void {
   if (httpsPortOf(service, view))
     warn(

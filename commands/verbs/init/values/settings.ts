@@ -59,7 +59,9 @@ function suggestValue(typedName: string, typed: string, draft: Draft): Suggestio
 }
 
 /**
- * Returns the settings that an answer names. A new name goes to each service that runs the application.
+ * Returns each service's variable with the typed name. For a new name, returns an empty variable for the
+ * named service, or else for each service that seems to run the application. Throws if the name is invalid or
+ * ambiguous.
  * @param typed - `[SERVICE:]NAME`
  */
 export function settingsNamed(typed: string, draft: Draft): [Setting, ...Setting[]] {

@@ -19,6 +19,7 @@ export async function promptForVariables(questions: Questions, draft: Draft): Pr
   const [name] = draft.view.compose.errors.flatMap(({ variable }) => variable ?? []);
   if (!name || !questions.isInteractive) return draft;
 
+  // Try an empty value, to learn whether it is allowed and which services use the variable.
   const withEmptyValue = withVariable(name, { value: "", isSecret: false }, draft);
   const mayBeEmpty = withEmptyValue.view.compose.errors.every(
     ({ variable }) => variable && variable !== name,
@@ -40,6 +41,7 @@ export async function promptForVariables(questions: Questions, draft: Draft): Pr
       `Only ${namesOf(servicesOf(uses))} gets ${name}, so the value is probably shared with a system outside this stack. Enter the value that the other system expects.`,
     );
 
+  // Propose a random value only for a secret that nothing outside the stack needs to know.
   const defaultsToRandom = SIGNING_KEY.test(name) || (INTERNAL_SECRET.test(name) && isSharedWithDataStore);
   const otherDefault = mayBeEmpty && isOptional(name) ? "empty" : undefined;
   const value = await questions.prompt({
