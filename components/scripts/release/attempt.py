@@ -53,10 +53,13 @@ class AttemptStore:
     def set_attempted(
         self, versions: Versions, steps: Iterable[str] = (), codes: Iterable[str] = (), redeploy: str = ""
     ) -> None:
-        """Stores what the current deployment is about to run, so that a rollback can reject it later.
+        """Stores what the current deployment is about to run. If a rollback interrupts the deployment, later
+        deployments use this to recognize the same code, and do not deploy it again.
 
-        steps: the names of its one-offs and hooks.
-        codes: the hashes of their images, commands and configs."""
+        versions: the new version of each service.
+        steps: the names of the run-once services, such as migrations, and of the `pre_start` hooks.
+        codes: for each of `steps`, a hash of its image, command and configs.
+        redeploy: the value of the stack's `redeploy` setting."""
         attempted = {name: asdict(version) for name, version in versions.items()}
         changes = {
             "attempted": attempted,
@@ -75,6 +78,7 @@ class AttemptStore:
         fields are empty, and deletes the files of older versions, whose contents the config now has."""
 
         def write() -> None:
+            """Reads the config, applies the changes, and saves the non-empty fields or removes the config."""
             state = self.state()
             before = with_files(state.value)
             merged = {**before, **changes_of(before)}
@@ -96,12 +100,14 @@ def with_files(value: Json) -> Json:
 
 
 def is_rejected(who: str, one_off: ServiceSpec) -> bool:
-    """Returns whether a one-off has the version of a release that failed or was rolled back."""
+    """Returns whether a one-off (a run-once service, such as a migration) has the version of a deployment
+    that failed or was rolled back. Always False for a job, and for a stack without releases."""
     history = read_releases(who, one_off.stack)
     if not history or one_off.defines_job:
         return False
 
     live = history[-1]
+    # The current release lists the version that each of its one-offs should have.
     if one_off.name in live.steps:
         return live.steps[one_off.name] != one_off.label(VERSION_LABEL)
     # A one-off without replicas is in no record.
@@ -111,5 +117,6 @@ def is_rejected(who: str, one_off: ServiceSpec) -> bool:
     ):
         return True
 
+    # Otherwise, check whether it was rolled back, has failed, or was never confirmed as successful.
     attempt = AttemptStore(who, one_off.stack).read()
     return one_off.name in {*live.hold.steps, *attempt.failed_one_offs, *attempt.unproven}

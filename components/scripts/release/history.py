@@ -35,8 +35,11 @@ def read_releases(who: str, stack: str) -> list[ReleaseRecord]:
 
 def with_derived_hold(record: ReleaseRecord, records: Mapping[int, ReleaseRecord]) -> ReleaseRecord:
     """Adds the rolled-back versions to a rollback's record if version 0.8.0 wrote it without them. They are
-    derived by comparing the restored release with the last deployed release."""
+    derived by comparing the restored release with the last deployed release.
+
+    records: all of the stack's releases, keyed by number."""
     summary = record.summary
+    # The record already lists those versions, or nothing is rolled back.
     if summary.held is not None or summary.restores == summary.deployed:
         return record
 
@@ -97,6 +100,7 @@ def write_release(who: str, stack: str, record: ReleaseRecord) -> None:
     name = config_name(f"release-{record.summary.number}", stack)
 
     def create_and_prune() -> None:
+        """Creates the release's config if it is missing, and removes the configs of the oldest releases."""
         if not find_config(name):
             create_config(name, zlib.compress(json.dumps(body).encode()), labels)
         for config in record_configs(who).get(stack, [])[:-KEPT_RECORDS]:

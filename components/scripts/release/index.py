@@ -26,7 +26,8 @@ def record_configs(who: str) -> dict[str, list[Json]]:
 
 
 def list_releases(who: str) -> list[Json]:
-    """Returns the labels of all records for the CLI, each stack's newest first."""
+    """Returns a summary of every stored release, by stack and newest first. `live` marks a stack's current
+    release."""
     return [
         {"stack": stack, **label_of(config), "live": config is configs[-1]}
         for stack, configs in sorted(record_configs(who).items())

@@ -17,7 +17,10 @@ def without_tag(image: str) -> str:
 
 def is_same_image(first: Version, second: Version) -> bool:
     """Returns whether two versions have the same image. Two builds of the same sources count as one image.
-    The tag of a built image is a hash of its sources."""
+    The tag of a built image is a hash of its sources.
+
+    `source` is a hash of the build's inputs, and is empty for a pulled image. Images are written as
+    `NAME:TAG@DIGEST`."""
     if first.source and second.source and first.source == second.source:
         return True
     if (first.source or second.source) and first.image.partition("@")[0] == second.image.partition("@")[0]:

@@ -25,6 +25,7 @@ def look_up_tags(tags: Iterable[str], registries: Sequence[Login]) -> Mapping[st
     """Resolves image tags in parallel, and returns each tag's digest or error."""
 
     def look_up(tag: str) -> tuple[str, Lookup]:
+        """Resolves a tag through the Docker engine, and returns the tag with its digest or the error."""
         try:
             response = ask(
                 "GET", f"/distribution/{quote(tag, safe='/:')}/json", headers=auth_header(tag, registries)
@@ -88,6 +89,7 @@ def local_configs(images: Sequence[str]) -> Mapping[str, ImageConfig]:
 
 
 def parse_config(config: Json) -> ImageConfig:
+    """Extracts the settings that a deployment needs from the `Config` object of a Docker image."""
     check = config.get("Healthcheck") or {}
     return ImageConfig(
         sorted(config.get("Volumes") or {}),

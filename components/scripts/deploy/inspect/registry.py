@@ -125,6 +125,7 @@ class Repository:
         return f"Bearer {token.get('token') or token['access_token']}"
 
     def fetch(self, url: str, authorization: str) -> Json:
+        """Sends a GET request to a registry, and returns the JSON object in the response."""
         # Cloudflare, which is in front of Docker Hub, refuses Python's default user agent.
         request = Request(
             url, headers={"User-Agent": "digitalocean-swarm", "Accept": ", ".join(MANIFEST_TYPES)}

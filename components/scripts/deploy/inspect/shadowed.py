@@ -33,6 +33,7 @@ def measure_source(swarm: Swarm, plan: Plan, source: Source) -> Optional[Shadowe
         label.node for label in plan.data_labels if label.name == source.volume and not label.is_new
     ]
     nodes_with_volume = {node.id for node in (*swarm.nodes_with(source.volume), *discovered)}
+    # A mounted volume matters only for `move-files`. A volume that another node has is not filled.
     needs_no_copy = not source.is_moved if is_mounted else bool(nodes_with_volume - {source.node_id})
     if needs_no_copy:
         return None

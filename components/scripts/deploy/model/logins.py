@@ -63,6 +63,7 @@ def stored_login(server: str) -> Mapping[str, str]:
 
 
 def run_credential_helper(helper: str, server: str) -> Mapping[str, str]:
+    """Returns a registry's login or identity token from a Docker credential helper, or an empty mapping."""
     command = ["timeout", str(HELPER_SECONDS), f"docker-credential-{helper}", "get"]
     result = subprocess.run(command, input=server, capture_output=True, text=True, check=False)
     # A credential helper exits with an error if it has no login for the server.

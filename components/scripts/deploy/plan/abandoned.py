@@ -28,7 +28,9 @@ def abandoned_refusals(
 def possible_nodes(
     swarm: Swarm, draft: Draft, facts: Facts, placement: Placement, name: str
 ) -> Sequence[Node]:
-    """Returns the nodes on which this deployment may make a service write to `name`."""
+    """Returns the nodes on which this deployment may make a service write to the volume or host path `name`.
+    That is the service's assigned node if it has one. Otherwise, for a changed service, it is every node that
+    meets the constraints."""
     if draft.key in placement.nodes:
         return [placement.nodes[draft.key]]
 
@@ -39,7 +41,8 @@ def possible_nodes(
 
 
 def refusal(swarm: Swarm, node: Node, name: str) -> str:
-    """Returns the error for a node's abandoned copy of a volume, with commands to save, delete or use it."""
+    """Returns the error for an abandoned (outdated) copy of the volume or path `name` on a node. The error
+    has commands to save or delete the copy, and to use it if no node has a current copy."""
     quoted = shlex.quote(name)
     archive = file_name(f"{node.hostname}/{name}") + ".tar"
     removal = "empty that folder on the node, and run" if is_path(name) else "run"

@@ -39,7 +39,11 @@ def plan_service(
     needs: Needs,
     sites: Sites,
 ) -> ServicePlan:
-    """Returns the plan for one service: its final spec, what happens to its tasks, and how it is checked."""
+    """Returns the plan for one service: its final spec, what happens to its tasks, and how it is checked.
+
+    draft: the desired service, paired with the running service.
+    needs: the services that must be ready first.
+    sites: tells which services are databases, and which call each other."""
     spec = placement.specs[draft.key]
     running = draft.running
     lifecycle = draft.lifecycle
@@ -50,6 +54,7 @@ def plan_service(
     misplaced = misplaced_tasks(swarm, spec, running, placement.nodes.get(draft.key))
     action = choose_action(facts, draft, spec, bool(misplaced))
 
+    # A service that was broken before, and that no deployment has changed, must not fail this deployment.
     was_failing = draft.key in placement.blocked or (
         action is Action.KEEP
         and lifecycle is not Lifecycle.ONE_OFF
@@ -82,7 +87,10 @@ def plan_service(
 
 
 def choose_action(facts: Facts, draft: Draft, spec: ServiceSpec, is_on_wrong_node: bool) -> Action:
-    """Decides whether to create, restart, scale or keep a service, or to await its earlier run."""
+    """Decides whether to create, restart, scale or keep a service. If an earlier deployment started a
+    migration and did not see its result, the action is to wait for that run.
+
+    spec: the service's final spec."""
     running = draft.running
     if running is None:
         return Action.CREATE
@@ -99,21 +107,27 @@ def has_unchecked_earlier_run(facts: Facts, draft: Draft, running: Service) -> b
 
 
 def needs_retry(facts: Facts, draft: Draft, running: Service) -> bool:
-    """Returns whether the swarm has stopped restarting a replica that should run. A replica that exited with
-    status 0 is rerun only if the service is known to be a server."""
+    """Returns whether a service has a stopped replica that the swarm no longer restarts, and that this
+    deployment should start again."""
     stopped = running.stopped_replicas if draft.spec.replicas and not draft.spec.mode.is_job else []
+    # A long-running service is restarted whatever its exit status was.
     if draft.lifecycle is Lifecycle.SERVER:
         return bool(stopped)
+    # A run-once service, or a service never confirmed as healthy, is rerun unless it exited with 0.
     unfinished = [task for task in stopped if task.state is not State.COMPLETE]
     if draft.lifecycle is Lifecycle.ONE_OFF or draft.name in facts.unproven:
         return bool(unfinished)
+    # Any other service is rerun only if it was stopped without failing, for example by a drain.
     return any(not task.has_failed for task in unfinished)
 
 
 def handle_unscheduled(
     swarm: Swarm, spec: ServiceSpec, running: Optional[Service], action: Action
 ) -> Unscheduled:
-    """Decides how to update an unchanged or scaled service that has a task waiting for a node."""
+    """Decides how to update an unchanged or scaled service that has a task waiting for a node.
+
+    Docker's scheduler forgets a waiting task after an update that keeps the task. So the result is to replace
+    the task, to skip the update, or NOT_AFFECTED for a normal update."""
     if running is None or action not in (Action.KEEP, Action.SCALE) or not running.has_unscheduled_task:
         return Unscheduled.NOT_AFFECTED
     if spec.template.constraints != running.spec.template.constraints:
@@ -130,10 +144,12 @@ def handle_unscheduled(
 def misplaced_tasks(
     swarm: Swarm, spec: ServiceSpec, running: Optional[Service], node: Optional[Node]
 ) -> frozenset[str]:
-    """Returns the IDs of the tasks whose node does not meet the new constraints. node: the node that the
-    service is pinned to."""
+    """Returns the IDs of the tasks whose node does not meet the service's new constraints.
+
+    node: the node that the service must run on because of its data, if any."""
     if running is None or spec.mode.is_job or spec.template.constraints == running.spec.template.constraints:
         return frozenset()
+    # A task that has no node yet has an empty node ID.
     allowed = {"", *(other.id for other in ([node] if node else swarm.fitting(spec.user_constraints)))}
     return frozenset(task.id for task in running.replicas if task.is_wanted and task.node_id not in allowed)
 

@@ -65,6 +65,9 @@ def with_allowed_names(
     is_same_version = running is not None and running.spec.label(VERSION_LABEL) == spec.label(VERSION_LABEL)
 
     def is_allowed(network: str, name: str) -> bool:
+        """Returns whether the service may have the DNS alias `name` on a network. An unchanged service keeps
+        its aliases. A changed service gets no new alias on the ingress's network, and none that another stack
+        needs."""
         has_alias = name in current_aliases.get(network, ())
         if is_same_version:
             return has_alias
@@ -105,6 +108,7 @@ def plan_isolation(
         if is_ingress or request.name in {visible.stack, *after.rivals(visible, network, name)}
     ]
 
+    # Refuse each leak that is new and unintended, and warn about this stack's other leaks.
     removed = {(removal.service, removal.network, removal.name) for removal in removals}
     existing_leaks = {leak for _, leak in before.leaks()}
     refusals = []
@@ -122,8 +126,11 @@ def plan_isolation(
 
 
 def contested_names(index: NameIndex, visible: VisibleNames) -> Iterator[tuple[str, str]]:
-    """Yields the (network, alias) pairs that a service must drop. A one-off keeps its aliases, because any
-    change would run it again."""
+    """Yields the (network, alias) pairs that a service must drop because another stack needs the alias. A
+    run-once service, for which `answers` is False, keeps its aliases, because any change would run it again.
+
+    index: the DNS names of all services.
+    visible: the DNS names of this service."""
     for network, names in visible.short_names.items() if visible.answers else ():
         yield from ((network, name) for name in names if index.must_give_up(visible, network, name))
 

@@ -19,6 +19,8 @@ def same_tasks(running: TaskTemplate, wanted: TaskTemplate, network_names: Mappi
     keyed by ID."""
 
     def comparable(template: TaskTemplate, names: list[str]) -> object:
+        """Returns a normalized template without its placement, and with the network names `names` in place of
+        its network targets."""
         attachments = zip(template.body.get("Networks") or [], names)
         networks = [{**attachment, "Target": name} for attachment, name in attachments]
         plain = template.with_container(Image=familiar(template.image))
@@ -36,7 +38,8 @@ def same_endpoint(running: ServiceSpec, wanted: ServiceSpec) -> bool:
 
 
 def normal(value: object) -> object:
-    """Returns a value without IDs, defaults and empty fields."""
+    """Normalizes part of a service spec for comparison. Recursively drops IDs, defaults and empty fields, and
+    sorts the lists whose order does not matter."""
     if isinstance(value, list):
         return [normal(item) for item in value]
     if not isinstance(value, dict):

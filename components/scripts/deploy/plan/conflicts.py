@@ -26,6 +26,7 @@ def foreign_services(request: Request, swarm: Swarm) -> Iterator[str]:
     production."""
     for name, service in swarm.services_of(request.name).items():
         owner = service.spec.label(OWNER_LABEL)
+        # An owner is a Pulumi URN, whose first two parts name the Pulumi stack and the project.
         if owner and owner.split("::")[:2] != request.owner.split("::")[:2]:
             yield (
                 f"{name} belongs to {owner}; give this stack another name, or free the service with"
@@ -160,7 +161,9 @@ def unchangeable(swarm: Swarm, draft: Draft) -> Iterator[str]:
 
 
 def taken_ports(request: Request, swarm: Swarm, drafts: Sequence[Draft]) -> Iterator[str]:
-    """Finds port conflicts. Two services can publish the same port only if both use `mode: host`."""
+    """Yields an error for each port to publish that the nodes themselves or another service already use. Two
+    services can publish the same port only if both use `mode: host`."""
+    # Collect the ports of the services that this deployment neither updates nor removes.
     wanted = {draft.name for draft in drafts}
     publishers: dict[str, list[tuple[str, Port]]] = defaultdict(list)
     for name, service in swarm.services.items():

@@ -50,7 +50,9 @@ def may_unmount(request: Request, spec: ServiceSpec) -> frozenset[str]:
 
 
 def dropped_mounts(request: Request, swarm: Swarm, draft: Draft, running: Service) -> Iterator[str]:
-    """Yields an error for each volume or host path with data that a running service would stop mounting."""
+    """Yields an error for each volume or host path with data that a running service would stop mounting.
+
+    A mount is exempt if a label permits its removal, or if only its block volume's path has changed."""
     before = running.spec
     successors = {mount.target: mount for mount in draft.spec.template.mounts}
     dropped = before.mounted - draft.spec.mounted - may_unmount(request, draft.spec)
@@ -74,6 +76,8 @@ def has_moved(swarm: Swarm, service: Service, path: str, successor: Mount) -> bo
     service's last task failed because its node lacks `path`, and `successor` is on a block volume there."""
 
     def has_moved_on(node: Node) -> bool:
+        """Returns whether the service's last task on a node failed because the old host path is missing,
+        while the new mount is on one of that node's block volumes."""
         tried = [
             task for task in service.tasks if task.node_id == node.id and (task.error or task.has_container)
         ]
@@ -146,6 +150,7 @@ def renamed_stack(request: Request, swarm: Swarm, drafts: Sequence[Draft], forme
                 f" data. {advice}"
             )
 
+    # The former stack is removed last, so its data and ports are still in use during this deployment.
     needed = written | {port.name for draft in drafts for port in draft.spec.ports}
     for name, service in swarm.services_of(former).items():
         shared = sorted(needed & {*service.spec.data, *(port.name for port in service.ports)})

@@ -79,6 +79,8 @@ class CopyFinder:
     spread: set[str] = field(init=False)
 
     def __post_init__(self) -> None:
+        """Classifies the volumes and host paths: those with data, those that are safe to lose, shared tmpfs
+        volumes, and those written only by services that may run on several nodes."""
         specs = [draft.spec for draft in self.drafts]
         others = [service.spec for service in self.swarm.services.values() if self.is_foreign(service)]
         self.written = {name for spec in specs + others for name in spec.data}
@@ -116,7 +118,9 @@ class CopyFinder:
         return Requirement(draft, copies, [*warnings, *exemptions])
 
     def names_of(self, draft: Draft) -> Sequence[str]:
-        """Returns the mounts that may pin a service to a node."""
+        """Returns the names of the mounts that may tie a service to one node: its volumes and host paths with
+        local data, and the tmpfs volumes that it shares. Empty for a global service, and for a run-once
+        service that will not run again."""
         spec = draft.spec
         if spec.mode.is_global or draft.is_settled:
             return []
@@ -136,13 +140,14 @@ class CopyFinder:
             # A path that the service only reads may be a network file system, so it pins the service only if
             # another service writes to it. An unchanged service is left where it runs.
             return is_path(name) and name in self.written and draft.is_edited
+        # An external volume is local data if some node that the service may run on lacks it.
         if search:
             return not {node.id for node in self.fitting(draft)} <= search.found_on
         return name in self.written or len(self.swarm.nodes_with(name)) == 1
 
     def reason_to_spread(self, draft: Draft) -> str:
-        """Returns the reason to leave a service unpinned despite its mounts, or an empty string if there is
-        none."""
+        """Returns why a service with local volumes is not constrained to a single node, or an empty string if
+        it should be constrained."""
         if draft.spec.should_be_spread:
             return "its placement settings spread it over the nodes"
         if draft.spec.replicas > 1 and any(self.is_scattered(draft, name) for name in draft.spec.data):
@@ -150,17 +155,19 @@ class CopyFinder:
         return ""
 
     def is_scattered(self, draft: Draft, name: str) -> bool:
-        """Returns whether several nodes have the volume or path `name`, and no single copy is the
-        service's."""
+        """Returns whether several nodes have the volume or path `name`, and the service cannot be assigned to
+        one of them. That is so if the service already writes to it without a node constraint, or if there is
+        no single node on which it is written."""
         if len(self.swarm.nodes_with(name)) < 2 or self.is_pinned_to(draft, name):
             return False
         has_written = draft.running is not None and name in draft.running.spec.data
         return has_written or len(self.swarm.nodes_written(name)) != 1
 
     def reason_not_to_pin(self, draft: Draft, name: str) -> str:
-        """Returns the reason why the mount `name` does not pin a service to a node, or an empty string if
-        there is none."""
+        """Returns why a service is not constrained to the node that has the volume or path `name`, or an
+        empty string if it should be constrained."""
         if name in draft.spec.data:
+            # The service writes to it. A name with `{{` is a template, which can differ for each task.
             is_location_unknown = "{{" in name or (is_path(name) and self.find(draft, name).node is None)
             may_have_several_copies = (
                 is_location_unknown
@@ -171,6 +178,7 @@ class CopyFinder:
                 "it has several replicas, and each may have its own copy" if may_have_several_copies else ""
             )
 
+        # The service only reads it, and cannot follow writers that run on several nodes.
         is_split = len(self.swarm.nodes_written(name)) > 1 and self.find(draft, name).node is None
         if (name in self.spread or is_split) and not self.is_pinned_to(draft, name):
             return "the services that write there may run on several nodes"
@@ -194,8 +202,10 @@ class CopyFinder:
         """Returns the node whose volume or path `name` the service must use, or why there is no such node."""
         before = draft.running.spec if draft.running else None
         in_use = self.swarm.nodes_written(name)
+        # A service that only reads the data follows the services that write it.
         if name not in draft.spec.data and len(in_use) == 1:
             return found(name, in_use[0])
+        # A service that is already constrained to the data's node stays there.
         if draft.running and self.is_pinned_to(draft, name):
             nodes = self.swarm.nodes_used(draft.running, name)
             return found(name, nodes[0]) if nodes else Copy(name, Whereabouts.LOST)
@@ -204,6 +214,7 @@ class CopyFinder:
         if candidates:
             last_used = self.swarm.nodes_used(draft.running, name) if draft.running else []
             return self.choose(draft, name, candidates, last_used if before and name in before.data else [])
+        # No node has it. It is lost if a service still requires it, missing if it is external, or else new.
         if any(name in service.spec.pins for service in self.swarm.users(name)):
             return Copy(name, Whereabouts.LOST)
         return Copy(name, Whereabouts.MISSING if name in self.searches else Whereabouts.NEW)
@@ -216,6 +227,7 @@ class CopyFinder:
         last_used: the nodes on which the service has written to `name`."""
         fitting = [node for node in candidates if node in self.fitting(draft)]
         current = not_abandoned(fitting, name)
+        # HERE is the default value of the node label for a volume. Additional copies get other values.
         original = [node for node in current if node.copy_id(name) == HERE]
         in_use = [node for node in fitting if node in self.swarm.nodes_written(name)]
         used_before = [node for node in last_used if node in candidates]
@@ -260,6 +272,7 @@ class CopyFinder:
         already runs, then a node with a volume or path that the service writes to."""
         located = [(copy.name, copy.node) for copy in copies if copy.node in self.fitting(draft)]
         used = draft.running.node_ids if draft.running else []
+        # Each pair is (volume or path, node). False sorts first.
         located.sort(key=lambda pair: (not pair[1] or pair[1].id not in used, pair[0] not in draft.spec.data))
         return located[0][1] if located else None
 
@@ -278,7 +291,10 @@ class CopyFinder:
         return "because its replicas do not fit on one node" if is_crowded else ""
 
     def may_be_apart(self, draft: Draft, name: str, node: Node) -> bool:
-        """Returns whether a service may run elsewhere than on `node`, which has its volume or path `name`."""
+        """Returns whether a service may run elsewhere than on `node`, which has its volume or path `name`.
+
+        It may if it already uses `name` on another node, or in some cases if `name` is a host path or a
+        template."""
         running = draft.running
         was_mounted = running is not None and name in running.spec.mounted | running.spec.in_memory
         if (
@@ -305,6 +321,7 @@ class CopyFinder:
         before = draft.running.spec if draft.running else None
         if before is None:
             return False
+        # The constraint names either the data (`pins`) or the node itself (`pinned_to`).
         is_data = name in before.data or (name in before.mounted and self.swarm.has_data(name))
         return name in before.pins or (bool(before.pinned_to) and is_path(name) and is_data)
 

@@ -52,8 +52,9 @@ def upgraded_databases(swarm: Swarm, live: ReleaseRecord) -> set[str]:
 
 
 def databases_sharing_image(spec: ServiceSpec, databases: Iterable[ServiceSpec]) -> list[str]:
-    """Returns the names of the databases that keep a job or service from going back. databases: the specs of
-    the databases that keep their new images. For example, an old `pg_dump` refuses to dump a newer server."""
+    """Returns the names of the `databases` that have the same image as a service, or none if the service is
+    labelled as an application. Such a service is not rolled back without those databases: for example, an old
+    `pg_dump` refuses to dump a newer server."""
     if spec.declared_role == "application":
         return []
     image = without_tag(spec.template.image)

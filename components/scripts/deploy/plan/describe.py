@@ -87,7 +87,10 @@ def describe_release(
 
 
 def deployed_version(request: Request, plan: Plan, spec: ServiceSpec, salt: str) -> Version:
-    """Describes what a deployed service runs, including any settings that stay rolled back."""
+    """Describes a deployed service's image, configs and settings for the release history. Settings that an
+    earlier rollback still overrides get their restored values.
+
+    salt: for the hashes that replace secret values."""
     version = describe_version(spec, list(redacted_values(request, key_of(spec.name, request.name))), salt)
     version = replace(version, source=request.sources.get(spec.label(IMAGE_LABEL), ""))
     held = plan.hold.services.get(spec.name)
@@ -104,16 +107,20 @@ def running_version(spec: ServiceSpec, known_versions: Sequence[Version], salt: 
 
 
 def as_text(name: str, parts: Collection[str]) -> str:
-    """Names parts of a service's version as a compose file does, with the image first."""
+    """Formats a service's name and some of its settings for a message, as in `shop_web: image, configs,
+    command`. Uses the compose file's keys, and lists the image and the configs first."""
     names = {"configs" if part.startswith("config ") else FIELDS.get(part, part) for part in parts}
     return f"{name}: {', '.join(sorted(names, key=lambda part: (part != 'image', part != 'configs', part)))}"
 
 
 def one_off_hashes(request: Request) -> Mapping[str, str]:
-    """Returns a hash of what each service would run as a one-off, and of its `pre_start`. Variables and
-    secrets do not count, so that rotating one does not make a rejected migration look fixed."""
+    """Returns two hashes for each service: one of its image, command and configs, and one of its `pre_start`
+    hooks. They identify a migration that was rolled back. Variables and secrets do not count, so that
+    rotating a password does not make such a migration look fixed."""
 
     def code_of(part: Mapping[str, object]) -> object:
+        """Returns the image, entrypoint and command of a compose service or hook. A built image is
+        represented by the hash of its sources, without the `+SUFFIX` that `redeploy` adds."""
         image = str(part.get("image"))
         return [
             request.sources.get(image, image).partition("+")[0],
@@ -122,6 +129,7 @@ def one_off_hashes(request: Request) -> Mapping[str, str]:
         ]
 
     hashes = {}
+    # `shown[0]` is the current compose file, with its secrets masked.
     for key, service in request.shown[0]["services"].items() if request.shown else ():
         name = request.scoped(key)
         configs = [request.contents["configs"].get(entry["source"]) for entry in service.get("configs", [])]
@@ -137,7 +145,10 @@ def repository_of(spec: ServiceSpec) -> str:
 
 def one_off_versions(services: Mapping[str, Service]) -> Mapping[str, str]:
     """Returns the version hash of each deployed one-off, and of each service's completed `pre_start`
-    hooks."""
+    hooks.
+
+    A one-off is a service that runs once, such as a migration. A parked one-off was scaled to 0 after it
+    completed."""
     versions = {}
     for name, service in services.items():
         spec = service.spec
@@ -184,6 +195,8 @@ def describe_version(spec: ServiceSpec, public_values: Sequence[Values], salt: s
     may be a secret, and is replaced with a salted hash."""
 
     def is_public(key: str, value: object) -> bool:
+        """Returns whether a setting is known to contain no secret: it is unset, is a disabled health check,
+        or has the same value in `public_values`."""
         return text_of(value) in (
             None,
             ["NONE"],

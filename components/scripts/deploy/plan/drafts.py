@@ -114,11 +114,13 @@ def draft_services(
             drafts.append(Draft(key, spec, lifecycle, before, is_unchanged=False, is_settled=False))
             continue
 
+        # The service is unchanged. Check whether it is a run-once service that need not be started again.
         is_left_running = lifecycle is Lifecycle.ONE_OFF and (
             bool(swarm.active_tasks(before)) or before.name in facts.unfinished
         )
         is_done = lifecycle is not Lifecycle.SERVER and before.has_completed and not spec.mode.is_job
 
+        # Keep what earlier deployments have learned about the image.
         if before.spec.label(NO_SHELL_LABEL):
             spec = spec.with_labels({NO_SHELL_LABEL: "true"})
         if before.spec.label(IMAGE_CHECK_LABEL):
@@ -133,12 +135,16 @@ def draft_services(
 def is_same(
     running: ServiceSpec, written: ServiceSpec, lifecycle: Lifecycle, networks: Mapping[str, str]
 ) -> bool:
-    """Returns whether a service runs as the compose file defines it, ignoring the settings that depend on
-    whether it is a server or a one-off."""
+    """Returns whether the `running` spec matches the spec `written` in the compose file. Ignores the restart
+    condition and the health check settings that deployments adjust.
+
+    networks: the networks' names, keyed by ID."""
     if running.label(VERSION_LABEL) not in ("", written.label(VERSION_LABEL)):
         return False
+    # The service was scaled to 0 after it exited, but must now keep running.
     if running.is_parked and lifecycle is Lifecycle.SERVER:
         return False
+    # The generated health check tests a port that no longer has a route.
     if not set(running.template.readiness_ports) <= set(routed_ports(written)):
         return False
 

@@ -18,8 +18,10 @@ def has_volume(request: Request, swarm: Swarm, key: str) -> bool:
 def keep_volumes(
     request: Request, swarm: Swarm, earlier: Collection[str]
 ) -> tuple[Request, list[PlanWarning]]:
-    """Returns the request with a volume in place of each uploaded folder that already exists as a volume in
-    the swarm, or is among the volumes that the stack had in an `earlier` swarm."""
+    """Keeps local folders mounted as volumes if they were volumes before, instead of uploading their files as
+    configs and secrets. Returns the changed request, and a warning for each such folder.
+
+    earlier: the volumes that the stack had before the swarm was rebuilt."""
     kept = [
         mount
         for mount in request.uploaded
@@ -34,6 +36,7 @@ def keep_volumes(
     for mount in kept:
         services[mount["service"]] = with_volume(services[mount["service"]], mount)
 
+    # Drop the uploaded files that no service mounts any more.
     contents = {}
     for kind in CONTENT_KINDS:
         used = {entry["source"] for service in services.values() for entry in service.get(kind, [])}

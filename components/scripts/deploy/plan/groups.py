@@ -46,6 +46,8 @@ class Group:
         and created again, empty."""
 
         def replaced(member: Requirement) -> Requirement:
+            """Returns a service's required volumes, with those in `given_up` marked as new and without a
+            node."""
             copies = [
                 Copy(copy.name, Whereabouts.NEW) if copy in given_up else copy for copy in member.copies
             ]
@@ -56,6 +58,7 @@ class Group:
 
 def groups_of(swarm: Swarm, requirements: Sequence[Requirement]) -> Iterator[Group]:
     """Yields the groups of services that must run on the same node because they share volumes or paths."""
+    # Each service starts in its own group. `leaders` maps a service to its group's key in `members`.
     members = {requirement.draft.key: [requirement] for requirement in requirements if requirement.copies}
     users: dict[Copy, list[str]] = defaultdict(list)
     for requirement in requirements:

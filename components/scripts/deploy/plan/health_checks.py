@@ -32,6 +32,9 @@ def with_health_checks(plan: Plan, swarm: Swarm, images: Mapping[str, ImageConfi
     new_data = {label.name for label in plan.data_labels if label.is_new}
 
     def with_adapted_check(service: ServicePlan) -> ServicePlan:
+        """Returns a service's plan with adjusted health check timing: an early first check where that is
+        safe, and a long start period for a database with a new volume. A service without a check is
+        unchanged."""
         spec = service.spec
         running = swarm.services.get(service.name)
         image = images[spec.template.image]
@@ -100,7 +103,9 @@ def with_time_to_initialize(
 
 
 def with_written_timing(running: TaskTemplate, written: TaskTemplate) -> TaskTemplate:
-    """Returns a running template without the durations that this module has set."""
+    """Undoes a deployment's adjustments to a running health check, by taking the start interval and start
+    period from `written`, the compose file's template. The adjustments are recognized by their special
+    values."""
     check, wanted = (template.container.get("Healthcheck") or {} for template in (running, written))
     if check.get("StartInterval") != START_INTERVAL and check.get("StartPeriod") != INITIALIZATION_PERIOD:
         return running

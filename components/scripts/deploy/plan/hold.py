@@ -27,7 +27,10 @@ COMMIT = r"\b[0-9a-f]{7,64}\b"
 
 def keep_hold(request: Request, swarm: Swarm, live: ReleaseRecord, specs: Specs) -> tuple[KeptHold, Specs]:
     """Keeps a rollback in effect if the request still describes the version that was rolled back. Returns
-    what stays rolled back, and the specs with those settings restored."""
+    what stays rolled back, and the specs with those settings restored.
+
+    live: the stack's current release. Its `hold` lists the versions that were rolled back."""
+    # Find the services that stay rolled back.
     desired = {spec.name: desired_version(request, spec, swarm.created_at) for spec in specs.values()}
     desired = {name: as_before_redeploy(version, live) for name, version in desired.items()}
     live = replace(live, hold=without_services(live.hold, upgraded_databases(swarm, live)))
@@ -37,6 +40,7 @@ def keep_hold(request: Request, swarm: Swarm, live: ReleaseRecord, specs: Specs)
     if not held:
         return KeptHold(), specs
 
+    # Find the migrations and hooks that must not run.
     rejected_images = [service.rejected for service in held.values() if IMAGE in service.parts]
     hashes = one_off_hashes(request)
     # A one-off or hook is skipped only while its code is still the rejected code.
@@ -79,19 +83,24 @@ def is_one_off_in(request: Request, live: ReleaseRecord, key: str, spec: Service
 
 
 def as_before_redeploy(desired: Version, live: ReleaseRecord) -> Version:
-    """Returns `desired` with the source hash of a rolled-back image, if it only rebuilds the same sources.
-    Changing `redeploy` then does not end the rollback, unless the rolled-back image was itself only a
-    rebuild."""
+    """Makes a mere rebuild of a rolled-back image compare as equal to that image, so that changing the
+    stack's `redeploy` setting does not end the rollback. Returns `desired`, with that image's `source` if it
+    is such a rebuild.
+
+    A version's `source` has the form `SOURCES_HASH+REDEPLOY_HASH`.
+    live: the stack's current release."""
     for name, rejected in live.hold.rejected.items():
-        source_hashes = [
+        desired_sources, rolled_back_sources, running_sources = [
             version.source.partition("+")[0] for version in (desired, rejected, live.versions[name])
         ]
-        if source_hashes[0] == source_hashes[1] != source_hashes[2]:
+        # If the running image has the same sources too, another rebuild may be the fix.
+        if desired_sources == rolled_back_sources and rolled_back_sources != running_sources:
             return replace(desired, source=rejected.source)
     return desired
 
 
 def without_services(hold: Hold, names: Collection[str]) -> Hold:
+    """Returns the record of rolled-back versions without the entries of the services in `names`."""
     return replace(
         hold,
         rejected={name: version for name, version in hold.rejected.items() if name not in names},
@@ -126,7 +135,11 @@ def services_to_hold(
     request: Request, rejected: Versions, live: ReleaseRecord, desired: Versions
 ) -> Mapping[str, HeldService]:
     """Returns the services that stay rolled back. The result is empty if the request changes any setting or
-    image that was rolled back, because such a change counts as a fix."""
+    image that was rolled back, because such a change counts as a fix.
+
+    rejected: the versions that the rollback removed.
+    live: the stack's current release.
+    desired: the versions that the request would deploy."""
     earlier = held_services(rejected, live)
     held = {name: service for name, service in earlier.items() if name in desired}
     if any(is_changed(service, desired[name], request.origin["commit"]) for name, service in held.items()):
@@ -147,6 +160,7 @@ def is_changed(held: HeldService, desired: Version, commit: str) -> bool:
     def has_only_another_commit(part: str) -> bool:
         """Returns whether a setting differs from its rolled-back value only in the commit's hash."""
         new = str(desired.public.get(part))
+        # Turn the new value into a pattern that accepts any commit hash where it has the current hash.
         masked = re.sub(COMMIT, lambda match: "\0" if commit.startswith(match[0]) else match[0], new)
         pattern = COMMIT.join(map(re.escape, masked.split("\0")))
         return masked != new and bool(re.fullmatch(pattern, str(held.rejected.public.get(part))))
@@ -155,7 +169,10 @@ def is_changed(held: HeldService, desired: Version, commit: str) -> bool:
 
 
 def with_restored_parts(swarm: Swarm, spec: ServiceSpec, desired: Version, hold: KeptHold) -> ServiceSpec:
-    """Returns the spec with the image and settings that a rollback has restored for this service, if any."""
+    """Returns the spec with the image and settings that a rollback has restored for this service, if any.
+
+    desired: the version that the compose file describes.
+    hold: the services that stay rolled back, and the hooks that must not run."""
     held = hold.services.get(spec.name)
     if held is None:
         return spec
@@ -176,11 +193,13 @@ def with_restored_parts(swarm: Swarm, spec: ServiceSpec, desired: Version, hold:
 
 def without_one_offs(services: Mapping[str, ServicePlan], hold: KeptHold) -> Mapping[str, ServicePlan]:
     """Returns the plans without the one-offs of a rolled-back version. A service that depends on such a
-    one-off inherits the one-off's dependencies."""
+    one-off inherits the one-off's dependencies.
+
+    A one-off is a service that runs once, such as a migration. `hold.steps` names the one-offs to skip."""
 
     def needs_of(service: ServicePlan) -> Needs:
-        """Returns a service's dependencies, replacing each skipped one-off with that one-off's
-        dependencies."""
+        """Returns a service's dependencies. Each rolled-back migration (in `hold.steps`) will not run, and is
+        replaced with its own dependencies."""
         skipped = (needs_of(services[name]) for name in service.needs if name in hold.steps)
         return {
             **{name: condition for needs in skipped for name, condition in needs.items()},
@@ -229,10 +248,18 @@ def with_hold(record: ReleaseRecord, hold: Hold) -> ReleaseRecord:
 
 
 def with_kept_hold(record: ReleaseRecord, live: ReleaseRecord, kept: KeptHold, swarm: Swarm) -> ReleaseRecord:
-    """Returns the record of a deployment that has kept a rollback. It names the commit that still runs."""
+    """Returns the release record for a deployment during which an earlier rollback stayed in effect. The
+    record still lists the rolled-back versions, and names the old commit if an old image still runs.
+
+    record: the new release.
+    live: the release before it.
+    kept: the services that stayed rolled back, and the migrations and hooks that were skipped."""
 
     def carried_over(rejected: Versions) -> Versions:
-        """Returns the new release's versions as they would be without the rollback."""
+        """Returns, for each service that stays rolled back, the version that it would now have without the
+        rollback.
+
+        rejected: the versions that the rollback removed."""
         held = {
             **{
                 name: service
@@ -263,6 +290,7 @@ def with_kept_hold(record: ReleaseRecord, live: ReleaseRecord, kept: KeptHold, s
         ],
     )
 
+    # Skipped migrations and hooks keep their earlier versions.
     one_offs = {
         **{one_off: version for one_off, version in record.steps.items() if one_off not in kept.steps},
         **{one_off: version for one_off, version in live.steps.items() if one_off in kept.steps},

@@ -19,7 +19,10 @@ from shared.service_labels import EXPLICIT_RESTART_LABEL, LIFECYCLE_LABEL
 
 def decide(request: Request, swarm: Swarm, facts: Facts, key: str, spec: ServiceSpec) -> Lifecycle:
     """Decides whether a service is a long-running server or a one-off, or whether that is still unknown. The
-    compose file takes precedence over the behaviour of earlier tasks."""
+    compose file takes precedence over the behaviour of earlier tasks.
+
+    A one-off runs once and exits, like a migration.
+    key: the service's name in the compose file."""
     release = request.release_of(key)
     running = swarm.services.get(spec.name)
     if "lifecycle" in release:
@@ -42,7 +45,11 @@ def decide(request: Request, swarm: Swarm, facts: Facts, key: str, spec: Service
 
 
 def with_lifecycle(spec: ServiceSpec, lifecycle: Lifecycle, release: Release) -> ServiceSpec:
-    """Returns the spec with the restart policy, health check and labels that suit a server or a one-off."""
+    """Returns the spec with the restart policy, health check and labels that suit its lifecycle. A run-once
+    service loses its health check, and by default is not restarted after a success. A long-running service is
+    always restarted, unless the compose file has a restart policy.
+
+    release: the service's compose settings that Docker's spec lacks."""
     template = spec.template
     is_explicit = bool(release.get("has_restart_policy"))
     labels = {LIFECYCLE_LABEL: lifecycle.value}

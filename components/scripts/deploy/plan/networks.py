@@ -125,6 +125,7 @@ def differences(wanted: Network, existing: Network) -> list[str]:
     compared only if the compose file sets them."""
 
     def settings(network: Network) -> Mapping[str, object]:
+        """Returns a network's settings under their compose keys, without the values that Docker assigns."""
         return {
             "attachable": network.is_attachable,
             "driver": network.driver,

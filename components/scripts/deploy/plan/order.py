@@ -20,7 +20,9 @@ SWARM_WAITS_SECONDS = 55
 
 def order_of(request: Request) -> tuple[Mapping[str, Needs], Sequence[PlanWarning]]:
     """Returns the dependencies of each service, by name. Services in a dependency cycle start together, once
-    all their dependencies outside the cycle are ready."""
+    all their dependencies outside the cycle are ready.
+
+    Also returns a warning for each cycle."""
     graph = {key: request.release_of(key).get("depends_on", {}) for key in request.compose["services"]}
     needs = {}
     warnings = []
@@ -107,7 +109,10 @@ def may_overlap_new_task(before: ServiceSpec, after: ServiceSpec) -> bool:
 
 def known_wait(spec: ServiceSpec, before: Optional[ServiceSpec], nodes: int) -> float:
     """Returns how many seconds the service's settings, such as delays and grace periods, can add to an update
-    in which no task fails."""
+    in which no task fails.
+
+    before: the running spec, or None for a new service.
+    nodes: the number of nodes in the swarm."""
     starting = spec.template.first_check_seconds
     if before is None:
         return starting + spec.monitor_seconds

@@ -126,6 +126,7 @@ def outage_of(request: Request, service: ServicePlan, front: ServiceSpec, swarm:
         cause = "it may be a database, whose old task must stop first"
         return "" if is_new else f"{outage}, because {cause}. {accept}"
 
+    # Collect the causes of the interruption, and the edits of the compose file that would avoid it.
     resources = [] if is_rolling or spec.starts_first else list(exclusive_resources(spec))
     reasons = [reason for reason, _ in resources]
     edits = []

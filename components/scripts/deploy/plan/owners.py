@@ -42,6 +42,7 @@ def new_owners(request: Request, swarm: Swarm, plan: Plan, images: Mapping[str, 
         user = user_of(spec, images)
         for mount in spec.template.mounts if user and (spec.replicas or spec.defines_job) else []:
             name = mount.source
+            # Only a whole local volume that the stack declares, and whose name is no template, gets an owner.
             is_plain = mount.name == name and mount.declaration and not (mount.subpath or "{{" in name)
             is_used = name in copied or any(
                 other.spec.replicas or other.spec.defines_job for other in swarm.users(name)

@@ -45,6 +45,7 @@ def plan_partial(
             # A deployment has left it as it is, and it may never become healthy.
             planned = replace(planned, was_failing=True)
 
+        # Without a compose file, the dependencies and the role come from the stored release.
         if record := records.get(name):
             planned = replace(
                 planned,
@@ -72,6 +73,7 @@ def plan_partial(
 
 def plan_changed_service(swarm: Swarm, service: Service, spec: ServiceSpec) -> ServicePlan:
     """Returns the plan that updates a running service to `spec`, by restarting, scaling or relabelling it."""
+    # Only the ForceUpdate counter differs, so this is a plain restart.
     if spec == service.spec.forced():
         return ServicePlan(spec, Action.RESTART, service.lifecycle, is_forced=True, gets_login=False)
 

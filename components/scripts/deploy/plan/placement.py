@@ -111,6 +111,10 @@ class Scheduler:
         in_memory: set[str],
         facts: Facts,
     ) -> None:
+        """Starts with no service assigned to a node.
+
+        capacity: the resources in use on each node.
+        in_memory: the names of the tmpfs volumes that services share."""
         self.services = request.compose["services"]
         self.paths = facts.paths
         self.sources = [files.source for files in facts.shadowed]
@@ -139,6 +143,7 @@ class Scheduler:
             group = group.without(given_up)
             problems = self.checks.problems_of(group)
 
+        # A problem refuses the deployment only if the deployment changes one of these services.
         if problems and any(draft.is_edited for draft in group.drafts):
             self.result.refusals += [problem.text for problem in problems]
         elif problems:
@@ -192,7 +197,9 @@ class Scheduler:
         )
 
     def with_paths(self, group: Group, nodes: Sequence[Node]) -> Sequence[Node]:
-        """Filters `nodes` to those that are known to have the group's newly mounted host paths."""
+        """Narrows the candidate `nodes` for a group of services that mount new host paths. Prefers nodes with
+        those paths on a block volume. Otherwise requests a search for the paths, and uses its results if
+        there are any. An empty result leaves the choice to the swarm's scheduler."""
         paths = [copy.name for copy in group.copies if is_path(copy.name)]
         active = [node for node in nodes if node.takes_tasks] or nodes
         if not paths or len(active) == 1:
@@ -249,7 +256,10 @@ class Scheduler:
                 )
 
     def label_copy(self, copy: Copy, node: Node) -> None:
-        """Plans the node label which says that `node` has a volume or path, unless the label exists."""
+        """Plans the node label which says that `node` has a volume or path, unless the label exists.
+
+        The label's value (the copy ID) tells apart volumes of the same name on different nodes. Also
+        remembers the node and that value for the services' constraints."""
         name = copy.name
         if node in self.copy_ids[name]:
             return
@@ -275,7 +285,8 @@ class Scheduler:
 
 
 def as_placed(draft: Draft) -> ServiceSpec:
-    """Returns a service's draft spec with the same node pins as the running service."""
+    """Returns a service's desired spec, plus the constraints and the label with which earlier deployments
+    tied the running service to the node of its data."""
     if draft.running is None:
         return draft.spec
     before = draft.running.spec

@@ -100,11 +100,12 @@ class PlacementChecks:
         )
 
     def on_several_nodes(self, group: Group) -> Iterator[PlacementProblem]:
-        """Yields a problem if the group's volumes are on different nodes, with a command that moves a
-        volume."""
+        """Yields problems if services that must share a node have volumes on different nodes. The message
+        suggests moving a volume, or changing the constraints if no node suits all services."""
         if len(group.nodes) < 2:
             return
 
+        # Find the nodes on which all volumes could be gathered. A tmpfs (MEMORY) need not be moved.
         on_disk = [copy.node for copy in group.copies if copy.node and copy.node.copy_id(copy.name) != MEMORY]
         outsiders = self.moved_along(group)
         is_move_needed = len(set(on_disk)) > 1
@@ -124,6 +125,7 @@ class PlacementChecks:
             )
             return
 
+        # Prefer an active node that has room.
         target = min(
             allowed or on_disk or group.nodes,
             key=lambda node: (not node.takes_tasks, not self.with_room(group, [node])),
@@ -132,6 +134,7 @@ class PlacementChecks:
             if copy.node and copy.node is not target and copy.node.copy_id(copy.name) == MEMORY:
                 yield PlacementProblem(f"the tmpfs volume {copy.name} is on {copy.node.title}", copy)
 
+        # Report the first service whose own volumes are on different nodes.
         for member in group.members:
             located = [(copy, copy.node) for copy in member.copies if copy.node]
             if len({node for _, node in located}) > 1:
@@ -251,7 +254,10 @@ class PlacementChecks:
             )
 
     def cannot_start_first(self, draft: Draft, pinned: Optional[Node]) -> Iterator[str]:
-        """Refuses an update whose new task would wait for room that only its predecessor can free."""
+        """Yields an error if a `start-first` update would hang, because the new task needs resources or a
+        host port that the old task still uses.
+
+        pinned: the node that the service must run on, if any."""
         spec = draft.spec
         running = draft.running
         if not (running and spec.starts_first and spec.needs_room) or draft.is_unchanged:

@@ -39,12 +39,15 @@ from shared.service_labels import HELPER_OF_LABEL, PRE_START_LABEL, PRE_START_PE
 def plan_deployment(
     request: Request, swarm: Swarm, facts: Facts, fallback: Sequence[ServiceSpec] = ()
 ) -> Plan:
-    """Returns the plan for a request. fallback: the specs that a rollback restores, if they differ from the
-    running specs."""
+    """Returns everything that a deployment will do, with its warnings and the errors that refuse it.
+
+    facts: what was read from the registries, the nodes and earlier deployments.
+    fallback: the specs that a rollback restores, if they differ from the running specs."""
     foreign = list(foreign_services(request, swarm))
     if foreign:
         return Plan(refusals=foreign)
 
+    # Translate the compose file into service specs, with image digests.
     request, kept_volumes = keep_volumes(
         request, swarm, (facts.before_recovery | facts.in_bucket) - swarm.may_be_deleted
     )
@@ -59,6 +62,7 @@ def plan_deployment(
     isolated = isolate(request, swarm, written, others)
     published = publish(swarm, isolated, existing) if swarm.ingress else isolated
 
+    # Keep an earlier rollback in effect, and compare the specs with the running services.
     hold = KeptHold()
     if facts.live and facts.live.hold.versions:
         hold, published = keep_hold(request, swarm, facts.live, published)
@@ -68,6 +72,7 @@ def plan_deployment(
     running = [names for names in existing if names.stack == request.name]
     isolation = plan_isolation(request, swarm, visible_names, running, others)
 
+    # Choose the nodes, the order and each service's action.
     placement = place(request, swarm, drafts, facts)
     needs, cycles = order_of(request)
     services = plan_services(request, swarm, facts, resolved.file, drafts, placement, needs, hold)
@@ -82,6 +87,7 @@ def plan_deployment(
         if draft.key in placement.nodes
     ]
 
+    # Find the services to remove.
     unplanned = [
         service.spec for name, service in swarm.services_of(request.name).items() if name not in services
     ]
@@ -94,6 +100,7 @@ def plan_deployment(
         draft for draft in drafts if draft.name in services and services[draft.name].is_expected_to_serve
     ]
 
+    # Find the volumes that are lost, are new, or need files from running containers.
     lost = lost_data(swarm, drafts, facts)
     new = new_data(swarm, drafts, facts)
     copies, uncopied = plan_copies(swarm, facts.shadowed, placement)
@@ -173,7 +180,10 @@ def plan_services(
     needs: Mapping[str, Needs],
     hold: KeptHold,
 ) -> Mapping[str, ServicePlan]:
-    """Returns the plan of each service, preceded by the plans of its `pre_start` hooks."""
+    """Returns the plan of each service, preceded by the plans of its `pre_start` hooks.
+
+    needs: each service's dependencies.
+    hold: what stays rolled back. Its `steps` are the migrations and hooks that must not run."""
     sites = Sites(request, drafts, needs)
     services = {}
     for draft in drafts:
@@ -222,7 +232,9 @@ def blocked_one_offs(
     request: Request, swarm: Swarm, services: Mapping[str, ServicePlan], placement: Placement
 ) -> Iterator[str]:
     """Refuses each one-off that depends on a service whose node is unavailable, because the one-off would
-    only wait until the deployment times out."""
+    only wait until the deployment times out.
+
+    A one-off is a service that runs once, such as a migration."""
     blocked = {request.scoped(key) for key in placement.blocked}
     for service in services.values():
         if service.lifecycle is Lifecycle.ONE_OFF and service.action.changes_tasks and service.spec.replicas:

@@ -28,7 +28,9 @@ NOT_INHERITED = ("command", "entrypoint", "hostname", "labels", "ports", "tty", 
 
 def has_pending_hooks(file: compose.File, begun: Collection[str], draft: Draft) -> bool:
     """Returns whether a service has `pre_start` hooks that have not yet run for the version being
-    deployed."""
+    deployed.
+
+    begun: `SERVICE:VERSION` for each hook that an unfinished deployment has started."""
     if not file["services"][draft.key].get("pre_start"):
         return False
     if draft.running is None or has_run_other_hooks(begun, draft.spec):
@@ -69,7 +71,11 @@ def plan_hooks(
     parent: ServicePlan,
 ) -> Sequence[ServicePlan]:
     """Returns the plans of a service's `pre_start` hooks, in order. The first hook has the same dependencies
-    as the service."""
+    as the service.
+
+    Each hook runs as a temporary service, and waits for the previous hook.
+    lookups: the digest of each image tag.
+    key, parent: the service's compose name and its plan."""
     service = file["services"][key]
     version = parent.spec.label(VERSION_LABEL)
     deploy: compose.Deploy = {
@@ -92,6 +98,7 @@ def plan_hooks(
 
         earlier = swarm.services.get(spec.name)
         action = Action.RESTART if earlier else Action.CREATE
+        # An earlier deployment has already started this version of the hook.
         if earlier and earlier.spec.label(VERSION_LABEL) == version:
             spec = earlier.spec
             action = Action.AWAIT_EARLIER_RUN

@@ -30,7 +30,9 @@ def new_data(swarm: Swarm, drafts: Sequence[Draft], facts: Facts) -> frozenset[s
 
 
 def lost_data(swarm: Swarm, drafts: Sequence[Draft], facts: Facts) -> dict[str, Draft]:
-    """Returns the earlier data that no node has, each with a service that needs it."""
+    """Returns the volumes and paths that existed before the swarm was recovered, or that the backup bucket
+    lists, and that no node has now. Each maps to a service that needs it. A path on a block volume has
+    survived, and is left out unless the bucket lists it."""
     return {
         name: draft
         for draft in drafts
@@ -54,7 +56,9 @@ def is_on_block_volume(swarm: Swarm, draft: Draft, name: str) -> bool:
 def recovery_refusals(
     swarm: Swarm, drafts: Sequence[Draft], facts: Facts, lost: dict[str, Draft], placement: Placement
 ) -> Iterator[str]:
-    """Yields a single error that lists the stack's lost volumes and paths, and how to get them back."""
+    """Yields a single error that lists the stack's lost volumes and paths, and how to get them back.
+
+    lost: maps each lost volume or path to a service that needs it. Those in `deleteData` are skipped."""
     awaited = {name: draft for name, draft in lost.items() if name not in swarm.may_be_deleted}
     if not awaited:
         return
@@ -108,6 +112,7 @@ def recovery_advice(targets: Mapping[str, str], off: Sequence[str], facts: Facts
 
     if len(off) < len(targets):
         yield f"Restore {'all backups' if others else 'its backup'}, then run `pulumi up` again:"
+        # Print one command for each node. A command without arguments restores the remaining backups.
         backed_up = [name for name in targets if name not in off]
         named = [name for name in backed_up if not is_template(name) and (targets[name] or not others)]
         for target in dict.fromkeys(targets[name] for name in named):

@@ -85,7 +85,10 @@ def plan_rollback(stack: str, swarm: Swarm, facts: Facts, history: History, choi
 
 
 def require_effect(rollback: RollbackPlan, live: ReleaseRecord) -> None:
-    """Raises NoRollbackError if a rollback would change nothing."""
+    """Raises NoRollbackError if a rollback would change nothing.
+
+    It counts as a change if the rollback interrupts a deployment, undoes an earlier rollback (`ends_hold`),
+    or has applications to report as not rolled back (`partial`)."""
     summary = rollback.record.summary
     ends_hold = summary.restores == live.summary.deployed and (
         live.hold.versions or summary.restores != live.summary.restores
@@ -107,6 +110,10 @@ class RollbackPlanner:
     def __init__(
         self, stack: str, swarm: Swarm, facts: Facts, history: History, choices: Choices, number: int
     ) -> None:
+        """Finds the running migrations and the databases, and plans each service's rollback.
+
+        choices: the options of the `rollback` command.
+        number: the release to restore."""
         self.stack = stack
         self.swarm = swarm
         self.facts = facts
@@ -132,6 +139,7 @@ class RollbackPlanner:
             self.running[name].spec for name in self.databases if self.has_new_image(name)
         ]
 
+        # `decide` fills these two: the services to prompt the user about, and those that stay new.
         self.undecided: dict[str, str] = {}
         self.left_new: set[str] = set()
         self.services = {name: self.decide(self.running[name].spec) for name in names}
@@ -166,7 +174,10 @@ class RollbackPlanner:
 
     def is_database(self, name: str) -> bool:
         """Returns whether the rollback treats a service as a database, and so leaves its version
-        unchanged."""
+        unchanged.
+
+        A service is not treated so if `--include` names it, or if this rollback undoes its earlier
+        rollback."""
         undoes_rollback = (
             self.is_last_deployed and name in self.live.hold.rejected.keys() - self.facts.unproven
         )
@@ -209,6 +220,7 @@ class RollbackPlanner:
         now = self.describe(spec)
         unchanged = Restored(spec, replace(self.live.services[name], version=now))
 
+        # If a deployment was interrupted, start from the spec that the service had before it.
         base = (self.choices.fallback or {}).get(name, spec)
         shared_with = self.stays_with(spec)
         goes_back = name not in self.databases and not shared_with
@@ -234,6 +246,7 @@ class RollbackPlanner:
         if not parts:
             return unchanged
 
+        # The service keeps its new version. Explain why.
         self.left_new.add(name)
         if shared_with:
             return replace(unchanged, stays=[self.explain_shared_image(name, shared_with)])
@@ -284,7 +297,10 @@ class RollbackPlanner:
         return restored
 
     def is_removed(self, service: Service) -> bool:
-        """Returns whether the rollback removes a service that the interrupted deployment has left behind."""
+        """Returns whether the rollback removes a service that the interrupted deployment has left behind.
+
+        It removes a failing migration, and a new service whose data or ports a restored service needs. It
+        removes any other new service only if that service has no data and no migration is running."""
         spec = service.spec
         if self.choices.fallback is None or service.name not in self.facts.unproven:
             return False
@@ -340,7 +356,9 @@ class RollbackPlanner:
         )
 
     def later_one_offs(self) -> set[str]:
-        """Returns the one-offs and hooks whose deployed versions differ from those of the target release."""
+        """Returns the one-offs and hooks whose deployed versions differ from those of the target release.
+
+        A one-off is a service that runs once, such as a migration."""
         return {
             one_off
             for one_off, version in one_off_versions(self.running).items()
@@ -393,6 +411,7 @@ class RollbackPlanner:
             if self.is_last_deployed
             else {**{name: live.versions[name] for name in changed}, **earlier.rejected}
         )
+        # Later deployments must also skip the migrations and hooks that are newer than the target.
         skipped_one_offs = {
             *earlier.steps,
             *self.later_one_offs(),
@@ -413,8 +432,8 @@ class RollbackPlanner:
         return with_hold(record, self.with_attempt(hold, record.versions) if has_interrupted else hold)
 
     def with_attempt(self, hold: Hold, restored: Versions) -> Hold:
-        """Adds the versions and one-offs of an interrupted deployment to `hold`, so that later deployments
-        skip them.
+        """Returns `hold`, the list of what later deployments must not bring back, extended with the service
+        versions, migrations and hooks of the deployment that this rollback interrupts.
 
         restored: the versions that run after the rollback."""
         facts = self.facts

@@ -44,7 +44,10 @@ def route_refusals(
 
 def refusal_of_url(ingress: ServiceSpec, url: str, owner: Optional[str]) -> str:
     """Returns why a URL cannot be served, or an empty string if it can. The checks that the ingress's
-    certificate covers the host are duplicated in components/stack/served-names.ts, for previews."""
+    certificate covers the host are duplicated in components/stack/served-names.ts, for previews.
+
+    url: `HOST[/PATH]`.
+    owner: the service of another stack that already has the URL, if any."""
     host = url.partition("/")[0]
     names = certificate_names(ingress)
     if owner:
@@ -102,7 +105,9 @@ def withdrawn_definitions(
 
 
 def label_warnings(swarm: Swarm, specs: Mapping[str, ServiceSpec]) -> Iterator[PlanWarning]:
-    """Finds the Traefik labels that have no effect. specs: the specs as the compose file defines them."""
+    """Warns about Traefik labels that have no effect: a router without a rule, labels on a service that
+    Traefik ignores, and `ipStrategy.depth`. A deployment of the ingress checks all stacks for the last
+    case."""
     has_routes = any(map(urls_of, specs.values()))
     for key, spec in specs.items():
         at = f"services.{key}.deploy.labels"

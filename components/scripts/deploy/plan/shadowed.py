@@ -88,7 +88,9 @@ def plan_copies(
     """Returns the container paths to copy into new volumes, and an error for each volume that cannot get its
     files.
 
-    shadowed: the files in containers that the new volumes would hide."""
+    shadowed: the files in containers that the new volumes would hide.
+
+    Files that are marked as expendable are copied if possible, and never cause an error."""
     specs = {spec.name: spec for spec in placement.specs.values()}
     by_volume: dict[str, list[ShadowedFiles]] = defaultdict(list)
     for files in shadowed:
@@ -157,7 +159,10 @@ def refusal(sources: Sequence[Source], problem: str) -> str:
 
 
 def manual_copy(swarm: Swarm, shadowed: Sequence[ShadowedFiles], reason: str, targets: Sequence[Node]) -> str:
-    """Returns instructions for copying containers' files into their new volume by hand."""
+    """Returns instructions for copying containers' files into their new volume by hand.
+
+    reason: why the files cannot be copied automatically.
+    targets: the nodes that will have the volume."""
     lines = [
         f"The files cannot be copied automatically, because {reason}.",
         f"To keep them, run {'one of these commands' if shadowed[1:] else 'this command'}, and then `pulumi"

@@ -37,7 +37,9 @@ def previous_version(history: History, databases: frozenset[str]) -> int:
 
 def find_release(history: History, number: int) -> ReleaseRecord:
     """Returns the record to restore for release `number`. If that release was itself a rollback, the result
-    has the summary of the release that first deployed its versions."""
+    has the summary of the release that first deployed its versions.
+
+    Raises NoRollbackError if the release does not exist."""
     live = history[-1]
     records = {record.summary.number: record for record in history}
     if number not in records:
@@ -45,6 +47,7 @@ def find_release(history: History, number: int) -> ReleaseRecord:
 
     record = records[number]
     original = records.get(record.summary.original, record)
+    # Returning to the last deployed release undoes a rollback, so bring back the rolled-back versions.
     if number == live.summary.deployed and live.hold.rejected:
         # What deployments have changed during the hold stays.
         services = {
@@ -79,7 +82,11 @@ def find_release(history: History, number: int) -> ReleaseRecord:
 
 
 def crosses_move(history: History, target: ReleaseRecord, name: str, now: Version) -> bool:
-    """Returns whether `move-files` may have moved a service's files since a release."""
+    """Returns whether the `move-files` label may have moved files of the service `name` into a volume since
+    the release `target`. Looks for a later version that both changed the mounts and added to that label.
+
+    now: the running version. A version's `moved` lists the label's targets, or is None if they are
+    unknown."""
     before = target.versions[name]
     if before.shape["mounts"] == now.shape["mounts"]:
         return False
@@ -103,7 +110,10 @@ def crosses_move(history: History, target: ReleaseRecord, name: str, now: Versio
 
 def one_offs_since(target: ReleaseRecord, history: History, facts: Facts) -> Iterator[str]:
     """Yields the one-offs and `pre_start` hooks that have run in a different version since release
-    `target`."""
+    `target`.
+
+    A one-off is a service that runs once, such as a migration. Includes the hooks that unfinished deployments
+    have started, which are stored as `SERVICE:VERSION`."""
     for record in history:
         if record.summary.number > target.summary.number and not record.summary.restores:
             yield from (

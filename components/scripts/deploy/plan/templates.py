@@ -49,6 +49,7 @@ def escape(value: str) -> str:
     if any(re.match(r"\{\{-? *(if|range|with)\b", action) for action in actions):
         return value
 
+    # The pattern has two groups, so the parts repeat as: plain text, already escaped action, its string.
     parts = re.split(f"({QUOTED.pattern})", value)
     escaped = [
         ACTION.sub(lambda match: match[0] if match[0] in actions else '{{"{{"}}' + match[0][2:], part)

@@ -73,6 +73,9 @@ class Namespace:
     assigned."""
 
     def __init__(self, swarm: Swarm, existing: Sequence[VisibleNames], planned: frozenset[str]) -> None:
+        """Indexes the Traefik names and router priorities of the `existing` services.
+
+        planned: the names of the services that this deployment updates."""
         self.swarm = swarm
         self.planned = planned
         # For each Traefik object name: the hash of its definition, keyed by the swarm service that defines
@@ -87,7 +90,9 @@ class Namespace:
                 self.priorities[url][visible.service] = priority
 
     def rename_routers(self, service: str, objects: Objects) -> Renames:
-        """Returns new names for a service's routers whose names are taken, and reserves the other names."""
+        """Returns new names for a service's routers whose names are taken, and reserves the other names.
+
+        A new name has the service's name as a suffix. A router that already has that suffix keeps it."""
         renames = {}
         for name in (name for name in objects if name.is_router):
             if self.owners[str(name)].keys() - {service} or self.owners[str(name.scoped_to(service))]:

@@ -216,6 +216,7 @@ def resources(written: compose.Resources) -> Body:
     """Translates `deploy.resources` into the Engine API's format."""
 
     def amounts(given: compose.Amounts) -> Body:
+        """Translates `limits` or `reservations` into the Engine API's fields and units."""
         generic = [entry.get("discrete_resource_spec", {}) for entry in given.get("generic_resources", [])]
         return present(
             NanoCPUs=int(Fraction(given["cpus"]) * NANOSECONDS) if "cpus" in given else None,
@@ -235,6 +236,7 @@ def resources(written: compose.Resources) -> Body:
 
 
 def restart_policy(policy: Optional[compose.RestartPolicy]) -> Optional[Body]:
+    """Translates `deploy.restart_policy` into the Engine API's format."""
     if policy is None:
         return None
 
@@ -271,6 +273,7 @@ def mode(deploy: compose.Deploy) -> Body:
 
 
 def update_config(config: Optional[compose.UpdateConfig]) -> Optional[Body]:
+    """Translates `deploy.update_config` or `deploy.rollback_config` into the Engine API's format."""
     if config is None:
         return None
 

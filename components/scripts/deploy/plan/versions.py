@@ -88,6 +88,7 @@ def resolve(request: Request, swarm: Swarm, lookups: Mapping[str, Lookup]) -> Re
         has_new_digest = lookup.digest and not deployed.endswith(lookup.digest)
         services[key]["image"] = f"{tag}@{lookup.digest}" if has_new_digest else deployed or tag
 
+    # Replace each config and secret with a reference to its current version.
     file = request.compose.copy()
     file["services"] = services
     file["volumes"] = {key: escape_volume(volume) for key, volume in file["volumes"].items()}
@@ -108,7 +109,8 @@ def resolve(request: Request, swarm: Swarm, lookups: Mapping[str, Lookup]) -> Re
 def with_running_image(
     file: compose.File, service: compose.Service, running: Optional[Service]
 ) -> compose.Service:
-    """Keeps the running reference if only the image's tag is new, so that the tasks keep running."""
+    """Returns the compose service with the running service's image reference, if the digest and all other
+    settings are the same. A new tag for the same image then restarts no task."""
     if running is None:
         return service
     kept = service.copy()
@@ -136,6 +138,7 @@ def kept_digests(request: Request, running: Mapping[str, Service]) -> Mapping[st
 
 def mixed_builds(request: Request, file: compose.File) -> Iterator[PlanWarning]:
     """Warns about services that have the same image tag, but run different digests."""
+    # For each tag, maps each digest to a service that runs it. An unknown digest is empty.
     builds: dict[str, dict[str, str]] = {}
     for key, service in request.compose["services"].items():
         builds.setdefault(service["image"], {})[file["services"][key]["image"].partition("@")[2]] = key
