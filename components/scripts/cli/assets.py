@@ -34,7 +34,9 @@ def asset_problems(swarm: Swarm, pages: Collection[str]) -> list[Json]:
 
 
 def sites_of(swarm: Swarm, pages: Collection[str]) -> Iterator[Site]:
-    """Yields the sites to check: the ingress's routes, and the published ports of the URLs in `pages`."""
+    """Yields the sites to check: the ingress's routes, and the published ports of the URLs in `pages`.
+
+    Skips the routes and ports that the user allows to respond with a 5xx status."""
     if swarm.ingress:
         proxy = replace(proxy_of(swarm, swarm.ingress), seconds=SHORT_SECONDS)
         for route in (route for route in served_routes(swarm) if not route.allows_5xx):

@@ -29,10 +29,14 @@ def kept_logs(
     """Sends the CLI the log lines that this node has archived and that Docker has not sent, and then a
     summary.
 
+    The summary says when archiving began, when each service's first archived container was created, until
+    when its logs were trimmed, and which names were recognized.
+
     names: the requested names, under the keys `services`, `stacks` and `unknown`. An unknown name may belong
     to a removed service.
-    sent: for each task, the time of each stream's oldest line that Docker has sent, and the number of
-    lines."""
+    sent: for each task, the time of each stream's oldest line that Docker has sent, and the number of lines.
+    tail: the number of lines for each task, or `all`.
+    since, until: the period, as a Unix time and as a timestamp."""
     exit_with_cli()
     info = ask("GET", "/info")
     store = Store(info["DockerRootDir"])
@@ -48,8 +52,10 @@ def kept_logs(
     for folder in (store.linked, store.plain, store.compressed):
         for file, status in files_in(folder):
             if is_wanted(origin := origin_of(file)):
+                # The key is the modification time, and the name's field that identifies the file.
                 files[origin][status.st_mtime_ns, file.name.split(",")[len(origin)]] = file.name
 
+    # Send each task's lines that are older than the lines that Docker has sent.
     for origin, task_files in files.items():
         oldest, count = sent.get(origin.task.rpartition(".")[2], ({}, 0))
         before = {"stdout": until, "stderr": until, **oldest}
@@ -60,6 +66,7 @@ def kept_logs(
         parts = [entries_in(store, name, task, time_text(since), before) for name in recent]
         send_all(chain(*parts) if tail == "all" else last_of(parts, int(tail) - count))
 
+    # Tell the CLI how far back the archive reaches.
     first_created: dict[str, int] = {}
     for origin in sorted(files, key=lambda origin: int(origin.created)):
         first_created.setdefault(origin.service, int(origin.created))
@@ -99,7 +106,10 @@ def send_all(entries: Iterator[Entry]) -> None:
 
 def open_moving(store: Store, name: str) -> BinaryIO:
     """Opens a log file, which may have been moved or compressed since it was listed. Returns an empty stream
-    if the file was deleted."""
+    if the file was deleted.
+
+    name: the comma-separated fields that identify the file. A move out of `store.linked` appends a time as a
+    further field, so a name without a time is matched as a prefix."""
     has_time = name.count(",") > len(Origin._fields)
     with suppress(FileNotFoundError):
         return (store.linked / name).open("rb")
@@ -112,7 +122,10 @@ def open_moving(store: Store, name: str) -> BinaryIO:
 
 
 def entries_in(store: Store, name: str, task: str, since: str, before: Mapping[str, str]) -> Iterator[Entry]:
-    """Yields the entries of the log file `name`, from `since` until the time in `before` for each stream."""
+    """Yields the entries of the log file `name`, from `since` until the time in `before` for each stream.
+
+    The file has Docker's JSON lines. Timestamps are padded to nine decimals, so that they compare as text.
+    Reading goes on a little past the end, because stdout and stderr may be out of order."""
     # The CLI gives up on a silent node.
     send({"entries": []})
     end = time_text(seconds_of(min(before.values())) + DISORDER_SECONDS)

@@ -58,7 +58,10 @@ class TaskLog:
                 raise EngineError(0, "its node does not respond")
 
     def relay(self, batches: Iterable[list[Frame]]) -> None:
-        """Sends log lines to the CLI, except the lines that an earlier request has sent."""
+        """Sends log lines to the CLI, except the lines that an earlier request has sent.
+
+        `sent` has the time of the last line of each stream that the CLI already has. Also updates the times,
+        the number and the estimated size on disk of the lines that were sent."""
         sent = dict(self.newest)
         first = b""
         for frames in batches:
@@ -88,7 +91,13 @@ class TaskLog:
         return moment, text.replace(stamp + space, b"") if self.has_tty else text
 
     def read_backlog(self, tail: str, since: float) -> str:
-        """Sends the task's existing log to the CLI. Returns a warning if the log is incomplete."""
+        """Sends the task's existing log to the CLI. Returns a warning if the log is incomplete.
+
+        Sets `lost_until` if Docker seems to have deleted lines: a stopped task has no log at all, or the log
+        is large enough to have been rotated.
+
+        tail: a number of lines, or `all`.
+        since: a Unix time, or 0 for the whole log."""
         ended = seconds_of(self.task["Status"]["Timestamp"]) + 1
         if not self.is_running and ended < since:
             return ""
@@ -143,7 +152,10 @@ class ServiceLogs:
         self.down: set[str] = set()
 
     def poll(self) -> list[TaskLog]:
-        """Returns the logs of the tasks that have started since the last call."""
+        """Returns the logs of the tasks that have started since the last call.
+
+        Also refreshes `tasks` and each known log's `is_running`. A task on a node that is down is skipped,
+        and its hostname is added to `down`."""
         nodes = {node["ID"]: node for node in retry(COMMAND, lambda: ask("GET", "/nodes"))}
         self.tasks = [task for service in self.services for task in tasks_of(service)]
         running = {task["ID"] for task in self.tasks if has_process(task)}
@@ -164,7 +176,13 @@ class ServiceLogs:
         return list(new.values())
 
     def reach_of(self, service: str, history_limit: int) -> Json:
-        """Returns since when a service exists, and the time before which Docker may have deleted its logs."""
+        """Returns since when a service exists, and the time before which Docker may have deleted its logs.
+
+        Logs disappear with their tasks. Earlier tasks are assumed to be deleted if the oldest task of the
+        service, or of a replica with a full history, is younger than the service.
+
+        service: the service's ID.
+        history_limit: how many tasks the swarm keeps for each replica. Negative for all."""
         try:
             details = retry(COMMAND, lambda: ask("GET", f"/services/{service}"))
         except EngineError as error:
@@ -205,8 +223,12 @@ def tasks_of(service: str) -> list[Json]:
 
 def logs(services: Mapping[str, str], tail: str, since: Optional[float], follow: bool) -> None:
     """Sends the CLI the existing logs of services, then a summary, and with `follow` all new lines.
+
+    With `since`, the summary says what was sent, so that the CLI can fetch the rest from the nodes' archives.
+
     services: the services' names by ID.
-    since: a Unix time, or, if it is not positive, seconds from now."""
+    since: a Unix time, or, if it is not positive, seconds from now.
+    tail: the number of lines for each task, or `all`."""
     exit_with_cli()
     began = time.time()
     start = 0 if since is None else since if since > 0 else max(1, began + since)

@@ -28,8 +28,10 @@ DEFAULT_SECONDS = 600
 
 
 def restart(name: str, address: str, http_ranges: Sequence[Sequence[int]], force: bool) -> None:
-    """Restarts a service while its stack is locked, and replies with the result.
-    address, http_ranges: as in a deployment's request. They apply only if the stack has no release record.
+    """Restarts the service `name` while its stack is locked, and sends the result to the CLI.
+
+    address, http_ranges: the public address and the port ranges for HTTP checks. They apply only if no
+    release has saved the stack's settings.
     force: whether to restart even if files outside named volumes would be lost."""
     defaults = Settings(COMMAND, DEFAULT_SECONDS, address, http_ranges, setting_prefix="")
     stack_name = restartable(inspect_swarm(COMMAND), name).spec.stack
@@ -81,8 +83,8 @@ def restartable(swarm: Swarm, name: str) -> Service:
 
 
 def replace_tasks(stack: LiveStack, lock: DeploymentLock, service: Service) -> str:
-    """Replaces a service's tasks. Returns an error message unless the new tasks pass a deployment's
-    checks."""
+    """Replaces a service's tasks, and checks them as a deployment does. Returns an empty string on success,
+    and otherwise an error message. If the new tasks fail, any remaining old tasks are kept."""
     name = service.name
     spec = service.spec
     plan = plan_restart(stack.swarm, stack.facts, spec)

@@ -54,7 +54,11 @@ class LiveStack:
 
     def lock(self, takeover_reason: str = "") -> DeploymentLock:
         """Locks the stack, so that deployments wait until this script exits. With a `takeover_reason`, first
-        stops a running deployment, which reports that reason."""
+        stops a running deployment, which reports that reason.
+
+        Raises a Refusal if another command is changing the stack. Also takes the swarm-wide lock, keeps the
+        image store from deleting files, and removes the temporary replicas that an interrupted deployment has
+        left."""
         if not try_lock(os.open(COMMAND_LOCK, os.O_RDONLY | os.O_CREAT, 0o600)):
             raise being_changed(self.request.name)
 
@@ -112,7 +116,9 @@ def inspect_stack(stack: str, defaults: Optional[Settings] = None) -> LiveStack:
 
 
 def secret_variables(stack: str, swarm: Swarm, live: Optional[ReleaseRecord]) -> Iterator[str]:
-    """Yields the values to mask in the engine's errors. Names stay readable, as in a deployment."""
+    """Yields the values in a stack's service specs that must be masked in error messages. A value is secret
+    if the current release (`live`) does not list it as public. Without a record of the service, all
+    environment variables are secret. A value that is part of a service name, image or URL is never masked."""
     specs = [service.spec for service in swarm.services_of(stack).values()]
     names = " ".join(
         f"{spec.name} {spec.template.image} https://{spec.label(ROUTES_LABEL)}" for spec in specs

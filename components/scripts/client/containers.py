@@ -116,7 +116,9 @@ def read_sockets(process: Path) -> Optional[list[Socket]]:
 
 
 def has_init_scripts(process: Path) -> bool:
-    """Returns whether a process is still the entrypoint of a container that has database init scripts."""
+    """Returns whether a process is still the entrypoint of a container that has database init scripts.
+
+    process: the process's folder in /proc."""
     try:
         has_scripts = any((process / "root/docker-entrypoint-initdb.d").iterdir())
         return has_scripts and b"entrypoint" in (process / "cmdline").read_bytes()
@@ -135,7 +137,10 @@ def running_containers() -> Containers:
 
 
 def watch_containers(stack: str) -> Iterator[Containers]:
-    """Yields a stack's containers after each change, and at least once a second."""
+    """Yields a stack's containers after each change, and at least once a second.
+
+    A container is inspected again only when its state changes, because the state is part of the cache's
+    key."""
     inspect_once = cache(lambda container_id, _state: inspect_container(container_id))
     last: Optional[Containers] = None
     repeat_at = 0.0

@@ -77,7 +77,9 @@ def without_terminal_codes(text: str) -> str:
 
 
 def fold(log: Sequence[str]) -> list[Line]:
-    """Keeps one frame of each stack trace, and the last line of each group of similar lines."""
+    """Condenses a log: keeps one frame of each stack trace, and the last line of each group of similar lines,
+    with a count. HTTP requests are similar if they have the same status. Other lines are similar if they
+    differ only in numbers and IDs."""
     groups: dict[str, Line] = {}
     for line in without_traces([shorten(text) for text in log if text.strip()]):
         request = REQUEST.search(line.text) if line.rank is Rank.REQUEST else None
@@ -106,7 +108,11 @@ def rank_of(text: str) -> Rank:
 
 
 def without_traces(log: Sequence[str]) -> list[Line]:
-    """Keeps the innermost frame of each stack trace, and ranks the trace's message as an exception."""
+    """Returns a log's lines, ranked by how well they explain a failure, with each stack trace reduced to its
+    innermost frame and its message.
+
+    Languages other than Python print the message first, and the innermost frame next. `trace_end` is the
+    position after the last such frame that was kept, so the frames that directly follow are dropped."""
     lines: list[Line] = []
     trace_end = -1
     in_python_trace = False

@@ -38,7 +38,8 @@ def list_of_stack(who: str, kind: str, stack: str) -> list[Json]:
 
 
 def without_runs(listed: Sequence[Json]) -> list[Json]:
-    """Hides the services and tasks of jobs' runs, so that a deployment neither changes nor awaits them."""
+    """Filters the Engine API's services or tasks, dropping those that belong to a run of a job. A deployment
+    must neither change nor await a run."""
     specs = (entry.get("Spec", {}) for entry in listed)
     return [
         entry
@@ -49,7 +50,9 @@ def without_runs(listed: Sequence[Json]) -> list[Json]:
 
 def inspect_swarm(who: str, stack: str = "") -> Swarm:
     """Returns the nodes and all services. With a `stack`, the tasks of other stacks are read only if they
-    matter for placement: they show where data is, or they take up room on their nodes."""
+    matter for placement: they show where data is, or they take up room on their nodes.
+
+    who: the prefix of log messages."""
 
     def affects_placement(spec: ServiceSpec) -> bool:
         has_unpinned_data = spec.may_have_data and bool(spec.mounted) and not spec.is_pinned
@@ -71,7 +74,8 @@ def inspect_nodes(who: str) -> list[Node]:
 
 
 def inspect_quorum(nodes: Sequence[Node]) -> Quorum:
-    """Returns the Raft group. The engine's list of its members lags behind a removal by some seconds."""
+    """Returns the managers' Raft group, including the addresses of members that are no longer among `nodes`.
+    The engine's list of members lags behind a removal by some seconds."""
     members = ask("GET", "/info")["Swarm"].get("RemoteManagers") or []
     ids = {node.id for node in nodes}
     removed = [member["Addr"] for member in members if member["NodeID"] not in ids]
@@ -91,7 +95,9 @@ def tasks_of_services(who: str, ids: Sequence[str]) -> list[Json]:
 
 def poll_stack(who: str, stack: str) -> tuple[Swarm, Sequence[Task]]:
     """Returns the nodes and the services of one stack, and any remaining tasks of services that have been
-    removed."""
+    removed.
+
+    who: the prefix of log messages."""
     services = list_of_stack(who, "services", stack)
     tasks = list_of_stack(who, "tasks", stack)
     nodes = inspect_nodes(who)

@@ -122,6 +122,7 @@ def parse_state(status: Json) -> State:
 
 
 def parse_network(network: Json) -> Network:
+    """Builds a `Network` from the Engine API's object."""
     ipam = network.get("IPAM") or {}
     return Network(
         name=network["Name"],

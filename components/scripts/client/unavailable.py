@@ -47,6 +47,9 @@ def before_route_change(who: str, name: str, spec: Optional[ServiceSpec]) -> Non
 
 def update(who: str, upcoming: Mapping[str, Optional[ServiceSpec]]) -> None:
     """Creates or updates the fallback service, whose routers respond with 503 for services without a task.
+
+    Does nothing if the swarm has no proxy, or if `upcoming` cannot affect an existing fallback service.
+
     upcoming: by name, the spec that a service is about to get, or None if the service is about to be
     removed."""
 
@@ -54,7 +57,8 @@ def update(who: str, upcoming: Mapping[str, Optional[ServiceSpec]]) -> None:
         return ask("GET", "/services", filters=json.dumps({"label": [key]}), status="true") or []
 
     def attempt() -> None:
-        """Reads the routed services, and writes the fallback service if its routers are outdated."""
+        """Copies the Traefik routers of all routed services into the fallback service, which responds with
+        503 for a service without tasks. Creates that service, or updates it if its labels are outdated."""
         listed = {entry["Spec"]["Name"]: entry for entry in services_with_label("traefik.enable")}
         fallback = listed.pop(NAME, None)
         if upcoming and not (fallback and upcoming.keys() & listed.keys()):
@@ -85,6 +89,10 @@ def copies_of(
     spec: ServiceSpec, is_running: bool, current: Collection[Mapping[str, str]]
 ) -> Iterator[Mapping[str, str]]:
     """Yields a copy of each Traefik router of a service, which has a lower priority and responds with 503.
+
+    A copy ranks just below its router once the service has run, and otherwise below all routers. The proxy's
+    own routers and the routers for test requests are not copied.
+
     current: the copies that exist already."""
     if not is_enabled(spec) or spec.label(INGRESS_LABEL):
         return

@@ -28,7 +28,11 @@ def update_service(who: str, name: str, change: Change, login: Optional[Json] = 
 
 def prepare_rollback(who: str, new: ServiceSpec) -> None:
     """Gives a service the rollback order of the spec that it is about to get, because Docker takes a
-    rollback's settings from the old spec. This restarts no task."""
+    rollback's settings from the old spec. This restarts no task.
+
+    Does nothing while an update is unfinished, or if a start-first rollback might find no room on the node.
+
+    who: the prefix of log messages."""
     current = retry(who, lambda: ask("GET", f"/services/{new.name}"))
     old = ServiceSpec(current["Spec"])
     if rollback_order(old) == rollback_order(new):

@@ -22,8 +22,10 @@ class Access:
 
 
 def access_of(container: str, files_to_read: Sequence[str], volumes: Sequence[str]) -> Access:
-    """Returns which of these files a container's program cannot read, and which volumes it cannot write
-    to."""
+    """Returns which of these files a container's program cannot read, and which volumes it cannot write to.
+
+    files_to_read, volumes: paths in the container. Access is judged by the owner, group and other permission
+    bits. A volume that only shares another image's files need not be writable."""
     files = ContainerFiles(container)
     status = status_of_program(files)
     uid = int(status["Uid"][-1])

@@ -22,6 +22,7 @@ def scan_nodes(
     is not skipped entirely. If a node returns no usable result, the scans of its containers have an error."""
     by_node: dict[str, list[ScanTarget]] = {}
     for target in targets:
+        # Skipping `/` skips the whole container.
         if "/" not in target.skipped:
             by_node.setdefault(target.node_id, []).append(target)
     calls = {node_id: partial(search, node_targets) for node_id, node_targets in by_node.items()}

@@ -15,7 +15,10 @@ from shared.words import file_name, on_node, printable, slug, to_file
 
 
 def warnings_of(scans: Sequence[Scan]) -> Iterator[tuple[ScanTarget, str, str]]:
-    """Yields a container, a problem and its fix for each path at which a service has unprotected files."""
+    """Yields a container, a problem and its fix for each path at which a service has unprotected files.
+
+    Files are unprotected if they are outside named volumes. The containers of a service that have the same
+    kind of files at the same path share one warning."""
     places: dict[tuple[str, bool, Kind, str], list[tuple[ScanTarget, FileFinding]]] = defaultdict(list)
     for scan in scans:
         target = scan.subject
@@ -33,7 +36,8 @@ def warnings_of(scans: Sequence[Scan]) -> Iterator[tuple[ScanTarget, str, str]]:
 
 
 def describe(finding: FileFinding) -> str:
-    """Returns a phrase for a message, such as `a database (/app/db.sqlite)`."""
+    """Describes files that a scan has found, such as `a database (/app/db.sqlite)`. A merged finding covers
+    many paths, and is described by their number and some examples."""
     if not finding.is_merged:
         return f"{finding.kind.value} ({finding.path})"
 
@@ -61,7 +65,10 @@ def how_to_ignore(finding: FileFinding) -> str:
 
 
 def how_to_keep(target: ScanTarget, finding: FileFinding) -> str:
-    """Returns advice on how to get a container's unprotected files into a named volume."""
+    """Returns advice on how to get a container's unprotected files into a named volume.
+
+    Usually a volume can be mounted at the files' folder. If that would hide the image's files (`must_move`),
+    the advice differs for a finding that covers many paths (`is_merged`), for uploads and for a database."""
     copies = "`pulumi up` then copies the files into the volume, or stops and says how to copy them"
     if not finding.must_move:
         image_note = ". Releases then no longer update the image's own files there" * finding.has_image_files
@@ -119,6 +126,11 @@ def left_behind(targets: Sequence[ScanTarget], finding: FileFinding) -> tuple[st
 
 def how_to_put_back(target: ScanTarget, finding: FileFinding, has_others: bool) -> str:
     """Returns advice on how to restore a stopped container's files into the running service.
+
+    A database is imported into a new volume, and other files are unpacked in the running container. The
+    advice refers to the manual if the files need another folder, or if a database's folder already has a
+    volume.
+
     has_others: whether further stopped containers have files in the same folder."""
     folder = finding.folder
     is_mounted = any(contains_path(path, folder) for path in target.mounted)

@@ -39,7 +39,10 @@ def scan_and_save(targets: Sequence[ScanTarget]) -> list[Scan]:
 
 
 def saved(target: ScanTarget, finding: FileFinding) -> FileFinding:
-    """Saves a finding's folder as an archive, and returns the finding, with `save_error` if that failed."""
+    """Saves a finding's folder as an archive, and returns the finding, with `save_error` if that failed.
+
+    A finding describes files outside named volumes. If it covers many paths (`is_merged`), only the
+    container's writable layer, `layers[0]`, is archived."""
     archive = ARCHIVES / archive_name(target, finding.folder)
     try:
         if finding.is_merged:

@@ -46,7 +46,8 @@ class FileFinding:
 
     @property
     def place(self) -> str:
-        """The path that stands for the finding, as in the label that silences it."""
+        """The path that identifies these files in the label that silences their warning. This is their
+        folder, or the file itself for a single database whose folder cannot get a volume."""
         is_file = self.must_move and self.kind is Kind.DATABASE and not self.is_merged
         return self.path if is_file else self.folder
 
@@ -86,8 +87,9 @@ class Grouping:
     def findings_of(
         self, kind: Kind, paths: Iterable[str], earlier: Sequence[FileFinding]
     ) -> list[FileFinding]:
-        """Returns the findings for files of one kind. Leaves out the paths that the volume for another
-        finding would protect."""
+        """Groups files of one kind into findings, each with the folder at which a volume would protect the
+        files. Skips a file below a folder that is already proposed for a volume, here or in `earlier`. The
+        folder of a finding with `must_move` cannot get a volume."""
         protected = {finding.folder for finding in earlier if not finding.must_move}
         findings = []
         for path in paths:
@@ -100,7 +102,10 @@ class Grouping:
 
     def finding_for(self, kind: Kind, path: str) -> FileFinding:
         """Returns the finding for one file, with the folder at which a volume should be mounted to protect
-        it."""
+        it.
+
+        If the folder also has files of the image, the finding says so, and whether they may be code. For an
+        upload, the folder is widened to the outermost parent without mounts, code or files of the image."""
         folder = dirname(path)
         # Redis keeps its log in a subfolder of its data.
         if folder.endswith("/appendonlydir") and not self.has_image_files(dirname(folder)):
@@ -120,7 +125,10 @@ class Grouping:
 
     def merge_crowded(self, kind: Kind, findings: Sequence[FileFinding]) -> list[FileFinding]:
         """Merges the findings of each folder that has too many to list. The deepest folders are merged first,
-        so that a finding outside a crowded folder keeps its advice."""
+        so that a finding outside a crowded folder keeps its advice.
+
+        A finding describes files outside named volumes. Each folder passes its findings up to its parent, so
+        `/` ends up with the result."""
         by_folder: dict[str, list[FileFinding]] = defaultdict(list)
         for finding in findings:
             by_folder[finding.folder].append(finding)

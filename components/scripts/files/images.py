@@ -34,7 +34,10 @@ def hidden_in(
     container: str, old_image: str, new_image: str, folders: Sequence[str], earlier: Files
 ) -> Files:
     """Returns some files that the new image has changed, but that a volume hides from the container.
-    earlier: the files that were hidden before this deployment."""
+
+    earlier: the files that were hidden before this deployment.
+    folders: the paths at which volumes are mounted. At most MOST_FILES files are checked, and the result maps
+    each hidden path to the hash of its content in the image."""
     changed = earlier
     if old_image != new_image:
         new = files_of_image(new_image, folders)
@@ -80,6 +83,7 @@ def files_at(container: str, path: str) -> Files:
 
 
 def hash_of_entry(archive: tarfile.TarFile, entry: tarfile.TarInfo) -> str:
+    """Returns the SHA-256 hash of a file in a tar archive, which is read 1 MiB at a time."""
     digest = hashlib.sha256()
     file = archive.extractfile(entry)
     for part in iter(partial(file.read, 2**20), b"") if file else ():

@@ -36,6 +36,7 @@ Entry = tuple[str, "os.DirEntry[str]"]
 
 class ContainerFiles:
     def __init__(self, container_id: str) -> None:
+        """Inspects a container of this node. `pid` is 0 if the container is stopped."""
         self.id = container_id
         self.details = ask("GET", f"/containers/{container_id}/json")
         self.pid: int = self.details["State"].get("Pid") or 0
@@ -130,7 +131,12 @@ class ContainerFiles:
         return resolved
 
     def written(self, folder: str, skip: Callable[[str], bool]) -> Iterator[Entry]:
-        """Yields the entries below a folder that are in the writable layer or in an anonymous volume."""
+        """Yields the entries below a folder that are in the writable layer or in an anonymous volume.
+
+        The innermost mount that contains the folder decides where to look. A named volume or bind mount
+        yields nothing.
+
+        skip: returns True for a container path to leave out."""
         mount = max((path for path in self.mounts if contains_path(path, folder)), key=len, default="")
         base = self.anonymous_volumes.get(mount) if mount else self.layers[0]
         if base:
@@ -172,6 +178,7 @@ def walk(host_path: str, folder: str, skip: Callable[[str], bool]) -> Iterator[E
     host_path: where the folder is on the node."""
 
     def entries(host_path: str, folder: str) -> Iterator[Entry]:
+        """Yields the container path and the directory entry of each item in one folder."""
         # The container may delete its files at any time.
         with suppress(FileNotFoundError, NotADirectoryError):
             if not os.path.islink(host_path):

@@ -13,6 +13,10 @@ from files.kinds import JOURNALS
 
 def rebase(copy: Path, old: Optional[Path], new: Optional[Path], kept_paths: Collection[Path]) -> None:
     """Replaces the old image's unchanged files in the folder `copy` with the new image's files.
+
+    `copy` was copied from a container. A file that the container has changed, added or deleted stays that
+    way. A database and its journals count as one file.
+
     old, new: the same folder in each image, or None if the image lacks the folder.
     kept_paths: the paths in `copy` that must not be touched."""
     in_copy = entries_of(copy)

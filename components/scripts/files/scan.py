@@ -81,6 +81,7 @@ class Scanner:
     """Searches one container, one file for each item of `steps`."""
 
     def __init__(self, target: ScanTarget, is_thorough: bool) -> None:
+        """Prepares the search of one container. With `is_thorough`, anonymous volumes are searched too."""
         self.result = Scan(target)
         self.is_thorough = is_thorough
         self.databases: set[str] = set()
@@ -91,7 +92,11 @@ class Scanner:
         self.steps = self.search()
 
     def search(self) -> Iterator[None]:
-        """Searches the container, and fills `result`. Yields once per file, so that the caller can pause."""
+        """Searches the container, and fills `result`. Yields once per file, so that the caller can pause.
+
+        Looks for databases and uploads outside named volumes, except in system folders, ignored paths and
+        paths that were already copied to volumes. Errors are stored in `result`. A deleted container is not
+        an error."""
         try:
             self.files = ContainerFiles(self.result.subject.container)
             self.skipped = {*SYSTEM_FOLDERS, *self.result.subject.skipped, *self.files.copied()}
@@ -128,7 +133,10 @@ class Scanner:
 
     def read(self, path: str, entry: "os.DirEntry[str]") -> None:
         """Classifies a written file by its name and first bytes, and adds it to `databases`, `uploads` or
-        `code`."""
+        `code`.
+
+        For each folder, `uploads` keeps the newest upload, and `code` keeps the first and last time at which
+        code was written during the container's startup. Unchanged files of the image are ignored."""
         file = os.open(entry.path, os.O_RDONLY | os.O_NOFOLLOW | os.O_NONBLOCK)
         try:
             kind = kind_of(path, os.read(file, HEADER_BYTES))

@@ -39,7 +39,9 @@ def keeps_files(service: Service) -> bool:
 
 
 def scan_targets_of(swarm: Swarm, services: Iterable[Service]) -> list[ScanTarget]:
-    """Returns the running and the stopped containers of the stacks, each service's newest first."""
+    """Returns the running and stopped containers of these services, to be searched for files outside volumes.
+    Each service's newest container comes first. Omits services outside stacks, runs of jobs, tasks that are
+    being removed, and tasks whose node has left the swarm."""
     return [
         ScanTarget(
             task.container_id,

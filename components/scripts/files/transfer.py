@@ -29,7 +29,11 @@ SPARE_BYTES = 128 * 2**20
 
 
 def content_at(container: str, path: str, ignored: Sequence[str]) -> Optional[Content]:
-    """Describes what a container has written at a path. None if there is nothing to copy."""
+    """Measures the file or folder that a container has written at a path, including anonymous volumes inside
+    the folder. The result also says whether a folder has only expendable files, such as caches and logs.
+
+    Returns None if the container is gone, if the path is in `ignored` or was already copied, or if nothing
+    was written. A running container's anonymous volume counts even if nothing was written yet."""
     if is_deleted(container):
         return None
     files = ContainerFiles(container)
@@ -68,7 +72,8 @@ def persistent_mounts(files: ContainerFiles) -> set[str]:
 
 
 def room_in(volume: str) -> Optional[int]:
-    """Returns how many bytes may be copied into a volume, or None if it has files."""
+    """Returns how many bytes may be copied into a volume, or None if the volume already has files. For a
+    volume that does not exist yet, measures the disk on which Docker would create it."""
     try:
         folder = ask("GET", f"/volumes/{quote(volume, safe='')}")["Mountpoint"]
         if os.listdir(folder):
@@ -82,6 +87,10 @@ def room_in(volume: str) -> Optional[int]:
 
 def measure(source: Source, ignored: Sequence[str], is_mounted: bool) -> Measurement:
     """Returns what a container has written at the source's path, and the free space for copying those files.
+
+    The content is None if the volume already has files, or if a label asks to move a path at which nothing
+    was written.
+
     is_mounted: whether the volume is mounted already, in which case its free space is not measured."""
     room = 0 if is_mounted else room_in(source.volume)
     content = None if room is None else content_at(source.container, source.path, ignored)
@@ -106,7 +115,11 @@ def fill_volume(
     volume: str, labels: Mapping[str, str], sources: Sequence[Source], stop_seconds: float, seconds: float
 ) -> bool:
     """Waits for a container to stop, and atomically copies the files at its paths into an empty volume.
-    Returns False if the container is gone. The function is safe to run twice, even at the same time."""
+    Returns False if the container is gone. The function is safe to run twice, even at the same time.
+
+    labels: the volume's labels, in case it has to be created.
+    sources: the paths to copy, all from the same container.
+    stop_seconds, seconds: the time limits for the container's stop, and for each step of the copy."""
     container = sources[0].container
     # An empty volume must not be left in place of its files.
     if is_deleted(container):
@@ -157,7 +170,10 @@ def scratch(folder: Path) -> Iterator[Path]:
 
 def copy_folder(files: ContainerFiles, source: Source, target: Path, seconds: float) -> None:
     """Copies a container's folder to `target`, without the named volumes and bind mounts inside the folder.
-    If the source has a new image, that image's files replace the old image's unchanged files in the copy."""
+    If the source has a new image, that image's files replace the old image's unchanged files in the copy.
+
+    That replacement is skipped if the folder is in a volume to which the container has written, or if either
+    image is missing from the node."""
     folder = source.path
     exclusions = [
         f"--exclude=.{path.removeprefix(folder)}"
@@ -187,6 +203,7 @@ def copy_folder(files: ContainerFiles, source: Source, target: Path, seconds: fl
 
 
 def has_written_files(files: ContainerFiles, folder: str) -> bool:
+    """Returns whether a container has created or changed any regular file below a folder."""
     entries = files.written(folder, lambda _: False)
     return any(
         entry.is_file(follow_symlinks=False) and files.is_changed(path, entry) for path, entry in entries

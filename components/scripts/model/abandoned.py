@@ -25,10 +25,13 @@ def not_abandoned(nodes: Sequence[Node], name: str) -> list[Node]:
 
 
 def abandoned_copies(swarm: Swarm, node: Node, saved_copies: Mapping[str, str]) -> dict[str, str]:
-    """Returns the names of a node's abandoned copies, each with its copy ID, if the node has a copy ID.
+    """Returns the volumes and host paths that services have left behind on a node ("abandoned" copies). Each
+    name maps to the ID that tells this node's copy from other nodes' copies, or to an empty string.
 
-    A copy in `known` stays abandoned after its services are removed. The copy counts as current again if a
-    service writes to it, or if the copy gets a different copy ID."""
+    A copy is abandoned if no service writes to it, and it was abandoned before, is labelled as abandoned, or
+    was replaced by another copy.
+
+    saved_copies: the previous result for this node."""
     abandoned = {}
     for name in sorted({*node.data_labels, *saved_copies}):
         writers = current_writers(swarm, name)
@@ -48,7 +51,10 @@ def abandoned_copies(swarm: Swarm, node: Node, saved_copies: Mapping[str, str]) 
 
 
 def is_replaced(swarm: Swarm, node: Node, name: str, writers: list[Service]) -> bool:
-    """Returns whether another copy has taken the place of a copy to which no service writes."""
+    """Returns whether a node's unused copy of the volume or path `name` is obsolete, because placement
+    constraints ("pins") tie its services to another copy. False for an incomplete or in-memory copy.
+
+    writers: the services that write to a volume or path of this name."""
     if node.data_labels.get(name) in (None, INCOMING) or node.copy_id(name) == MEMORY:
         return False
 
@@ -60,8 +66,8 @@ def is_replaced(swarm: Swarm, node: Node, name: str, writers: list[Service]) -> 
 
 
 def current_writers(swarm: Swarm, name: str) -> list[Service]:
-    """Returns the services that write to a volume or path. Leaves out the one-offs of a stack that has other
-    writers, because a one-off keeps its old pin."""
+    """Returns the services that write to the volume or path `name`. Run-once services, such as migrations,
+    count only if their stack has no other writer, because they may still be tied to an old node."""
 
     writers = swarm.writers(name)
     stacks = {writer.spec.stack for writer in writers if not is_one_off_or_completed(writer)}

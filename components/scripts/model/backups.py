@@ -56,8 +56,8 @@ def backup_targets(swarm: Swarm) -> Iterator[Target]:
 
 
 def not_backed_up(swarm: Swarm, spec: ServiceSpec) -> list[str]:
-    """Returns the volumes and paths that only this global service writes to, which get no backups. Omits the
-    volumes and paths that are labeled as disposable."""
+    """Returns the writable volumes and paths of a global service that get no backups, because no node tracks
+    them as data. Omits what the user has labelled as disposable. Empty for other services."""
     if not spec.mode.is_global or has_disposable_label(spec.body):
         return []
     return sorted(name for name in spec.disposable - spec.marked_disposable if not swarm.nodes_with(name))
@@ -77,7 +77,8 @@ def mode_of(writers: Sequence[ServiceSpec], name: str) -> str:
 
 
 def how_to_restore(swarm: Swarm, name: str) -> str:
-    """Returns the advice for data whose node is gone."""
+    """Returns advice on how to recover the volume or path `name` after its node was lost: from a backup, or
+    from a dump if backups are off."""
     importing = f"`digitalocean-swarm volumes import {shlex.quote(name)}`"
     if mode_of([service.spec for service in swarm.writers(name)], name) == OFF:
         return f"Its backups are `off`, so load its dump ({DUMP_RECIPE}), or run {importing}"

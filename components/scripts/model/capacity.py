@@ -26,7 +26,8 @@ class Capacity:
         self.specs[node_id] += [spec for spec in specs if spec.replicas and spec.needs_room]
 
     def shortage(self, specs: Sequence[ServiceSpec], node: Node) -> str:
-        """Returns why all replicas of these services do not fit on a node; empty if they do."""
+        """Returns why these services' replicas do not fit on a node: a replica limit, a host port that is in
+        use, or too little CPU or memory. Returns an empty string if all replicas fit."""
         present = self.specs[node.id]
         specs = [spec for spec in specs if spec.replicas and spec.needs_room]
         ports = {port: spec.name for spec in present for port in spec.host_ports}
@@ -52,10 +53,13 @@ class Capacity:
         return [node for node in nodes if not self.shortage(specs, node)]
 
     def node_for_data(self, specs: Sequence[ServiceSpec], nodes: Iterable[Node]) -> Optional[Node]:
-        """Chooses the node for new data that these services use."""
+        """Returns the best node for a new volume of these services, or None if `nodes` is empty. Prefers a
+        node that is large enough, is active and has room now, and then a node where the data is safest."""
 
         def drawbacks(node: Node) -> tuple[object, ...]:
-            """Returns a sort key that puts the best node first. Earlier entries matter more."""
+            """Returns a sort key that puts the best node first. Earlier entries matter more.
+
+            An empty `Capacity()` tests whether the node would be too small even without its current tasks."""
             return (
                 bool(Capacity().shortage(specs, node)),
                 not node.takes_tasks,
@@ -75,4 +79,5 @@ def reservations(specs: Iterable[ServiceSpec], resource: str) -> Counter[str]:
     total: Counter[str] = Counter()
     for spec in specs:
         total[spec.name] += spec.replicas * spec.template.reserved(resource)
+    # The unary plus drops the entries that are 0.
     return +total

@@ -20,6 +20,7 @@ def values_of(field: str, minimum: int, maximum: int) -> set[int]:
     for part in field.split(","):
         span, _, step = part.partition("/")
         first, _, last = span.replace("*", f"{minimum}-{maximum}").partition("-")
+        # `5-20` ends at 20, `5/10` runs up to the maximum, and `5` is a single value.
         end = int(last) if last else max(maximum, int(first)) if step else int(first)
         values.update(range(int(first), end + 1, int(step or 1)))
     return values
@@ -49,6 +50,7 @@ def due_times(cron: str, zone_name: str, after: float) -> Iterator[float]:
     # Begin a little earlier, because summer time can move a due time past midnight.
     start = datetime.fromtimestamp(after - 7200, zone).date()
     for day in (start + timedelta(offset) for offset in range(LONGEST_GAP_DAYS)):
+        # Sunday is both 0 and 7.
         is_weekday = bool({day.isoweekday(), day.isoweekday() % 7} & weekdays)
         if day.month in months and combine([day.day in days, is_weekday]):
             for due in sorted(set(times_on(day))):

@@ -25,8 +25,8 @@ AS_IN_A_REBOOT = re.compile(r"non-zero exit \((137|143|255)\)$|No such container
 
 
 def task_counts(swarm: Swarm, service: Service) -> tuple[int, int]:
-    """Returns a service's numbers of running and desired tasks. For a one-off, completed tasks are subtracted
-    from the desired number."""
+    """Returns a service's numbers of running and desired tasks. A run-once service no longer needs the tasks
+    that have completed. For a job or a temporary service, both numbers are the number of active tasks."""
     if service.spec.mode.is_job or service.spec.is_hook_or_helper:
         active = len(swarm.active_tasks(service))
         return active, active
@@ -37,9 +37,11 @@ def task_counts(swarm: Swarm, service: Service) -> tuple[int, int]:
 
 
 def wanted_tasks(swarm: Swarm, service: Service) -> int:
-    """Returns the desired number of tasks. A global service needs a task on each active node that meets its
-    constraints. The result is at least 1 for a global server, and for a global service whose matching nodes
-    are all drained or down, so that a service that runs nowhere is reported."""
+    """Returns how many tasks a service should have: its replica count, or for a global service, its tasks on
+    nodes that are up. A run-once service that was scaled down ("parked") needs no task.
+
+    A global service needs at least one task if it is a server, or if all its matching nodes are drained or
+    down. A service that runs nowhere is therefore reported."""
     spec = service.spec
     if not spec.mode.is_global or spec.is_parked:
         return spec.replicas
@@ -53,7 +55,8 @@ def wanted_tasks(swarm: Swarm, service: Service) -> int:
 
 
 def lacks_tasks(swarm: Swarm, service: Service) -> bool:
-    """Returns whether a replica is neither running, nor starting normally, nor allowed to stay exited."""
+    """Returns whether a service has fewer tasks than it should have. Tasks that are starting normally count
+    as present. So do completed tasks, while it is undecided whether the service runs only once."""
     running, desired = task_counts(swarm, service)
     running_replicas = {task.replica for task in swarm.active_tasks(service) if task.is_running}
     starting = sum(
@@ -64,8 +67,8 @@ def lacks_tasks(swarm: Swarm, service: Service) -> bool:
 
 
 def is_starting(swarm: Swarm, service: Service, task: Task) -> bool:
-    """Returns whether a task is on its way to running, as in a release, after a reboot, or after a worker has
-    exited with status 0."""
+    """Returns whether a task is starting normally: it should run, its node is not down, and neither it nor
+    the task before it has failed. Except during a restart delay, each state may last STARTING_SECONDS."""
     if not task.is_wanted or task.is_running or task.has_no_node or is_failure(swarm, service, task):
         return False
     if task.node_id and not swarm.is_up(task.node_id):
@@ -81,8 +84,9 @@ def follows_failure(swarm: Swarm, service: Service, task: Task) -> bool:
 
 
 def is_failure(swarm: Swarm, service: Service, task: Task) -> bool:
-    """Returns whether a task has exited although it should not have, and not because its node restarted,
-    got other labels or cancelled it."""
+    """Returns whether a task has ended through its own fault: with an error, or with any status if the
+    service has a port or URL. An exit that a reboot could explain counts only if the node has not rebooted,
+    or if the same exit has happened more than twice recently."""
     if task.is_evicted or task.is_cancelled:
         return False
     if not (task.has_failed or (task.has_exited and service.spec.has_clients)):
@@ -104,8 +108,9 @@ def recent_exits(swarm: Swarm, service: Service, replica: str) -> list[Task]:
 
 
 def crash_loop(swarm: Swarm, service: Service) -> Sequence[Task]:
-    """Returns the recent failures of a replica that keeps failing, oldest first. The failures are over once
-    the replica has lasted twice as long as its restarted tasks did."""
+    """Returns the recent failed tasks of the first replica that keeps crashing, oldest first, or an empty
+    list. A replica keeps crashing if it has failed at least twice, and has not since survived OUTLIVE_FACTOR
+    times as long as the longest of its failed restarts."""
     for task in service.live_tasks:
         failures = [
             old for old in recent_exits(swarm, service, task.replica) if is_failure(swarm, service, old)

@@ -29,6 +29,9 @@ def affected_data(outcomes: Outcomes, job: str, data: Collection[str]) -> set[st
 
 def find_incomplete_jobs(outcomes: Mapping[str, bool], inherited: Collection[str] = ()) -> list[str]:
     """Returns the jobs whose output may be partial, because their last run is not known to have succeeded.
+
+    The placeholder UNKNOWN_JOB is dropped as soon as any job has succeeded.
+
     outcomes: by job, whether its last run has succeeded.
     inherited: the incomplete jobs of the previous backup."""
     all_outcomes = {**dict.fromkeys(inherited, False), **outcomes}

@@ -33,6 +33,8 @@ class NameIndex:
     """An index of the service names and networks that each stack uses."""
 
     def __init__(self, visible_names: Iterable[VisibleNames]) -> None:
+        """Indexes the DNS names and networks of all services by stack. `visible_names` has an entry for each
+        service."""
         self.visible_names = list(visible_names)
         self.stacks_with_name: dict[str, set[str]] = defaultdict(set)
         # The stacks that have a service of a given name on a given network, keyed by (name, network).
@@ -58,7 +60,10 @@ class NameIndex:
 
     def is_only_link(self, visible: VisibleNames, network: str) -> bool:
         """Returns whether a user-defined shared network is the only network over which some service of the
-        same stack can reach this service."""
+        same stack can reach this service.
+
+        visible: the service's DNS names. `aliases` has a key for each of its networks, and `short_names` only
+        for the networks that it shares with other stacks."""
         private_networks = visible.aliases.keys() - visible.short_names.keys()
         peers = (peer for peer in self.attached[network][visible.stack] if peer.service != visible.service)
         return network != INGRESS_NETWORK and any(private_networks.isdisjoint(peer.aliases) for peer in peers)
@@ -68,8 +73,10 @@ class NameIndex:
         return bool(self.rivals(visible, network, name)) and not self.is_only_link(visible, network)
 
     def is_unintended(self, visible: VisibleNames, leak: Leak) -> bool:
-        """Returns whether the leaked name is an implicit alias or hostname, rather than an alias that the
-        compose file asks for."""
+        """Returns whether a DNS name clash between stacks (`leak`) is accidental: the name is the service's
+        hostname or an automatic alias on a shared network, and the calling stack uses that name too.
+
+        visible: the DNS names of the service that wrongly receives the calls."""
         if leak.network not in visible.short_names:
             return False
         is_implicit = leak.name in (visible.hostname, *visible.short_names[leak.network])
@@ -87,7 +94,10 @@ class NameIndex:
 
 
 def how_to_close(visible: VisibleNames, leak: Leak) -> str:
-    """Returns advice on how to fix a leak, as a sentence without a final full stop."""
+    """Returns advice, without a final full stop, on how to stop a DNS name from resolving to another stack's
+    service (a leak). The name is a hostname, an explicit alias, or an automatic alias ("short name").
+
+    visible: the DNS names of the service that wrongly receives the calls."""
     if leak.name == visible.hostname:
         return f"Remove the `hostname` of {leak.service}, or add the stack's name to that hostname"
     if leak.name not in visible.short_names.get(leak.network, ()):

@@ -36,8 +36,9 @@ class Triggers:
         return due_times(self.cron, self.timezone, moment) if self.cron else iter(())
 
     def stuck_at(self, started: float) -> float:
-        """Returns when a run counts as stuck: at the second due time, or after 20 hours for each day of the
-        job's period."""
+        """Returns the Unix time at which a run that began at `started` counts as stuck. That is the earlier
+        of the job's second next due time and a time limit. The limit is STUCK_SECONDS for each day between
+        two runs, and at least STUCK_SECONDS."""
         times = list(islice(self.after(started), 4))
         period = min((later - earlier for earlier, later in zip(times, times[1:])), default=0)
         return min([*times[1:2], started + STUCK_SECONDS * max(1, period / DAY_SECONDS)])
@@ -68,8 +69,9 @@ class History:
         )
 
     def at(self, triggers: Triggers, now: float) -> "History":
-        """Returns the history after each due time until `now` was started, queued or skipped. If `started`
-        has changed in the result, the caller must start a run."""
+        """Advances a job's history to `now`, and returns the new history. If the job is idle, a due or queued
+        run sets `started`, and the caller must start that run. If the job is running, a due run is queued or
+        skipped, as `concurrency` says. A long overdue run counts only if `missed_fires` is "one"."""
         due = max(takewhile(lambda moment: moment <= now, triggers.after(self.handled)), default=0)
         is_due = bool(due) and (triggers.missed_fires == "one" or now - due <= MISSED_SECONDS)
         history = replace(self, handled=due or self.handled)

@@ -79,7 +79,9 @@ def key_of(name: str) -> str:
 
 
 def name_in(key: str) -> Optional[str]:
-    """Returns the volume or path in the key of a data label, or None for the key of any other label."""
+    """Returns the volume or path in the key of a data label, or None for the key of any other label.
+
+    A data label is a node label whose key is PREFIX plus `volume.NAME` or `hex.HEX_ENCODED_PATH`."""
     match = re.fullmatch(rf"{re.escape(PREFIX)}(?:volume\.(.+)|hex\.((?:[0-9a-f]{{2}})+))", key)
     if not match:
         return None
@@ -87,7 +89,8 @@ def name_in(key: str) -> Optional[str]:
 
 
 def copy_id_in(label_value: Optional[str]) -> Optional[str]:
-    """Returns the copy ID in a data label's value, or None if no service may use that copy."""
+    """Returns the ID of a node's copy of a volume, given the value of the node label that tracks the volume.
+    Returns None if there is no label, or if the copy is incomplete, was moved away or was left behind."""
     return (
         None
         if label_value is None or label_value in (INCOMING, MOVED, ABANDONED)

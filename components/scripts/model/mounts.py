@@ -48,9 +48,10 @@ def disposable_of(spec: Json) -> set[str]:
 
 
 def marked_disposable(spec: Json) -> set[str]:
-    """Returns the volumes and paths of a service that a label marks as disposable (safe to lose). For a
-    global service, a label on the service itself is ignored and only labels on its volumes count, because the
-    service may also mount another service's data. The ingress can recreate all its files."""
+    """Returns the volumes and paths of a service that are explicitly safe to lose.
+
+    A global service may mount another service's data, so only its volumes with the disposable label count.
+    The exception is the ingress proxy, which can recreate all its files."""
     if not is_global(spec) or ":SwarmIngress$" in (spec.get("Labels") or {}).get(OWNER_LABEL, ""):
         return disposable_of(spec)
     return names_of([mount for mount in mounts_of(spec) if is_cache(mount)])
@@ -128,7 +129,9 @@ def name_on_node(mount: Json) -> Optional[str]:
 
 def name_in_report(line: str) -> Optional[str]:
     """Returns the volume or path in a line that shared/disk.sh prints about a host's disk, or None if the
-    line describes no data."""
+    line describes no data.
+
+    The line has a host path, or a volume's name, device and mount options, separated by tabs."""
     name, device, options = [*line.split("\t"), "", ""][:3]
     volume = {"DriverConfig": {"Options": {"device": device, "o": options}}}
     kind = "bind" if is_path(name) else "volume"

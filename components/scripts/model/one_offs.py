@@ -28,8 +28,9 @@ def is_one_off_or_completed(service: Service) -> bool:
 
 
 def has_acted_as_one_off(service: Service, lifecycle: Lifecycle) -> bool:
-    """Returns whether the rollback of a failed deployment treats a service as a one-off. If the lifecycle is
-    undecided, a single completed replica is enough."""
+    """Returns whether a service runs only once, like a migration, so that a rollback must not repeat it.
+    Either `lifecycle` says so, or `lifecycle` is undecided and a replica has completed. A service that only
+    stores a job's definition never counts."""
     if service.spec.defines_job:
         return False
 
@@ -40,7 +41,11 @@ def has_acted_as_one_off(service: Service, lifecycle: Lifecycle) -> bool:
 def may_be_one_off(spec: ServiceSpec, lifecycle: Lifecycle, running: Optional[Service]) -> bool:
     """Returns whether a service that is set to always restart may still turn out to be a one-off, by exiting
     with status 0. False for a service that the swarm has already been restarting, such as a queue worker that
-    exits regularly."""
+    exits regularly.
+
+    A one-off is a service that runs once, such as a migration.
+
+    running: the service as it is deployed now, or None if it is new."""
     is_worker = (
         running is not None and not running.may_exit and any(task.has_container for task in running.tasks)
     )
@@ -49,7 +54,9 @@ def may_be_one_off(spec: ServiceSpec, lifecycle: Lifecycle, running: Optional[Se
 
 def has_completed_by_itself(swarm: Swarm, service: Service, seconds: int) -> bool:
     """Returns whether a service has completed within `seconds`, and not because its node rebooted. A reboot
-    is assumed if a long-running task on the same node exited at about the same time."""
+    is assumed if a long-running task on the same node exited at about the same time.
+
+    A service with a health check never counts, because it may be a server."""
     if not service.has_completed or service.spec.template.has_health_check:
         return False
 
@@ -66,14 +73,16 @@ def has_completed_by_itself(swarm: Swarm, service: Service, seconds: int) -> boo
 
 
 def unfinished_tasks(swarm: Swarm, service: Service) -> Sequence[Task]:
-    """Returns the tasks that must not be stopped: those of a one-off, such as a migration, that has begun."""
+    """Returns the pending and running tasks of a run-once service, such as a migration, on nodes that are up.
+    These tasks must not be stopped. Returns an empty list for any other service."""
     if service.lifecycle is not Lifecycle.ONE_OFF:
         return []
     return [task for task in service.live_tasks if swarm.is_up(task.node_id)]
 
 
 def one_offs_running_on(swarm: Swarm, node_ids: Collection[str]) -> list[str]:
-    """Returns the one-offs on these nodes, except those that only wait for their next attempt."""
+    """Returns the names of the run-once services, such as migrations, that have an unfinished task on these
+    nodes. A task that only waits to retry after a failure does not count."""
     return sorted(
         {
             name

@@ -23,9 +23,12 @@ def needs_no_data_label(swarm: Swarm, name: str) -> bool:
 
 
 def at_stake(swarm: Swarm, node: Node) -> list[str]:
-    """Returns the volumes and paths that would be lost if a node's droplet were deleted."""
+    """Returns the volumes and paths that would be lost if a node's droplet were deleted.
+
+    Omits in-memory and disposable data, and data on a block volume, which outlives the droplet."""
 
     def is_worth_keeping(name: str) -> bool:
+        """Returns whether the node's copy of the volume or path `name` has files that may still be needed."""
         if node.data_labels[name] == MOVED:
             # The old copy is protected until a service is running with the new one.
             running = [service.is_running for service in swarm.writers(name)]
@@ -57,8 +60,8 @@ def writers_on(swarm: Swarm, node: Node, name: str) -> list[str]:
 
 
 def missing_data(swarm: Swarm) -> Mapping[tuple[str, str], Sequence[Service]]:
-    """Returns the services that are pinned to data that no node has, keyed by the data's name and the
-    required label value."""
+    """Returns the services whose placement constraints ("pins") require a copy of a volume or path that no
+    node has. Each key is the name of the volume or path, and the ID of the required copy."""
     waiting_services = defaultdict(list)
     for service in swarm.services.values():
         for name, copy_id in service.spec.pins.items():
@@ -68,8 +71,10 @@ def missing_data(swarm: Swarm) -> Mapping[tuple[str, str], Sequence[Service]]:
 
 
 def unused_copy_id(swarm: Swarm, node: Node, name: str, avoided: Collection[str] = ()) -> str:
-    """Returns a value for the label that records `name` on a node. No other node's label has that value, and
-    no service requires it, so a constraint on it matches only this node."""
+    """Chooses an ID for a node's copy of the volume or path `name`. The ID becomes a node label's value that
+    constraints match, so it must differ from the IDs that other nodes have or services require.
+
+    avoided: further IDs that must not be chosen."""
     taken = {"", *avoided, *(other.copy_id(name) for other in swarm.nodes_with(name))}
     taken |= {service.spec.pins.get(name) for service in swarm.users(name)}
     return next((copy_id for copy_id in (HERE, node.name, node.hostname) if copy_id not in taken), node.id)
@@ -77,7 +82,9 @@ def unused_copy_id(swarm: Swarm, node: Node, name: str, avoided: Collection[str]
 
 def with_pins(spec: ServiceSpec, node: Node, copy_ids: Mapping[str, str]) -> ServiceSpec:
     """Returns a spec with constraints that pin it to these volumes and paths of a node. For a path on a block
-    volume, the constraint matches the node's name, because a replacement droplet starts without labels."""
+    volume, the constraint matches the node's name, because a replacement droplet starts without labels.
+
+    copy_ids: for each volume or path, the value of the node label that identifies this node's copy."""
     pins = []
     for name, copy_id in copy_ids.items():
         if is_path(name) and node.is_persistent(name):
@@ -89,8 +96,11 @@ def with_pins(spec: ServiceSpec, node: Node, copy_ids: Mapping[str, str]) -> Ser
 
 
 def node_for_missing(swarm: Swarm, waiting: Sequence[Service], nodes: Sequence[Node]) -> Optional[Node]:
-    """Chooses the active node, among `nodes`, for the missing data of the `waiting` services. The node must
-    also suit the services that share other missing data with them, directly or through further services."""
+    """Chooses the node on which to restore the lost volumes of the `waiting` services. Returns None if no
+    active node among `nodes` meets the services' other constraints.
+
+    Services that share a lost volume must run on the same node, so the group first grows to include them all.
+    A pin is a constraint that requires a specific copy of a volume."""
     missing = missing_data(swarm)
     group = list(waiting)
     for service in group:
@@ -108,8 +118,9 @@ def node_for_missing(swarm: Swarm, waiting: Sequence[Service], nodes: Sequence[N
 
 
 def expected_capacity(swarm: Swarm, without: Collection[str]) -> Capacity:
-    """Returns the nodes' reservations and host ports, including those of tasks that a pinned service has yet
-    to start.
+    """Returns the CPU, memory and host ports that are taken on each node. Includes the replicas that a
+    long-running service has yet to start on the node to which its data ties ("pins") it.
+
     without: the names of the services to ignore."""
     services = [service for service in swarm.services.values() if service.name not in without]
     capacity = Capacity(services)

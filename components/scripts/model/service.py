@@ -158,6 +158,7 @@ class Task:
 
     @property
     def lacks_its_image(self) -> bool:
+        """Whether the node has rejected the task because the image could not be pulled."""
         # Since Docker 29.7, the task has the error of the pull instead.
         pattern = "No such image|pull access denied|unauthorized|denied:|failed to resolve reference"
         return self.state is State.REJECTED and bool(re.search(pattern, self.error))
@@ -222,8 +223,8 @@ class Service:
 
     @property
     def wanted(self) -> int:
-        """The desired number of replicas. A global service has one task on each node that meets its
-        constraints."""
+        """The desired number of replicas. A global service needs one for each node on which the swarm has
+        placed it, and at least one, except after it has completed and was scaled down ("parked")."""
         if self.spec.mode.is_global and not self.spec.is_parked:
             return max(1, len(self.replicas))
         return self.spec.replicas
@@ -250,7 +251,9 @@ class Service:
 
     @property
     def has_completed(self) -> bool:
-        """Whether all replicas of the current version have exited with 0, and are not started again."""
+        """Whether all replicas of the current version have exited with 0, and are not started again.
+
+        A run-once service that was scaled to 0 after its run ("parked") counts too."""
         done = [task for task in self.replicas if task.state is State.COMPLETE and self.is_current(task)]
         return self.spec.is_parked or (self.may_exit and len(done) >= self.wanted > 0)
 
@@ -271,8 +274,8 @@ class Service:
         return running or [task.node_id for task in self.tasks if task.has_container][-1:]
 
     def has_not_opened(self, name: str) -> bool:
-        """Returns whether the service is stopped, and nothing shows that it ever had a volume or path that
-        its spec mounts. An edit can add the mount while the service is pinned to other data."""
+        """Returns whether the service is scaled to 0, and its spec mounts the volume or path `name`, but none
+        of its containers ever did. A host path counts as opened if the service is tied to a node by name."""
         spec = self.spec
         if spec.replicas or name not in spec.mounted or (spec.pinned_to and is_path(name)):
             return False
@@ -296,8 +299,8 @@ class Service:
 
     @cached_property
     def lifecycle(self) -> Lifecycle:
-        """Whether the service is a server or a one-off, judged from the swarm's state alone, without the
-        compose file."""
+        """Whether the service is a long-running server, runs once (a one-off), or could be either. This is
+        judged from its mode, labels, ports and past tasks, without the compose file."""
         spec = self.spec
         label = self.spec.label(LIFECYCLE_LABEL)
         if spec.mode.is_job or spec.is_hook_or_helper or label == Lifecycle.ONE_OFF.value:
@@ -312,7 +315,8 @@ class Service:
 
     @property
     def is_one_off_of_a_file(self) -> bool:
-        """Whether the service is a one-off such as a migration, and neither a job nor a temporary service."""
+        """Whether the service is a compose file's run-once service, such as a migration. Job definitions, job
+        runs, hooks and a deployment's temporary services do not count."""
         spec = self.spec
         return self.lifecycle is Lifecycle.ONE_OFF and not (
             spec.defines_job or spec.is_run or spec.is_hook_or_helper

@@ -31,19 +31,23 @@ class Snapshot:
 
 
 def shrinkages(snapshots: Sequence[Snapshot]) -> list[tuple[Snapshot, Snapshot]]:
-    """Returns the backups before and after the data last shrank by more than half. Also returns those around
-    its largest such loss, so that a second loss does not displace the real data."""
+    """Returns up to two (before, after) pairs of consecutive good backups between which the data shrank by
+    more than half: the latest pair, and the pair with the largest earlier backup. Such a drop may be data
+    loss."""
     good = [snapshot for snapshot in snapshots if snapshot.is_good]
     pairs = [(before, after) for before, after in zip(good, good[1:]) if 2 * after.size < before.size]
     return pairs[-1:] + sorted(pairs, key=lambda pair: pair[0].size)[-1:]
 
 
 def expired(snapshots: Sequence[Snapshot], keep_days: int, deleted_at: float = 0) -> list[Snapshot]:
-    """Returns the snapshots to delete. `keep_days` counts back from the newest good snapshot.
+    """Returns the backup snapshots to delete, given all snapshots of a volume, oldest first. These are kept:
 
-    Each cluster's last backups with files are kept, and so is its last backup without incomplete jobs. A new
-    cluster that started empty therefore does not displace them.
-    deleted_at: when the user deleted earlier data of this name. All backups of that data are kept."""
+    - Snapshots from before `deleted_at`, when the user deleted earlier data of this name.
+    - Snapshots just before and after the data shrank sharply.
+    - Good snapshots within `keep_days` of the newest, and likewise listed (good or incomplete) snapshots.
+    - For each cluster (`owner`), the last KEEP_LAST good snapshots with files, and the last without a job's
+    partial output.
+    - Manual snapshots, which have no owner, and all snapshots if none is listed."""
     good = [snapshot for snapshot in snapshots if snapshot.is_good]
     listed = [snapshot for snapshot in snapshots if snapshot.is_listed]
     kept = {snapshot for snapshot in listed if snapshot.time < deleted_at}.union(*shrinkages(snapshots))

@@ -23,7 +23,10 @@ class Socket:
 
 def parse_sockets(lines: Iterable[str]) -> Iterator[Socket]:
     """Yields the listening sockets in the lines of /proc/net/tcp or tcp6, which follow the heading:
-    https://docs.kernel.org/networking/proc_net_tcp.html"""
+    https://docs.kernel.org/networking/proc_net_tcp.html
+
+    The second column is `ADDRESS:PORT` in hex. The address consists of 32-bit words in the host's byte
+    order."""
     for line in lines:
         _, local, _, state = line.split()[:4]
         if state != LISTEN:

@@ -181,7 +181,9 @@ class TaskTemplate:
 
     @property
     def readiness_ports(self) -> Sequence[int]:
-        """The ports that the readiness check waits for. Empty if the deployment has added no such check."""
+        """The ports that the readiness check waits for. Empty if the deployment has added no such check.
+
+        The check is a health check whose last argument lists the ports, separated by spaces."""
         test = (self.container.get("Healthcheck") or {}).get("Test") or []
         return [int(port) for port in test[-1].split()] if READINESS_CHECK in test else []
 
@@ -233,7 +235,8 @@ class ServiceSpec:
         return self.labels.get(key, "")
 
     def listed(self, key: str) -> list[str]:
-        """Returns the names or paths in a user's label, which may be under `labels` or `deploy.labels`."""
+        """Returns the comma-separated names or paths in the label `key`, from both the service's and the
+        container's labels. Paths are normalized."""
         values = (self.label(key), (self.template.container.get("Labels") or {}).get(key, ""))
         entries = (entry.strip() for value in values for entry in value.split(","))
         return [posixpath.normpath(entry) for entry in entries if entry]
@@ -405,8 +408,8 @@ class ServiceSpec:
 
     @cached_property
     def pins(self) -> Mapping[str, str]:
-        """The copy IDs that the service's constraints require in nodes' data labels, by volume name or
-        path."""
+        """The node label value that the service requires for each volume or path, which ties the service to
+        the node with that data. Parsed from constraints of the form `node.labels.KEY==COPY_ID`."""
         texts = (text.replace(" ", "").removeprefix("node.labels.") for text in self.template.constraints)
         parts = (text.partition("==") for text in texts)
         return {
@@ -502,6 +505,8 @@ class ServiceSpec:
 
 
 def parse_mount(mount: Json) -> Mount:
+    """Builds a `Mount` from the Engine API's object. Only a volume that a stack declares gets a
+    `declaration`."""
     options = mount.get("VolumeOptions") or {}
     driver = options.get("DriverConfig") or {}
     declaration = VolumeDeclaration(

@@ -195,7 +195,10 @@ class Swarm:
         return [service for service in self.users(name) if name in service.spec.data]
 
     def nodes_used(self, service: Service, name: str) -> Sequence[Node]:
-        """Returns the nodes on which `service` uses the volume or path `name`."""
+        """Returns the nodes on which `service` uses the volume or path `name`.
+
+        The service's constraints ("pins") decide, if they require a specific copy or node. Otherwise these
+        are the nodes of its containers. A stopped service that never mounted the data uses no node."""
         spec = service.spec
         if name in spec.pins:
             nodes = [self.node_with_copy(name, spec.pins[name])]

@@ -100,7 +100,10 @@ def urls_in(spec: ServiceSpec, label: str) -> set[str]:
 
 
 def routes_of(spec: ServiceSpec, token: str = "") -> list[Route]:
-    """Returns a route for each URL in a service's labels. token: the value for CHECK_HEADER."""
+    """Returns a route for each URL in a service's labels. The labels that allow HTTP errors list URLs, or
+    have `true` for all URLs.
+
+    token: the header value with which test requests bypass the user's middlewares."""
     ids = tuple(spec.label(ROUTE_IDS_LABEL).split())
     return [
         Route(
@@ -150,7 +153,9 @@ def is_enabled(spec: ServiceSpec) -> bool:
 
 
 def objects_of(spec: ServiceSpec) -> Objects:
-    """Parses a service's `traefik.*` labels into the options of each router, service and middleware."""
+    """Parses a service's `traefik.*` labels into the options of each router, service and middleware.
+
+    A label's key has the form `traefik.KIND.NAME.OPTION`, where KIND is, for example, `http.routers`."""
     objects: dict[Name, dict[str, str]] = defaultdict(dict)
     for key, value in spec.labels.items():
         if match := LABEL.fullmatch(key):
@@ -177,13 +182,18 @@ def with_option(options: Mapping[str, str], key: str, value: str) -> Mapping[str
 
 def priority_of(router: Mapping[str, str]) -> int:
     """Returns a router's priority. If several routers match a request, Traefik uses the router with the
-    highest priority."""
+    highest priority.
+
+    The default priority is the length of the router's rule."""
     written = re.fullmatch(r"-?\d+", option(router, "priority"))
     return (int(written[0]) if written else 0) or len(option(router, "rule"))
 
 
 def referred_names(owner: Name, key: str, value: str) -> list[Name]:
-    """Returns the names of the Traefik objects that an option's value refers to."""
+    """Returns the names of the Traefik objects that an option's value refers to.
+
+    owner: the object that has the option `key`. For example, an HTTP router's `middlewares=auth,gzip@swarm`
+    refers to the HTTP middlewares `auth` and `gzip`."""
     protocol = owner.kind.partition(".")[0]
     kinds = (f"{protocol}.{kind}" for kind, pattern in REFERENCES.items() if pattern.fullmatch(key.lower()))
     return [Name(kind, entry.strip().removesuffix("@swarm")) for kind in kinds for entry in value.split(",")]

@@ -107,7 +107,10 @@ def is_foreign(swarm: Swarm, stack: str, network: str) -> bool:
 
 
 def short_names(spec: ServiceSpec, network: str, aliases: Sequence[str]) -> list[str]:
-    """Returns a service's implicit aliases on a network, which the compose file does not list."""
+    """Returns a service's implicit aliases on a network, which the compose file does not list.
+
+    A label lists the explicit aliases as `NETWORK=ALIAS`. A service that this package has not deployed lacks
+    the owner label, and has no implicit aliases."""
     if EXPLICIT_ALIASES_LABEL in spec.labels:
         explicit = spec.label(EXPLICIT_ALIASES_LABEL).split()
         return [alias for alias in aliases if f"{network}={alias}" not in explicit]

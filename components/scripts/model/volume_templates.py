@@ -28,7 +28,12 @@ def patterns_of(swarm: Swarm, node: Node, template: str) -> Mapping[str, str]:
 
 
 def pattern_of(template: str, node: Node, service: Optional[Service]) -> str:
-    """Returns a regular expression for the volume names to which Docker can expand a template on a node."""
+    """Returns a regular expression for the volume names to which Docker can expand a template on a node.
+
+    A template such as `data-{{.Task.Slot}}` is split into literal text (even indexes) and placeholders (odd
+    indexes). If it has a condition or loop, only its leading text is matched.
+
+    service: the service that mounts the volume, or None to match any service name."""
     name = re.escape(service.name) if service else ANY
     fields = {
         ".Service.Name": name,

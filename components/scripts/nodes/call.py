@@ -28,7 +28,10 @@ def call_on_node(
     node_id: str, call: "partial[Result]", seconds: float = SECONDS, start_seconds: float = START_SECONDS
 ) -> Result:
     """Calls a function as root on a node, and returns the result. Raises NodeError unless the node returns a
-    result. The time limits apply to other nodes only."""
+    result. The time limits apply to other nodes only.
+
+    Another node runs the call in a temporary task, which has `start_seconds` to start and `seconds` to run.
+    This node runs the call directly, or with `sudo` if this process is not root."""
     if node_id != local_node_id():
         with closing(
             messages_from(node_id, call.func.__module__, encode_call(call), seconds, start_seconds)
@@ -60,7 +63,8 @@ def call_on_nodes(
 
 
 def follow_node(node_id: str, call: "partial[Iterator[Result]]", seconds: float) -> Iterator[Result]:
-    """Yields what a generator yields on another node, and ends with a NodeError."""
+    """Runs the generator function `call` on another node, and yields its values. Never ends normally: raises
+    NodeError when the remote task stops, or exceeds its time limit of `seconds`."""
     (kind,) = get_args(hints_of(call.func)["return"])
     with closing(messages_from(node_id, call.func.__module__, encode_call(call), seconds)) as messages:
         for message in messages:

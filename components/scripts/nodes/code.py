@@ -11,7 +11,8 @@ IMPORT = re.compile(rf"^from ((?:{PACKAGES})\b[\w.]*) import", re.MULTILINE)
 
 
 def zip_of(*modules: str) -> bytes:
-    """Returns an archive with these modules, and all that they import."""
+    """Returns a zip archive with these Python modules, their parent packages, and the project modules that
+    they import. Each module is stored as a package. `names` grows during the loop as imports are found."""
     names = list(modules)
     buffer = io.BytesIO()
     with zipfile.ZipFile(buffer, "w", zipfile.ZIP_DEFLATED) as archive:

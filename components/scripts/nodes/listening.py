@@ -33,7 +33,11 @@ def may_listen(service: Service) -> bool:
 
 def observe_all_stacks(who: str) -> None:
     """Saves which services of all stacks listen on a port. This catches the servers that start listening only
-    after their first deployment."""
+    after their first deployment.
+
+    For a service that has never listened, only recently started tasks are examined.
+
+    who: the prefix of log messages."""
     tasks = list_objects(who, "tasks", **{"desired-state": ["running"]})
     listeners = read_listening_services()
     # A port that an older task opens for the first time may belong to one of its jobs.
@@ -78,7 +82,10 @@ def observe(service: Service) -> Mapping[str, bool]:
 
 def update(listeners: dict[str, Sequence[str]], service: Service, observed: Mapping[str, bool]) -> None:
     """Adds a service's listening tasks to `listeners`, or removes a service that need not listen any more.
-    observed: by task ID, whether the task listens on a port."""
+
+    observed: by task ID, whether the task listens on a port.
+    listeners: by service ID, the IDs of the tasks that were seen listening. A service that does not listen is
+    removed if it is exempt from the port check, or if its own health check vouches for it."""
     listening = {key for key, listens in observed.items() if listens}
     if listening:
         earlier = {task.id for task in service.live_tasks}.intersection(listeners.get(service.id, ()))

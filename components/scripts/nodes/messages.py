@@ -32,6 +32,7 @@ def encode(value: object) -> str:
     """Returns a value as JSON. The value may contain dataclasses, enums and IP addresses."""
 
     def to_json_value(part: object) -> object:
+        """Converts a dataclass, enum or IP address to a value that JSON can represent."""
         if is_dataclass(part):
             return {field.name: getattr(part, field.name) for field in fields(part)}
         if isinstance(part, Enum):
@@ -104,7 +105,10 @@ class Messages:
         self.noise = ""
 
     def add(self, line: str) -> Optional[str]:
-        """Reads one line of a task's log, and returns the whole message if the line is its last part."""
+        """Reads one line of a task's log, and returns the whole message if the line is its last part.
+
+        A part begins with the character PART or LAST_PART. Any other line is saved in `noise`, for error
+        messages."""
         if not line.startswith((PART, LAST_PART)):
             self.noise = printable(line.strip()[:200]) or self.noise
             return None

@@ -37,6 +37,7 @@ class Watch:
     """Keeps the latest report of one node."""
 
     def __init__(self, node_id: str, stack: str) -> None:
+        """Starts a background thread that receives a node's reports about the containers of a stack."""
         self.containers: Containers = {}
         self.reports = 0
         self.error = ""
@@ -99,7 +100,8 @@ reported: dict[str, Containers] = {}
 
 
 def watch_nodes(swarm: Swarm, stack: str) -> None:
-    """Starts to watch the other nodes that run the stack, without waiting for them."""
+    """Starts a background watch of the containers on each other node that runs tasks of the stack. A node
+    that has a watch gets a new watch only if the old watch has ended and may be restarted."""
     services = (service for service in swarm.services_of(stack).values() if not service.spec.is_helper)
     tasks = (task for service in services for task in service.live_tasks)
     for node_id in {task.node_id for task in tasks if swarm.is_up(task.node_id)}:

@@ -56,6 +56,9 @@ def messages_from(
 ) -> Generator[str, None, None]:
     """Runs a call in a task on another node, and yields the task's messages until the generator is closed.
     Raises NodeError if the task fails.
+
+    If the node rejects the task because it lacks the local image, the call is repeated with a public image.
+
     seconds: the time limit of the called function."""
     task = NodeTask(node_id, seconds, start_seconds)
     try:
@@ -69,6 +72,7 @@ def messages_from(
 
 class NodeTask:
     def __init__(self, node_id: str, seconds: float, start_seconds: float) -> None:
+        """Prepares a call on a node. Its task has `start_seconds` to start, and `seconds` more to finish."""
         self.node_id = node_id
         self.seconds = seconds
         self.start_seconds = start_seconds

@@ -47,6 +47,10 @@ def remove(kind: str, object_id: str) -> None:
 
 def remove_leftovers(is_exiting: bool = False) -> None:
     """Removes the temporary services and configs of processes that have ended.
+
+    Each object's label names its creator as `NODE_ID PID`. Another manager's processes cannot be checked, so
+    any object older than ABANDONED_SECONDS is removed too.
+
     is_exiting: whether this process counts as ended."""
     for kind in ("services", "configs"):
         listed = retry(
@@ -61,6 +65,7 @@ def remove_leftovers(is_exiting: bool = False) -> None:
 
 
 def is_running(pid: int) -> bool:
+    """Returns whether a process exists, even if it belongs to another user."""
     try:
         with suppress(PermissionError):
             os.kill(pid, 0)
@@ -75,6 +80,7 @@ def remove_at_exit() -> None:
 
     @atexit.register
     def clean_up() -> None:
+        """Removes this process's temporary services and configs, and only logs a failure."""
         # The lock is kept, so that no other thread creates anything afterwards.
         creating.acquire()
         try:
