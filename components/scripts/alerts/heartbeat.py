@@ -43,7 +43,8 @@ NOT_FOUND = 404
 
 def report(node: str, fetched_problems: Optional[Sequence[Violation]] = None) -> None:
     """Checks the cluster, and sends the result to `alerts.url`. `fetched_problems` is the result of
-    `host_problems`, if the caller has already fetched the nodes' reports."""
+    `host_problems`, if the caller has already fetched the nodes' reports. `node` is this manager's name, for
+    messages."""
     swarm = replace(take_inventory(node).swarm, networks=inspect_networks(node))
     url = URL_FILE.read_text()
     state = State(STATE, find_config(STATE))
@@ -71,12 +72,16 @@ def report(node: str, fetched_problems: Optional[Sequence[Violation]] = None) ->
         *host_violations,
         *urls.run(swarm, starting),
     ]
+
+    # Merge the findings with the stored problems. A problem causes an alert once it has lasted long enough.
     awaited = at_once(swarm, awaited_stacks(swarm, stacks))
     problems = {
         **advance(state.value, swarm, violations),
         **unverifiable_alerts(state.value, swarm, violations),
         **awaited,
     }
+
+    # A cluster that has taken over another cluster's backups, but runs nothing yet, must not report success.
     is_empty = is_empty_takeover(swarm, stacks)
     old_alerts = alerted(state.value)
     alerts = alerted(problems)

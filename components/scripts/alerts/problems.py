@@ -26,7 +26,8 @@ Problems = Mapping[str, TrackedProblem]
 
 def advance(previous: Problems, swarm: Swarm, violations: Sequence[Violation]) -> dict[str, TrackedProblem]:
     """Returns the tracked problems after a check that has found `violations`. A problem that has caused an
-    alert stays until it has been absent for `MINUTES` checks."""
+    alert stays until it has been absent for `MINUTES` checks. In each problem, `wait` counts the checks that
+    remain before an alert, and `absent` counts the checks since the problem was last seen."""
     problems = {
         key: TrackedProblem(text=problem["text"], wait=0, absent=problem["absent"] + 1)
         for key, problem in previous.items()
@@ -66,6 +67,8 @@ def alerted(problems: Problems) -> dict[str, str]:
 
 
 def minutes_before_alert(swarm: Swarm, violation: Violation) -> int:
+    """Returns how long a problem must last to cause an alert. A drained node gets longer, because it may be
+    rebooting. A failed job causes an alert at the first check."""
     node = swarm.node(violation.node_id)
     if node and node.availability is Availability.DRAIN:
         return DRAINED_MINUTES

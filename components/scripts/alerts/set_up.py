@@ -25,7 +25,9 @@ def main(
     address: str,
     ranges: Sequence[Sequence[int]],
 ) -> None:
-    """Stores the expected stacks and the settings for URLs in the swarm, and sends the first report."""
+    """Stores the expected stacks and the settings for URLs in the swarm, and sends the first report. `node`
+    is this manager's name, and `url` receives the reports. `declared` lists all stacks of the program, and
+    `stacks` lists the deployed stacks. Published ports within `ranges` are checked as URLs of `address`."""
 
     def add(name: str, values: Json) -> Json:
         """Merges `values` into the state in the config `name`, and returns the new state."""
@@ -34,6 +36,8 @@ def main(
         return {**state.value, **values}
 
     swarm = take_inventory(node).swarm
+
+    # A cluster that takes over another cluster's backups expects all stacks, although none runs yet.
     is_takeover = is_empty_takeover(swarm, expected_stacks(node))
     for stack in declared if is_takeover else stacks:
         expect_stack(node, swarm, stack)

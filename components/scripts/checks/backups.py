@@ -27,6 +27,7 @@ MISSED = {
 def overdue_backups(swarm: Swarm) -> Iterator[Violation]:
     """Reports swarm backups and snapshots whose last success, according to the node labels, is too old."""
     for kind, missed in MISSED.items():
+        # Each label has the ISO time of the node's last success.
         times = (node.labels.get(f"digitalocean-swarm.{kind}", "") for node in swarm.nodes)
         last = max((text for text in times if re.fullmatch(r"[-\d]{10}T[:.\d]{8,}Z", text)), default="")
         if is_overdue(kind, parse_time(last) if last else 0, swarm.now):
@@ -51,7 +52,8 @@ class BackupState:
 
 def volume_backups(swarm: Swarm, may_cache: bool = False) -> list[BackupState]:
     """Returns the state of each volume's backups. Compares the swarm's data with the results in the bucket,
-    so data that no node backs up is noticed."""
+    so data that no node backs up is noticed. `may_cache` allows results from an earlier call, to save
+    requests."""
     if not has_volume_backups():
         return []
 
@@ -69,10 +71,12 @@ def volume_backups(swarm: Swarm, may_cache: bool = False) -> list[BackupState]:
     except BackupError as failure:
         return states + [BackupState(target, "unknown", error=str(failure)) for target in targets]
 
+    # Describe any backups that have disappeared from the bucket.
     loss = loss_in(bucket.storage, owner)
     if gone and not loss:
         loss = loss_text(bucket.storage, f"those of {', '.join(target.name for target in gone)} are gone")
 
+    # A volume's next backup is due counting from its last attempt, or from when it was first scheduled.
     times = [
         max(result.get("time", 0), plan.get("since", {}).get(target.key, plan.get("time", 0)))
         for target, result in zip(targets, results)
@@ -95,6 +99,7 @@ def volume_backups(swarm: Swarm, may_cache: bool = False) -> list[BackupState]:
             BackupState(target, state, iso_time(last_good_time), error, result.get("warning", ""), loss)
         )
 
+    # Cache only good results, so that the next call reads each problem again.
     good_keys = [f"results/{backup.target.key}" for backup in states if backup.state == "good"]
     cache.keep([] if loss else ["owner", *good_keys] if overdue else ["owner", "plan", *good_keys])
     return states

@@ -43,6 +43,9 @@ def problems_of(node: Node) -> list[Violation]:
     # A node with older scripts, or without Python, reports only on its disks.
     with suppress(NodeError):
         use_report(node.id, result_in(lines[-1], Containers))
+
+    # A problem is a line of four tab-separated cells. The last three are its subject, its description and its
+    # fix.
     rows = ([printable(cell[:1000]) for cell in line.split("\t")] for line in lines[:MOST_ROWS])
     return [Violation(Rule.DISK, f"{node.name} {row[1]}", row[2], row[3]) for row in rows if len(row) == 4]
 

@@ -74,7 +74,8 @@ def orphaned_runs(swarm: Swarm) -> dict[str, Service]:
 
 
 def removed_jobs(who: str, swarm: Swarm) -> dict[str, str]:
-    """Returns the removed jobs that still have a run or its log, each with the ID of the run's service."""
+    """Maps the name of each removed job that has left a run or a saved log to the ID of the run's service.
+    The ID is empty if only the log, which is a Docker config, is left."""
     specs = (config["Spec"] for config in list_objects(who, "configs", label=[JOB_LABEL]))
     logged = {
         job for spec in specs if spec["Name"] == name_for(job := labels_of(spec).get(JOB_LABEL, ""), "log")

@@ -31,7 +31,9 @@ class RouteProblem(Enum):
 
 
 def is_from_proxy(response: Response) -> bool:
-    """Returns whether Traefik has not reached the service. Its 502 and 504 have only the status text."""
+    """Returns whether Traefik has sent the response because it could not reach the service. Such a response
+    says "no available server", or has no Server header and only the body "Bad Gateway" (11 bytes) or "Gateway
+    Timeout" (15 bytes)."""
     headers = response.headers
     length = {502: "11", 504: "15"}.get(response.status)
     is_bare = "Server" not in headers and headers.get("Content-Length", length) == length
@@ -40,7 +42,8 @@ def is_from_proxy(response: Response) -> bool:
 
 def is_proxy_error(response: Response) -> bool:
     """Returns whether a response has the form of Traefik's own 500, as for a service whose certificate it
-    cannot verify. Frameworks send the same text, but with a content type."""
+    cannot verify. Frameworks send the same text, but with a content type. The text is "Internal Server
+    Error", which has 21 bytes."""
     headers = response.headers
     is_bare = "Server" not in headers and "Content-Type" not in headers
     return response.status == 500 and is_bare and headers.get("Content-Length") == "21"
@@ -149,6 +152,7 @@ def unverified_tls() -> ssl.SSLContext:
 
 
 def addresses_of(host: str) -> list[str]:
+    """Returns the IPv4 addresses of a host name, or an empty list if the name does not resolve."""
     try:
         return socket.gethostbyname_ex(host)[2]
     except OSError:

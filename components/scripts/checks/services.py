@@ -193,6 +193,7 @@ def misplaced_tasks(swarm: Swarm, service: Service) -> Iterator[Violation]:
         return
 
     for name in sorted((spec.mounted if spec.may_have_data else frozenset()) | spec.in_memory):
+        # A name with a template, such as `{{.Task.Slot}}`, stands for several volumes.
         if "{{" in name:
             continue
         sources = sources_of(swarm, service, name)
@@ -211,7 +212,9 @@ def misplaced_tasks(swarm: Swarm, service: Service) -> Iterator[Violation]:
 
 
 def sources_of(swarm: Swarm, service: Service, name: str) -> Sequence[Node]:
-    """Returns the nodes that have the copy of a volume that the service is supposed to use."""
+    """Returns the nodes on which the service should find the volume `name`. For a volume on disk, those are
+    the nodes where it was written. For a volume in memory, they are the nodes that are labelled with it, or
+    else the node of the first of several services that share it."""
     if name in service.spec.in_memory:
         users = [user for user in swarm.users(name) if not user.spec.mode.is_global and user.node_ids]
         return swarm.nodes_with(name) or (swarm.nodes_used(users[0], name)[:1] if len(users) > 1 else [])

@@ -23,6 +23,7 @@ MOST_ADDRESSES = 0.8
 
 
 def check_swarm(swarm: Swarm, quorum: Quorum, backups: Sequence[BackupState] = ()) -> list[Violation]:
+    """Returns the problems of the swarm's nodes, backups, networks, volumes, images, services and jobs."""
     return [
         *unavailable_nodes(swarm),
         *(Violation(Rule.QUORUM, "swarm", what, REMOVE_VOTER) for what in quorum.removed_voters),
@@ -42,6 +43,7 @@ def check_swarm(swarm: Swarm, quorum: Quorum, backups: Sequence[BackupState] = (
 
 
 def unavailable_nodes(swarm: Swarm) -> Iterator[Violation]:
+    """Reports the nodes that are down, and the managers that the other managers cannot reach."""
     for node in swarm.nodes:
         name = node.name or node.hostname
         if not node.is_ready:

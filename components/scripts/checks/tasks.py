@@ -60,7 +60,8 @@ def is_silent(task: Task) -> bool:
 
 
 def probes_on(swarm: Swarm, node_id: str) -> list[Probe]:
-    """Returns the test requests for a node: one for each compared route of each running task."""
+    """Returns the HTTP test requests for a node's running tasks: one for each task and URL of a service with
+    several replicas."""
     return [
         probe_for(service, route, task)
         for service in swarm.services.values()
@@ -81,7 +82,8 @@ def probe_for(service: Service, route: Route, task: Task) -> Probe:
 
 
 def broken_tasks(service: Service, statuses: Statuses) -> list[Violation]:
-    """Reports a service if some of its tasks, but not all, respond to a route with a server error."""
+    """Reports a service if some of its tasks, but not all, respond to a route with a server error. `statuses`
+    has the HTTP status of each test request, by node ID and request key."""
     running = [task for task in service.tasks if task.is_running]
     for route in compared_routes(service):
         codes = [statuses.get(task.node_id, {}).get(probe_for(service, route, task).key) for task in running]

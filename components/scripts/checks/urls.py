@@ -92,8 +92,9 @@ class UrlCheck:
             yield from self.sample(url, attempt)
 
     def sample(self, url: str, attempt: Callable[[], Optional[Violation]]) -> Iterator[Violation]:
-        """Calls `attempt` several times, and yields the last failure if the URL counts as failing. That takes
-        two failures, or a single failure if the URL has already caused an alert."""
+        """Requests `url` repeatedly through `attempt`, which returns a failure or None. Yields the last
+        failure if the URL counts as failing. That normally takes two failures. One failure is enough if the
+        URL has already caused an alert, or is too slow for all requests to be sent."""
         failures: list[Violation] = []
         count = 0
         for count, result in enumerate(samples(attempt, MORE_SAMPLES), 1):
@@ -176,6 +177,8 @@ def certificate_problems(proxy: Proxy, host: str, now: float, responds: bool) ->
         yield Violation(
             Rule.CERTIFICATE, host, what, f"`digitalocean-swarm logs {proxy.spec.name}` shows why"
         )
+
+    # The pattern captures the two-digit year, the month and the day on which the certificate expires.
     if validity := VALIDITY.search(certificate):
         end = f"20{b'-'.join(validity.groups()).decode()}"
         if parse_time(f"{end}T00:00:00") - now < RENEWED_DAYS * 86400:

@@ -94,6 +94,7 @@ class Visitor:
         return Page(url, first, last, is_loop=True)
 
     def try_request(self, url: str) -> Response:
+        """Sends one request. Returns the status NO_RESPONSE instead of raising an error."""
         try:
             return self.request(url)
         except (OSError, ValueError, http.client.HTTPException):

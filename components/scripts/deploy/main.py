@@ -61,6 +61,7 @@ from shared.swarm import HERE, refuse_damaged
 
 
 def main() -> None:
+    """Reads the request from the arguments and stdin, deploys the stack, and prints the outputs as JSON."""
     request = Request(name=sys.argv[1], removed_stacks=sys.argv[2:], **json.load(sys.stdin))
     console = Console(request)
     swarm_info = look_at_engine().get("Swarm", {})
@@ -82,6 +83,8 @@ def main() -> None:
         ]
         images = read_images((spec.template.image for spec in specs), request.registries)
         images = with_images_of_nodes(images, swarm, specs)
+
+        # Complete the plan with what the images show, and print the plan.
         plan = with_health_checks(plan, swarm, images)
         fallback = lock.inherited or specs_of(swarm.services_of(request.name))
         plan = add_readiness_checks(client, swarm, plan, lambda: lock.hand_over_if_requested(fallback))
@@ -94,6 +97,8 @@ def main() -> None:
             outcome = deployment.run()
             if outcome.error:
                 console.fail(outcome.error)
+
+        # Record the success, wait until a second manager has the built images, and print the outputs.
         services = output_of(console, deployment.monitor.services)
         record_deployment(console.who, request.name)
         stored = images_in(service.spec.template.image for service in deployment.monitor.services.values())
@@ -154,7 +159,8 @@ class Preparation:
 
     def plan(self) -> tuple[Inventory, Swarm, Facts, Plan]:
         """Inspects the swarm and plans the deployment. Exits the script with an error if the plan refuses the
-        stack."""
+        stack. A plan can call for more facts (about backups, host paths, or files that a new mount would
+        hide), so the plan is computed again after each lookup."""
         who = self.client.who
         request = self.request
         inventory = take_inventory(who, request.name)
@@ -194,6 +200,8 @@ class Preparation:
         """Reserves the plan's volumes and network names against other deployments, and records in the swarm
         which node has each volume."""
         running = swarm.services_of(self.request.name)
+
+        # Include the running specs, because a rollback may restore them.
         specs = [old.spec for old in running.values()] + [new.spec for new in plan.services.values()]
         claim({name for spec in specs for name in spec.owned}, plan.visible_names)
         # Pin the running services to their nodes before changing them. A rollback then restores specs that
@@ -207,7 +215,8 @@ class Preparation:
 
 
 def without_backup(plan: Plan) -> list[str]:
-    """Returns the new data that neither backups nor snapshots cover."""
+    """Returns the names of the new volumes and host paths that neither backups nor snapshots cover. Volumes
+    in memory are left out."""
     if has_volume_backups():
         return []
     new = (label for label in plan.data_labels if label.is_new and label.copy_id not in (None, MEMORY))

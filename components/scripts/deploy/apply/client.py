@@ -66,6 +66,7 @@ class StackClient:
         restore_service(self.who, spec)
 
     def remove(self, name: str) -> None:
+        """Removes the service `name`, after preparing the proxy for the loss of the service's routes."""
         if name.startswith(f"{self.request.name}_"):
             self.console.say(f"removes {name}")
         before_route_change(self.who, name, None)
@@ -117,6 +118,7 @@ class StackClient:
                         raise
 
     def create_network(self, network: Network) -> None:
+        """Creates a Docker network. Raises EngineError with the network's name if Docker refuses."""
         body = {
             "Name": network.name,
             "CheckDuplicate": True,
@@ -138,6 +140,7 @@ class StackClient:
             raise EngineError(error.status, f"Docker refused the stack: {network.name}: {error}") from error
 
     def remove_networks(self, networks: Iterable[Network]) -> None:
+        """Removes each network once nothing is attached to it. Skips a network that stays in use."""
         for network in networks:
             what = f"the network {network.name} to be free"
             if wait_until(self.who, NETWORK_SECONDS, what, partial(remove_network, network)):

@@ -94,8 +94,9 @@ def lines_of(console: Console, findings: Sequence[Finding]) -> list[str]:
 
 
 def closing_lines(console: Console, swarm: Swarm, findings: Sequence[Finding], action: str = "") -> list[str]:
-    """Returns the last lines of a failure. swarm: the state after any rollback, in which the action must
-    work. action: something more urgent than reading a log."""
+    """Returns the end of a failure's message: the findings, and then what the user should do. Findings with
+    an error in their logs come last. `swarm` is the state after any rollback. `action` replaces the default
+    advice, which is to investigate the last log."""
     ordered = sorted(findings, key=lambda finding: any(log.has_error for log in finding.logs))
     last = ordered[-1]
     if not action and not last.advice and last.logs:

@@ -95,11 +95,15 @@ class ExtraReplica:
         swarm, service = self.poll()
         replicas = without_extra_replica(service.spec).replicas
         running = sum(task.is_running for task in service.replicas)
+
+        # The extra task is not running, so make sure that the swarm removes that task and not a healthy task.
         if 0 < running <= replicas < service.spec.replicas:
             self.unschedule(swarm, service)
         update_service(self.who, self.name, without_extra_replica)
 
         def has_stopped() -> bool:
+            """Returns whether the surplus task has stopped. Scales down again if the swarm still has too many
+            tasks."""
             swarm, service = self.poll()
             if len(service.live_tasks) > service.spec.replicas:
                 # The swarm fails to remove a task that changes its state during the update.

@@ -78,7 +78,8 @@ class FailureDetector:
         self, say: Callable[[str], None], pending: Sequence[str], early: Collection[str] = ()
     ) -> list[ServiceFailure]:
         """Returns the services that have failed permanently. If there are none, resumes the updates that the
-        swarm has paused."""
+        swarm has paused. `say` prints progress. `pending` names the services that are not healthy yet, and
+        `early` names the pending services that may need a service that is not deployed yet."""
         failures = self.failures(pending, early)
         for name in [] if failures else pending:
             if self.may_resume(name, pending, early):
@@ -117,8 +118,12 @@ class FailureDetector:
         `pending` are the services that are not healthy yet, and `early` are those among them that may need a
         service of a later stage."""
         watched = self.monitor.watched
+
+        # These services are not healthy yet, but have not crashed.
         starting = {name for name in pending if not watched[name].exits}
         for name in (name for name in pending if watched[name].exits):
+            # First, the exits that can be judged alone: a worker's normal exit, and a crash while all
+            # dependencies were ready.
             for task in self.monitor.unexpected_exits(name):
                 if self.monitor.is_clean_exit_of_worker(name, task):
                     # Its next task may find more to do.
@@ -128,17 +133,22 @@ class FailureDetector:
             if Blame.CERTAIN in map(self.blame.get, watched[name].exits):
                 continue
 
+            # Then, excuse the exits while a dependency may be starting, but not during a long outage.
             if self.is_down_too_long(name, starting):
                 self.blame.update(dict.fromkeys(watched[name].exits.keys() - self.blame.keys(), Blame.OWN))
             elif name in early or starting:
                 self.blame.update(dict.fromkeys(watched[name].exits, Blame.EXCUSED))
+
+            # Any remaining exit is the service's fault if all other services are ready.
             blame = Blame.UNCERTAIN if self.services_not_ready_yet(name, pending) else Blame.OWN
             for task_id in watched[name].exits:
                 self.blame.setdefault(task_id, blame)
 
     def is_certain(self, name: str, task: Task, pending: Sequence[str], early: Collection[str]) -> bool:
         """Returns whether an updated service is certainly at fault for a task's crash, because every service
-        that the task may need was ready."""
+        that the task may need was ready. `name` is the task's service. `pending` names the services that are
+        not healthy yet, and `early` names the pending services that may need a service that is not deployed
+        yet."""
         watched = self.monitor.watched[name]
         plan = watched.plan
         has_crashed = task.state is State.FAILED and task.has_container and not task.is_cancelled
@@ -150,8 +160,8 @@ class FailureDetector:
         return not plan.may_need & self.services_not_ready_yet(name, pending)
 
     def is_down_too_long(self, name: str, starting: set[str]) -> bool:
-        """Returns whether a service with visitors has been down for so long that the `starting` services no
-        longer excuse its exits."""
+        """Returns whether the public service `name` has been crashing for too long to keep waiting for its
+        possible dependencies. `starting` names the services that are still starting."""
         watched = self.monitor.watched[name]
         if name not in self.monitor.sites or watched.spec.starts_first:
             return False
@@ -186,6 +196,8 @@ class FailureDetector:
         )
 
         def may_not_serve(other: str) -> bool:
+            """Returns whether the service `other` is not healthy yet, or has just started without a health
+            check."""
             watched = self.monitor.watched[other]
             since = watched.healthy_since
             is_warming_up = since is not None and time.monotonic() - since < warm_up_seconds
@@ -201,7 +213,8 @@ class FailureDetector:
 
     def track_stuck_tasks(self, pending: Sequence[str], early: Collection[str]) -> None:
         """Records since when each task has been waiting for a node. The clock restarts as long as a node may
-        still become available."""
+        still become available. `pending` names the services that are not healthy yet, and `early` names the
+        pending services that may need a service that is not deployed yet."""
         services = [self.monitor.services[name] for name in pending]
         stuck = {
             service.name: [task for task in service.replicas if task.has_no_node] for service in services
@@ -236,6 +249,7 @@ class FailureDetector:
         if any(self.blame.get(task.id) is Blame.CERTAIN for task in exits):
             return Reason.UPDATE_FAILED
 
+        # A different spec means that the swarm has rolled the update back.
         is_halted = service.update.is_paused or service.spec != watched.spec
         is_at_fault = any(self.blame[task.id] is Blame.OWN for task in exits)
         if is_halted and is_at_fault and watched.lifecycle is not Lifecycle.ONE_OFF:
@@ -275,7 +289,9 @@ class FailureDetector:
 
     def may_resume(self, name: str, pending: Sequence[str], early: Collection[str]) -> bool:
         """Returns whether to resume an update that the swarm has paused or rolled back after a task exited.
-        That is the case if Docker cancelled the task, or another service caused the exit and recovered."""
+        That is the case if Docker cancelled the task, or another service caused the exit and recovered.
+        `name` is the updated service. `pending` names the services that are not healthy yet, and `early`
+        names the pending services that may need a service that is not deployed yet."""
         service = self.monitor.services[name]
         watched = self.monitor.watched[name]
         is_rolled_back = service.spec != watched.spec and service.update is UpdateState.ROLLBACK_COMPLETED

@@ -38,7 +38,8 @@ def job_refusals(plan: Plan) -> list[str]:
 
 
 def with_logins(client: StackClient, plan: Plan, salt: str) -> Plan:
-    """Stores each job's registry login in a config, and names that config in a label of the job."""
+    """Stores each job's registry login in a config, and names that config in a label of the job. Returns the
+    plan with those labels. `salt` goes into the hash in the config's name."""
     stack = client.request.name
     services = dict(plan.services)
     for service in plan.services.values():
@@ -53,6 +54,7 @@ def with_logins(client: StackClient, plan: Plan, salt: str) -> Plan:
 
 
 def remove_unused_job_configs(client: StackClient, services: Mapping[str, Service]) -> None:
+    """Removes the Docker configs of jobs that no longer exist, and the registry logins that no job uses."""
     logins = {service.spec.label(LOGIN_LABEL) for service in services.values()}
     for config in list_of_stack(client.who, "configs", client.request.name):
         job = labels_of(config["Spec"]).get(JOB_LABEL)

@@ -74,6 +74,8 @@ class Monitor:
     new tasks from old tasks."""
 
     def __init__(self, who: str, stack: str) -> None:
+        """Polls the stack once, and records which tasks had started or exited before the deployment. `who` is
+        the prefix of progress messages."""
         self.who = who
         self.stack = stack
         self.pause = SHORTEST_PAUSE
@@ -152,7 +154,9 @@ class Monitor:
                 self.observe_service(self.services[name], watched)
 
     def observe_service(self, service: Service, watched: Watched) -> None:
-        """Updates `watched` with the service's exited tasks, lifecycle and health from the latest poll."""
+        """Updates `watched`, the deployment's record of a service, from the latest poll: the spec, the exited
+        tasks, whether the service is a long-running server, whether a database is still initializing, and
+        when the service became healthy. Also checks the service's ports."""
         # An import, a restore or a drain pins the services of all stacks, also during their deployments.
         if service.spec.adds_pins_to(watched.spec):
             watched.spec = service.spec
@@ -162,6 +166,8 @@ class Monitor:
         exits = (task for task in exits if not task.is_cancelled or task in service.stopped_replicas)
         watched.exits.update({task.id: task for task in exits})
         self.observe_exits(service, watched)
+
+        # A task that has passed a health check belongs to a long-running server.
         if watched.lifecycle is Lifecycle.UNDECIDED:
             running = (task for task in service.tasks if task.is_running and service.is_current(task))
             if any(task.template.has_health_check for task in running):
@@ -233,6 +239,8 @@ class Monitor:
             old = before.get(plan.name)
             new = self.services.get(plan.name)
             spec = new.spec if new else plan.spec
+
+            # If the container settings are unchanged, old tasks look like new tasks until the update begins.
             is_same = old is not None and old.spec.template.container == spec.template.container
             delay = BEGIN_SECONDS if plan.action.changes_tasks and is_same and not plan.is_forced else 0
             lifecycle = Lifecycle.SERVER if plan.must_listen else plan.lifecycle
@@ -242,8 +250,9 @@ class Monitor:
         self.observe()
 
     def health(self, name: str) -> Health:
-        """Returns a service's health. A service that this deployment has not sent to the swarm is judged by
-        its current state alone."""
+        """Returns how far the service `name` has got: STARTING until all new replicas run, STARTED until they
+        are stable, and then HEALTHY. Returns COMPLETED if all replicas have exited as expected, and REMOVED
+        if the service is gone."""
         service = self.services.get(name)
         if service is None:
             return Health.REMOVED
@@ -272,7 +281,8 @@ class Monitor:
 
     def has_old_tasks(self, service: Service, watched: Watched) -> bool:
         """Returns whether the swarm may still replace some of the service's tasks, although they appear to be
-        up to date."""
+        up to date. That is the case if the update may not have begun, the spec is not the deployed spec, a
+        task is on the wrong node, or the update has not reached a task from before the deployment."""
         ids = {task.id for task in service.replicas}
         is_updating = service.update is UpdateState.UPDATING and watched.plan.action.changes_tasks
         return (

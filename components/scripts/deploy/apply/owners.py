@@ -49,6 +49,8 @@ def container_for(owner: Owner) -> Json:
     """Returns the settings of a container that changes a volume's owner by running own-volume.sh as root."""
     mounts = owner.spec.template.container["Mounts"]
     mount = next(mount for mount in mounts if mount["Target"] == owner.mount.target)
+
+    # The folder of the image that Docker would copy into the empty volume.
     shadowed = "" if mount["VolumeOptions"].get("NoCopy") else owner.mount.path
     return {
         "Command": ["sh", "-c", read_script(), "sh", TARGET, *arguments_of(owner, shadowed)],

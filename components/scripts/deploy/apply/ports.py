@@ -90,9 +90,11 @@ class PortMonitor:
         if socket and (task.is_running or not container.has_health_check or not socket.address.is_loopback):
             return PortProblem(task, socket, time.monotonic())
 
+        # Remember a port that the proxy reaches, but that is bound to one address instead of 0.0.0.0.
         if address and not socket and (single := wrongly_bound(sockets, sorted(routed), "")):
             self.single_addresses[plan.name] = single
 
+        # The task is ready once it listens on every port that the proxy routes to.
         ports = open_ports(sockets)
         if ports and routed <= set(ports):
             self.ready.add(task.id)

@@ -24,7 +24,8 @@ def pull_images(
     command: Sequence[str],
     before_poll: Callable[[], None],
 ) -> Pulls:
-    """Runs a command in each service's image, on every available node that may run the service."""
+    """Pulls each service's image by running `command` in it, on every available node that may run the
+    service. Returns the exited tasks by image and node ID, with None for a task that has timed out."""
     specs = list({(spec.template.image, *spec.template.constraints): spec for spec in specs}.values())
     for spec in specs:
         client.console.say(f"pulls the image of {spec.name}")

@@ -28,6 +28,7 @@ class ReleaseRecorder:
     """Writes a stack's release history. `swarm` and `facts` are the inputs from which the plan was made."""
 
     def __init__(self, client: StackClient, swarm: Swarm, facts: Facts, plan: Plan) -> None:
+        """Keeps the plan's inputs, and the record of the release that is live before the deployment."""
         self.console = client.console
         self.attempt = client.attempt
         self.swarm = swarm
@@ -40,9 +41,9 @@ class ReleaseRecorder:
         self.request = replace(client.request, shown=client.request.shown[:1])
 
     def begin(self) -> None:
-        """Records the versions and one-offs that a deployment is about to run, so that they are known after
-        an interruption. A rollback that has stopped a deployment records that deployment's one-offs
-        instead."""
+        """Stores in the swarm which service versions and one-offs (run-once services, such as migrations) a
+        deployment is about to run, so that they are known after an interruption. A rollback that has stopped
+        a running deployment (TAKEOVER) instead marks that deployment's one-offs as unfinished or failed."""
         if self.plan.kind is Kind.TAKEOVER:
             services = self.swarm.services_of(self.request.name).values()
             one_offs = [
@@ -90,8 +91,10 @@ class ReleaseRecorder:
                 self.write(replace(record, step_codes=()))
 
     def close_attempt(self) -> None:
-        """Clears the stored progress of the deployment, except for services and one-offs that this plan has
-        not verified or run. Call this once the plan has passed its checks."""
+        """Updates the deployment progress that is stored in the swarm, once the plan has passed its checks. A
+        deployment clears the progress, except for the run-once services and hooks that it has postponed. A
+        rollback or a restart only takes the services that it has changed or removed off the `unproven` list,
+        which names the services whose version has not passed the checks."""
         if self.plan.kind is Kind.UP:
             self.attempt.replace(
                 unproven=[],
@@ -130,6 +133,9 @@ class ReleaseRecorder:
             who=origin["who"],
         )
         record = describe_release(summary, self.request, swarm, self.plan, listening)
+
+        # The "hold" lists the services that stay at the version to which a user has rolled them back. While
+        # there are any, that rollback remains in the record.
         if before and self.plan.hold.services:
             self.write(with_kept_hold(record, before, self.plan.hold, swarm))
             return
@@ -150,6 +156,7 @@ class ReleaseRecorder:
         if not live or self.plan.kind is not Kind.UP:
             return
 
+        # Find the kept services whose version differs from the live release.
         specs = (services[name].spec for name in kept if name in services and name in live.services)
         versions = {
             spec.name: deployed_version(self.request, self.plan, spec, self.swarm.created_at)

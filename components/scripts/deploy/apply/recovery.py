@@ -23,6 +23,8 @@ def track_mounts(who: str, request: Request) -> frozenset[str]:
     if generation <= 0:
         return frozenset()
 
+    # The user raises the generation to recover a lost swarm. This swarm label maps the generation to the
+    # mounts that were added since then.
     key = NEW_LABEL + request.name
     recorded = json.loads(labels_of(retry(who, look_at_swarm)["Spec"]).get(key, "{}"))
     new = {*recorded.get(str(generation), ()), *request.new_mounts}
@@ -33,8 +35,9 @@ def track_mounts(who: str, request: Request) -> frozenset[str]:
 
 
 def find_templated(inventory: Inventory, names: Collection[str]) -> None:
-    """Adds a data label for a volume name with a template, such as `rows-{{.Task.Slot}}`, to each node that
-    has a matching volume, such as `rows-1`."""
+    """Records in node labels which nodes have the volumes among `names` whose name is a template. For
+    example, a node with `rows-1` gets a label for `rows-{{.Task.Slot}}`. Skips a template that already has a
+    label, and a node whose copy is marked as no longer in use."""
     for template in [name for name in names if is_template(name) and not inventory.swarm.nodes_with(name)]:
         nodes = [
             node

@@ -143,6 +143,7 @@ def logs_of_failure(console: Console, monitor: Monitor, name: str, task: Task) -
     last = log_of(console, monitor, name, task)
     first = last if first_task.id == task.id else log_of(console, monitor, name, first_task)
 
+    # Compare the logs without the parts that vary between runs.
     texts = {
         frozenset(VARIABLE_PART.sub("", line.text) for line in log.lines)
         for log in (first, last)
@@ -192,7 +193,8 @@ def state_of(task: Task, has_health_check: bool) -> str:
 
 
 def explain_pull(console: Console, monitor: Monitor, task: Task) -> str:
-    """Returns why a task's image could not be pulled, with advice."""
+    """Returns why a task's image could not be pulled, with advice. An `@` in the image's name means that the
+    registry has resolved the tag to a digest."""
     if task.template.image.startswith(PREFIX):
         return (
             f"The node could not pull from the cluster's image store ({pull_error(task) or task.error})."
@@ -295,7 +297,7 @@ def left_running(name: str) -> str:
 
 def repeated_hooks(begun: Collection[str], services: Mapping[str, Service]) -> Iterator[str]:
     """Yields a note for each service whose `pre_start` hooks must run again, because the hooks of another
-    version have `begun`."""
+    version have started since. `begun` identifies the hooks that failed deployments have started."""
     for name, service in sorted(services.items()):
         if service.spec.label(PRE_START_LABEL) and has_run_other_hooks(begun, service.spec):
             yield f"The next deployment runs the `pre_start` of {name} again, even after a revert."
@@ -307,6 +309,8 @@ def unreleased_tasks(services: Mapping[str, Service], released: Mapping[str, Ser
         return ["Nothing of the stack runs now."]
 
     def is_released(service: Service, task: Task) -> bool:
+        """Returns whether a task belongs to the last successful release. A task from an older spec of its
+        service is compared only by its image."""
         spec = released.get(service.name)
         if spec and service.is_current(task):
             return service.spec.template.container == spec.template.container

@@ -40,14 +40,17 @@ class RolledBack:
 
 
 def one_offs_to_protect(client: StackClient, monitor: Monitor, plan: Plan) -> Mapping[str, frozenset[str]]:
-    """Maps each running one-off to a set of itself and the services that it depends on. Excludes a one-off
-    that has failed in this deployment and is only being retried."""
+    """Finds the one-offs (run-once services, such as migrations) that are still running, and that a rollback
+    must not disturb. Maps each name to a set of that name and the one-off's dependencies. Leaves out a
+    one-off that has already failed in this deployment."""
     protected = {}
     for name, service in monitor.services.items():
         watched = monitor.watched.get(name)
         has_failed = watched is not None and bool(monitor.unexpected_exits(name))
         is_one_off = (watched.lifecycle if watched else service.lifecycle) is Lifecycle.ONE_OFF
         if is_one_off and monitor.is_active(name) and not has_failed:
+            # A `pre_start` hook that is not in the plan has the dependencies of the service that it belongs
+            # to.
             parent = plan.services.get(client.request.scoped(service.spec.label(HELPER_OF_LABEL)))
             needs = parent.needs if parent and name not in plan.services else {}
             protected[name] = with_dependencies([name, *needs], plan.services)
@@ -76,13 +79,16 @@ class Rollback:
     lines: list[str] = field(default_factory=list)
 
     def run(self) -> RolledBack:
-        """Decides which services to restore, remove or keep, and rolls the stack back. The module's docstring
-        has the rules."""
+        """Decides which services to restore, remove or keep, rolls the stack back, and returns the outcome.
+        One-offs (run-once services, such as migrations) are never run again."""
         services = {
             name: service for name, service in self.failed.services.items() if not service.spec.is_helper
         }
         one_offs = {name for name in services if self.is_one_off(name)} - self.protected
         failed_one_offs = {name for name in one_offs if self.has_failed(name)}
+
+        # Keep the upgraded and the new databases, and the services that share an upgraded database's image.
+        # An old version may be unable to read upgraded data.
         self.predecessors = {
             name: old for name in sorted(services.keys() - one_offs) if (old := self.predecessor(name))
         }
@@ -94,6 +100,8 @@ class Rollback:
         self.kept = {*self.protected, *databases, *new_databases}
         sharing = self.sharing_images()
         self.kept.update(sharing)
+
+        # Of the other services, remove the new services and restore the rest.
         renamed = {old.name for name, old in self.predecessors.items() if name in self.kept} - self.kept
         removed = failed_one_offs | (services.keys() - self.fallback.keys() - self.kept)
         restorable = services.keys() - one_offs - self.kept - renamed
@@ -133,8 +141,9 @@ class Rollback:
         working_upgrades: set[str],
     ) -> list[str]:
         """Performs the rollback, and returns errors for the services that do not become healthy.
-        `working_upgrades` are the services whose new image has started on existing data, and has not
-        failed."""
+        `working_upgrades` are the services whose new image has started on existing data, and has not failed.
+        `restored` has the specs to return to. `removed` names the services to remove, including the failed
+        run-once services in `failed_one_offs`."""
         client = self.client
         services = self.failed.services
         changed = {name: spec for name, spec in sorted(restored.items()) if self.is_changed(spec)}
@@ -163,6 +172,8 @@ class Rollback:
         for name in sorted((self.kept & self.predecessors.keys()) - self.protected - self.fallback.keys()):
             self.go_forward(monitor, services[name].spec, final)
 
+        # Wait for the old versions. If an old version fails on data that the new version has used, deploy the
+        # new version again.
         errors: list[str] = []
         while not errors and (failures := self.until_healthy(monitor, self.seconds)):
             failing = {failure.service for failure in failures}
@@ -246,8 +257,9 @@ class Rollback:
         return self.client.request.seconds + self.plan.extra_seconds
 
     def go_forward(self, monitor: Monitor, spec: ServiceSpec, final: Mapping[str, ServiceSpec]) -> None:
-        """Gives a service its new version in place of its predecessor. If it was renamed, it also gets the
-        old names, which the restored services use."""
+        """Deploys a service's new version `spec` again during a rollback, in place of the old service that
+        used the same data. A renamed service also gets the old network names, which the restored services
+        use. `final` has each service's spec at the end of the rollback."""
         old = self.predecessors[spec.name]
         others = {name: other for name, other in final.items() if name != old.name}
         release_for(self.client, monitor, [spec], {**others, spec.name: spec}, self.seconds)
@@ -296,13 +308,14 @@ class Rollback:
         return []
 
     def is_one_off(self, name: str) -> bool:
+        """Returns whether the service `name` runs once and exits, as a migration does."""
         service = self.failed.services[name]
         watched = self.failed.watched.get(name)
         lifecycle = watched.lifecycle if watched else service.lifecycle
         return has_acted_as_one_off(service, lifecycle)
 
     def has_failed(self, name: str) -> bool:
-        """Returns whether a one-off has failed in this deployment, or has not been able to start a
+        """Returns whether the run-once service `name` has failed in this deployment, or could not start a
         container."""
         if name not in self.failed.watched or self.failed.services[name].has_completed:
             return False

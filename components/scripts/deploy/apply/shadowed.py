@@ -32,7 +32,9 @@ COPY_SECONDS = 3600
 
 
 def with_volumes(old: ServiceSpec, new: ServiceSpec, sources: Sequence[Source]) -> ServiceSpec:
-    """Returns a service's old version with the new mounts. It stays stopped if its files have moved."""
+    """Returns the spec `old` with the mounts from `new` into which the container paths in `sources` are
+    copied. The result is constrained to the node with those volumes, and has the update settings of `new`. If
+    files move to another path, a constraint that no node meets keeps the old version stopped."""
     targets = {source.target for source in sources}
     mounts: list[Json] = [
         *(
@@ -69,7 +71,8 @@ def kept_sources(swarm: Swarm, plan: Plan, service: str) -> list[Source]:
 
 
 def current_copies(swarm: Swarm, copies: Sequence[Source]) -> Iterator[Source]:
-    """Yields the copies whose containers were not replaced. Fails if a replaced container had files."""
+    """Yields the planned copies from a container into a volume whose container is still the service's latest.
+    Raises EngineError if a container with files to copy has been replaced."""
     for source in copies:
         tasks = (
             swarm.latest_containers(swarm.services[source.service])
@@ -117,7 +120,8 @@ def copy_into_volumes(client: StackClient, new: ServiceSpec, sources: Sequence[S
 
 
 def resume_copies(client: StackClient, swarm: Swarm) -> None:
-    """Finishes the copies of a deployment that was killed, or that ran out of disk space."""
+    """Finishes copying container files into volumes after a deployment was killed, or ran out of disk space.
+    A service label lists the copies, and the node label INCOMING marks each volume that is incomplete."""
     for service in swarm.services.values():
         listed = [Source(**fields) for fields in json.loads(service.spec.label(COPYING_LABEL) or "[]")]
         node = swarm.node(listed[0].node_id) if listed else None

@@ -25,6 +25,7 @@ class Stages:
     def __init__(
         self, client: StackClient, monitor: Monitor, plan: Plan, before_poll: Callable[[], None]
     ) -> None:
+        """Starts the deployment's timeout, with all services of the plan still waiting to be sent."""
         self.client = client
         self.monitor = monitor
         self.plan = plan
@@ -42,6 +43,8 @@ class Stages:
         service fails."""
         while True:
             self.before_poll()
+
+            # Scale down the run-once services that have completed, and forget those that no longer run.
             self.park_one_offs()
             active = self.running_one_offs.items()
             self.running_one_offs = {
@@ -51,6 +54,8 @@ class Stages:
             if stage:
                 self.deploy(stage)
                 continue
+
+            # Nothing can be sent now. Find what to wait for, and check whether any of it has failed.
             blocking = self.blocking()
             one_offs = self.awaited_one_offs()
             pending = sorted(
@@ -58,6 +63,8 @@ class Stages:
             )
             if not pending and not one_offs:
                 return []
+
+            # These services may be unhealthy only because they need a service that is not deployed yet.
             early = set(pending) - blocking if self.waiting else set()
             failures = self.detector.check_and_resume(self.client.console.say, pending, early)
             if self.detector.is_late:
@@ -141,8 +148,8 @@ class Stages:
         }
 
     def awaited_one_offs(self) -> list[str]:
-        """Returns the one-offs from earlier deployments that must finish before another service can change,
-        or before they can be removed."""
+        """Returns the run-once services (such as migrations) of earlier deployments that must finish first,
+        because this deployment removes them, changes them or changes a service that they depend on."""
         changing = {name for name, service in self.waiting.items() if service.action.changes_tasks}
         return [
             name
@@ -154,6 +161,8 @@ class Stages:
         """Sends one stage's services to the swarm, after freeing the ports and volumes that they need.
         Services with fewer eligible nodes go first."""
         changing = [service for service in stage if service.action.changes_tasks]
+
+        # Store what is about to start, so that it is known to be unverified after an interruption.
         self.client.attempt.add(
             unproven=(service.name for service in changing),
             begun_steps=(
@@ -190,6 +199,7 @@ class Stages:
         names = [spec.name for spec in specs if spec.needs_room and spec.replicas]
 
         def are_scheduled() -> bool:
+            """Returns whether the scheduler has given each task a node, or has found that no node fits."""
             services = poll_stack(self.client.who, self.monitor.stack)[0].services
             task_lists = (services[name].tasks for name in names if name in services)
             return all(
@@ -229,6 +239,8 @@ class Stages:
             )
 
         def has_stopped() -> bool:
+            """Returns whether no task of the service is due to run. Otherwise scales the service to 0
+            again."""
             self.monitor.poll()
             service = self.monitor.services.get(name)
             if service and any(task.is_wanted for task in service.tasks):
@@ -240,7 +252,8 @@ class Stages:
         wait_until(self.client.who, self.seconds, f"the swarm to stop {name}", has_stopped)
 
     def hooks_that_may_have_run(self) -> set[str]:
-        """Returns the entries of `Attempt.begun_steps` for the `pre_start` hooks that a node has accepted."""
+        """Returns an identifier for each `pre_start` hook whose task a node has accepted in this
+        deployment."""
         entries = set()
         for name, watched in self.monitor.watched.items():
             service = self.monitor.services.get(name)

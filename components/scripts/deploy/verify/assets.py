@@ -20,6 +20,7 @@ class AssetCheck:
     """Create this object before changing any service, so that it can see which pages load their assets."""
 
     def __init__(self, statuses: StatusCheck) -> None:
+        """Records which pages load their scripts and styles before a deployment with `readinessCheck`."""
         self.statuses = statuses
         self.console = statuses.console
         self.attempt = statuses.attempt
@@ -98,7 +99,9 @@ class AssetCheck:
         return next(overdue_problems(self.console, required, broken, timeout, progress, poll), {})
 
     def report(self) -> None:
-        """Warns of the failing assets of a successful deployment."""
+        """After a successful deployment, warns of scripts and styles that fail to load or contain a localhost
+        address, and of HTML that cannot be parsed. Except after a restart, also clears the stored list of
+        pages that worked before."""
         if self.plan.kind is not Kind.RESTART:
             self.attempt.replace(pages_with_assets=[])
 

@@ -38,6 +38,8 @@ class HiddenFiles:
         before: Mapping[str, ServiceSpec],
         images: Mapping[str, ImageConfig],
     ) -> None:
+        """Loads the hidden files that earlier deployments have stored as
+        `SERVICE:DIGEST:URL-ENCODED-PATH`."""
         self.console = console
         self.monitor = monitor
         self.attempt = AttemptStore(console.who, console.stack)
@@ -65,7 +67,8 @@ class HiddenFiles:
         )
 
     def check(self, plan: ServicePlan) -> Files:
-        """Warns if a volume hides changed files of a service's image, and returns those files."""
+        """Warns if a volume hides changed files of a service's image, and returns those files. If the node
+        cannot compare the files, returns the files that earlier deployments have found."""
         old = self.before[plan.name]
         earlier = self.earlier.get(plan.name, {})
         mounts = [

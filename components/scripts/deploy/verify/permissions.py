@@ -77,6 +77,8 @@ def observe(console: Console, service: Service, task: Task, private: list[str]) 
 
 
 def observed_warnings(name: str, access: Access, node: str) -> Iterator[str]:
+    """Yields warnings about the files that the service `name` cannot read, and the volumes that it cannot
+    write to. `node` is the name of the node on which `access` was checked."""
     if access.unreadable:
         yield unreadable(f"{name} runs as {access.user}, and", access.unreadable, access.user)
 

@@ -43,6 +43,7 @@ def timed_problems(proxy: Proxy, downtime: Downtime, routes: Sequence[Route]) ->
     """Returns the problems of the routes, and adds the failures that visitors see to `downtime`."""
 
     def problem_of(route: Route) -> Optional[RouteProblem]:
+        """Tests a route, and returns any problem. Records downtime if visitors are affected too."""
         sent_at = time.monotonic()
         problem = proxy.problem_of(route)
 
@@ -63,6 +64,8 @@ class RouteCheck:
     record which URLs of other stacks were working."""
 
     def __init__(self, console: Console, request: Request, swarm: Swarm, plan: Plan) -> None:
+        """Finds the proxy through which to test the routes, and records which routes of other stacks
+        (`neighbours`) work now. `proxy` stays None if there is nothing to test or no proxy is reachable."""
         self.console = console
         self.request = request
         self.swarm = swarm
@@ -120,7 +123,9 @@ class RouteCheck:
         return [route for route in routes if route not in broken]
 
     def errors(self, monitor: Monitor, statuses: StatusCheck, poll: Callable[[], None]) -> list[Finding]:
-        """Waits until each URL reaches its service. Returns an error message for each URL that does not."""
+        """Waits until each URL reaches its service. Returns an error message for each URL that does not. A
+        failure with an excuse, such as a URL that was already failing, is only a warning. Finally checks that
+        the URLs of other stacks still work."""
         if self.proxy is None:
             return []
 
@@ -167,7 +172,10 @@ class RouteCheck:
     def timeout_for(
         self, monitor: Monitor, statuses: StatusCheck, route: Route, problem: RouteProblem
     ) -> float:
-        """Returns how many seconds to wait for a problem to clear."""
+        """Returns how many seconds to wait for a route's problem to clear. A server that is bound to the
+        wrong address gets no time. A problem that only causes a warning gets a short wait if this deployment
+        may repair it, and otherwise none. A server that may still be starting gets the deployment's whole
+        timeout."""
         port = monitor.ports.problem_of(route.service)
         if problem is RouteProblem.NOT_LISTENING and port and port.is_permanent:
             return 0
@@ -221,6 +229,7 @@ class RouteCheck:
         broken."""
 
         def problems_of(routes: Sequence[Route]) -> Mapping[Route, RouteProblem]:
+            """Tests the routes, and returns only the problems that this deployment has caused."""
             problems = proxy.problems(routes).items()
             return {
                 route: problem

@@ -45,7 +45,8 @@ class StatusCheck:
         self, console: Console, urls: Urls, plan: Plan, is_takeover: bool, recorded: Collection[str]
     ) -> None:
         """Requests the stack's URLs to see which work before the deployment. `recorded` are the URLs that
-        have served a page in the live release."""
+        have served a page in the live release. `is_takeover` says that this deployment replaces an
+        interrupted deployment."""
         self.console = console
         self.urls = urls
         self.plan = plan
@@ -62,6 +63,8 @@ class StatusCheck:
 
         self.attempt = AttemptStore(console.who, console.stack)
         self.old = urls.before()
+
+        # The URLs that worked before an earlier deployment that failed or was interrupted.
         earlier = self.attempt.read().working_urls
         before = for_each([] if plan.kind is Kind.TAKEOVER else self.old, lambda url: url.usual_page(3))
         self.before = before
@@ -86,7 +89,8 @@ class StatusCheck:
         return list(filter(has_changed, may_be_behind(self.plan, front)))
 
     def stopped_behind(self, front: str) -> list[str]:
-        """Returns the services that this deployment scales to 0, if that can explain a site's failure."""
+        """Returns the running services that this deployment scales to 0, and that the public service `front`
+        may need for its responses."""
         site = self.plan.services[front]
         # The configuration in an image may name any server, but the release's other changes may be the cause.
         may_be_any = not self.changes_behind(front) or not (site.behind or site.has_changed)
@@ -185,6 +189,10 @@ class StatusCheck:
         start = time.monotonic()
 
         def timeout(url: Url, status: Optional[int]) -> float:
+            """Returns for how many seconds to tolerate the HTTP `status` from `url`. A server or database
+            that may still be starting gets the deployment's whole timeout. Anything else gets a short wait.
+            With `readinessCheck`, the wait for an application's error ends at most ERROR_SECONDS after all
+            servers began to respond."""
             servers = changed_servers(monitor, may_be_behind(self.plan, url.service))
             usual = min(self.seconds, WAIT_SECONDS)
             if status in STARTING_STATUSES:
@@ -254,7 +262,9 @@ class StatusCheck:
 
     def failing_applications(self, monitor: Monitor, fronts: Collection[str]) -> set[str]:
         """Returns the services that are known to serve a failing URL, except declared databases. `fronts` are
-        the services whose URLs have failed other checks."""
+        the services whose URLs have failed other checks. A changed backend with data counts too if it shares
+        files with the URL's service, is built and is the only change, or returns the same error when it is
+        requested directly."""
         names = {*fronts, *(url.service for url in self.failed)}
         failing = set(names)
         for front in (self.plan.services[name] for name in names):
@@ -267,7 +277,8 @@ class StatusCheck:
         return {name for name in failing if self.plan.services[name].spec.declared_role != "database"}
 
     def repeats_error(self, monitor: Monitor, name: str, front: str) -> bool:
-        """Returns whether a service gives the error of a URL of `front` when it is requested directly."""
+        """Returns whether the backend service `name`, when it is requested directly, responds with the same
+        5xx status as a failing URL of the public service `front`."""
         # A database with an HTTP port may respond with 503 while it upgrades its files.
         errors = {
             url: page.status

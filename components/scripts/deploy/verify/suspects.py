@@ -14,10 +14,13 @@ from model.service import Lifecycle
 
 
 def may_be_behind(plan: Plan, front: str) -> list[ServicePlan]:
-    """Returns the services that may take part in a response of `front`. Any configuration in an image may
-    name a service, so only one that listens on no port and shares no files is ruled out."""
+    """Returns the services that the public service `front` may need for a response, including `front`.
+    Besides the known backends, that is every service that may listen on a port or shares a mount, because a
+    configuration file in an image may name any service."""
 
     def shares_files(service: ServicePlan) -> bool:
+        """Returns whether another service, other than a temporary service, mounts a volume or path of
+        `service`."""
         others = (other for other in plan.services.values() if other is not service)
         return any(
             service.spec.mounted & other.spec.mounted for other in others if not other.spec.is_hook_or_helper
@@ -50,7 +53,9 @@ def may_be_starting(servers: Sequence[Watched], since: float) -> bool:
 
 
 def responding_since(monitor: Monitor, servers: Sequence[Watched], front: str, now: float) -> Optional[float]:
-    """Returns the monotonic time since which all servers respond, or None if one cannot be observed."""
+    """Returns the monotonic time at which the last of `servers` became ready, or None if that is unknown for
+    any server. A server with a readiness check or without ports is ready since its tasks run. The URL's
+    service `front`, and a server whose port the deployment has awaited, count as ready at `now`."""
     times = []
     for server in servers:
         name = server.spec.name
@@ -65,7 +70,9 @@ def responding_since(monitor: Monitor, servers: Sequence[Watched], front: str, n
 
 
 def logs_of(console: Console, monitor: Monitor, servers: Sequence[Watched], since: float) -> list[TaskLog]:
-    """Returns the logs with an exception or an exit, or else all logs. The most telling log is the last."""
+    """Reads one log for each server: that of its last task to exit after the Unix time `since`, or else that
+    of a current task. If some logs have an exception or belong to an exited task, returns only those logs.
+    The log that most likely explains the failure comes last."""
     by_name = {server.spec.name: server for server in servers}
     logs = []
     for name in sorted(by_name.keys() & monitor.services.keys()):

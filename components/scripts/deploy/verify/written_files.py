@@ -24,6 +24,7 @@ class WrittenFiles:
     """Scans containers for data outside volumes. Create this object before changing any service."""
 
     def __init__(self, console: Console, swarm: Swarm, plan: Plan, monitor: Monitor) -> None:
+        """Records which containers the services have before the deployment."""
         self.console = console
         self.swarm = swarm
         self.plan = plan
@@ -74,8 +75,9 @@ class WrittenFiles:
         return self.plan.kind is Kind.UP or name not in self.plan.services
 
     def loses_containers(self, service: Service) -> bool:
-        """Returns whether the plan deletes containers of a service. The swarm deletes the containers of a
-        service that is removed or scaled down, as in handover.py."""
+        """Returns whether the plan makes the swarm delete containers of a service, instead of keeping them
+        stopped. That happens if the service is removed, gets fewer replicas or is scaled to 0 to release a
+        volume, and if the swarm keeps no task history."""
         old = service.spec
         new = self.plan.services.get(service.name)
         if new is None:
