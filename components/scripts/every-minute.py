@@ -21,9 +21,11 @@ def services_with(label: str) -> list[Json]:
 
 
 def mark_copies(node: str, entry: Json) -> None:
-    """Writes to the nodes' disks which of their copies of data are abandoned. The leader does so for all
-    nodes. Any other manager does so for itself, because the leader cannot start a task on a drained manager.
+    """Updates the file on each node that lists its abandoned copies: volumes and paths that a copy on another
+    node has superseded. The leader updates all nodes. Any other manager updates itself, because the leader
+    cannot start a task on a drained manager.
 
+    node: this manager's name, for messages.
     entry: this manager's node object from the Engine API.
     """
     is_leader = entry["ManagerStatus"].get("Leader")
@@ -37,8 +39,12 @@ def mark_copies(node: str, entry: Json) -> None:
 
 
 def main(node: str) -> None:
-    """Updates this manager's files. On the leader, also starts jobs, updates routes and reports for
-    alerts."""
+    """Runs a manager's periodic work. Every manager reserves emergency disk space, removes leftover temporary
+    services, and lists its volumes on its disk. The leader also starts due jobs, updates the proxy's 503
+    routes, records which services listen on ports, and reports to the alerts URL.
+
+    node: this manager's name.
+    """
     info = ask("GET", "/info")
     keep_reserve(info["DockerRootDir"])
 

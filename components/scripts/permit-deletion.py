@@ -14,6 +14,13 @@ from shared.swarm import require_manager_of
 
 
 def main(node: str, cluster: str, names: list[str], is_protected: bool) -> None:
+    """Stores the cluster's deletion settings in swarm labels, and makes older installed versions of the node
+    removal script obey them.
+
+    node: this manager's name.
+    cluster: the ID of the swarm that this node must manage.
+    names: the data that the user allows to be deleted.
+    """
     require_manager_of(node, cluster)
     label_swarm(
         node,

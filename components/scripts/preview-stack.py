@@ -36,12 +36,14 @@ SCAN_SECONDS = 3
 def planned_warnings(who: str, request: Request) -> Iterator[str]:
     """Plans a deployment without applying it, and yields warnings about rollbacks, outages and lost files."""
     swarm = inspect_for_plan(who, take_inventory(who, request.name).swarm, request)
+    # The newest release is the release that is running.
     live = next(reversed(read_releases(who, request.name)), None)
     listening_services = read_listening_services()
     listening = {name: True for name, service in swarm.services.items() if service.id in listening_services}
     facts = Facts(**vars(AttemptStore(who, request.name).read()), live=live, listening=listening)
     plan = with_running_checks(request, swarm, plan_deployment(request, swarm, facts))
 
+    # After a rollback, `hold` lists the services that are kept at their rolled-back versions.
     if live and live.hold.versions and not plan.hold.services:
         yield f"this release ends the rollback of {request.name} to release {live.summary.original}"
     for warning in (
@@ -96,6 +98,8 @@ def with_running_checks(request: Request, swarm: Swarm, plan: Plan) -> Plan:
 
 
 def main() -> None:
+    """Reads a deployment request from stdin, ignoring unknown fields, and prints its warnings as JSON with
+    secrets masked. The first command-line argument is the stack's name."""
     given = {**json.load(sys.stdin), "name": sys.argv[1]}
     request = Request(**{field.name: given[field.name] for field in fields(Request) if field.name in given})
     console = Console(request)

@@ -54,17 +54,23 @@ def main(
     unmatched: list[str],
     start_seconds: int,
 ) -> None:
-    """Updates the nodes' data labels, and pins services. The module's docstring describes the parameters."""
+    """Records in node labels which node has each volume or path, and constrains services to those nodes.
+    Fails if a node that is about to be removed still has data.
+
+    The module's docstring describes the parameters.
+    """
     require_manager_of(node, cluster)
     share_images(node)
 
     inventory = Inventory(node, inspect_swarm(node))
     services = inventory.swarm.services.values()
     stopped = [service.name for service in services if service.spec.is_pinned and not service.is_running]
+    # Mark the nodes that the Pulumi program no longer has.
     for swarm_node in inventory.swarm.nodes:
         is_retiring = swarm_node.name and swarm_node.id not in members
         inventory.label(swarm_node, labels.RETIRING_LABEL, "true" if is_retiring else None)
 
+    # Record which data is on block volumes, and follow renamed pools.
     reports = [(reporter, disk) for disk in disks if (reporter := inventory.swarm.node(disk["id"]))]
     for member, disk in reports:
         inventory.label(member, labels.PERSISTENT_LABEL, " ".join(disk["lasting"]) or None)
@@ -82,6 +88,7 @@ def main(
     record_former_members(node, former, members, [swarm_node.id for swarm_node in inventory.swarm.nodes])
     guard_earlier_versions()
 
+    # Warn about entries of deleteData that match nothing.
     data_names = {name for swarm_node in inventory.swarm.nodes for name in swarm_node.data_labels} | {
         name for name, _ in missing_data(inventory.swarm)
     }
@@ -92,6 +99,7 @@ def main(
             " from deleteData, unless a stack of another project waits for that data",
         )
 
+    # Replace lost volumes that the user has given up. Then refuse node removals that would lose data.
     start_anew(inventory).save()
     for swarm_node in inventory.swarm.nodes:
         reason = data_in_the_way(inventory.swarm, swarm_node) if swarm_node.id in unguarded else ""
@@ -109,6 +117,7 @@ def follow_new_name(inventory: Inventory, former: str, name: str) -> None:
     name."""
 
     def renamed(spec: ServiceSpec) -> ServiceSpec:
+        """Returns the spec with the node's new name in its placement constraint and in its label."""
         constraints = [
             pin_to_node(name) if constraint == pin_to_node(former) else constraint
             for constraint in spec.template.constraints
@@ -124,7 +133,10 @@ def follow_new_name(inventory: Inventory, former: str, name: str) -> None:
 
 def copy_labels_to_rejoined_nodes(inventory: Inventory, members: list[str]) -> None:
     """If a host has rejoined the swarm with a new node ID, copies the data labels from its old node entry to
-    the new entry, and removes the old entry."""
+    the new entry, and removes the old entry.
+
+    members: the IDs of the nodes in the Pulumi program.
+    """
     present = {
         swarm_node.hostname: swarm_node for swarm_node in inventory.swarm.nodes if swarm_node.id in members
     }
@@ -140,7 +152,10 @@ def copy_labels_to_rejoined_nodes(inventory: Inventory, members: list[str]) -> N
 
 
 def remove_lost(inventory: Inventory, gone: list[str]) -> None:
-    """Removes the nodes that had data and whose droplets are gone, and warns of the data that is lost."""
+    """Removes the nodes that had data and whose droplets are gone, and warns of the data that is lost.
+
+    gone: the IDs of the nodes whose droplets no longer exist.
+    """
     for old in [
         swarm_node for swarm_node in inventory.swarm.nodes if swarm_node.id in gone and swarm_node.data_labels
     ]:
@@ -170,6 +185,8 @@ def label_reported_data(inventory: Inventory, reports: list[tuple[Node, Json]], 
 
     report_version: the values of swarm.generation and swarm.reconcile, which identify a report.
     """
+    # First, collect the nodes that report each unlabelled volume or path. A report lists superseded copies
+    # with ABANDONED_PREFIX.
     nodes_by_name: dict[str, list[Node]] = defaultdict(list)
     for node, disk in reports:
         if disk["found"] and node.labels.get(labels.REPORTED_LABEL) != report_version:
@@ -188,6 +205,8 @@ def label_reported_data(inventory: Inventory, reports: list[tuple[Node, Json]], 
                 ):
                     nodes_by_name[name].append(node)
 
+    # Then choose each label's value (the copy ID). Prefer a value that a waiting service's constraint
+    # requires, so that the service can start.
     for name, nodes in nodes_by_name.items():
         missing_copy_ids = {copy_id for other, copy_id in missing_data(inventory.swarm) if other == name}
         for node in nodes:
@@ -220,7 +239,10 @@ def warn_of_missed_data(inventory: Inventory) -> None:
 
 
 def await_starts(inventory: Inventory, names: list[str], seconds: int) -> None:
-    """Waits until each service whose data is available again has either started a task or failed once."""
+    """Waits until each service whose data is available again has either started a task or failed once.
+
+    names: the services that were not running before the node labels were updated.
+    """
     swarm = inventory.swarm
     startable = {
         name

@@ -21,8 +21,10 @@ WITHOUT_FILES = ("created", "removing", "dead")
 
 
 def local_scan_targets(node: str, is_drained: bool) -> list[ScanTarget]:
-    """Returns the containers of stacks on this node, including stopped containers, but not the runs of
-    jobs."""
+    """Returns the containers of stacks on this node, including stopped containers, but not the runs of jobs.
+
+    is_drained: whether the node was just drained. Only then is it known which paths a scan may ignore.
+    """
     listed = list_containers(SERVICE_LABEL, with_stopped=True)
     services = {
         entry["Id"]: entry["Labels"][SERVICE_LABEL]

@@ -27,8 +27,12 @@ class Bucket:
     seconds: float = 15
 
     def request(self, method: str, key: str, body: Optional[bytes] = None, **query: str) -> bytes:
-        """Returns the response, which is empty for an object that does not exist. Retries once, and more
-        often if the storage asks for fewer requests."""
+        """Sends an S3 request for the object `key`, or for the bucket if `key` is empty. Returns the
+        response's body, which is empty if a GET finds no object.
+
+        A network or server error is retried once, and throttling is retried several times. Any other error
+        raises BackupError immediately.
+        """
         for attempt in range(THROTTLED_ATTEMPTS):
             time.sleep(attempt * random.uniform(1, 1.5))
             status = 0
@@ -68,7 +72,8 @@ class Bucket:
         return bool(self.request("GET", f"{self.storage.prefix}/{name}"))
 
     def repositories(self) -> list[str]:
-        """Returns the keys of all data that has a repository."""
+        """Lists the bucket's folder `data/` page by page, and returns the names of its subfolders. Each
+        subfolder is the restic repository of one volume or path."""
         prefix = f"{self.storage.prefix}/data/"
         # Version 1 of this request, because Spaces documents no paging for version 2.
         query = {"prefix": prefix, "delimiter": "/"}

@@ -58,13 +58,18 @@ def awaited_plan(bucket: Bucket) -> Iterator[Optional[BackupPlan]]:
     plan = BackupPlan.parse(bucket.read("plan"))
     yield plan if plan.time != handled_time else None
 
+    # After the `with` block: once all local data is ready, the data that predates the plan is no longer new.
     if not any(target.name in plan.unready and sources_of(target) for target in plan.local_targets()):
         planned_data += [identity for identity, since in new_data.items() if since < plan.time]
     save_json(FIRST_BACKUPS, [planned_data, plan.time])
 
 
 def local_data() -> Iterator[tuple[str, float]]:
-    """Yields each named volume with its creation time, and each mount with the start of its container."""
+    """Yields an identifier and a Unix time for each piece of data on this node, except anonymous volumes.
+
+    For a volume: "NAME CREATION_DATE", and its creation time.
+    For a container's writable mount: the volume's name or the host path, and the container's start time.
+    """
     for volume in ask("GET", "/volumes")["Volumes"] or []:
         if (created := volume.get("CreatedAt")) and not ANONYMOUS.fullmatch(volume["Name"]):
             yield f"{volume['Name']} {created}", datetime.strptime(created, "%Y-%m-%dT%H:%M:%S%z").timestamp()
@@ -82,6 +87,8 @@ def without_backup(bucket: Bucket, plan: BackupPlan) -> list[str]:
 
     deleted = bucket.read("deleted") if targets else {}
     results = ((target, bucket.read(f"results/{target.key}")) for target in targets)
+    # A result has the time of the last attempt (`time`) and of the last success (`good`). A result from
+    # before the user deleted the data does not count.
     return [
         target.key
         for target, result in results

@@ -54,9 +54,10 @@ def prepare_copy(journal: Journal, group: Sequence[Source], limit: int) -> list[
 def frozen_copy(
     journal: Journal, group: Sequence[Source], copies: Sequence[Path], limit: int, retries: int
 ) -> float:
-    """Copies data while its writers are paused, and returns the length of the pause in seconds. The caller
-    must delete the copies.
+    """Copies each source in `group` to its path in `copies`, while the containers that write to it are
+    paused. Returns the length of the pause in seconds. The caller must delete the copies.
 
+    limit: the longest allowed pause, in seconds.
     retries: how often the copy is repeated if a job starts or ends during the copy.
     """
     names = [source.name for source in group]
@@ -147,7 +148,10 @@ def copy(group: Sequence[Source], copies: Sequence[Path], deadline: float) -> st
 
 def require_no_writes(names: Sequence[str], before: Collection[Container]) -> None:
     """Fails if a container that writes to this data has started or stopped since `before` was listed. That
-    can happen during a pause, because Docker resumes a paused container to stop it."""
+    can happen during a pause, because Docker resumes a paused container to stop it.
+
+    names: the volumes and host paths that were copied.
+    """
     current = writers_of(names)
     changed = [writer for writer in current if writer not in before]
     changed += [writer for writer in before if writer.has_process and writer not in current]

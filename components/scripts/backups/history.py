@@ -33,7 +33,8 @@ class BackupHistory:
     off: Mapping[str, float]
 
     def of(self, name: str) -> list[Snapshot]:
-        """Returns the backups since the user last deleted data of this name."""
+        """Returns the backups of the volume or path `name`. If the user has deleted that data, returns only
+        the backups taken after the deletion."""
         matching = (
             snapshot
             for key, snapshots in self.snapshots.items()
@@ -97,7 +98,10 @@ def save_times(bucket: Bucket, name: str, times: Mapping[str, float]) -> None:
 def record_deletions(who: str, names: Collection[str]) -> None:
     """Records that the user has deleted this data, so that its backups are not taken for lost data. An
     unreachable bucket causes only a warning: the swarm's labels store the deletions too, and the managers
-    copy them to the bucket with each backup plan."""
+    copy them to the bucket with each backup plan.
+
+    names: the deleted volumes and host paths.
+    """
     if not (names and has_volume_backups()):
         return
 

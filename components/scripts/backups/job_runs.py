@@ -60,7 +60,8 @@ class JobRuns:
         return [event for event in self.events if event.job == job.name and event.time >= since]
 
     def active(self, group: Sequence[Source], since: float) -> list[str]:
-        """Returns the jobs that write to this data, and are running or have been since that time."""
+        """Returns the names of the jobs that write to the volumes and paths in `group`, and that have been
+        running at any moment from the Unix time `since` until now."""
         writers = writers_of([source.name for source in group])
         running = {writer.job for writer in writers if writer.job and writer.has_process}
         for job in self.jobs_of(group):
@@ -71,7 +72,8 @@ class JobRuns:
         return sorted(running)
 
     def awaited(self, group: Sequence[Source]) -> list[str]:
-        """Returns the jobs that are running, or about to start."""
+        """Returns the names of the jobs that a backup of `group` must wait for: the running jobs that write
+        to that data, or, if none is running, the jobs that are due but have not started yet."""
         now = time.time()
         due = [job for job in self.jobs_of(group) if job.is_due and now < self.plan.time + START_SECONDS]
         starting = [job.name for job in due if not self.events_of(job, self.plan.time)]
@@ -81,8 +83,12 @@ class JobRuns:
         return any(overlaps(name, source.target.name) for name in self.plan.served)
 
     def failures(self, source: Source, since: float) -> dict[str, str]:
-        """Returns why the output of each job may be incomplete in a copy that began at that time. The text is
-        empty for a job that has succeeded since the plan was made."""
+        """Returns, by job name, why the job's output may be incomplete in a copy of `source`: its last run
+        has an unknown outcome, has failed, or overlapped with the copy. The reason is empty for a job that
+        has succeeded since the backup plan was made. Other jobs are left out.
+
+        since: the Unix time at which the copy began.
+        """
         reasons = {}
         recorded = outcomes_for(self.plan.outcomes, source.target.name)
 
@@ -153,6 +159,7 @@ def following_runs(plan: BackupPlan) -> Iterator[JobRuns]:
     process = subprocess.Popen(command, stdout=subprocess.PIPE, text=True)
 
     def read() -> None:
+        """Parses each line from `docker events` into `runs.events`, and notes when the stream has ended."""
         for line in process.stdout or []:
             nanoseconds, *words = line.split()
             runs.events.append(Event(int(nanoseconds) / 10**9, *words))

@@ -22,6 +22,8 @@ INTERRUPTED = "it was interrupted. Run `digitalocean-swarm volumes backup`"
 
 
 def main() -> None:
+    """Runs the backup action that the command line names after the node's name. The default action backs up
+    all of the node's data."""
     node, *action = sys.argv[1:]
     try:
         if action == ["set-up"]:
@@ -37,7 +39,8 @@ def main() -> None:
 
 
 def set_up(node: str, settings: Settings) -> None:
-    """Proves that this node can use the bucket and the password, and claims the prefix."""
+    """Checks that this node can write to the bucket and has the right restic password, using an empty test
+    repository (`probe`). Then records this cluster as the owner of the bucket's prefix."""
     probe, bucket = Repository(settings, "probe"), Bucket(settings.storage)
     if probe.version < OLDEST_RESTIC:
         raise BackupError("this node's restic is too old: use Debian 12, Ubuntu 24.04 or a newer `image`")
@@ -88,6 +91,7 @@ def take_first(node: str) -> None:
 
     settings, swarm = load_settings(), swarm_if_manager(node)
     bucket = Bucket(settings.storage)
+    # A manager makes the backup plan, and a worker reads it from the bucket. None means that nothing is new.
     with changed_plan(node, settings, swarm) if swarm else awaited_plan(bucket) as plan:
         if plan and (keys := without_backup(bucket, plan)):
             keep_ownership(settings)
@@ -123,9 +127,11 @@ def clean_up(node: str) -> None:
 
     journal = Journal.load()
     release(journal)
+    # A backup that ends normally clears its current step.
     if not journal.step:
         return
 
+    # Save the error on the disk first, in case the bucket is unreachable.
     run = Run(node, load_settings(), journal)
     run.log(f"error: the backup failed: {INTERRUPTED}")
     journal.unreported = INTERRUPTED

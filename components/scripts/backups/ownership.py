@@ -31,6 +31,10 @@ def loss_in(storage: Storage, owner: Json) -> str:
 
 
 def require_ownership(settings: Settings, seconds: float = Bucket.seconds) -> None:
+    """Fails unless the bucket's owner.json exists and names this cluster.
+
+    seconds: the timeout of the request.
+    """
     owner = Bucket(settings.storage, seconds).read("owner")
     if not owner:
         raise BackupError(f"{loss_in(settings.storage, owner)}. {AFTER_A_LOSS}")
@@ -38,7 +42,11 @@ def require_ownership(settings: Settings, seconds: float = Bucket.seconds) -> No
 
 
 def refuse_other_owner(settings: Settings, owner: Json) -> None:
-    """Fails if the prefix belongs to another cluster, or to a later generation of this one."""
+    """Fails if the backups in the bucket belong to another cluster, or if this cluster was recovered without
+    this node. Each recovery increases the cluster's generation.
+
+    owner: the content of the bucket's owner.json.
+    """
     if owner["id"] != settings.owner:
         raise BackupError(
             f"the backups under {settings.storage.prefix} belong to another cluster, so nothing is written"
@@ -52,8 +60,11 @@ def refuse_other_owner(settings: Settings, owner: Json) -> None:
 
 
 def owner_to_set_up(settings: Settings, was_set_up: bool) -> Json:
-    """Returns the content for owner.json, or fails if this cluster may not claim the prefix.
-    was_set_up: whether this node has used the prefix before."""
+    """Returns the content for owner.json, the file that says which cluster may write backups under the
+    bucket's prefix. Fails if another cluster owns the prefix, and `settings.take_over` does not name it.
+
+    was_set_up: whether this node has used the prefix before. If so, a missing owner.json was lost.
+    """
     bucket = Bucket(settings.storage)
     owner = bucket.read("owner")
     if not owner and was_set_up and settings.take_over != UNKNOWN_OWNER:
@@ -115,7 +126,8 @@ def record_loss(bucket: Bucket, name: str) -> None:
 
 
 def end_loss(settings: Settings) -> str:
-    """Removes the record of a loss, and returns its description for the user."""
+    """Clears the note in the bucket's owner.json that backups were lost, and recreates the repository that
+    tests the password. Returns a description of the loss, or an empty string if there was none."""
     bucket = Bucket(settings.storage)
     owner = bucket.read("owner")
     loss = loss_in(settings.storage, owner)

@@ -58,6 +58,7 @@ class BackupPlan:
 
     @staticmethod
     def parse(value: Json) -> "BackupPlan":
+        """Builds a plan from its JSON form, ignoring unknown top-level keys."""
         return replace(
             BackupPlan(**{key: value[key] for key in asdict(BackupPlan()) if key in value}),
             targets=[Target(**entry) for entry in value.get("targets", [])],
@@ -76,6 +77,7 @@ def make_plan(who: str, swarm: Swarm) -> BackupPlan:
     jobs = list(writing_jobs(swarm, histories))
     origins = read_origins(who)
 
+    # Data is ready for a backup once it is deployed, and a long-running service or a job has written to it.
     servers = (service for service in swarm.services.values() if service.lifecycle is not Lifecycle.ONE_OFF)
     served = {name for service in servers if service.spec.replicas for name in service.spec.data}
     filled = served | {name for job in jobs if job.has_run for name in job.data}
@@ -99,6 +101,8 @@ def current_outcomes(who: str, histories: Sequence[tuple[Job, History]]) -> Outc
     as incomplete since then."""
     outcomes = read_outcomes(who)
     for job, history in histories:
+        # `job.history` is the stored state, and `history` is the current state. `started` is set only during
+        # a run.
         has_just_succeeded = job.history.started and not (history.started or history.error)
         if has_just_succeeded:
             for name in affected_data(outcomes, job.name, job.definition.spec.data):
@@ -110,6 +114,7 @@ def writing_jobs(swarm: Swarm, histories: Sequence[tuple[Job, History]]) -> Iter
     """Yields the state of each job that writes to a volume or path."""
     for job, history in histories:
         if data := sorted(job.definition.spec.data):
+            # A run also counts as failed if it was started, but its service is gone.
             has_failed = bool(history.error or (history.started and not job.run))
             is_due = bool(history.at(job.triggers, swarm.now).started)
             yield WritingJob(job.name, data, has_failed, is_due, bool(history.last_started))

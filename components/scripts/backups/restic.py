@@ -44,7 +44,11 @@ class Repository:
     seconds: int = BASE_SECONDS
 
     def run(self, *args: str, cwd: Optional[Path] = None, poll: Callable[[], None] = lambda: None) -> str:
-        """Returns restic's output. poll: is called while restic runs, and stops it by raising an error."""
+        """Runs restic on this repository, and returns its stdout. Raises BackupError if restic fails or times
+        out. The timeout grows by a second for each MB of data.
+
+        poll: is called regularly while restic runs, and can stop restic by raising an error.
+        """
         seconds, began = self.seconds + self.size // 10**6, time.monotonic()
         pipe = subprocess.PIPE
         with subprocess.Popen(
@@ -114,6 +118,7 @@ class Repository:
 def parse_snapshot(entry: Json) -> Snapshot:
     """Converts an entry of `restic snapshots --json`, with the values that are stored in its tags."""
     tags = entry.get("tags") or []
+    # Tags such as `size=123` become keys and values.
     values = dict(tag.partition("=")[::2] for tag in tags)
     incomplete_jobs = tuple(
         tag.removeprefix(INCOMPLETE_JOB) for tag in tags if tag.startswith(INCOMPLETE_JOB)

@@ -37,8 +37,12 @@ class Swap:
 def restore(
     repository: Repository, snapshot: str, name: str, without: Sequence[str], progress: Callable[[int], None]
 ) -> None:
-    """Fills a volume or path that the manager has reserved for an import.
-    without: the folders in it to leave out. progress: gets the bytes so far."""
+    """Replaces the contents of the volume or host path `name` with a restic snapshot. Creates the volume or
+    path if necessary, and leaves it empty if the download fails.
+
+    without: the subfolders to leave out, as relative paths.
+    progress: is called regularly with the number of bytes written so far.
+    """
     if is_path(name):
         os.makedirs(name, exist_ok=True)
     else:
@@ -141,6 +145,7 @@ def swap_all(swaps: Sequence[Swap]) -> None:
             folder.mkdir(parents=True, exist_ok=True)
             exchange(folder, kept)
             undo.callback(exchange, folder, kept)
+            # Subfolders that belong to other data keep their files, so move them back.
             for relative in (relative for relative in inner if os.path.lexists(kept / relative)):
                 (folder / relative).parent.mkdir(parents=True, exist_ok=True)
                 (kept / relative).rename(folder / relative)

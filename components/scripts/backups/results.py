@@ -15,7 +15,8 @@ CACHE_SECONDS = 900
 
 class Results:
     def __init__(self, now: float, may_cache: bool) -> None:
-        """Loads the cached objects that are still current, if `may_cache` is set."""
+        """Loads the local cache of the bucket's backup results, if `may_cache` is set. Drops the entries that
+        have expired, or that were read before this node's last backup started."""
         self.now = now
         self.may_cache = may_cache
         saved = json.loads(CACHE.read_text()) if may_cache and CACHE.exists() else {}

@@ -84,7 +84,8 @@ def containers() -> Iterator[Container]:
 
 
 def writers_of(names: Sequence[str]) -> set[Container]:
-    """Returns the containers that write to this data, or have done so."""
+    """Returns the running and stopped containers with a writable mount of any of these volumes or host paths.
+    Leaves out containers that never started."""
     return {
         container
         for container in containers()
@@ -119,7 +120,8 @@ def sources_of(target: Target) -> list[Source]:
 
 
 def groups_of(sources: Sequence[Source], running: Sequence[Container]) -> list[list[Source]]:
-    """Groups the data that must be copied in one pause, because it has a writer in common."""
+    """Groups the volumes and paths that must be copied at the same moment, because the same running container
+    writes to them. A source that is backed up without pausing its containers stays alone."""
     groups = [[source] for source in sources]
     for container in running:
         joined = [

@@ -68,9 +68,13 @@ class Run:
         targets, journal, local_containers = plan.local_targets(), self.journal, list(containers())
         journal.pending = [target.key for target in targets if only is None or target.key in only]
         journal.paths = sorted(
-            {*journal.paths, *(name for own in local_containers for name in own.written if is_path(name))}
+            {
+                *journal.paths,
+                *(name for writer in local_containers for name in writer.written if is_path(name)),
+            }
         )
 
+        # Find the data on the disk. Data that is not found is reported immediately.
         sources = []
         for target in targets:
             with self.catching([target]):
@@ -78,10 +82,15 @@ class Run:
             if target.key in journal.pending and all(source.target is not target for source in sources):
                 self.report(target.key)
 
+        # Back up together the data that shares a container.
         groups = groups_of(sources, [container for container in local_containers if container.has_process])
         with following_runs(plan) as runs:
             self.take_between_runs(
-                [Group(group) for group in groups if any(own.target.key in journal.pending for own in group)],
+                [
+                    Group(group)
+                    for group in groups
+                    if any(source.target.key in journal.pending for source in group)
+                ],
                 runs,
             )
 
@@ -93,6 +102,7 @@ class Run:
 
         while groups:
             is_late = time.time() > deadline
+            # Take the first group that waits for no job. After the deadline, take any group.
             group = next(
                 (queued for queued in groups if not runs.awaited(queued.sources)),
                 groups[0] if is_late else None,
@@ -114,13 +124,17 @@ class Run:
                 finally:
                     release(self.journal)
 
+            # Report each target that has no more data in the queue.
             remaining_keys = {source.target.key for queued in groups for source in queued.sources}
             for key in {source.target.key for source in group.sources} - remaining_keys:
                 self.report(key)
 
     def sources(self, target: Target, is_trusted: bool) -> list[Source]:
         """Finds a target's data on the disk. Fails if data that had a backup is gone, or if a plan from the
-        bucket names a path that no container has written to."""
+        bucket names a path that no container has written to.
+
+        is_trusted: whether this node made the backup plan itself, instead of reading it from the bucket.
+        """
         # Any node can write the plan, and must not get at another node's files that way.
         if is_path(target.name) and not is_trusted and target.name not in self.journal.paths:
             raise BackupError("no container has written to this path since backups were set up")
@@ -146,6 +160,7 @@ class Run:
         writers, note = writers_of(names), ""
         # Data that nothing uses is uploaded without a local copy.
         is_idle = not group[0].target.is_used and not any(writer.has_process for writer in writers)
+        # Upload either a copy that is made while the containers are paused, or the files in place.
         if group[0].target.mode == PAUSE and not is_idle:
             copies = prepare_copy(self.journal, group, limit)
             with between_runs(runs, group, may_retry) as failures:
@@ -164,6 +179,8 @@ class Run:
             self.check(source, repository)
         require_ownership(self.settings)
 
+        # Tag the snapshots. A failed job is an error for data that only jobs write to. It is a warning if a
+        # service also writes to the data, or if the data is an unused (spare) copy from a restore.
         for source, (repository, snapshot) in zip(group, uploads):
             incomplete_jobs = self.incomplete_jobs(source, repository, runs.plan, failures[source])
             reasons = ", and ".join(incomplete_jobs.values())
@@ -203,7 +220,11 @@ class Run:
     def incomplete_jobs(
         self, source: Source, repository: Repository, plan: BackupPlan, failures: Mapping[str, str]
     ) -> dict[str, str]:
-        """Returns the jobs whose output may be incomplete in a new copy, each with the reason."""
+        """Returns the jobs whose output may be incomplete in a new backup of `source`, each with the reason.
+        A job that was marked in the previous snapshot stays marked until it succeeds.
+
+        failures: by job name, the problem seen during this backup, or an empty string for a success.
+        """
         # Data may outlive the swarm that has recorded its jobs' outcomes.
         inherited: Sequence[str] = ()
         if source.name not in plan.restored:
@@ -255,12 +276,17 @@ class Run:
 
     def prune(self, source: Source, repository: Repository, taken_at: int) -> None:
         """Deletes expired snapshots. Then fails if the new snapshot shows that the data has become empty, or
-        warns if the data has shrunk by more than half."""
+        warns if the data has shrunk by more than half.
+
+        taken_at: the Unix time of the new snapshot.
+        """
         snapshots, deleted_at = repository.snapshots(), self.bucket.read("deleted").get(source.name, 0)
         if old := expired(snapshots, self.settings.keep_days, deleted_at):
             repository.run("forget", "--prune", *(snapshot.id for snapshot in old))
 
         for before, after in shrinkages(snapshots)[:1]:
+            # Ignore a shrinkage in an earlier backup, and a shrinkage that the user caused by deleting the
+            # data.
             if after.time != taken_at or before.time <= deleted_at:
                 return
             if not after.size:

@@ -27,9 +27,13 @@ UNKNOWN = "unknown"
 
 
 def mark_abandoned_copies(who: str, node_id: Optional[str] = None, chosen: Collection[str] = ()) -> list[str]:
-    """Updates the list of abandoned copies of data on one node's disk, or on the disks of all nodes. Returns
-    warnings about the lists that remain outdated.
-    chosen: the volumes and paths whose copy on that node the user has just made the current copy."""
+    """Updates each node's list of abandoned copies, in a node label and on the node's disk. A copy of a
+    volume or path is abandoned when its services have gone on without it. Returns warnings about the lists
+    that could not be written.
+
+    node_id: the only node to update, or None for all nodes.
+    chosen: the volumes and paths to take off the list, because the user has just chosen that node's copy.
+    """
     inventory = Inventory(who, inspect_swarm(who))
     swarm = inventory.swarm
 
@@ -50,7 +54,8 @@ def mark_abandoned_copies(who: str, node_id: Optional[str] = None, chosen: Colle
 
 
 def write_lists(inventory: Inventory, lists: Mapping[Node, list[str]]) -> list[str]:
-    """Writes each node's list of abandoned copies to its disk, and returns warnings about failures."""
+    """Writes to each node's disk which of its volumes and paths are abandoned, that is, outdated and not to
+    be used again. Records each success in a node label, and returns warnings about failures."""
     calls = {node.id: partial(save_abandoned, names) for node, names in lists.items()}
     results = call_on_nodes(calls, WRITE_SECONDS, START_SECONDS)
 
@@ -80,9 +85,12 @@ def unmark_copies(who: str, node: Node, names: Collection[str]) -> None:
 def label_reported_abandoned_copies(
     inventory: Inventory, node: Node, marked: Collection[str], on_disk: Collection[str]
 ) -> None:
-    """Restores the node labels for the abandoned copies that a joining host has listed on its disk.
-    marked: the volumes and paths in that list.
-    on_disk: the volumes and paths that exist on the host."""
+    """Restores the node labels that mark a joining host's outdated (abandoned) copies of data, so that no
+    service starts on them.
+
+    marked: the volumes and paths that a file on the host lists as abandoned.
+    on_disk: the volumes and paths that exist on the host.
+    """
     for name in marked:
         if (name in on_disk or is_template(name)) and name not in inventory.current(node).data_labels:
             inventory.set_data_labels(node, {name: ABANDONED})

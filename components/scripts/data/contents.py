@@ -48,16 +48,23 @@ def record_outcome(who: str, job: str, data: Collection[str], has_succeeded: boo
 
 
 def record_origin(who: str, name: str, origin: Optional[str], incomplete_jobs: Collection[str] = ()) -> None:
-    """Saves where the new files of a volume or path came from, and replaces the saved outcomes of its jobs.
-    origin: None if the files were deleted."""
+    """Saves in swarm labels where the new files of the volume or path `name` came from, and forgets the
+    outcomes of the jobs that wrote the old files.
+
+    origin: RESTORED, a description of an extra copy that a restore left, or None if the files were deleted.
+    incomplete_jobs: the jobs to mark as failed, because their output in the new files may be incomplete.
+    """
     former = {outcome_key(job, name): None for job in read_outcomes(who).get(name, {})}
     failed = {outcome_key(job, name): FAILED for job in incomplete_jobs}
     label_swarm(who, {**former, **failed, ORIGIN_LABEL + name: origin})
 
 
 def record_use(who: str, written: Collection[str]) -> None:
-    """Saves that these restored volumes and paths are in use. A copy that a service or job writes to is no
-    longer spare, even after that writer is removed."""
+    """Marks the restored volumes and paths among `written` as in use, so that they no longer count as extra
+    copies that a restore left behind.
+
+    written: the volumes and paths that a service or job writes to.
+    """
     if written and has_volume_backups():
         label_swarm(who, {ORIGIN_LABEL + name: RESTORED for name in read_origins(who) if name in written})
 

@@ -28,6 +28,8 @@ def change_entries(who: str, changed: Callable[[dict[str, str]], dict[str, str]]
     """Applies a function to the swarm label that lists the former members by node ID."""
 
     def attempt() -> None:
+        """Reads the swarm's label of former members, applies `changed`, and saves the result if it
+        differs."""
         swarm = look_at_swarm()
         before = json.loads(labels_of(swarm["Spec"]).get(FORMER_LABEL, "{}"))
         if (after := changed(before)) != before:
@@ -50,8 +52,8 @@ def record_former_members(
     listed: the IDs of all nodes of the swarm."""
 
     def changed(before: dict[str, str]) -> dict[str, str]:
-        """Returns the label's new entries: the departing nodes, and the latest entries of other former
-        members."""
+        """Returns the updated map of former members: the departing nodes, and the latest other entries. Each
+        node ID maps to SAFE if removing the node loses no data, and otherwise to its droplet's name."""
         others = [entry for entry in before.items() if entry[0] not in former and entry[0] not in members]
         entries = dict(others[-SPARE_ENTRIES:])
         for node_id, droplet in former.items():
@@ -66,8 +68,12 @@ def record_former_members(
 
 
 def refuse_unchecked(node: str, node_id: str, is_listed: bool = False) -> None:
-    """Fails if a node may have data of which the swarm knows nothing. is_listed: whether the swarm has a node
-    with this ID."""
+    """Fails if deleting a former member's droplet could lose data. Passes if the swarm has recorded the
+    removal as safe, or if `deleteData` names the droplet.
+
+    node: the node's name.
+    is_listed: whether the swarm still lists `node_id`. Such a node is assumed safe if it has no record.
+    """
     labels = labels_of(retry(node, look_at_swarm)["Spec"])
     # A node with block volumes is replaced before its entry is written, so it goes by its node name.
     droplet = json.loads(labels.get(FORMER_LABEL, "{}")).get(node_id, SAFE if is_listed else node)
@@ -88,10 +94,11 @@ def refuse_unchecked(node: str, node_id: str, is_listed: bool = False) -> None:
 
 
 def guard_earlier_versions() -> None:
-    """Replaces each installed version of leave.py that lacks these checks with a link to this version's.
-    Pulumi removes a node with the command line that an earlier `up` stored in the state, and that command
-    line names the scripts folder of the version that ran then."""
+    """Replaces older installed versions of leave.py, which remove a node without fully checking for data,
+    with links to the current version. Pulumi may still run an older version, because it removes a node with
+    the command line that an earlier `up` stored."""
     here = Path.cwd()
+    # Each version's folder is named with seven hexadecimal digits. Versions with former.py have the checks.
     for folder in here.parent.glob("[0-9a-f]" * 7):
         script = folder / "leave.py"
         if folder == here or (folder / "data" / "former.py").exists():

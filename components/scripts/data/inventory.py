@@ -31,10 +31,13 @@ class Inventory:
         node, and on other nodes that have run the service."""
         for service in self.swarm.services.values():
             spec = service.spec
+            # Label a single-replica service's node, for the data that no placement constraint (pin) covers
+            # yet.
             for name in sorted(spec.data - spec.pins.keys()):
                 data_node = self.swarm.data_node(service)
                 if spec.replicas <= 1 and data_node and not service.has_not_opened(name):
                     self.label_copy(data_node, name)
+            # An unconstrained service may have left a copy on every node where it had a container.
             for task in service.tasks if spec.data and not spec.is_pinned else []:
                 for name in sorted(spec.data & {mount.name or "" for mount in task.template.mounts}):
                     node = self.swarm.node(task.node_id)
@@ -43,15 +46,19 @@ class Inventory:
         return self
 
     def label_copy(self, node: Node, name: str, is_first: bool = True) -> None:
-        """Records that a node has a usable copy of a volume or path, unless its label says so already.
-        is_first: whether the value may be HERE, which is meant for the first node that has `name`."""
+        """Labels a node as having a usable copy of the volume or path `name`. Keeps an existing label for a
+        usable copy. The label's value (the copy ID) distinguishes this copy from those on other nodes.
+
+        is_first: whether the value may be HERE, which marks the original copy.
+        """
         if not self.current(node).copy_id(name):
             self.set_data_labels(
                 node, {name: unused_copy_id(self.swarm, node, name, () if is_first else (HERE,))}
             )
 
     def label_imported_copy(self, node: Node, name: str) -> None:
-        """Records a copy that has arrived on a node, with the value that the waiting services require."""
+        """Labels a node as having the imported volume or path `name`. If the services that wait for that data
+        all require the same label value, uses that value, so that they start on this node."""
         waiting = [copy_id for other, copy_id in missing_data(self.swarm) if other == name]
         if len(waiting) == 1:
             self.label(node, key_of(name), waiting[0])
@@ -63,7 +70,8 @@ class Inventory:
         return self
 
     def label(self, node: Node, key: str, value: Optional[str]) -> None:
-        """Sets a label of a node, or removes the label if `value` is None."""
+        """Sets a node's label in memory, or removes the label if `value` is None. `save` sends the change to
+        the swarm."""
         node = self.current(node)
         if node.labels.get(key) != value:
             labels = {name: text for name, text in {**node.labels, key: value}.items() if text is not None}

@@ -13,7 +13,10 @@ from model.swarm import Node, Swarm
 
 def data_in_the_way(swarm: Swarm, node: Node, leaves_first: bool = False) -> str:
     """Returns the end of the error message "NODE stays in the swarm, as ...". The text lists the data that
-    would be lost with the node, and the possible fixes. Returns an empty string if the node may leave."""
+    would be lost with the node, and the possible fixes. Returns an empty string if the node may leave.
+
+    leaves_first: whether the node leaves before its replacement joins.
+    """
     names = protected_data(swarm, node)
     if not names:
         return ""
@@ -76,6 +79,7 @@ def tied_services(swarm: Swarm, node: Node, leaves_first: bool) -> list[str]:
         return []
 
     others = [other for other in swarm.nodes if other is not node and not other.is_retiring]
+    # Simulate the replacement, which has the same labels, but another ID and hostname.
     if leaves_first:
         others.append(replace(node, id="new", hostname="new"))
 
@@ -92,6 +96,7 @@ def successors(swarm: Swarm, node: Node) -> list[Node]:
     """Returns the nodes that replace `node`: newer nodes with the same pool and number, in any revision."""
 
     def pool_positions(name: str) -> set[str]:
+        # The name itself, and each prefix that ends in a number: "web-1-b" gives "web-1-b" and "web-1".
         return {name[: number.end()] for number in re.finditer(r"-\d+(?=-|$)", name)} | {name} - {""}
 
     newer = (other for other in swarm.nodes if other.created_at > node.created_at and not other.is_retiring)

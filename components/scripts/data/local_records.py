@@ -15,7 +15,8 @@ ABANDONED_LIST = Path(os.environ.get("ABANDONED_LIST", "/var/lib/digitalocean-sw
 
 
 def save_abandoned(names: Sequence[str]) -> None:
-    """Replaces the list of this node's abandoned copies atomically. See data/abandoned.py."""
+    """Atomically and durably replaces the file that lists this node's outdated (abandoned) volumes and
+    paths."""
     ABANDONED_LIST.parent.mkdir(parents=True, exist_ok=True)
     # A deployment and the timer may write at the same time.
     temporary = ABANDONED_LIST.with_suffix(f".{os.urandom(6).hex()}")
@@ -36,8 +37,13 @@ def save_abandoned(names: Sequence[str]) -> None:
 
 
 def save_local_lists(node: str, labels: Mapping[str, str]) -> None:
-    """Writes the list of the volumes and paths in a manager's data labels to its disk. Lists only original
-    copies, because a new swarm would take any other copy for an original."""
+    """Writes the names of this manager's volumes and paths to a file, so that a new swarm can find the data
+    after the node labels are lost. Lists only original copies (label value HERE), because a new swarm treats
+    every listed copy as the original.
+
+    node: the manager's name, for warnings.
+    labels: the manager's node labels.
+    """
     copy_ids = {name: copy_id_in(value) for key, value in labels.items() if (name := name_in(key))}
     originals = (name for name in sorted(copy_ids) if copy_ids[name] == HERE)
     content = "".join(f"{name}\n" for name in originals).encode()

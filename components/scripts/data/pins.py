@@ -21,9 +21,12 @@ def is_of_a_stack(spec: ServiceSpec) -> bool:
 
 
 def pin_services(inventory: Inventory, chosen: Callable[[ServiceSpec], bool] = is_of_a_stack) -> None:
-    """Saves the nodes' data labels, and pins each chosen single-replica service to its current node. Adding a
-    constraint that the node already meets restarts no task. Jobs are skipped, because any update would run
-    them again."""
+    """Saves the node labels, and adds placement constraints (pins) that keep each single-replica service on
+    the node with its data. Adding a constraint that the node already meets restarts no task. Jobs are
+    skipped, because any update would run them again.
+
+    chosen: selects the services to pin.
+    """
     swarm = inventory.save().swarm
     for service in swarm.services.values():
         spec = service.spec
@@ -41,9 +44,12 @@ def pinned(swarm: Swarm, spec: ServiceSpec, node: Node) -> ServiceSpec:
 
 
 def require_pins(who: str, node_ids: Optional[set[str]] = None) -> Swarm:
-    """Ensures that a drain moves no single-replica service away from its data. Pins the services of
-    SwarmStacks, and fails if another service is not pinned. node_ids: the nodes to be drained, or None for
-    all nodes."""
+    """Ensures that a drain moves no single-replica service away from its data, and returns the swarm's state.
+    The services of SwarmStacks get placement constraints (pins) for their data's node. If any other service
+    could move, fails with the command that pins it.
+
+    node_ids: the nodes to be drained, or None for all nodes.
+    """
     inventory = take_inventory(who)
     pin_services(inventory)
     swarm = inventory.swarm
@@ -74,7 +80,11 @@ def require_pins(who: str, node_ids: Optional[set[str]] = None) -> Swarm:
 
 
 def announce_drains(who: str, swarm: Swarm, node_ids: Optional[set[str]] = None) -> None:
-    """Warns about how draining these nodes will affect the services that have data."""
+    """Warns about each service with data on the nodes to be drained. A service that is constrained (pinned)
+    to its node will be down. Unpinned replicas will move without their files.
+
+    node_ids: the nodes to be drained, or None for all nodes.
+    """
     for service in with_data(swarm, node_ids):
         spec = service.spec
         data_node = swarm.data_node(service)
@@ -94,8 +104,11 @@ def announce_drains(who: str, swarm: Swarm, node_ids: Optional[set[str]] = None)
 
 
 def with_data(swarm: Swarm, node_ids: Optional[set[str]]) -> list[Service]:
-    """Returns the services that run on these nodes and that have data, or are pinned to another service's
-    data."""
+    """Returns the services that run on these nodes, and that either write to a volume or path or are
+    constrained to a node with such data.
+
+    node_ids: None means all nodes.
+    """
     return [
         service
         for service in swarm.services.values()
@@ -113,6 +126,8 @@ def start_anew(inventory: Inventory) -> Inventory:
         swarm = inventory.swarm
         if copy_id != MEMORY and name not in swarm.may_be_deleted:
             continue
+        # Give another node the label value (`copy_id`) that the waiting services' constraints require. Docker
+        # creates the empty volume when they start there.
         node = node_for_missing(
             swarm, waiting, [node for node in swarm.nodes if name not in node.data_labels]
         )

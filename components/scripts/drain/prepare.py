@@ -20,9 +20,14 @@ PAUSED_LABEL = "digitalocean-swarm.paused"
 
 
 def prepare_drain(who: str, node_ids: Collection[str], seconds: int) -> list[str]:
-    """Waits for the one-offs on these nodes, and moves the services that can start elsewhere first. Returns
-    the reasons why the nodes must not be drained. seconds: the limit for each of the two steps."""
+    """Prepares nodes for a drain in two steps: waits for their run-once services (one-offs) to finish, and
+    moves the services that can start on another node before they stop. Returns the reasons why the nodes must
+    not be drained.
+
+    seconds: the time limit for each step.
+    """
     swarm = inspect_swarm(who)
+    # Undo a pause that an interrupted run left behind.
     for node in swarm.nodes:
         if PAUSED_LABEL in node.labels and node.id in node_ids:
             change_node(who, node.id, resumed)
@@ -48,8 +53,9 @@ def prepare_drain(who: str, node_ids: Collection[str], seconds: int) -> list[str
 
 
 def awaited_services(swarm: Swarm, node_ids: Collection[str]) -> list[str]:
-    """Returns the running one-offs, and the services that may be one-offs: they have started recently, and
-    are set not to restart."""
+    """Returns the names of the services that should finish before these nodes are drained. These are the
+    running one-offs (services that run once, such as migrations), and the services that look like one-offs,
+    because they started recently and are set not to restart."""
     undeclared = {
         name
         for name, service in swarm.services.items()
@@ -62,7 +68,7 @@ def awaited_services(swarm: Swarm, node_ids: Collection[str]) -> list[str]:
 
 @contextmanager
 def paused(who: str, node_ids: Collection[str]) -> Iterator[None]:
-    """Keeps new tasks off these nodes."""
+    """Pauses the active nodes among `node_ids` during the `with` block, so that they get no new tasks."""
 
     def pause(spec: Json) -> Json:
         if spec["Availability"] != "active":

@@ -61,8 +61,10 @@ class Relocation:
         self.spec = update_service(who, service.id, ServiceSpec.forced)
 
     def observe(self, service: Service) -> None:
-        """Counts the tasks that run steadily on other nodes, and resumes an update that the swarm has
-        paused."""
+        """Counts the tasks that run steadily on other nodes, and resumes an update that the swarm has paused.
+
+        service: the latest state of the service that is being moved.
+        """
         self.service, now = service, time.monotonic()
         running = [task for task in service.tasks if task.is_running and task.node_id not in self.node_ids]
         self.moved = sum(
@@ -86,7 +88,8 @@ class Relocation:
         return is_rolled_back or most_of_one_replica(failed) >= MOST_REJECTIONS
 
     def undo(self) -> None:
-        """Restores the spec of the tasks that still run, so that the swarm drops the new ones."""
+        """Reverts the forced update by restoring the service's ForceUpdate counter, and waits until the swarm
+        has stopped the new tasks. The old tasks that still run are kept."""
         count = next(task.template.force_count for task in self.before.tasks if task.is_running)
         update_service(self.who, self.service.id, lambda spec: spec.with_force_count(count))
 

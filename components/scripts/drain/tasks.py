@@ -79,11 +79,13 @@ def left_worse_off(
         task.id for service in swarm.services.values() for task in service.tasks if task.has_ended
     }
 
+    # The services that run fewer tasks than before the drain, and fewer than they should.
     def reduced() -> list[Service]:
         services = [swarm.services[name] for name in sorted(before.keys() & swarm.services.keys())]
         counts = [(service, *task_counts(swarm, service)) for service in services if swarm.is_up(node_id)]
         return [service for service, running, wanted in counts if running < min(before[service.name], wanted)]
 
+    # Of those, the services whose missing tasks should be able to run on another node.
     def worse_off() -> list[Service]:
         return [service for service in reduced() if not has_no_place(swarm, service, comes_back)]
 
@@ -120,6 +122,7 @@ def left_worse_off(
 
 
 def why_not_running(service: Service) -> str:
+    """Returns a service's last task error for a message, with advice if the image could not be pulled."""
     error = last_error(service)
     if any(task.error == error and task.lacks_its_image for task in service.tasks):
         return (
@@ -138,6 +141,7 @@ def has_no_place(swarm: Swarm, service: Service, comes_back: bool) -> bool:
     expected_reasons = f"{EXCLUDED}|{TAKEN}" if comes_back else EXCLUDED
 
     def is_excused(error: str) -> bool:
+        # The scheduler's error has the form "no suitable node (REASON; REASON)".
         _, separator, text = error.partition("no suitable node")
         reasons = filter(None, text.strip(" ()").split("; "))
         return bool(separator) and all(re.search(expected_reasons, reason) for reason in reasons)

@@ -36,8 +36,11 @@ class Upload:
         return {"missing": [name for name in names if not store.digest_of(name)]}
 
     def layer(self, diff_id: str, digest: str, size: int) -> Json:
-        """Receives a compressed layer, resuming an interrupted upload. Checks the layer's unpacked content
-        against `diff_id`, and stores the layer under that ID."""
+        """Receives a compressed image layer, resuming an interrupted upload, and verifies and stores it.
+
+        diff_id: the hash of the unpacked layer, under which the layer is stored.
+        digest, size: the hash and the length in bytes of the compressed layer.
+        """
         store.checked(diff_id, DIGEST)
         blob = store.PartialBlob(digest)
         # containerd keeps a compressed and an unpacked copy.
@@ -133,6 +136,8 @@ def respond(response: Json) -> None:
 
 
 def main() -> None:
+    """Handles an image upload: reads one JSON request from each line of stdin, and prints the response. An
+    alarm ends the process if the client stays silent for too long."""
     store.keep_files("image store")
     with open(sys.stdin.fileno(), "rb") as source:
         upload = Upload(source)

@@ -65,6 +65,7 @@ class Handler(BaseHTTPRequestHandler):
         self.end_headers()
 
     def send_blob(self, digest: str, body: BufferedIOBase, size: int) -> None:
+        """Responds with a manifest or a blob, and closes `body`. A HEAD request gets only the headers."""
         media_type = store.MANIFEST_TYPE if "/manifests/" in self.path else "application/octet-stream"
         with body:
             self.send_head(HTTPStatus.OK, media_type, size, digest)
@@ -83,6 +84,7 @@ class Handler(BaseHTTPRequestHandler):
 class EngineHandler(Handler):
     def do_GET(self) -> None:
         """Serves a manifest or a blob to this node's engine, from the local store or from a manager."""
+        # The groups are the repository (1), and either a digest (2) or a tag (3).
         match = re.fullmatch(rf"/v2/({REPOSITORY})/(?:manifests|blobs)/(?:({DIGEST})|({TAG}))", self.path)
         digest = match and (match[2] or store.digest_of(f"{match[1]}:{match[3]}"))
         was_sent = digest and (self.send_local_blob(digest) or self.relay(digest))
@@ -117,7 +119,10 @@ class MemberHandler(Handler):
 
 
 def main(client: str) -> None:
-    """Serves requests until the server has been idle for IDLE_SECONDS. client: `engine` or `members`."""
+    """Serves images on the socket that systemd passes, until the server has been idle for IDLE_SECONDS.
+
+    client: `engine` to serve this node's Docker Engine, or `members` to serve the other nodes.
+    """
     handler = {"engine": EngineHandler, "members": MemberHandler}[client]
     server = ThreadingHTTPServer(("", 0), handler, bind_and_activate=False)
     server.socket = socket.socket(fileno=FIRST_SOCKET)

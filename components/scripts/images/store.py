@@ -91,6 +91,7 @@ def mark_used(image: str) -> None:
 
 
 def require_room(size: int) -> None:
+    """Fails if writing `size` bytes would leave less than SPARE_BYTES free on the image store's disk."""
     free = shutil.disk_usage(ROOT).free
     if size + SPARE_BYTES > free:
         raise StoreError(
@@ -110,6 +111,7 @@ def hash_of(stream: BufferedIOBase) -> tuple[str, int]:
 
 
 def chunks_of(stream: BufferedIOBase, size: int) -> Iterator[bytes]:
+    """Yields the next `size` bytes of a stream in chunks, and fails if the stream ends early."""
     while size > 0:
         chunk = stream.read1(min(size, CHUNK_BYTES))
         if not chunk:
@@ -134,7 +136,11 @@ class PartialBlob:
         self.size = self.file.seek(0, os.SEEK_END)
 
     def complete(self, chunks: Iterable[bytes], resumes: bool = False) -> None:
-        """Writes the rest, and moves the file into the store if it has the right hash."""
+        """Writes the chunks to the partial file, and moves the file into the store. If the hash is wrong,
+        deletes the file and fails.
+
+        resumes: whether to append to the bytes of an earlier transfer, instead of starting again.
+        """
         with self.file:
             if not resumes:
                 self.file.truncate(0)

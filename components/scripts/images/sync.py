@@ -123,7 +123,10 @@ def share_images(who: str) -> None:
 
 def images_in_the_way(leaving: Json) -> str:
     """Copies a leaving manager's images to this manager. Returns why the leaving manager must stay, or an
-    empty string if it may leave."""
+    empty string if it may leave.
+
+    leaving: the leaving manager's node object from the Engine API.
+    """
     address = (leaving.get("ManagerStatus") or {}).get("Addr", "").rpartition(":")[0]
     if not (reachability(leaving) == "reachable" and store.is_installed()):
         return ""
@@ -135,6 +138,8 @@ def images_in_the_way(leaving: Json) -> str:
         say("image store", f"warning: no rollback can use {image.name}, which could not be copied: {error}")
 
     for image, error in errors.items():
+        # The manager must stay if it has the image, or cannot be asked. `has_image` removes an unreachable
+        # address from `responding`.
         if peers.has_image(responding, image.digest) or not responding:
             return f"its image {image.name} could not be copied: {error}. See `digitalocean-swarm status`"
     return ""

@@ -101,7 +101,11 @@ def finish_runs(who: str) -> None:
 
 def save_outcome(job: Job, run: Service, task: Task) -> None:
     """Saves a run's result in its job's history, and saves its log. Does nothing if the history no longer
-    lists that run as started."""
+    lists that run as started.
+
+    run: the temporary service that ran the job.
+    task: that service's task, which has ended.
+    """
     if str(job.history.started) != run.spec.label(STARTED_LABEL):
         return
 
@@ -170,9 +174,12 @@ def run_due_jobs(who: str, now: float) -> None:
         try:
             job = job_of(services, name)
             before = settled(job, now)
+            # `started` is the start time of the run in progress. `settled` clears it if the run's service is
+            # gone, which counts as a failure.
             if job.history.started and not before.started:
                 record_outcome(who, name, job.definition.spec.data, False)
 
+            # Advance the schedule to now. A new start time means that a run is due.
             history = before.at(job.triggers, now)
             if history.started == before.started:
                 job.state.write(asdict(history))

@@ -51,8 +51,9 @@ class Keeper:
             time.sleep(TICK_SECONDS)
 
     def tick(self, has_changed: bool) -> None:
-        """Links, collects, trims and compresses the logs once. On a full disk, any of those actions may fail,
-        and the others must still run.
+        """Does one round of log retention: hard-links the containers' log files, collects the files that
+        Docker has deleted, deletes old logs, and compresses the rest. A failed action, as on a full disk, is
+        logged and does not stop the others.
 
         has_changed: whether the containers must be listed again.
         """
@@ -117,6 +118,7 @@ def describe(container: Json) -> Optional[Origin]:
     """Returns a container's stack, service, task and creation time, or None if they do not fit a file
     name."""
     labels = container["Labels"]
+    # Docker names a task SERVICE.SLOT.TASK_ID.
     name, _, task_id = labels[TASK_LABEL].rpartition(".")
     service, _, slot = name.rpartition(".")
     # A global service has its node's ID in place of a slot.

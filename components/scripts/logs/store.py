@@ -77,7 +77,8 @@ class Store:
             self.temporary.unlink(missing_ok=True)
 
     def take_over(self) -> int:
-        """Moves the files that Docker has deleted, and returns their size."""
+        """Moves the log files that Docker has deleted to the folder of files to compress, and returns their
+        total size in bytes. Docker has deleted a file if the store's hard link is its only remaining link."""
         size = 0
         for file, status in files_in(self.linked):
             if status.st_nlink == 1:
@@ -110,6 +111,7 @@ class Store:
     def trim(self, days: int, most_bytes: int = MOST_BYTES) -> int:
         """Deletes the logs that are older than `days`. While the store exceeds its size limit, also deletes
         the oldest file of the service with the most logs. Returns that limit in bytes."""
+        # For each (stack, service): the modification time, size and path of each log file.
         files: dict[tuple[str, ...], list[tuple[float, int, Path]]] = defaultdict(list)
         for file, status in (*files_in(self.plain), *files_in(self.compressed)):
             files[origin_of(file)[:2]].append((status.st_mtime, status.st_size + BLOCK_BYTES, file))
@@ -138,7 +140,11 @@ class Store:
 
     def mark_trimmed(self, service: Sequence[str], until: float) -> None:
         """Saves the time up to which a service's logs were deleted, as the modification time of an empty
-        file."""
+        file.
+
+        service: the stack's name and the service's name.
+        """
+        # The name has the format of a log file's name, STACK,SERVICE,TASK,CREATED, with two empty fields.
         marker = self.trimmed / ",".join((*service, "", ""))
         if not marker.exists() or marker.stat().st_mtime < until:
             marker.touch()

@@ -4,6 +4,7 @@ import fcntl
 
 
 def try_lock(descriptor: int, kind: int = fcntl.LOCK_EX) -> bool:
+    """Tries to lock an open file without waiting, and returns whether it got the lock."""
     try:
         fcntl.flock(descriptor, kind | fcntl.LOCK_NB)
     except BlockingIOError:

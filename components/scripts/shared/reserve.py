@@ -7,7 +7,8 @@ RESERVE_BYTES = 256 * 2**20
 
 
 def keep_reserve(docker_root: str) -> None:
-    """Creates the reserve file in Docker's data root, if the file is missing and the disk has enough room."""
+    """Creates a placeholder file in Docker's data root, which the user can delete when the disk is full. Does
+    nothing if the file exists, or if it would leave less than an eighth of the disk free."""
     path = f"{docker_root}/digitalocean-swarm-reserve"
     if os.path.exists(path) or not os.path.isdir(docker_root):
         return

@@ -20,7 +20,12 @@ Frame = tuple[int, bytes]
 
 
 def read_task_log(task_id: str, has_tty: bool = False, **query: object) -> Iterator[list[Frame]]:
-    """Yields frames as they arrive, and an empty list after each quiet second, so the caller can stop."""
+    """Streams a task's log as lists of (stream number, bytes) frames. Yields an empty list after each second
+    without output, so that the caller can stop. Raises EngineError if the engine sends an error.
+
+    has_tty: whether the task has a terminal, in which case Docker sends plain lines.
+    query: more parameters for the Engine API, such as `tail`.
+    """
     buffer = b""
     for received in response_to(f"/tasks/{task_id}/logs?{urlencode({**query, 'stdout': 1, 'stderr': 1})}"):
         frames, buffer = (split_lines if has_tty else split_frames)(buffer + received)
@@ -52,6 +57,7 @@ def response_to(path: str) -> Iterator[bytes]:
             if not received:
                 return
 
+            # Collect the HTTP headers up to the blank line, and then check the status code.
             if not head.endswith(b"\r\n\r\n"):
                 start, end, received = (head + received).partition(b"\r\n\r\n")
                 head = start + end
@@ -65,6 +71,7 @@ def split_frames(buffer: bytes) -> tuple[list[Frame], bytes]:
     """Splits Docker's multiplexed log stream. Returns the complete frames, and the remaining bytes."""
     frames = []
     offset = 0
+    # A frame's header has the stream number in byte 0, and the payload's length in bytes 4 to 7.
     while len(buffer) >= (
         end := offset + HEADER_BYTES + int.from_bytes(buffer[offset + 4 : offset + 8], "big")
     ):

@@ -22,8 +22,11 @@ from volumes.lock import locked, prepare, restart
 
 
 def export(name: str, source: str, stop: bool) -> None:
-    """Reports to the CLI which node has the data to export. stop: whether to stop the services that use the
-    data until the CLI has finished."""
+    """Tells the CLI which node has the volume or path `name`, so that the CLI can download it.
+
+    source: the hostname of the node to read from, or empty to find that node.
+    stop: whether to stop the services that use the data until the CLI reports that it is done.
+    """
     if not stop:
         node, on_disk = locate(take_inventory(COMMAND).swarm, name, source)
         writers = {writer.service or writer.name for writer in on_disk.writers}
@@ -41,6 +44,7 @@ def export(name: str, source: str, stop: bool) -> None:
             preflight.against_stopping(swarm, group), preflight.against_a_stopped_copy(group, {name: on_disk})
         )
 
+        # `due` lists the running services. They stay stopped during the `with` block.
         if group.due:
             with locked(inventory, group) as volume_lock:
                 reply({"from": node.hostname, "writers": [], "hold": volume_lock.announcement})
@@ -65,8 +69,11 @@ def against_stop(node: Node, name: str, on_disk: OnDisk) -> Iterator[str]:
 
 
 def locate(swarm: Swarm, name: str, source: str) -> tuple[Node, OnDisk]:
-    """Returns the node and the copy to export. If `source` names a node, the copy need not be recorded in
-    that node's labels."""
+    """Returns the node from which to export the volume or path `name`, and the data's state on that node's
+    disk. Raises a Refusal unless there is exactly one complete, readable copy.
+
+    source: the hostname of the node to read from, or empty to search the node labels.
+    """
     refuse_tmpfs(swarm, name)
     if is_template(name):
         raise Refusal(f"{name} is a template for volume names, not a volume; {LISTED} of its volumes")
@@ -100,8 +107,12 @@ def locate(swarm: Swarm, name: str, source: str) -> tuple[Node, OnDisk]:
 
 
 def receive(name: str, to: str, is_upload: bool = False) -> None:
-    """Chooses the node for an import, and records the data in that node's labels once the CLI has copied all
-    of it. Services that wait for the data then start. is_upload: false for a restored backup."""
+    """Runs the manager's side of an import into the volume or path `name`. Chooses a node, waits for the CLI
+    to copy the files, and labels the node, so that the services that need the data start there.
+
+    to: the hostname of the target node, or empty to choose a node.
+    is_upload: true for a user's archive, and false for a restored backup.
+    """
     with membership_lock(COMMAND):
         inventory = take_inventory(COMMAND)
         swarm = inventory.swarm
@@ -115,6 +126,7 @@ def receive(name: str, to: str, is_upload: bool = False) -> None:
         for node, value in replaced.items():
             inventory.label(node, key_of(name), value)
 
+        # Choose the node, and refuse to overwrite files that are still needed.
         target = find_node(swarm, to) if to else choose_node(swarm, inventory.swarm, name)
         on_disk = inspect_disk(target, [name])[name]
         is_leftover = target.data_labels.get(name) in (INCOMING, MOVED) and on_disk.content is Content.FILES
@@ -128,6 +140,7 @@ def receive(name: str, to: str, is_upload: bool = False) -> None:
         reply({"to": target.hostname})
         expect("go")
 
+        # Stop the services of the replaced copies, and mark the new copy as incomplete during the transfer.
         fresh_inventory = take_inventory(COMMAND)
         completed = [service for group in groups for service in prepare(fresh_inventory, group)]
         fresh_inventory.set_data_labels(target, {name: INCOMING}).save()
@@ -137,6 +150,7 @@ def receive(name: str, to: str, is_upload: bool = False) -> None:
         reply({"completed": completed})
         expect("done")
 
+        # The files have arrived: label the copy as usable, and start its services.
         inventory.label_imported_copy(target, name)
         if not is_path(name):
             inventory.label(
@@ -149,8 +163,12 @@ def receive(name: str, to: str, is_upload: bool = False) -> None:
 
 
 def replaced_data_labels(swarm: Swarm, name: str) -> Mapping[Node, Optional[str]]:
-    """Returns new label values for the existing copies that an import may replace: empty copies, and copies
-    on a node that is down and about to be removed. Refuses the import if any other copy exists."""
+    """Returns how an import changes the label of each node that already has the volume or path `name`.
+
+    A node that is down and about to be removed gets MOVED, which marks its copy as outdated.
+    A node with an empty, unused copy gets None, which removes the label.
+    Any other copy raises a Refusal.
+    """
     values: dict[Node, Optional[str]] = {}
     for node in swarm.nodes_with(name):
         if not node.is_ready and node.is_retiring:

@@ -29,7 +29,8 @@ REPEAT_SECONDS = 60
 
 
 def publish() -> None:
-    """Publishes the list of data, and reports the hosts that have any."""
+    """Writes the backup plan to the bucket, and sends the CLI the hostnames of the nodes with data to back
+    up."""
     settings = load_settings()
     keep_ownership(settings)
     plan = make_plan(COMMAND, take_inventory(COMMAND).swarm)
@@ -74,7 +75,10 @@ def follow_unit() -> bool:
 
 def list_backups(names: Sequence[str], prefix: str) -> None:
     """Sends the CLI the backups of these volumes and paths, including parent and child paths. If `names` is
-    empty, sends the backups of all data."""
+    empty, sends the backups of all data.
+
+    prefix: another cluster's prefix in the bucket, or empty for this cluster.
+    """
     history = read_history(
         COMMAND, lambda stored: not names or any(overlaps(stored, name) for name in names), prefix
     )
@@ -131,9 +135,14 @@ def swap(swaps: Sequence[Json]) -> None:
 
 
 def record_origins(origins: Sequence[Json]) -> None:
-    """Stores in the swarm which volumes and paths a restore has filled, and which jobs' output may be
-    incomplete in them. Sends the CLI the jobs that were marked as incomplete before. `Origin` in
-    commands/remote/requests.ts describes an entry."""
+    """Stores in swarm labels which volumes and paths a restore has filled. Sends the CLI the jobs whose
+    output was marked as incomplete before the restore.
+
+    Each entry of `origins` has the data's `name`, and may have these keys:
+    doubts: the jobs whose output may be incomplete in the restored files.
+    spare: describes a copy that the restore leaves under another name.
+    isPending: the files are not in place yet, so only the jobs are recorded.
+    """
     outcomes = read_outcomes(COMMAND)
     former_jobs = {
         entry["name"]: find_incomplete_jobs(outcomes_for(outcomes, entry["name"])) for entry in origins

@@ -9,6 +9,7 @@ LISTED = "`digitalocean-swarm volumes` lists the names"
 
 
 def find_node(swarm: Swarm, hostname: str) -> Node:
+    """Returns the ready node with this hostname, or raises a Refusal."""
     nodes = [node for node in swarm.nodes if node.hostname == hostname and node.is_ready]
     if not nodes:
         raise Refusal(f"{hostname} is down, or not in the swarm: bring that node back first")
@@ -16,9 +17,11 @@ def find_node(swarm: Swarm, hostname: str) -> Node:
 
 
 def find_origin(swarm: Swarm, name: str, source: str) -> Node:
-    """Returns the node to read `name` from. In order of preference: the node named by `source`, the node
-    on which services write to it, the node that had it first (label value `here`), or the only node that has
-    it. A copy that is abandoned comes last."""
+    """Returns the node from which to read the volume or path `name`. Raises a Refusal if no node has the
+    data, if several nodes are equally suitable, or if the chosen node is down.
+
+    source: the hostname that the user gave with --from, or empty to consider all nodes.
+    """
     nodes = swarm.nodes_with(name)
     if not nodes:
         raise Refusal(f"no node is known to have {name}; {LISTED}")
@@ -27,9 +30,12 @@ def find_origin(swarm: Swarm, name: str, source: str) -> Node:
         if not nodes:
             raise Refusal(f"{source} has no {name}; `digitalocean-swarm volumes` shows which node has it")
 
+    # Prefer a copy that services write to, then the original copy (labelled HERE), then any copy that has not
+    # been superseded (abandoned).
     in_use = [node for node in nodes if node in swarm.nodes_written(name)]
     current = not_abandoned(nodes, name)
-    candidates = in_use or [node for node in current if node.copy_id(name) == HERE] or current or nodes
+    originals = [node for node in current if node.copy_id(name) == HERE]
+    candidates = in_use or originals or current or nodes
     if len(candidates) > 1:
         places = " and on ".join(node.title for node in candidates)
         raise Refusal(f"there is a {name} on {places}; choose a node with --from")

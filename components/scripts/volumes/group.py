@@ -24,7 +24,8 @@ class Group:
 
     @property
     def due(self) -> list[Service]:
-        """The services that are stopped for the copy, and must be started again afterwards."""
+        """The group's running services, except those that run once and exit. They are stopped while their
+        data is copied, and must be started again afterwards."""
         return [
             service
             for service in self.services
@@ -38,8 +39,9 @@ class Group:
 
 
 def group_to_export(swarm: Swarm, node: Node, name: str) -> Group:
-    """Returns the services to stop for an export: those that write to the data, and those that are pinned to
-    it. Other services that only read the data keep running."""
+    """Returns the services to stop while the volume or path `name` is exported from a node: its running
+    writers, and the services with a placement constraint (a pin) on its node label. The group is empty if the
+    node has no label for the data, the data is disposable, or nothing writes to it."""
     copy_id = node.copy_id(name)
     if copy_id is None or is_disposable(swarm, name):
         return Group(node, {}, [])
@@ -52,8 +54,8 @@ def group_to_export(swarm: Swarm, node: Node, name: str) -> Group:
 
 
 def pinned_group(swarm: Swarm, node: Node, name: str) -> Group:
-    """Returns the services that are pinned to a node's copy of `name`. The swarm stops them when that node's
-    data label changes."""
+    """Returns the services whose placement constraints require this node's copy of the volume or path `name`.
+    The swarm stops them when the node's label for that data changes."""
     pinned = [service for service in users_of(swarm, node, name) if name in service.spec.pins]
     return Group(node, {name: node.copy_id(name) or ""}, pinned)
 
@@ -61,6 +63,7 @@ def pinned_group(swarm: Swarm, node: Node, name: str) -> Group:
 def group_to_move(swarm: Swarm, node: Node, name: str) -> Group:
     """Returns everything that must move together with `name`: the services that use it, their other volumes
     and paths on the node, the services that use those, and so on."""
+    # The node's volumes and paths, each with the value of its node label.
     copy_ids = {
         other: copy_id
         for other in node.data_labels
@@ -69,6 +72,8 @@ def group_to_move(swarm: Swarm, node: Node, name: str) -> Group:
 
     names = [name]
     services: dict[str, Service] = {}
+    # A breadth-first search: `names` grows during the loop. `pins` is the data that a service's constraints
+    # require, and `data` is the data that the service writes to.
     for linked in names:
         for service in [] if is_disposable(swarm, linked) else users_of(swarm, node, linked):
             spec = service.spec
@@ -85,7 +90,9 @@ def users_of(swarm: Swarm, node: Node, name: str) -> list[Service]:
     services, and services whose data is labelled as disposable."""
 
     def uses(service: Service) -> bool:
-        """Returns whether a service is pinned to this node's copy, or mounts the data on this node."""
+        """Returns whether a service uses the volume or path `name` on `node`. If the service has a placement
+        constraint for that data (a pin), the node's label must match it. Otherwise the service must mount the
+        data, and run or have run on the node."""
         spec = service.spec
         if name in spec.pins:
             return spec.pins[name] == node.copy_id(name)
@@ -98,16 +105,17 @@ def users_of(swarm: Swarm, node: Node, name: str) -> list[Service]:
 
 
 def would_run_again(group: Group, service: Service) -> bool:
-    """Returns whether changing the node labels that a service is pinned to would make the swarm rerun a
-    finished task. The swarm reruns a job's completed task when the task's node no longer meets the
-    constraints. It reruns another service's finished task if the constraints have changed since that task
-    ran."""
+    """Returns whether stopping the group's services for a copy would make the swarm rerun a finished task of
+    `service`. The services are stopped by changing a node label that their constraints require. A service
+    without that constraint (`lacks_pin`) gets it first."""
     spec = service.spec
+    # The swarm reruns a job after any update, and when a completed task's node stops meeting the constraints.
     if spec.mode.is_job:
         is_done = any(task.state is State.COMPLETE for task in service.replicas)
         return spec.replicas > 0 and (is_done or group.lacks_pin(service))
     if service.lifecycle is Lifecycle.SERVER or service.live_tasks:
         return False
+    # The swarm reruns another finished task if the constraints have changed since that task ran.
     return any(
         group.lacks_pin(service) or task.template.constraints != spec.template.constraints
         for task in service.stopped_replicas

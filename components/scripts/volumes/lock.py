@@ -53,8 +53,9 @@ def locked(inventory: Inventory, group: Group) -> Iterator[VolumeLock]:
 
 
 def prepare(inventory: Inventory, group: Group) -> list[str]:
-    """Pins a group's services, so that a change of the node's data labels will stop them. Returns the
-    completed one-offs, which it scales to 0 so that they do not run again."""
+    """Constrains a group's services to the node labels of their data, so that changing those labels will stop
+    them. Scales to 0 the services that have run to completion and would otherwise run again, and returns
+    their names."""
     completed = [service.name for service in group.services if would_run_again(group, service)]
     inventory.save()
     for service in group.services:
@@ -63,10 +64,15 @@ def prepare(inventory: Inventory, group: Group) -> list[str]:
 
 
 def pin(inventory: Inventory, group: Group, service: Service, is_completed: bool) -> None:
-    """Pins a service to the group's node, which restarts no task because the node already meets the
-    constraint. Scales a completed one-off to 0 in the same update."""
+    """Adds placement constraints that keep a service on the node with the group's data. That restarts no
+    task, because the node already meets the constraints.
+
+    is_completed: whether the service has run to completion. If so, the same update scales it to 0.
+    """
 
     def changed(spec: ServiceSpec) -> ServiceSpec:
+        """Returns the spec, scaled to 0 if the service has completed, and constrained to the node with its
+        data."""
         spec = without_tasks(spec) if is_completed else spec
         return (
             pinned(inventory.swarm, spec, inventory.current(group.node)) if group.lacks_pin(service) else spec
@@ -76,7 +82,8 @@ def pin(inventory: Inventory, group: Group, service: Service, is_completed: bool
 
 
 def without_tasks(spec: ServiceSpec) -> ServiceSpec:
-    """Returns the spec of a completed job or one-off, scaled to 0 so that it does not run again."""
+    """Returns the spec of a swarm job or a run-once service that has completed, scaled to 0 so that it does
+    not run again."""
     if spec.mode is Mode.REPLICATED_JOB:
         settings = {**spec.body["Mode"][spec.mode.value], "TotalCompletions": 0}
         return spec.changed(Mode={spec.mode.value: settings})

@@ -51,6 +51,7 @@ def move(name: str, to: str, source: str) -> None:
 
         if not swarm.nodes_with(name) and any(template_of(swarm, node, name) for node in swarm.nodes):
             raise Refusal(preflight.template_refusal(name))
+        # A volume that no node label or service constraint mentions may have been created by hand.
         is_lost = any(name in user.spec.pins for user in swarm.users(name))
         if not swarm.nodes_with(name) and not is_path(name) and not is_lost:
             label_if_made_by_hand(inventory, swarm, name, source)
@@ -59,6 +60,7 @@ def move(name: str, to: str, source: str) -> None:
         target = find_node(swarm, to)
         origin = target if not source and is_chosen(swarm, target, name) else find_origin(swarm, name, source)
         adopt(inventory, swarm, origin, name)
+        # If the data is already on the target, only tell the CLI which nodes have outdated copies.
         if origin is target:
             unmark_copies(COMMAND, target, [name])
             stale = [node for node in swarm.nodes if node.data_labels.get(name) in (MOVED, INCOMING)]
@@ -68,6 +70,7 @@ def move(name: str, to: str, source: str) -> None:
 
         swarm = inventory.swarm
         origin, target = find_node(swarm, origin.hostname), find_node(swarm, to)
+        # Find everything that must move together, and check that the move can succeed.
         group = group_to_move(swarm, origin, name)
         copied = check(swarm, group, target)
         if origin.is_retiring:
@@ -78,6 +81,7 @@ def move(name: str, to: str, source: str) -> None:
         reply({"from": origin.hostname, "names": copied, "uncreated": uncreated})
         expect("go")
 
+        # Stop the services while the CLI copies the files, and then start them on the target.
         inventory.set_data_labels(target, dict.fromkeys(copied, INCOMING)).save()
         with locked(inventory, group) as volume_lock:
             reply(volume_lock.announcement)
@@ -88,7 +92,10 @@ def move(name: str, to: str, source: str) -> None:
 
 def label_if_made_by_hand(inventory: Inventory, swarm: Swarm, name: str, source: str) -> None:
     """Searches the nodes for a volume that was created by hand, and records it in its node's labels. Such a
-    volume is not recorded until a service has mounted it."""
+    volume is not recorded until a service has mounted it.
+
+    source: the hostname of the only node to search, or empty for all nodes.
+    """
     nodes = [node for node in swarm.nodes if node.is_ready and source in ("", node.hostname)]
     unlabelled = (node for node in nodes if name not in node.data_labels)
     nodes_with_volume = [
@@ -101,8 +108,8 @@ def label_if_made_by_hand(inventory: Inventory, swarm: Swarm, name: str, source:
 
 
 def is_chosen(swarm: Swarm, node: Node, name: str) -> bool:
-    """Returns whether the target node already has a usable copy while no other copy is in use. The move then
-    only selects that copy, and transfers no files."""
+    """Returns whether `node` already has a usable copy of the volume or path `name`, while no other node's
+    copy is in use. A move to that node then needs to transfer no files."""
     others = [other for other in swarm.nodes_with(name) if other is not node]
     if not node.copy_id(name) or any(is_in_use(swarm, other, name) for other in others):
         return False
@@ -118,6 +125,8 @@ def adopt(inventory: Inventory, swarm: Swarm, node: Node, name: str) -> None:
     """Makes new services, and services that are waiting for the volume or path `name`, use the copy on this
     node. Also removes the prefix `held:` from the node's label values. A move adds that prefix to stop the
     services, and leaves it behind if the manager fails during the move."""
+    # A copy ID is the value of a node's label for the data. Services select a copy by requiring that value in
+    # a constraint, and new services require HERE.
     copy_ids = dict(group_to_move(swarm, node, name).copy_ids)
     missing_copy_ids = [copy_id for other, copy_id in missing_data(inventory.swarm) if other == name]
     if not is_in_use(swarm, node, name):
@@ -147,9 +156,11 @@ def check(swarm: Swarm, group: Group, target: Node) -> list[str]:
 
 
 def switch(inventory: Inventory, group: Group, target: Node, copied: Collection[str]) -> Json:
-    """Switches the services to the new copy by moving the data labels, and returns the outcome. If a service
-    fails and no service that writes the data becomes healthy on the target, the labels are moved back. Once
-    such a service is healthy, it may have written to the new copy, so the data stays on the target."""
+    """Starts a group's services on `target`, by moving the node labels that their constraints require.
+    Returns the outcome for the CLI.
+
+    copied: the volumes and paths whose files were copied to the target.
+    """
     movable = [service for service in group.due if preflight.may_run_on(target, group, service)]
     earlier_task_ids = {task.id for service in poll(movable) for task in service.tasks if task.node_id}
 
@@ -159,6 +170,8 @@ def switch(inventory: Inventory, group: Group, target: Node, copied: Collection[
 
     awaited = [service for service in movable if not was_failing(inventory.swarm, service)]
     start = await_start(target, awaited, earlier_task_ids)
+    # After a failure, move back only if no writer became healthy. A healthy writer may already have changed
+    # the new copy.
     writers = [service for service in awaited if service.spec.data & group.copy_ids.keys()]
     rolls_back = bool(start.failures) and not any(
         service.name in start.healthy for service in writers or awaited
@@ -188,7 +201,10 @@ def move_data_labels(
     inventory: Inventory, group: Group, to: Node, other: Node, copied: Collection[str]
 ) -> None:
     """Moves the data labels from the node `other` to the node `to`. The order ensures that the two nodes
-    never both match a service's constraint, and that one of them always records the data."""
+    never both match a service's constraint, and that one of them always records the data.
+
+    copied: the volumes and paths that have files. They stay labelled on `other`, as outdated copies.
+    """
     inventory.set_data_labels(
         other, {name: f"{LOCKED}{copy_id}" for name, copy_id in group.copy_ids.items()}
     ).save()
@@ -207,12 +223,19 @@ class Start:
 
 
 def await_start(node: Node, services: Sequence[Service], earlier: Collection[str]) -> Start:
-    """Waits until each service has either failed or run all its replicas on `node` for STEADY_SECONDS.
-    earlier: the IDs of the tasks from before the move, which are ignored."""
-    start, began, pending = Start(), time.monotonic(), list(services)
+    """Waits until each service has failed, has timed out, or has run all its replicas on `node` for
+    STEADY_SECONDS. Returns the services that had a healthy task, and the failures.
+
+    earlier: the IDs of the tasks from before the move, which are ignored.
+    """
+    outcome = Start()
+    began = time.monotonic()
+    pending = list(services)
     running_since: dict[str, float] = {}
     while pending:
-        now, polled, pending = time.monotonic(), poll(pending), []
+        now = time.monotonic()
+        polled = poll(pending)
+        pending = []
         for service in polled:
             tasks = [task for task in service.tasks if task.node_id == node.id and task.id not in earlier]
             running = [task for task in tasks if task.is_running]
@@ -221,15 +244,15 @@ def await_start(node: Node, services: Sequence[Service], earlier: Collection[str
             ]
 
             if steady:
-                start.healthy.add(service.name)
+                outcome.healthy.add(service.name)
             if len(steady) >= service.spec.replicas:
                 continue
             if has_given_up(service, tasks) or now - began >= START_SECONDS:
-                start.failures.append(f"{service.name}: {failure_reason(service, tasks)}")
+                outcome.failures.append(f"{service.name}: {failure_reason(service, tasks)}")
             else:
                 pending.append(service)
         time.sleep(0.5)
-    return start
+    return outcome
 
 
 def has_given_up(service: Service, tasks: Sequence[Task]) -> bool:
@@ -243,6 +266,8 @@ def has_given_up(service: Service, tasks: Sequence[Task]) -> bool:
 
 
 def failure_reason(service: Service, tasks: Sequence[Task]) -> str:
+    """Returns why a service did not start: the last exit among `tasks`, a waiting task's error, or a
+    timeout."""
     exited = [task for task in tasks if task.has_exited]
     if exited:
         return exited[-1].error or "it has exited with status 0"

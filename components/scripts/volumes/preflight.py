@@ -28,7 +28,9 @@ def refuse(*checks: Iterable[str]) -> None:
 
 
 def against_stopping(swarm: Swarm, group: Group) -> Iterator[str]:
-    """Yields the reasons why a group's services cannot be stopped safely for a copy."""
+    """Yields the reasons why a group's services cannot be stopped safely while their data is copied: the node
+    is paused, a run-once service (a one-off) would be killed, a finished service would run again, or a
+    service cannot be constrained to the node."""
     node = group.node
     if group.due and node.availability is Availability.PAUSE:
         yield f"{node.title} is paused, so the swarm would not stop its tasks: make the node active first"
@@ -48,14 +50,17 @@ def against_stopping(swarm: Swarm, group: Group) -> Iterator[str]:
 
 
 def may_be_scaled_down(service: Service) -> bool:
-    """Returns whether a one-off may be scaled to 0. That is always safe for a swarm job, because a deployment
-    runs a job even if it was scaled to 0. Any other one-off must have completed first: with 0 replicas, the
-    next deployment would assume that it has completed, and would not run it."""
+    """Returns whether a service that runs once, such as a migration, may be scaled to 0.
+
+    A swarm job always may, because a deployment runs it regardless of its scale.
+    Any other service must have completed, because the next deployment takes 0 replicas to mean that.
+    """
     return service.spec.mode.is_job or service.has_completed
 
 
 def against_pinning(swarm: Swarm, group: Group, service: Service) -> Iterator[str]:
-    """Yields a reason if a service may run on several nodes, and so cannot be pinned to the group's node."""
+    """Yields an error message if a service may run on several nodes, and so cannot be constrained (pinned) to
+    the node that has the group's data."""
     spec = service.spec
     node_ids = {task.node_id for task in service.live_tasks}
     other_nodes = [node for node in swarm.nodes if node.id in node_ids and node is not group.node]
@@ -99,6 +104,7 @@ def against_a_stopped_copy(group: Group, disk: Mapping[str, OnDisk]) -> Iterator
 
 def against_moving(group: Group) -> Iterator[str]:
     """Yields the reasons why a group's data cannot leave its node."""
+    # The user asked for the first volume or path. The others would have to move with it.
     first = next(iter(group.copy_ids))
     for name in group.data:
         title = name if name == first else f"{first} is used with {name}, which"
@@ -141,6 +147,8 @@ def against_target(swarm: Swarm, group: Group, target: Node) -> Iterator[str]:
 
 def may_run_on(node: Node, group: Group, service: Service) -> bool:
     """Returns whether a node would meet a service's constraints after receiving the group's data labels."""
+    # `pins` maps each volume or path to the node label value that the service requires. That data must either
+    # move with the group, or be on the node already.
     has_other_data = all(
         name in group.copy_ids or node.copy_id(name) == copy_id for name, copy_id in service.spec.pins.items()
     )
@@ -150,8 +158,12 @@ def may_run_on(node: Node, group: Group, service: Service) -> bool:
 def against_overwriting(
     target: Node, source: Mapping[str, OnDisk], disk: Mapping[str, OnDisk]
 ) -> Iterator[str]:
-    """Yields the reasons why the target node cannot receive the data. source and disk: the state of the data
-    on the source node and on the target node."""
+    """Yields the reasons why the target node cannot receive the data: a container writes to the destination,
+    the destination has files, or the disk lacks space.
+
+    source: the state of each volume or path on the source node.
+    disk: the state of each volume or path on the target node.
+    """
     needed: Counter[str] = Counter()
     for name, on_disk in disk.items():
         # An old or incomplete copy on the target may be overwritten, but only if the data exists on the

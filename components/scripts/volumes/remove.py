@@ -9,7 +9,11 @@ from volumes.find_nodes import LISTED, find_node
 
 
 def remove(name: str, source: str) -> None:
-    """Checks that no service uses a copy, and removes its data label once the CLI has deleted the copy."""
+    """Lets the CLI delete one node's copy of the volume or path `name`, and then removes the node's label for
+    it. Raises a Refusal if a service uses that copy. Records the deletion if no copy is left.
+
+    source: the node's hostname, or empty if only one node has the data.
+    """
     with membership_lock(COMMAND):
         inventory = take_inventory(COMMAND)
         swarm = inventory.swarm
@@ -21,6 +25,7 @@ def remove(name: str, source: str) -> None:
 
         node = find_node(swarm, nodes[0].hostname)
         for user in swarm.users(name) if node.copy_id(name) else []:
+            # A service may use this copy if its constraints select this copy, or select no copy.
             if user.spec.pins.get(name) in (None, node.copy_id(name)):
                 raise Refusal(
                     f"{user.name} uses {name}: remove that mount from the compose file, and run `pulumi up`"

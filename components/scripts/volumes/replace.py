@@ -43,8 +43,10 @@ class Users:
 
 
 def users_on(swarm: Swarm, node: Node, names: Sequence[str]) -> Users:
-    """Returns the services that mount this data on a node, grouped by how a restore stops or restarts
-    them."""
+    """Returns the services that mount this data on a node, grouped by how a restore stops or restarts them.
+
+    names: the volumes and host paths that the restore replaces.
+    """
     labelled_names = [
         name if name in node.data_labels else template_of(swarm, node, name) or name for name in names
     ]
@@ -55,6 +57,7 @@ def users_on(swarm: Swarm, node: Node, names: Sequence[str]) -> Users:
     copy_ids = {
         name: copy_id for name in node.data_labels if is_affected(name) and (copy_id := node.copy_id(name))
     }
+    # These services can be stopped by changing the node's labels for the data.
     pinned = {
         user.name: user
         for name in copy_ids
@@ -68,6 +71,7 @@ def users_on(swarm: Swarm, node: Node, names: Sequence[str]) -> Users:
         if any(map(is_affected, service.spec.mounted)) and service.lifecycle is not Lifecycle.ONE_OFF
         if any(task.node_id == node.id for task in service.live_tasks)
     ]
+    # Services that are tied to the node itself need an extra constraint to stop. The rest are only restarted.
     tied = [service for service in running if service.spec.mode.is_global or service.spec.pinned_to]
     readers = [service for service in running if service not in tied and service.name not in pinned]
     return Users(Group(node, copy_ids, list(pinned.values())), tied, readers)
@@ -109,9 +113,11 @@ def check(names: Sequence[str], places: Places) -> None:
     writers = {service.name: service for name in names for service in swarm.writers(name)}.values()
     stacks = {service.spec.stack for service in writers if not service.spec.defines_job} - {""}
     services = [service for _, service in sorted(swarm.services.items()) if service.spec.stack in stacks]
+    # After a rollback, deployments skip (hold) some run-once services, such as migrations.
     live_releases = (record for stack in stacks for record in read_releases(COMMAND, stack)[-1:])
     held_one_offs = {one_off for record in live_releases for one_off in record.hold.steps}
 
+    # The data that the same services write to, or that is inside a replaced path.
     staying = {
         other
         for service in writers
@@ -139,7 +145,10 @@ def check(names: Sequence[str], places: Places) -> None:
 
 def stop_for_swap(places: Places) -> None:
     """Stops the services that use this data until the CLI has swapped the restored files in, and then starts
-    the services again."""
+    the services again.
+
+    places: the volumes and paths to replace, by hostname.
+    """
     with membership_lock(COMMAND):
         inventory = take_inventory(COMMAND)
         users_per_node, locks = checked_users(inventory.swarm, places), {}
@@ -167,8 +176,9 @@ def stop_for_swap(places: Places) -> None:
 
 @contextmanager
 def kept_off(users: Users) -> Iterator[None]:
-    """Stops the tasks of `users.tied` on the data's node during the `with` block, by adding constraints.
-    Those constraints exclude the node only while its data is locked."""
+    """During the `with` block, stops the services that are tied to the data's node, such as global services.
+    Adds constraints that exclude the node while its labels mark the data as locked. Afterwards, removes the
+    constraints and restarts the services."""
     lock_constraints = [
         f"node.labels.{key_of(name)}!={LOCKED}{copy_id}" for name, copy_id in users.group.copy_ids.items()
     ]
