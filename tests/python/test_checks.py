@@ -117,7 +117,7 @@ def test_quorum(up, down, removed, may_fail, allows_restart):
     managers = [Node("", "", "", reachability=state) for state in ["reachable"] * up + ["unreachable"] * down]
     quorum = Quorum(managers, ["10.0.0.9:2377"] * removed)
     assert (quorum.may_fail, quorum.allows_restart) == (may_fail, allows_restart)
-    assert findings(Cluster(), quorum.removed).count("still counts for the quorum") == removed
+    assert findings(Cluster(), quorum.removed).count("still counts toward the quorum") == removed
 
 
 @pytest.mark.skipif(not shutil.which("systemd-analyze"), reason="needs systemd-analyze")

@@ -147,7 +147,7 @@ def test_an_explicit_alias_stays_and_a_container_name_is_not_shared():
     plan = cluster.deploy(stack_of("stage", {"api": routed("stage.org")}))
     assert set(aliases(cluster.services["prod_api"].spec)[INGRESS]) == {"api", "books"}
     assert not plan.refusals
-    assert "calls of the stack stage to `api` can reach prod_api" in said(plan)
+    assert "calls from the stack stage to `api` can reach prod_api" in said(plan)
 
 
 def test_a_name_that_cannot_be_removed_is_refused():
@@ -167,7 +167,7 @@ def test_a_name_on_a_network_of_the_users_stays_for_those_that_call_it():
     cluster.deploy(stack_of("infra", {"db": service(networks=both)}))
     plan = cluster.deploy(stack_of("blog", {"web": service(networks=both), "db": service()}))
     assert aliases(cluster.services["infra_db"].spec)["shared"] == ["db"]
-    assert "calls of the stack blog to `db` can reach infra_db" in said(plan)
+    assert "calls from the stack blog to `db` can reach infra_db" in said(plan)
 
 
 def traefik(cluster):

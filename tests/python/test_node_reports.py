@@ -79,4 +79,4 @@ def test_status_takes_only_the_findings_from_a_worker(swarm, capsys):
     assert "no longer listens" in answer["violations"][0]["what"]
     assert answer["files"]["warnings"][0]["what"].startswith("shop_web has a database (/a/?)")
     [note] = answer["files"]["unchecked"]
-    assert note.endswith("on n2: its answer is malformed")
+    assert note.endswith("on n2: the node's response is malformed")

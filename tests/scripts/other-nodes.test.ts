@@ -34,10 +34,10 @@ async function shopWhoseWorker(state: keyof typeof STATES, versions = [web(1)]):
 test.each([
   ["has a database", false, /warning: .*\/state\/notes.*A copy stays/],
   ["cannot save it", true, /could not be saved: disk full/],
-  ["leaves the container out", true, /web-0 is unchecked: its answer is malformed.*service rm shop_web/],
+  ["leaves the container out", true, /web-0 is unchecked: the node's response is malformed.*service rm shop_web/],
   ["is paused", true, /web-0 is unchecked: its availability is `pause`/],
-  ["is down", false, /warning: .*web-0 is unchecked: it is down/],
-  ["lacks Python", false, /warning: .*web-0 is unchecked: it lacks Python/],
+  ["is down", false, /warning: .*web-0 is unchecked: the node is down/],
+  ["lacks Python", false, /warning: .*web-0 is unchecked: the node lacks Python/],
 ] as const)("the removal of a service whose worker %s is refused: %s", async (state, isRefused, text) => {
   const shop = await shopWhoseWorker(state);
   const { code, stderr } = await shop.deploy(WITHOUT_WEB);
@@ -82,7 +82,7 @@ test("an ordinary release goes on without an answer, and leaves nothing temporar
   const { existing } = shop.host.engine.asks;
   const Name = "digitalocean-swarm-ask-killed";
   existing.set(`/services/${Name}`, { Name, Labels: { [ASKED_BY_LABEL]: `manager-0 ${2 ** 30}` } });
-  expect(await shop.release(web(2))).toMatch(/note: .*web-0 is unchecked: its answer is malformed/);
+  expect(await shop.release(web(2))).toMatch(/note: .*web-0 is unchecked: the node's response is malformed/);
   expect([...existing.keys()]).toEqual([]);
 });
 

@@ -79,7 +79,7 @@ test("neither the commit's hash nor another config ends it", async () => {
 test("`run` refuses the one-off of a failed release", async () => {
   const shop = await released(withMigrations(1));
   await shop.deploy(withMigrations(2, { command: "fails" }));
-  expect(await run(shop)).toContain("`--force` runs it anyway");
+  expect(await run(shop)).toContain("`--force` runs the one-off anyway");
 });
 
 test("new code runs its migrations while only a variable is held", async () => {

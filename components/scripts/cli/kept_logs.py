@@ -41,7 +41,7 @@ def kept_logs(
     info = ask("GET", "/info")
     store = Store(info["DockerRootDir"])
     if not store.began.exists():
-        raise Refusal("it does not keep logs yet. Run `digitalocean-swarm deploy`")
+        raise Refusal("the node does not keep logs yet. Run `digitalocean-swarm deploy`")
 
     def is_wanted(origin: Origin) -> bool:
         is_named = origin.service in names["services"] or origin.stack in names["stacks"]

@@ -41,7 +41,7 @@ def enter_network(pid: int) -> None:
     with open(f"/proc/{pid}/ns/net", "rb") as namespace:
         # `os.setns` needs Python 3.12.
         if ctypes.CDLL(None, use_errno=True).setns(namespace.fileno(), 0):
-            raise OSError(f"cannot enter its network: {os.strerror(ctypes.get_errno())}")
+            raise OSError(f"cannot enter the container's network: {os.strerror(ctypes.get_errno())}")
 
 
 def addresses_of(container: Json) -> list[str]:

@@ -71,7 +71,7 @@ def refuse_to_drop_files(swarm: Swarm, service: Service) -> None:
 def restartable(swarm: Swarm, name: str) -> Service:
     """Returns the service with this name, or raises a Refusal that says why it cannot be restarted."""
     if name not in swarm.services:
-        raise Refusal(f"{name} has just been removed")
+        raise Refusal(f"{name} has just been removed. To bring the service back, deploy its stack")
     if is_one_off(swarm.services[name]) and is_rejected(COMMAND, swarm.services[name].spec):
         raise Refusal(
             f"{name} was not restarted: it is a one-off of a release that failed or was rolled back."
@@ -115,7 +115,10 @@ def reasons_not_to_restart(swarm: Swarm, service: Service) -> Iterator[str]:
     if not nodes:
         yield "no node could start its new tasks. `digitalocean-swarm status` says why"
     if spec.data and not spec.is_pinned and len(nodes) > 1:
-        yield "it could start on a node without its data. Give it a constraint for the node that has the data"
+        yield (
+            "the service could start without its data on another node. Add a placement constraint for the"
+            " node that has the data"
+        )
     if any(task.is_running and task.template.container != spec.template.container for task in service.tasks):
         yield (
             "its last update is unfinished, so the new tasks would run a different version. Deploy the"
@@ -130,7 +133,7 @@ def keep_old_tasks(old: Service) -> str:
     if old.name not in monitor.services:
         return "The service was removed meanwhile"
 
-    logs = f"`digitalocean-swarm logs {old.name}` shows its output"
+    logs = f"`digitalocean-swarm logs {old.name}` shows the service's output"
     if not any(task.is_running and old.is_current(task) for task in monitor.services[old.name].tasks):
         return logs
     restore_service(COMMAND, old.spec)

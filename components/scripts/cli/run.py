@@ -70,7 +70,7 @@ def run(name: str, force: bool = False) -> None:
         raise Refusal(
             f"{name} was not run, because it belongs to a release that failed or was rolled back, and would"
             " repeat what that release did to your data. Deploy a fixed version, or run the live version's"
-            " command with `digitalocean-swarm exec`. `--force` runs it anyway"
+            " command with `digitalocean-swarm exec`. `--force` runs the one-off anyway"
         )
     else:
         run_one_off(services[name])
@@ -90,7 +90,7 @@ def run_one_off(service: Service) -> None:
     if service.spec.mode.is_global or service.spec.replicas > 1:
         raise Refusal(
             f"{name} has several tasks, and `run` follows only one task. To run the one-off again, change"
-            " the service and deploy"
+            " its image, command or environment in the compose file, and deploy"
         )
     update_service(COMMAND, service.id, once_more)
 

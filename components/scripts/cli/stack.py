@@ -90,7 +90,7 @@ def inspect_stack(stack: str, defaults: Optional[Settings] = None) -> LiveStack:
     live = history[-1] if history else None
     settings = live.settings if live else defaults
     if not settings:
-        raise Refusal(f"the stack {stack} has just been removed")
+        raise Refusal(f"the stack {stack} has just been removed. To bring the stack back, deploy it")
 
     configs = {config["Spec"]["Name"]: config["ID"] for config in list_objects(COMMAND, "configs")}
     swarm = replace(
@@ -168,7 +168,7 @@ def is_locked(path: str = ".") -> bool:
 
 
 def being_changed(stack: str) -> Refusal:
-    return Refusal(f"the stack {stack} is being changed. Try again when that has finished")
+    return Refusal(f"the stack {stack} is being changed. Try again when that change has finished")
 
 
 class Progress(io.StringIO):

@@ -35,7 +35,7 @@ def scan_nodes(
             scans += node_scans
             continue
 
-        reason = result if isinstance(result, NodeError) else "its answer is malformed"
+        reason = result if isinstance(result, NodeError) else "the node's response is malformed"
         is_checkable = not isinstance(result, NodeUnavailableError)
         scans += [
             Scan(target, [], f"{target.node} is unchecked: {reason}", is_checkable) for target in node_targets

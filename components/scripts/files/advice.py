@@ -59,7 +59,9 @@ def at_risk(target: ScanTarget, finding: FileFinding) -> tuple[str, str]:
 def how_to_ignore(finding: FileFinding) -> str:
     """Returns advice on how to silence the warning about these files with a label."""
     condition = (
-        f"no file that is written in {finding.folder} matters" if finding.is_merged else "they do not matter"
+        f"no file that is written in {finding.folder} matters"
+        if finding.is_merged
+        else "the files do not matter"
     )
     return f"If {condition}, add `{IGNORE_FILES_LABEL}: {finding.place}` to the service's `deploy.labels`"
 
@@ -71,14 +73,17 @@ def how_to_keep(target: ScanTarget, finding: FileFinding) -> str:
     the advice differs for a finding that covers many paths (`is_merged`), for uploads and for a database."""
     copies = "`pulumi up` then copies the files into the volume, or stops and says how to copy them"
     if not finding.must_move:
-        image_note = ". Releases then no longer update the image's own files there" * finding.has_image_files
+        image_note = (
+            ". Releases then no longer update the image's own files in that folder" * finding.has_image_files
+        )
         mount = add_mount(target.key, finding.folder, finding.kind is Kind.ANONYMOUS)
-        return f"To keep them, {mount}. {copies}{image_note}"
+        return f"To keep the files, {mount}. {copies}{image_note}"
 
     if finding.is_merged:
         return (
-            f"A volume at {finding.folder} could hide code. To keep them, mount a volume at each folder that"
-            " has only data, or make the program write to a new folder with a volume (see docs/files.md)."
+            f"A volume at {finding.folder} could hide code. To keep the files, mount a volume at each"
+            " folder that has only data, or make the program write to a new folder with a volume"
+            " (see docs/files.md)."
             f" To save the current files, run {download(target, finding.folder)}"
         )
 

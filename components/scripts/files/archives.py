@@ -100,6 +100,6 @@ def describe_archive(target: ScanTarget, finding: FileFinding) -> str:
     name = archive_name(target, finding.folder)
     command = on_node(target.node, shlex.join(["sudo", "cat", str(ARCHIVES / name)]))
     return printable(
-        f"{what}. A copy stays on the node until you delete it. To download the copy, run"
+        f"{what}. A copy stays on the node until you delete that copy. To download the copy, run"
         f" `{command} {to_file(name)}`"
     )

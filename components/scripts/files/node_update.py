@@ -43,8 +43,8 @@ def refusals(scans: Sequence[Scan]) -> list[str]:
     return errors + [
         printable(
             f"a container of {scan.subject.service} would be deleted, but {scan.error}. Run `pulumi up`"
-            f" again. If this repeats, save all its files with {download(scan.subject, '/')}, and then"
-            f" delete the container with {removal(scan.subject)}."
+            f" again. If this repeats, save all the container's files with {download(scan.subject, '/')},"
+            f" and then delete the container with {removal(scan.subject)}."
         )
         for scan in scans
         if scan.is_incomplete

@@ -57,7 +57,7 @@ def scan(targets: Sequence[ScanTarget], is_thorough: bool = False) -> list[Scan]
             pending.append(scanner)
 
     for scanner in pending:
-        scanner.result.error = f"the check of files has reached its limit of {seconds:g} s"
+        scanner.result.error = f"the file scan has reached its limit of {seconds:g} s"
         scanner.conclude()
     return [scanner.result for scanner in scanners]
 

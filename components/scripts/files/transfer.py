@@ -134,7 +134,7 @@ def fill_volume(
         if not wait_until(
             volume, stop_seconds, "its container to stop", lambda: not ContainerFiles(container).pid
         ):
-            raise FilesError("its container has not stopped")
+            raise FilesError("the old container has not stopped")
 
         files = ContainerFiles(container)
         if os.listdir(data):

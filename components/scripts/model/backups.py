@@ -81,5 +81,5 @@ def how_to_restore(swarm: Swarm, name: str) -> str:
     from a dump if backups are off."""
     importing = f"`digitalocean-swarm volumes import {shlex.quote(name)}`"
     if mode_of([service.spec for service in swarm.writers(name)], name) == OFF:
-        return f"Its backups are `off`, so load its dump ({DUMP_RECIPE}), or run {importing}"
+        return f"The backups of this data are `off`, so load a dump ({DUMP_RECIPE}), or run {importing}"
     return f"Run `digitalocean-swarm volumes restore` or {importing}"

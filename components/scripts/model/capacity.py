@@ -45,7 +45,7 @@ class Capacity:
             needed = reservations(specs, resource)
             used = reservations(present, resource)
             if needed and 0 < node.resources.get(resource, 0) < sum((needed + used).values()):
-                limit = f"is left beside {', '.join(used)}" if used else f"{node.title} has"
+                limit = f"is left over by {', '.join(used)}" if used else f"{node.title} has"
                 return f"{', '.join(needed)} would reserve more {resource_name} than {limit}"
         return ""
 

@@ -24,8 +24,8 @@ class Leak:
 
     def __str__(self) -> str:
         return (
-            f"calls of the stack {self.caller} to `{self.name}` can reach {self.service}, which has that name"
-            f" on the network {self.network}"
+            f"calls from the stack {self.caller} to `{self.name}` can reach {self.service}, which has that"
+            f" name on the network {self.network}"
         )
 
 

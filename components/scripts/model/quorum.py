@@ -44,4 +44,4 @@ class Quorum:
 
     @property
     def removed_voters(self) -> list[str]:
-        return [f"a manager that was removed, at {at}, still counts for the quorum" for at in self.removed]
+        return [f"the removed manager at {at} still counts toward the quorum" for at in self.removed]

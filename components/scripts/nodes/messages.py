@@ -52,7 +52,7 @@ def result_in(message: str, kind: Any) -> Any:
             raise CallFailedError(decode(parsed["error"], str))
         return decode(parsed["result"], kind)
     except (ValueError, TypeError, KeyError, RecursionError, OverflowError) as error:
-        raise NodeError("its answer is malformed") from error
+        raise NodeError("the node's response is malformed") from error
 
 
 def decode(value: Any, kind: Any, is_trusted: bool = False) -> Any:
@@ -115,6 +115,6 @@ class Messages:
 
         message = self.begun + line[1:].rstrip("\n")
         if len(message) > MOST_BYTES:
-            raise NodeError("its answer is too long")
+            raise NodeError("the node's response is too long")
         self.begun = message if line.startswith(PART) else ""
         return None if line.startswith(PART) else message

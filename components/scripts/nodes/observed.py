@@ -62,7 +62,7 @@ class Watch:
 
     @property
     def problem(self) -> str:
-        return self.error or ("it has stopped answering" if time.monotonic() >= self.deadline else "")
+        return self.error or ("the node has stopped responding" if time.monotonic() >= self.deadline else "")
 
     @property
     def may_restart(self) -> bool:

@@ -84,9 +84,9 @@ class NodeTask:
         service."""
         node = self.node()
         if node.availability is not Availability.ACTIVE:
-            raise NodeError(f"its availability is `{node.availability.value}`, so it starts no task")
+            raise NodeError(f"the node's availability is `{node.availability.value}`, so no task can start")
         if self.node_id in stalled:
-            raise NodeError("it starts no task")
+            raise NodeError("the node is not starting tasks")
 
         with packing:
             config = config_for(module)
@@ -104,7 +104,7 @@ class NodeTask:
         details = retry(LOG_PREFIX, lambda: ask("GET", f"/nodes/{self.node_id}"))
         # After an election, all nodes are "unknown" for a moment.
         if details["Status"]["State"] in ("down", "disconnected"):
-            raise NodeUnavailableError("it is down")
+            raise NodeUnavailableError("the node is down")
         return parse_node(details)
 
     def poll(self) -> Optional[Task]:
@@ -116,9 +116,9 @@ class NodeTask:
         )
         task = min(map(parse_task, listed), key=lambda task: task.created_at, default=None)
         if task and task.exit_code == NO_PYTHON:
-            raise NodeUnavailableError("it lacks Python 3.9 or newer")
+            raise NodeUnavailableError("the node lacks Python 3.9 or newer")
         if task and task.state is State.REJECTED:
-            raise RejectedError(f"it cannot run {task.template.image}: {printable(task.error[:200])}")
+            raise RejectedError(f"the node cannot run {task.template.image}: {printable(task.error[:200])}")
         return task
 
     def await_start(self) -> Task:
@@ -129,7 +129,7 @@ class NodeTask:
                 return task
             time.sleep(max(0.05, waited / 20))
         stalled.add(self.node_id)
-        raise NodeError(f"it has started no task within {self.start_seconds:g} s")
+        raise NodeError(f"the node did not start a task within {self.start_seconds:g} s")
 
     def read(self, task: Task) -> Iterator[str]:
         """Follows the task's log, and yields its messages. Raises NodeError if the task fails or times
@@ -155,14 +155,16 @@ class NodeTask:
         """Raises NodeError if the task was removed, or has exited without a result."""
         task = self.poll()
         if not task:
-            raise NodeError("its task was removed")
+            raise NodeError("the temporary task on the node was removed")
         # The result of a completed task may still be on its way.
         if task.has_exited and (task.has_failed or time.time() - task.state_since > START_SECONDS):
-            raise NodeError(f"it gave no answer ({last_output or printable(task.error[:200]) or 'status 0'})")
+            raise NodeError(
+                f"the node returned no result ({last_output or printable(task.error[:200]) or 'status 0'})"
+            )
 
     def check_time(self) -> None:
         if time.monotonic() - self.began > self.start_seconds + self.seconds:
-            raise NodeError(f"it gave no answer within {self.start_seconds + self.seconds:g} s")
+            raise NodeError(f"the node returned no result within {self.start_seconds + self.seconds:g} s")
 
     def spec(self, image: str, config: tuple[str, str], encoded_call: str) -> Json:
         """Returns the spec of a service that runs the call with the Python of the node's host.

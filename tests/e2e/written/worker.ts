@@ -57,8 +57,8 @@ export async function paused(stack: DirectStack): Promise<void> {
 export async function withoutPython(stack: DirectStack): Promise<void> {
   await stack.onHost("mv /usr/bin/python3 /usr/bin/python3.hidden");
   try {
-    assert.match(await stack.deploy(server()), /note: .*worker-0 is unchecked: it lacks Python/);
-    await stack.refuses(server(MOUNT), /worker-0 is unchecked: it lacks Python/);
+    assert.match(await stack.deploy(server()), /note: .*worker-0 is unchecked: the node lacks Python/);
+    await stack.refuses(server(MOUNT), /worker-0 is unchecked: the node lacks Python/);
     assert.match(await stack.deploy(WITHOUT_WEB), /warning: containers may be deleted, .*lacks Python/);
   } finally {
     await stack.onHost("mv /usr/bin/python3.hidden /usr/bin/python3");
@@ -68,15 +68,15 @@ export async function withoutPython(stack: DirectStack): Promise<void> {
 
 export async function malformedAnswer(stack: DirectStack): Promise<void> {
   await withPython(stack, `echo '={"result": 7}'`, async () => {
-    assert.match(await stack.deploy(server()), /note: .*worker-0 is unchecked: its answer is malformed/);
+    assert.match(await stack.deploy(server()), /note: .*worker-0 is unchecked: the node's response is malformed/);
     await upload(stack, "first");
-    await stack.refuses(server(MOUNT), /its answer is malformed/);
-    assert.match(await stack.fails(WITHOUT_WEB), /would be deleted, but .*its answer is malformed/);
+    await stack.refuses(server(MOUNT), /the node's response is malformed/);
+    assert.match(await stack.fails(WITHOUT_WEB), /would be deleted, but .*the node's response is malformed/);
   });
   await withPython(stack, "echo broken >&2; exit 1", async () => {
     const log = await stack.fails(WITHOUT_WEB);
     await stack.exec("web", "test -e /notes/2027/first");
-    await paste(stack.world, advised(log, /it gave no answer .* run `(.*)`/));
+    await paste(stack.world, advised(log, /the node returned no result .* run `(.*)`/));
     await stack.deploy(WITHOUT_WEB);
   });
   await assertNothingTemporary(stack.world);
@@ -94,7 +94,7 @@ export async function poweredOff(stack: DirectStack): Promise<void> {
     await becomes("down");
     await stack.refuses(server({ ...MOUNT, ...ON_MANAGER }), /worker-0 is down/);
     const log = await stack.deploy(server({ ...ON_MANAGER, environment: { RELEASE: 2 } }));
-    assert.match(log, /note: .*worker-0 is unchecked: it is down/);
+    assert.match(log, /note: .*worker-0 is unchecked: the node is down/);
     await assertNothingTemporary(world);
   } finally {
     await powerOn(world, [node]);
@@ -142,7 +142,7 @@ export async function updatedAndMoved(stack: DirectStack, cluster: Config): Prom
   const refusal = await world.upFails(updated);
   assert.deepEqual(await stack.containers("web"), [container]);
 
-  const download = advised(refusal, /File name too long.* save all its files with `([^`]*) >[^`]+`/);
+  const download = advised(refusal, /File name too long.* save all the container's files with `([^`]*) >[^`]+`/);
   await paste(world, `${download} | tar -t | grep anonymous/kept`);
   await paste(world, advised(refusal, /then delete the container with `([^`]*)`/));
   await world.onControl(
