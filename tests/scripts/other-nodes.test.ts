@@ -34,8 +34,12 @@ async function shopWhoseWorker(state: keyof typeof STATES, versions = [web(1)]):
 test.each([
   ["has a database", false, /warning: .*\/state\/notes.*A copy stays/],
   ["cannot save it", true, /could not be saved: disk full/],
-  ["leaves the container out", true, /web-0 is unchecked: the node's response is malformed.*service rm shop_web/],
-  ["is paused", true, /web-0 is unchecked: its availability is `pause`/],
+  [
+    "leaves the container out",
+    true,
+    /web-0 is unchecked: the node's response is malformed.*service rm shop_web/,
+  ],
+  ["is paused", true, /web-0 is unchecked: the node's availability is `pause`/],
   ["is down", false, /warning: .*web-0 is unchecked: the node is down/],
   ["lacks Python", false, /warning: .*web-0 is unchecked: the node lacks Python/],
 ] as const)("the removal of a service whose worker %s is refused: %s", async (state, isRefused, text) => {

@@ -122,7 +122,7 @@ describe("the next nodes", () => {
     const { code, stderr } = await roll(host, { NAMES: "m0" });
     expect([code, stderr, host.engine.changes]).toEqual([
       1,
-      expect.stringContaining("at 10.0.0.9:2377, still counts"),
+      expect.stringContaining("at 10.0.0.9:2377 still counts"),
       [],
     ]);
   });

@@ -65,7 +65,7 @@ export class Notes {
   public follow(log: string): void {
     const warning = advised(
       log,
-      new RegExp(`(${this.stack.name}_web has a database [^]*?)If they do not matter`),
+      new RegExp(`(${this.stack.name}_web has a database [^]*?)If the files do not matter`),
     );
     this.mounts = [advised(warning, /add `- (\S+)` to the `volumes` of web/)];
     this.database = /make the program use (\S+),/.exec(warning)?.[1] ?? this.database;

@@ -68,7 +68,10 @@ export async function withoutPython(stack: DirectStack): Promise<void> {
 
 export async function malformedAnswer(stack: DirectStack): Promise<void> {
   await withPython(stack, `echo '={"result": 7}'`, async () => {
-    assert.match(await stack.deploy(server()), /note: .*worker-0 is unchecked: the node's response is malformed/);
+    assert.match(
+      await stack.deploy(server()),
+      /note: .*worker-0 is unchecked: the node's response is malformed/,
+    );
     await upload(stack, "first");
     await stack.refuses(server(MOUNT), /the node's response is malformed/);
     assert.match(await stack.fails(WITHOUT_WEB), /would be deleted, but .*the node's response is malformed/);
@@ -142,7 +145,10 @@ export async function updatedAndMoved(stack: DirectStack, cluster: Config): Prom
   const refusal = await world.upFails(updated);
   assert.deepEqual(await stack.containers("web"), [container]);
 
-  const download = advised(refusal, /File name too long.* save all the container's files with `([^`]*) >[^`]+`/);
+  const download = advised(
+    refusal,
+    /File name too long.* save all the container's files with `([^`]*) >[^`]+`/,
+  );
   await paste(world, `${download} | tar -t | grep anonymous/kept`);
   await paste(world, advised(refusal, /then delete the container with `([^`]*)`/));
   await world.onControl(
