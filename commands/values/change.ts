@@ -70,7 +70,7 @@ export function setValue(start: Values, target: Target, value: string): Values {
 
   if (entries.some(entry => (values.find(entry)?.value ?? value) !== value))
     throw new CommandFailed(
-      `\${${name}} cannot change without the ${name} of other services. Name those services too`,
+      `\${${name}} cannot change unless ${name} also changes for other services. Name those services too`,
     );
   refuseSharedVariable(start, values, target);
   return receivers.length > 0 ? withoutOldCopies(values, name, entries, value) : values;
@@ -94,7 +94,7 @@ function refuseSharedVariable(start: Values, changed: Values, { name, services }
     (isVariableTargeted || changed.merged.lookUp(name) !== start.merged.lookUp(name))
   )
     throw new CommandFailed(
-      `\${${name}} is also used by ${otherServices.join(", ")}, and has one value for all. Name those services too`,
+      `\${${name}} is also used by ${otherServices.join(", ")}, and has one value for all services. Name those services too`,
     );
 }
 
@@ -156,7 +156,7 @@ export function unsetValue(start: Values, target: Target): Values {
 
   if (values === start)
     throw new CommandFailed(
-      `${name} is written in ${first.source.file ? first.source.name : "a compose file"}, which \`env\` does not edit. Remove it there`,
+      `${name} is written in ${first.source.file ? first.source.name : "a compose file"}, which \`env\` does not edit. Remove the variable from that file`,
     );
   refuseSharedVariable(start, values, target);
 

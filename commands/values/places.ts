@@ -116,7 +116,7 @@ export function whyUnfit(value: string, file: string, values: Values): string | 
 
   const isAmbiguous = /[\\\r]|\$\{/.test(value) || (/['\n]/.test(value) && /["$`]/.test(value));
   return isMounted(file, values) && isAmbiguous
-    ? `the application reads the stored ${file} itself, and libraries disagree on backslashes, carriage returns, "\${" and mixed quotes`
+    ? `the application reads the stored ${file} itself, and libraries disagree on how to parse backslashes, carriage returns, "\${" and mixed quotes`
     : undefined;
 }
 

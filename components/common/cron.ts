@@ -23,7 +23,9 @@ export function cronError(cron: string): string | undefined {
   const [, , days = [], months = []] = values;
   const hasDay = months.some(month => Math.min(...days) <= new Date(LEAP_YEAR, month, 0).getDate());
   const isAnyWeekday = /(^|,)\*(\/1)?(,|$)/.test(fields[4] ?? "");
-  return hasDay || !isAnyWeekday ? undefined : "is never due, because its months do not have that day";
+  return hasDay || !isAnyWeekday
+    ? undefined
+    : "is never due, because the given day does not exist in the given months";
 }
 
 /** Returns the numbers that each of the five fields matches, or `undefined` for an invalid field. */

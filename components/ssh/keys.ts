@@ -72,7 +72,7 @@ export function checkSsh(reader: Reader, ssh: SshOptions = {}): void {
   if (publicKeyCount !== (privateKey === undefined ? 0 : 1))
     reader.addError(
       "ssh",
-      "needs `privateKey` with `publicKey`, or `privateKey` with `existingKey`, or none of them for a generated pair",
+      "needs `privateKey` with `publicKey`, or `privateKey` with `existingKey`, or none of these arguments if you want a generated key pair",
     );
 
   const plainKeys = Object.entries({ publicKey, privateKey, existingKey }).filter(

@@ -16,7 +16,7 @@ import { groupsOf } from "./groups";
 export function checkName(name: string): void {
   if (!/^[a-z_][\w.-]*$/i.test(name) || name === "secure")
     throw new CommandFailed(
-      'write only a name, made of letters, digits, "_", "." and "-". `env set` asks for the value or reads it from stdin, so that it stays out of your shell\'s history',
+      'write only a name, made of letters, digits, "_", "." and "-". `env set` asks for the value or reads it from stdin, so that the value stays out of your shell\'s history',
     );
 }
 
@@ -54,7 +54,7 @@ export async function targetOf(
     ? `${name} is new. The services are ${values.services.join(", ")}`
     : `${name} has different values for ${groups.map(({ services }) => `(${services.join(", ")})`).join(" and ")}`;
   if (!serviceFlags && !(process.stdin.isTTY && process.stdout.isTTY))
-    throw new CommandFailed(`${problem}. Choose with --service`);
+    throw new CommandFailed(`${problem}. Choose the services with --service`);
   if (!serviceFlags) report(`${problem}.`);
 
   const services = servicesNamed(serviceFlags?.join() ?? (await prompt("Which services? ")), values);

@@ -99,7 +99,7 @@ export class ConfiguredStack {
     const bytes = encodedBytes({ ...this.all, [this.name]: { ...this.settings, ...desired } });
     if (bytes > Math.max(MAX_KIB * 1024, encodedBytes(this.all)))
       throw new CommandFailed(
-        `the configuration's \`stacks\` would exceed ${MAX_KIB} KiB, which Pulumi cannot pass to its program. Mount a large value from a local file`,
+        `the configuration's \`stacks\` would exceed ${MAX_KIB} KiB, which is more than Pulumi can pass to its program. Mount a large value from a local file`,
       );
 
     // Write only the keys that differ. Everything is encrypted, except for the variables that may be plain.
@@ -140,7 +140,7 @@ export class ConfiguredStack {
     );
     if (isInBuildArgument && !mayBePublic(name))
       throw new CommandFailed(
-        `${name} is in a build argument, which cannot be secret. Pass it with \`build.secrets\``,
+        `${name} is in a build argument, which cannot be secret. Pass the value with \`build.secrets\``,
       );
 
     return (

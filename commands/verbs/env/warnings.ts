@@ -35,7 +35,7 @@ export function warningsOf(before: Values, after: Values): string[] {
     const staleNames = oldValue && otherNamesWhere(hasOldValue);
     if (staleNames)
       warnings.add(
-        `the old value of ${name} is still in ${staleNames}. If both must match, set the new value there too`,
+        `the old value of ${name} is still in ${staleNames}. If these variables must match, update each of them with \`env set\``,
       );
 
     const brokenUrlNames =

@@ -67,7 +67,7 @@ export async function promptForBackend(
 
   while (takenNames.includes(stack)) {
     (questions.isInteractive ? say : refuse)(
-      `${withoutPassword(url)} already has the Pulumi stack ${project}/${stack}. Use its project folder, or choose another --name or --stack`,
+      `${withoutPassword(url)} already has the Pulumi stack ${project}/${stack}. Use that stack's project folder, or choose another --name or --stack`,
     );
     stack = await questions.prompt({ text: "Name of the new Pulumi stack", parse: stackName });
   }
@@ -106,7 +106,7 @@ function sharedUrlOf(url: string): string | undefined {
   const login = url.startsWith("http") ? (process.env.PULUMI_BACKEND_URL ?? savedLogin() ?? url) : url;
   if (withoutPassword(login) === login) return login;
   warn(
-    "the state's URL has a password, so it is not written into Pulumi.yaml. On other machines, set PULUMI_BACKEND_URL to that URL",
+    "the state's URL has a password, so the URL is not written into Pulumi.yaml. On other machines, set PULUMI_BACKEND_URL to that URL",
   );
   return undefined;
 }
@@ -148,7 +148,7 @@ function logIn(questions: Questions): Promise<string> {
       const url = stateUrl(typed);
       if (!/^\w+:\/\/[^.]/.test(url)) refuse("answer local, cloud, or an absolute URL such as s3://BUCKET");
       if ((process.env.PULUMI_BACKEND_URL ?? url) !== url)
-        refuse("PULUMI_BACKEND_URL names another state: unset it");
+        refuse("PULUMI_BACKEND_URL names another state: unset that variable");
 
       const flags = questions.isInteractive && url.startsWith("http") ? [] : ["--non-interactive"];
       return (await runInTerminal("pulumi", ["login", url, ...flags])) === 0

@@ -65,7 +65,7 @@ function reasonOf({ kind, reason, variable, file = "" }: ComposeError, { view }:
         : [];
       return samples.length > 0
         ? `${reason}. Copy ${samples.join(" or ")} to ${displayPath(file)}, and fill it in`
-        : `${reason}. Create it`;
+        : `${reason}. Create that file`;
     }
     default:
       return reason;

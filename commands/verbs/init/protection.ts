@@ -58,7 +58,7 @@ export async function promptForBackups(questions: Questions, state: string): Pro
       // Compare with the bucket name in the state's URL.
       if (/^\w+:\/\/([^/?]+)/.exec(state)?.[1] === name)
         (questions.isInteractive ? refuse : warn)(
-          `${name} has Pulumi's state, which the droplet could then overwrite. Use another bucket for backups, with its own key`,
+          `${name} has Pulumi's state, and the backups' key would let the droplet overwrite that state. Use another bucket for backups, with its own key`,
         );
       return name;
     },
@@ -114,7 +114,7 @@ function readBucket(typed: string): { name: string; endpoint?: string } {
     : (bucketIn(typed) ?? /^https:\/\/[^/]+\/([^/?]+)\/?$/.exec(typed)?.[1]);
   const name = nameInConsoleUrl ?? nameInAddress ?? typed.replaceAll(/^s3:\/\/|^arn:aws:s3:::|\/$/gi, "");
   if (/^(yes|y)?$|[/:]/i.test(name))
-    refuse("write only the bucket's name, such as shop-volumes. Its endpoint is the next question");
+    refuse("write only the bucket's name, such as shop-volumes. The next question asks for the endpoint");
   return {
     name,
     endpoint: nameInAddress && readEndpoint({ endpoint: typed, bucket: name }, refuse).endpoint,

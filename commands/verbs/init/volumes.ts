@@ -129,7 +129,7 @@ async function promptForRemainingVolumes(
   for (const volume of new Set(mounts.map(({ mount }) => mount.source))) {
     const uses = mounts.filter(({ mount }) => mount.source === volume);
     const where = namesOf(uses.map(({ service }) => service));
-    const what = `the volume ${volume} hides what later releases have at ${uses[0]?.mount.target}`;
+    const what = `the volume ${volume} hides the files that later images contain at ${uses[0]?.mount.target}`;
     const report = questions.mayChange ? say : warn;
     report(
       `${where}: ${what}. Keep the volume if it contains data. Remove the volume if it contains dependencies that the image installs.`,

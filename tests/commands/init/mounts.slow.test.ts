@@ -210,7 +210,7 @@ describe("after `init`", () => {
     expect(warnings).toContain("REQUIRE_LOGIN");
     expect(warnings).toContain("MAIL_API_KEY");
     expect(warnings).not.toContain("added-later");
-    expect(printed).toContain("edits of your local env files do not reach");
+    expect(printed).toContain("edits to your local env files do not reach");
   });
 });
 

@@ -13,7 +13,7 @@ export interface Value {
 }
 
 export const QUOTE_IN_FILE =
-  "this value contains a quote, and libraries disagree on a quote in an env file. Write the value into your local env file instead";
+  "this value contains a quote, and libraries disagree on how to parse quotes in an env file. Write the value into your local env file instead";
 
 export const reference = (variable: string): string => `\${${variable}}`;
 

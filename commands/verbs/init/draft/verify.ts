@@ -71,7 +71,7 @@ export function verify(draft: Draft): void {
   const unlisted = unlistedChanges(draft.original(), draft.with(), listed);
   if (unlisted.length > 0)
     refuse(
-      `nothing was written, because production would differ from your files in ${unlisted.join(", ")}. If you have edited them meanwhile, run \`init\` again. Otherwise leave out the changes to these services`,
+      `nothing was written, because production would differ from your files in ${unlisted.join(", ")}. If you have edited your files while \`init\` was running, run \`init\` again. Otherwise leave out the changes to these services`,
     );
 }
 

@@ -80,7 +80,7 @@ function suggestBuild(service: ServiceView, file: string, target?: string, isCho
   // A stage's command may also choose a profile or a database.
   const commandNote =
     !declared.command && !declared.entrypoint && commandOf(newStage) !== commandOf(stage)
-      ? `. Its command changes, so check that the new command keeps the settings that production needs:\n       from \`${commandOf(stage)}\`\n       to   \`${commandOf(newStage)}\``
+      ? `. The service's command changes, so check that the new command keeps the settings that production needs:\n       from \`${commandOf(stage)}\`\n       to   \`${commandOf(newStage)}\``
       : "";
 
   // A worker would be killed for failing the health check of the image's own command.

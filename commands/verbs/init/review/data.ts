@@ -140,7 +140,7 @@ export function* unkeptData(draft: Draft): Generator<Suggestion> {
       yield {
         where: service.name,
         what: `has no volume at ${folders.join(", ")}`,
-        fix: "If the service writes files there, each release loses them. Mount a named volume at a folder that has only such files",
+        fix: "Each release loses the files that the service writes outside a volume. Mount a named volume at each folder that contains only data",
       };
   }
 }

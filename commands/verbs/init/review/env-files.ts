@@ -168,7 +168,7 @@ function mountStoredFile(file: string, draft: Draft): { fix: string; changes: Ch
   ]);
   const targets = [...new Set(uses.map(({ target }) => target))].join(", ");
   const fix = [
-    `Mount the file read-only at ${targets} in ${namesOf(uses.map(({ service }) => service))}, which then cannot save settings in it`,
+    `Mount the file read-only at ${targets} in ${namesOf(uses.map(({ service }) => service))}. The application then cannot save settings in that file`,
   ];
 
   // Without the file in its image, `docker compose up` must still give the service these values.

@@ -244,8 +244,8 @@ export function* frozenAssets({ view }: Draft): Generator<Suggestion> {
       if (hasAssets && !refilled.some(mount => mount.source === source))
         yield {
           where: name,
-          what: `the volume ${source} gets the image's files of ${target} only in the first release`,
-          fix: "Make sure that the service copies its assets there at each start",
+          what: `the volume ${source} gets the image's files at ${target} only in the first release`,
+          fix: "Make sure that the service copies its assets into that volume at each start",
         };
     }
 }

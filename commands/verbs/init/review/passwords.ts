@@ -194,7 +194,7 @@ export function replacementOf({ server, uses }: Password, draft: Draft): Suggest
   if (!blocker) return suggestion;
   return {
     ...title,
-    fix: `This password was not replaced, because ${blocker} also contains it. Change the password there and in ${places}`,
+    fix: `This password was not replaced, because ${blocker} also contains it. Change the password by hand in that place, and in ${places}`,
   };
 }
 

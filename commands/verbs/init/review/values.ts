@@ -119,7 +119,7 @@ function rulesFor(draft: Draft, site: Site): Rule[] {
   return [
     {
       what: "sample or committed secrets",
-      fix: "Replace these secrets before the first deployment. If two services share a secret, give both the new value",
+      fix: "Replace these secrets before the first deployment. If two services share a secret, give both services the new value",
       test: setting =>
         !BUILD_VARIABLE.test(setting.name) &&
         isWeak(secretOf(setting)) &&
@@ -129,7 +129,7 @@ function rulesFor(draft: Draft, site: Site): Rule[] {
     ...RULES,
     {
       what: "local addresses",
-      fix: "Unless the service listens there, set your domain, or the address of a real service",
+      fix: "Replace each local address with your domain, or with the address of a real service. Keep an address on which the service itself listens",
       test: setting =>
         !namesSite(setting) &&
         !isDataStore(setting.service) &&

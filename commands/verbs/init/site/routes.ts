@@ -95,9 +95,9 @@ export function promptForFront(questions: Questions, view: View, proxy?: Service
   const onlyCandidate = service && !second && !isBackingService(service, view) ? first : undefined;
   const proposed = defaultFront(proxy ? [proxy] : view.services);
 
-  if (fronts.length > 1) say(`These may serve the site: ${fronts.join(", ")}.`);
+  if (fronts.length > 1) say(`These services and ports may serve the site: ${fronts.join(", ")}.`);
   return questions.prompt({
-    text: "The service and container port behind it, as SERVICE:PORT",
+    text: "The service and container port behind the domain, as SERVICE:PORT",
     flag: "service",
     byDefault: questions.isInteractive ? proposed && frontText(proposed) : onlyCandidate,
     parse: typed => readFront(typed, view),

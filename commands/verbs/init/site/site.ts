@@ -50,7 +50,7 @@ export function checkSiteFlags({ domain, service, port }: Flags, compose: Compos
       `the compose file already routes ${routedUrls.join(", ")}. Edit its \`x-ports\`, and leave out --domain and --service`,
     );
   if (port !== undefined && (domain ?? routedUrls[0]))
-    refuse("--port is for a site without a domain: leave it out");
+    refuse("--port is for a site without a domain: leave out --port");
 }
 
 /**
@@ -245,7 +245,7 @@ async function ingressOf(
   const elsewhere = `${externalHosts.join(", ")} is not in DigitalOcean's DNS`;
   if (loadBalancer)
     refuse(
-      `${elsewhere}, which a wildcard or a load balancer needs for its certificate. Add the domain there: see docs/https.md`,
+      `${elsewhere}. The certificate for a wildcard or a load balancer needs a domain that DigitalOcean hosts. Add the domain to your DigitalOcean account: see docs/https.md`,
     );
   say(`${elsewhere}. The first deployment will print the DNS records for you to create.`);
   return { ...names, dns: Dns.Elsewhere, loadBalancer };

@@ -29,7 +29,8 @@ export function promptForTlsProxy(
   const mayKeep = httpsPortOf(proxy, view)?.published === 443 && !loadBalancer && !service;
 
   say(`${proxy.name} serves HTTPS itself, which the cluster's proxy can do for you.`);
-  if (mayKeep) say("  keep: open its ports as they are. Certificates and DNS records are then up to you.");
+  if (mayKeep)
+    say("  keep: open your proxy's ports as they are. Certificates and DNS records are then up to you.");
   say("  drop: do not deploy your proxy. Choose this if it only passes requests on, and serves no files.");
   say("  http: put your proxy behind the cluster's proxy. You must then reconfigure your proxy.");
 
@@ -57,9 +58,9 @@ export function warnOfKeptProxy(name: string, host: string, draft: Draft): void 
     : [];
   const missingHostNote = texts.some(text => text.includes(host))
     ? ""
-    : ", which its configuration does not name yet";
+    : ", and the proxy's configuration does not name that domain yet";
   warn(
-    `${name} needs its own certificate for ${host}${missingHostNote}. Point that name at the address that the deployment prints, and again after each replacement of the droplet`,
+    `${name} needs its own certificate for ${host}${missingHostNote}. Point the domain at the address that the deployment prints, and again after each replacement of the droplet`,
   );
 }
 
@@ -69,6 +70,6 @@ export function warnOfKeptProxy(name: string, host: string, draft: Draft): void 
 export function warnOfPlainHttp({ service, url, target }: Route, view: View): void {
   if (httpsPortOf(service, view))
     warn(
-      `${service.name} serves HTTPS itself, but now gets plain HTTP from the cluster's proxy. Make it serve ${url} on port ${target}, without a certificate or a redirect to HTTPS. It must pass on the X-Forwarded-Proto that it gets: see "Your own proxy" in docs/production.md`,
+      `${service.name} serves HTTPS itself, but now gets plain HTTP from the cluster's proxy. Make it serve ${url} on port ${target}, without a certificate or a redirect to HTTPS. The service must pass on the X-Forwarded-Proto header: see "Your own proxy" in docs/production.md`,
     );
 }

@@ -45,14 +45,15 @@ function promptForClients(questions: Questions, password: Password, draft: Draft
   const clientsOf = (typed: string): Setting[] => {
     const settings = settingsNamed(typed, draft);
     const clients = settings.filter(({ service }) => !isDataStore(service));
-    if (clients.length === 0) refuse(`name the client too, as in SERVICE:${settings[0].name}`);
+    if (clients.length === 0)
+      refuse(`also name the service that connects to the database, as in SERVICE:${settings[0].name}`);
     if (!isOptional(typed) && ADDRESS_VARIABLE.test(settings[0].name))
       refuse("name a variable that takes only the password");
     return clients.map(client => ({ ...client, value: password.server.value }));
   };
 
   return questions.prompt({
-    text: `To generate ${password.server.name}, name the variable from which the application reads only this password (Enter leaves it)`,
+    text: `To generate ${password.server.name}, name the variable from which the application reads this password (press Enter to leave the password empty)`,
     byDefault: "",
     parse(typed) {
       if (isNone(typed)) return draft;

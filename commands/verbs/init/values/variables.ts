@@ -38,7 +38,7 @@ export async function promptForVariables(questions: Questions, draft: Draft): Pr
     );
   if (INTERNAL_SECRET.test(name) && !isSharedWithDataStore && uses.length > 0)
     say(
-      `Only ${namesOf(servicesOf(uses))} gets ${name}, so the value is probably shared with a system outside this stack. Enter the value that the other system expects.`,
+      `${name} is passed only to ${namesOf(servicesOf(uses))}, so the value is probably shared with a system outside this stack. Enter the value that the other system expects.`,
     );
 
   // Propose a random value only for a secret that nothing outside the stack needs to know.
