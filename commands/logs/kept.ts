@@ -119,7 +119,8 @@ export function missingLogNotes(
     const note = `${name} may lack lines before ${new Date(incompleteUntil * 1000).toISOString().replace(/\..*/, "Z")}, because`;
     if (!isKept)
       return `${note} Docker deletes old logs. To keep them from now on, set \`logRetention.days\``;
-    if (trimmedUntil > missingUntil) return `${note} of \`logRetention.days\` or its limit on disk`;
+    if (trimmedUntil > missingUntil)
+      return `${note} older lines have exceeded \`logRetention.days\` or the size limit on disk`;
     if (nodes.length > 0) return `${note} its nodes kept no logs until then`;
     return `${note} no node has kept any of its logs. Only the logs of stacks with the driver json-file are kept`;
   });

@@ -98,7 +98,7 @@ export function readCluster(outputs: Values): Cluster {
   ];
   if (!controlEndpoint || !privateKey || missing.length > 0)
     throw new CommandFailed(
-      `these outputs of a cluster are missing: ${missing.join(", ")}. Export these properties of \`SwarmCluster\` from your program, then deploy`,
+      `these cluster outputs are missing: ${missing.join(", ")}. Export these properties of \`SwarmCluster\` from your program, then deploy`,
     );
 
   const port = plain.map(object => object.sshPort).find(value => typeof value === "number");

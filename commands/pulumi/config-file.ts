@@ -112,7 +112,7 @@ export class ConfigFile {
   private replace(text: string): void {
     if (readFileSync(this.file, "utf8") !== this.text)
       throw new CommandFailed(
-        `${path.basename(this.file)} has changed meanwhile, so nothing was written. Run this command again`,
+        `${path.basename(this.file)} changed while this command was running, so nothing was written. Run this command again`,
       );
 
     const file = realpathSync(this.file);

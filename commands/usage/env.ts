@@ -6,7 +6,7 @@ import { collect, JSON_FLAG } from "./options";
 
 const IN_FLAG = [
   "--in <stack>",
-  "a key of `stacks`, such as shop; needed only if there are several",
+  "a key of `stacks`, such as shop; needed only if there are several stacks",
 ] as const;
 const SERVICE_FLAG = ["--service <name>", "only for this service; can be repeated", collect] as const;
 const NAME = ["<name>", "the variable's name"] as const;
@@ -34,10 +34,10 @@ export function addEnv(program: Command): void {
     .action(verb("env/env", "get"));
   env
     .command("set")
-    .description("asks for a value or reads it from stdin, and encrypts it")
+    .description("stores an encrypted value, read from a prompt or from stdin")
     .argument(...NAME)
     .option(...SERVICE_FLAG)
-    .option("--raw", "accept an empty value, and keep the line breaks after a single line")
+    .option("--raw", "accept an empty value, and keep the trailing line breaks of a one-line value")
     .option(...IN_FLAG)
     .action(verb("env/env", "set"));
   env

@@ -24,7 +24,7 @@ export function addInit(program: Command): void {
       "a file with the values of ${NAME}, instead of .env; can be repeated",
       collect,
     )
-    .option("--apply-changes", "apply all proposed changes of development settings")
+    .option("--apply-changes", "apply all proposed changes to development settings")
     .option("--no-apply-changes", "apply none of the proposed changes")
     .option("--volumes <paths>", "the folders of a removed source mount that need a volume, or `none`")
     .optionsGroup("The droplet:")
@@ -42,8 +42,8 @@ export function addInit(program: Command): void {
     .option("--registry-user <name>", "the user with which the droplet pulls private images")
     .optionsGroup("Data:")
     .option("--backup-bucket <name>", "an S3-compatible bucket for volume backups")
-    .option("--backup-endpoint <url>", "the address of the bucket's storage")
-    .option("--backup-region <name>", "the bucket's region, if its endpoint does not imply it")
+    .option("--backup-endpoint <url>", "the URL of the storage service that hosts the bucket")
+    .option("--backup-region <name>", "the bucket's region, if the endpoint does not imply a region")
     .option("--backup-access-key <id>", "the ID of the bucket's access key")
     .option("--deletion-protection", "make `pulumi destroy` fail")
     .option("--no-deletion-protection", "let `pulumi destroy` delete the cluster and its data")

@@ -44,7 +44,9 @@ export function tcpPort(text: string): number {
  */
 export function withStack(source: Source, stack = source.stack): Source {
   if ((source.stack ?? stack) !== stack)
-    throw new CommandFailed(`--stack is given twice, as "${source.stack}" and "${stack}": remove one`);
+    throw new CommandFailed(
+      `--stack is given twice, as "${source.stack}" and "${stack}": remove one of the two flags`,
+    );
   return { ...source, stack };
 }
 
@@ -57,7 +59,7 @@ export function refuseTrailingStack(verb: "exec" | "ssh", command: readonly stri
     const stack = word === "--stack" ? command[i + 1] : /^--stack=(.*)/.exec(word)?.[1];
     if (stack !== undefined && isProjectStack(stack))
       throw new CommandFailed(
-        `\`--stack ${stack}\` is part of the remote command, where it selects no Pulumi stack, so nothing was run. Move it to the front: \`digitalocean-swarm --stack ${stack} ${verb} ...\`. If it is meant for the remote command, put \`--\` directly before that command`,
+        `\`--stack ${stack}\` is part of the remote command, where it selects no Pulumi stack, so nothing was run. Move the flag to the front: \`digitalocean-swarm --stack ${stack} ${verb} ...\`. If the flag is meant for the remote command, put \`--\` directly before that command`,
       );
   }
 }

@@ -30,7 +30,7 @@ ${path.join(PACKAGE_ROOT, "docs")}`;
 
 const root: Command = new Command("digitalocean-swarm")
   .description(
-    "Deploys, inspects and manages a Docker Swarm. Run it in your Pulumi project's\nfolder, or in the folder above its deploy/.",
+    "Deploys, inspects and manages a Docker Swarm. Run it in your Pulumi project's\nfolder, or in the folder that contains deploy/.",
   )
   .version(MANIFEST.version, "--version", "print the version of this command")
   .enablePositionalOptions()
@@ -77,7 +77,7 @@ program
   )
   .option(
     "--since <time>",
-    "only lines newer than this, such as 10m, 7d or 2026-01-02T13:00 (UTC); with `logRetention`, also those of removed tasks",
+    "only lines newer than this, such as 10m, 7d or 2026-01-02T13:00 (UTC); with `logRetention`, also the lines of removed tasks",
   )
   .option("-t, --timestamps", "show the time of each line")
   .action(verb("logs"));
@@ -85,7 +85,7 @@ addEnv(program);
 program
   .command("exec")
   .summary("runs a shell or a command in a container")
-  .description("opens a shell in a task of a service, or runs a command in it")
+  .description("opens a shell in a task of a service, or runs a command in that task")
   .argument("<service>", SERVICE)
   .argument("[command...]", "the command to run instead of a shell")
   .option(...NODE_FLAG)
@@ -122,7 +122,7 @@ program
   .description(
     "returns a stack's applications to an earlier release, without a build; databases, volumes and secrets stay as they are",
   )
-  .argument("[stack]", "a stack of the swarm, such as shop; needed only if there are several")
+  .argument("[stack]", "a stack of the swarm, such as shop; needed only if there are several stacks")
   .option("--to <number>", "a number from `releases`; by default the previous version", count)
   .option(
     "--include <service>",
@@ -143,7 +143,7 @@ addVolumes(program);
 program
   .command("ssh")
   .summary("runs a shell or a command on a node")
-  .description("opens a shell on a node, or runs a command on it")
+  .description("opens a shell on a node, or runs a command on that node")
   .argument("[node]", "the node's name, such as web-1; by default a manager")
   .argument("[command...]", "the command to run instead of a shell")
   .passThroughOptions()

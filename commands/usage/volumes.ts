@@ -22,7 +22,7 @@ export function addVolumes(program: Command): void {
     .command("volumes")
     .summary("lists, backs up, restores and moves data")
     .description(
-      "lists the volumes and paths of services with their nodes; subcommands move, copy, back up and restore them",
+      "lists the volumes and paths of services with their nodes; subcommands move, copy, back up and restore the data",
     )
     .enablePositionalOptions()
     .option(...JSON_FLAG)
@@ -30,7 +30,9 @@ export function addVolumes(program: Command): void {
 
   volumes
     .command("move")
-    .description("stops the services, copies their data to another node, and starts them there")
+    .description(
+      "stops the services, copies their data to another node, and starts the services on that node",
+    )
     .argument(...NAME)
     .argument("<node>", "the target node's name or hostname")
     .option(...FROM)
@@ -61,7 +63,7 @@ export function addVolumes(program: Command): void {
     .command("remove")
     .description("deletes a volume that no service uses")
     .argument(...NAME)
-    .option(FROM[0], "the node to delete it from, if several nodes have a copy")
+    .option(FROM[0], "the node to delete the volume from, if several nodes have a copy")
     .option(...YES_FLAG)
     .action(verb(FILE, "remove"));
   addBackups(volumes);
@@ -94,7 +96,7 @@ function addBackups(volumes: Command<[], { json?: true }>): void {
     )
     .option("--at <time>", "use the last backup up to this day or time in UTC, such as 2026-12-24", parseTime)
     .option("--as <name>", "restore into this volume or path instead", NAME[2])
-    .option(FROM[0], "the node whose backups to use, if several nodes had data of this name")
+    .option(FROM[0], "the node whose backups to use, if several nodes had data with this name")
     .option(...PREFIX)
     .option(...YES_FLAG)
     .action(verb(FILE, "restore"));

@@ -59,7 +59,9 @@ export async function allowAccess(source: Source, typedAddress: string): Promise
   const stack = await readStack({ stack: source.stack });
   const tags = tagsIn(stack.state);
   if (tags.length === 0)
-    throw new CommandFailed("the stack has no cluster yet: create it from an address in `firewall.sshFrom`");
+    throw new CommandFailed(
+      "the stack has no cluster yet: create the cluster from an address in `firewall.sshFrom`",
+    );
 
   const { port } = clusterOf(source.outputs === undefined ? stack : await readStack(source));
   await revoke(api, tags, { own: true });
@@ -101,7 +103,7 @@ async function removeLeftovers(api: Api, cluster: string): Promise<void> {
   for (const { id } of leftovers) await api.remove(`firewalls/${id}`);
   print(
     leftovers.length > 0
-      ? `The stack has no cluster. Deleted the unused ${leftovers.map(({ name }) => name).join(", ")}.\n`
+      ? `The stack has no cluster. Deleted these unused firewalls: ${leftovers.map(({ name }) => name).join(", ")}.\n`
       : `The stack has no cluster, and no firewall is left from a cluster named ${cluster}.\n`,
   );
 }

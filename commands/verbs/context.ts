@@ -95,7 +95,7 @@ export async function makeTlsContext({ dockerApi }: Cluster, name: string): Prom
   checkName(name);
   if (!dockerApi)
     throw new CommandFailed(
-      "the stack has no output `dockerApi`: the Docker API is served over TLS only if `firewall.dockerApiFrom` is set. Add your address to it, or omit `--tls` to connect over SSH",
+      "the stack has no output `dockerApi`: the Docker API is served over TLS only if `firewall.dockerApiFrom` is set. Add your address to that setting, or omit `--tls` to connect over SSH",
     );
 
   const { path: dir, remove } = new PrivateFolder();

@@ -55,7 +55,7 @@ export function orphansText(orphans: readonly Orphan[], { endpoint }: Pick<Api, 
   const paragraphs = orphans
     .map(
       ({ id, name, tag }) =>
-        `${name} (${id}) has the tag ${tag} and is unknown to the stack. If a killed \`pulumi up\` left it behind, remove it with:\n` +
+        `${name} (${id}) has the tag ${tag} and is unknown to the stack. If a killed \`pulumi up\` left this droplet behind, remove the droplet with:\n` +
         `  curl -X DELETE -H "Authorization: Bearer $DIGITALOCEAN_TOKEN" ${endpoint}/v2/droplets/${id}\n`,
     )
     .join("");

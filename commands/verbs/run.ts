@@ -43,7 +43,7 @@ async function reportDismissal(manager: Manager, name: string): Promise<number> 
   const { dismissed } = await manager.response<{ dismissed: string }>();
   report(
     dismissed
-      ? `the failure of ${name} in its run of ${dismissed} is dismissed; its alert ends within three minutes`
+      ? `the failure of ${name} at ${dismissed} is dismissed; the alert ends within three minutes`
       : `${name} has no failure to dismiss`,
   );
   return 0;

@@ -57,7 +57,7 @@ test("a node that is down is not to be replaced if it has data", () => {
     node.ID === "id-of-web-0" ? engineNode("web-0", { Status: { State: "down" } }) : node,
   );
   const { findings } = reportOn(CLUSTER, found({ nodes, ...having() }, { "web-0": "timeout" }), NOW);
-  expect(findings[0]?.todo).toBe("Power on its droplet: it has data that no other node has");
+  expect(findings[0]?.todo).toBe("Power on its droplet, because this node has data that no other node has");
 });
 
 const [CURRENT, EARLIER] = ["a".repeat(64), "b".repeat(64)];

@@ -94,7 +94,7 @@ test("if the move fails, the replacement stops and says why", async () => {
 test("an unknown node or pool is named before anything is replaced", async () => {
   await expect(run("db")).rejects.toThrow(/no pool and no node "db"; choose one of manager, web, manager-0/);
   fake.write("urn:pulumi:dev::web-0", "other");
-  await expect(run("web-0")).rejects.toThrow(/no droplet of web-0: run `pulumi up --refresh`/);
+  await expect(run("web-0")).rejects.toThrow(/no droplet for web-0: run `pulumi up --refresh`/);
   expect([ups(), existsSync(PLAN_FILE)]).toEqual([[], false]);
 });
 

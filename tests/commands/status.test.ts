@@ -131,7 +131,7 @@ test.each([
       { "web-0": { ...HOST, outOfMemory: ["other"] }, "web-1": { ...HOST, outOfMemory: ["c0ffee"] } },
     ),
     "api",
-    /^api keeps failing. It ran out of memory on web-1$/,
+    /^api keeps failing. A container ran out of memory on web-1$/,
     /service ps/,
   ],
   [
@@ -219,7 +219,7 @@ The nodes run different engines: 27.0.1, 28.5.2.
 One thing is wrong:
 
   web-1 is down: its host does not respond (No route to host).
-    Power on its droplet, or replace it: \`digitalocean-swarm replace web-1\`.
+    Power on its droplet, or replace the node: \`digitalocean-swarm replace web-1\`.
 `,
   );
 });

@@ -135,7 +135,7 @@ export class Narrator implements Listener {
       ? "The deployment continues on the manager. `digitalocean-swarm rollback` stops that deployment, and the next `digitalocean-swarm deploy` takes it over."
       : this.isPreview
         ? "Nothing was changed."
-        : "What Pulumi has created stays. The next `digitalocean-swarm deploy` goes on from there.";
+        : "The resources that Pulumi has created are kept. The next `digitalocean-swarm deploy` finishes the update.";
     this.screen.paragraph(withStackFlag(advice));
   }
 

@@ -166,7 +166,7 @@ async function checkKeys(api: Api, { ssh, droplets }: Wanted): Promise<Check[]> 
     : [
         {
           what: "the account has no key that `ssh.existingKey` names",
-          todo: "`doctl compute ssh-key list` lists the account's keys",
+          todo: "Set `ssh.existingKey` to an ID or a fingerprint from `doctl compute ssh-key list`",
         },
       ];
 }

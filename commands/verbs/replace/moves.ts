@@ -36,9 +36,9 @@ export function describeMove(state: readonly StateResource[], { node, copy }: Pe
   const { name, services } = copy;
   if ((dropletOf(state, node.dropletId)?.outputs?.volumeIds as unknown[] | undefined)?.length)
     throw new CommandFailed(
-      `${node.name} has ${name} on its droplet's own disk, and the droplet is deleted before its successor is created. Move the data to another node first, and back afterwards: \`digitalocean-swarm volumes move ${name} NODE\``,
+      `${node.name} has ${name} on its local disk. That data would be lost, because a droplet with block volumes is deleted before the new droplet is created. Move the data to another node now, and move it back after the replacement: \`digitalocean-swarm volumes move ${name} NODE\``,
     );
-  return `${name} moves to the new ${node.name}${services.length > 0 ? `; ${services.join(", ")} is down while the data is copied` : ""}`;
+  return `${name} moves to the new ${node.name}${services.length > 0 ? `; these services are down while the data is copied: ${services.join(", ")}` : ""}`;
 }
 
 /** Moves data to the droplets that replace these nodes. Returns whether any data was moved. */

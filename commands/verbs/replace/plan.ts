@@ -88,7 +88,7 @@ export function newPlan(
     const droplet = resources.find(({ type, id }) => type === DROPLET && id === dropletId);
     if (!droplet)
       throw new CommandFailed(
-        `the stack has no droplet of ${name}: run \`pulumi up --refresh\`, then run this command again`,
+        `Pulumi's state has no droplet for ${name}: run \`pulumi up --refresh\`, then run this command again`,
       );
     return { name, role, dropletId, urn: droplet.urn };
   });

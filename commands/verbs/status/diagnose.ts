@@ -134,12 +134,12 @@ function nodeProblems(
   if (isLocked(host))
     return problem(
       "is locked because its Docker engine has restarted",
-      "Unlock it: `digitalocean-swarm unlock`",
+      "Unlock the manager: `digitalocean-swarm unlock`",
     );
   if ("error" in host && host.error === TOO_SLOW)
     return problem(
       `may be overloaded: ${host.error}`,
-      "Check its CPU and memory graphs in DigitalOcean's control panel, and run `digitalocean-swarm status` again. If it stays unresponsive, reboot its droplet",
+      "Check its CPU and memory graphs in DigitalOcean's control panel, and run `digitalocean-swarm status` again. If the node stays unresponsive, reboot its droplet",
     );
   if (swarm && !swarmNode)
     return problem(
@@ -156,8 +156,8 @@ function nodeProblems(
           !swarm
             ? "Power on its droplet: no node can be replaced while no manager responds"
             : hasData
-              ? "Power on its droplet: it has data that no other node has"
-              : `Power on its droplet, or replace it: \`digitalocean-swarm replace ${name}\``,
+              ? "Power on its droplet, because this node has data that no other node has"
+              : `Power on its droplet, or replace the node: \`digitalocean-swarm replace ${name}\``,
         )
       : problem(
           `does not respond to SSH (${host.error}), but is ready in the swarm`,

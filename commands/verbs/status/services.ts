@@ -9,7 +9,7 @@ import type { Cluster } from "../../pulumi/cluster";
 import { clusterOf, componentOf } from "../../pulumi/current-cluster";
 import type { Stack } from "../../pulumi/state";
 
-const MORE_MEMORY = "Raise its memory limit or the node's `size`, or look for a leak";
+const MORE_MEMORY = "Raise the service's memory limit or the node's `size`, or look for a leak";
 
 /**
  * Returns the problems that the manager has found, except unavailable nodes. If a failed container ran out of
@@ -27,7 +27,7 @@ export function failedCheckProblems({ violations }: SwarmView, { hosts }: Cluste
 
       return {
         about,
-        what: `${what}. It ran out of memory on ${node}`,
+        what: `${what}. A container ran out of memory on ${node}`,
         todo: `${MORE_MEMORY}. ${todo}`,
       };
     });

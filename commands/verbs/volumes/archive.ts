@@ -69,7 +69,9 @@ export async function exportData(
   if (source && !(await isReady(session, source))) {
     const origin = new Disk(session, source);
     const writers = await writersOn(origin, name);
-    report(`${origin.name} is not a ready node of the swarm, so ${requested} is read from its disk alone`);
+    report(
+      `${origin.name} is not a ready node of the swarm, so ${requested} is read directly from that host's disk`,
+    );
     if (stop && writers.length > 0) report(`pausing ${writers.join(", ")}`);
     return stop ? send(origin, [], writers) : send(origin, writers);
   }
@@ -109,7 +111,7 @@ async function writersOn(origin: Disk, name: string): Promise<string[]> {
     );
   if (content === "file" || (content === "device" && containers.length === 0))
     throw new CommandFailed(
-      `${name} on ${origin.name} is a single file, or a device that is not mounted. Copy it with \`digitalocean-swarm ssh ${origin.name}\``,
+      `${name} on ${origin.name} is a single file, or a device that is not mounted. Copy the data by hand with \`digitalocean-swarm ssh ${origin.name}\``,
     );
   return [...new Set(containers.filter(({ writes }) => writes).map(container => container.name))];
 }
@@ -170,5 +172,7 @@ async function* completeTar(input: Readable): AsyncGenerator<Buffer> {
     yield chunk;
   }
   if (!end.equals(Buffer.alloc(END_BYTES)))
-    throw new CommandFailed("stdin is not a complete tar archive, plain or gzipped");
+    throw new CommandFailed(
+      "stdin is not a complete tar archive, plain or gzipped. Check the file with `tar -tf`",
+    );
 }

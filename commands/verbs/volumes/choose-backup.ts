@@ -47,14 +47,14 @@ export function chooseBackup(
     throw new CommandFailed(`the backups of ${name} are off. Load its dump: ${DUMP_RECIPE}`);
   if (!newest)
     throw new CommandFailed(
-      `there is no backup of ${name}${from ? ` from ${from}` : ""}${at ? ` until ${at}` : ""} under ${prefix}; ${listHint}`,
+      `there is no backup of ${name}${from ? ` from ${from}` : ""}${at ? ` up to ${at}` : ""} under ${prefix}; ${listHint}`,
     );
 
   // Each repository has the backups of one copy of the data. Find the node that last had each copy.
   const nodes = new Set(new Map(usable.map(({ repository, node }) => [repository, node])).values());
   if (nodes.size > 1)
     throw new CommandFailed(
-      `${[...nodes].join(" and ")} each had their own ${name}: choose the node with --from`,
+      `${[...nodes].join(" and ")} each had a separate copy of ${name}: choose the node with --from`,
     );
 
   const withFiles = usable.findLast(({ size }) => size > 0) ?? newest;
@@ -151,16 +151,17 @@ export function reasonToSkip(
   const lastBackupTime = (names: readonly string[]) =>
     Math.max(...backups.filter(backup => names.includes(backup.name)).map(({ time }) => Date.parse(time)));
   if (withBackupsOff.includes(name)) return `its backups are off. Load its dump: ${DUMP_RECIPE}`;
-  if (deleted.includes(name)) return "you have deleted it. To restore this data, add its name to the command";
+  if (deleted.includes(name))
+    return "you have deleted it. To restore this data, name the volume or path in the command";
   if (isAwaited) return undefined;
 
   const isSpare = (data: string) => backups.every(backup => backup.name !== data || backup.isSpare);
   if (isSpare(name))
-    return "it is a spare copy that an earlier restore has left. To restore this data, add its name to the command";
+    return "it is a spare copy that an earlier restore has left. To restore this data, name the volume or path in the command";
 
   const expected = missing.filter(other => !deleted.includes(other) && !isSpare(other));
   const wasUnusedEarlier = lastBackupTime([name]) < lastBackupTime(expected) - DAY_MS;
   if (wasUnusedEarlier)
-    return "its backups ended earlier than the backups of the other data. To restore this data, add its name to the command";
+    return "its backups ended earlier than the backups of the other data. To restore this data, name the volume or path in the command";
   return undefined;
 }

@@ -64,7 +64,7 @@ export async function move(session: Session, name: string, to: string, from?: st
         for (const copied of names) await copy(session, copied, origin, target);
       } catch (error) {
         throw new CommandFailed(
-          `${messageOf(error)}\n${name} stays on ${origin.name}, and its services start there again`,
+          `${messageOf(error)}\n${name} stays on ${origin.name}, and the stopped services start again on that node`,
         );
       }
 
@@ -106,7 +106,7 @@ function reportOutcome(
 ): boolean {
   if (failures.length > 0) {
     const location = wentBack
-      ? `${name} stays on ${origin.name}, and its services start there again`
+      ? `${name} stays on ${origin.name}, and the stopped services start again on that node`
       : `Other services have started on the new copy, so ${name} is on ${target.name} now. The old copy stays on ${origin.name}`;
     throw new CommandFailed(
       [`not all services run on ${target.name}:`, ...failures.map(failure => `  ${failure}`), location].join(
@@ -118,7 +118,7 @@ function reportOutcome(
   report(`${name} is on ${target.name}`);
   if (excluded.length > 0)
     report(
-      `${excluded.join(", ")} stays stopped: its constraints exclude ${target.name}. Change the constraints, and deploy. The old copy stays on ${origin.name}; run this command again afterwards to remove that copy`,
+      `these services stay stopped, because their constraints exclude ${target.name}: ${excluded.join(", ")}. Change the constraints to allow that node, and deploy. The old copy stays on ${origin.name}; run this command again afterwards to remove that copy`,
     );
   return excluded.length === 0;
 }
@@ -139,7 +139,7 @@ async function removeCopy(session: Session, name: string, disk: Disk): Promise<v
   });
   if (users !== "") {
     report(
-      `the old ${name} stays on ${disk.name}, as ${users.split("\n").join(", ")} still has it mounted. Stop that container, and run this command again`,
+      `the old ${name} stays on ${disk.name}, because the volume is still mounted by ${users.split("\n").join(", ")}. Stop each container that mounts the volume, and run this command again`,
     );
     return;
   }

@@ -26,8 +26,8 @@ export async function removeData(
   const isPath = name.startsWith("/");
   session.report(
     isPath
-      ? `This ends the protection and the backups of ${name} on ${disk.name}. Its files stay.`
-      : `This deletes ${name} on ${disk.name}. Its backups stay.`,
+      ? `After this, ${name} on ${disk.name} is no longer backed up, and no longer prevents the node's removal. The files are not deleted.`
+      : `This deletes ${name} on ${disk.name}. The volume's backups are kept.`,
   );
   if (!yes && !(await confirm())) throw new CommandFailed("nothing was removed");
 
@@ -37,7 +37,7 @@ export async function removeData(
     const users = isPath ? "" : await disk.run("remove", name);
     if (users)
       throw new CommandFailed(
-        `${users.split("\n").join(", ")} has ${name} mounted: stop that container first`,
+        `${name} is mounted by ${users.split("\n").join(", ")}: first stop each container that mounts the volume`,
       );
     await manager.finish();
   });

@@ -52,7 +52,9 @@ export async function restore(
   );
   const names = [...new Set(node ? words.slice(0, -1) : words)];
   if (options.as !== undefined && names.length > 1)
-    throw new CommandFailed(`--as takes one volume, and ${names.at(-1) ?? ""} is not a node`);
+    throw new CommandFailed(
+      `--as takes one volume and an optional node, but ${names.at(-1) ?? ""} is not a node. Restore each volume with a separate command`,
+    );
 
   const list = await listBackups(session, names, options.prefix);
   if (list.errors.length > 0) throw new CommandFailed(list.errors.join("\n"));
@@ -84,7 +86,7 @@ export async function restoreMissing(session: Session, options: RestoreOptions):
     errors.push(`there is no backup under ${list.prefix}; for the backups of another cluster, add --prefix`);
   for (const name of names) {
     const reason = !missing.includes(name)
-      ? "a node has it. To replace its files, add its name to the command"
+      ? "a node already has this data. To replace the data with a backup, name the volume or path in the command"
       : reasonToSkip(list, name, missing, awaited.includes(name));
     try {
       if (reason) session.report(`${name} is skipped, because ${reason}`);
@@ -144,7 +146,7 @@ class Restore {
     for (const warning of warnings) session.report(`warning: ${warning}`);
     for (const { name, disk, backup, kept } of swaps)
       session.report(
-        `This replaces ${name} on ${disk.name} with the backup of ${backup.time} (${sizeOf(backup)}), and restarts its services. Once it is replaced, its present files are kept as ${kept}.`,
+        `This replaces ${name} on ${disk.name} with the backup of ${backup.time} (${sizeOf(backup)}), and restarts the services that use the data. The replaced files are kept as ${kept}.`,
       );
     if (swaps.length > 0 && !options.yes && !(await confirm()))
       throw new CommandFailed("nothing was restored");
@@ -179,7 +181,9 @@ class Restore {
       if ((await new Disk(this.session, hostname).inspect([name], false))[name]?.content !== "missing")
         hostsWithData.add(hostname);
     if (hostsWithData.size > 1)
-      throw new CommandFailed(`several nodes have a copy of ${name}: name the node after the volume`);
+      throw new CommandFailed(
+        `several nodes have a copy of ${name}: add a node's name after the volume's name in the command`,
+      );
 
     // If no node has the path itself, use the node that has its parent or child.
     const overlapping = copies.find(

@@ -54,7 +54,7 @@ export function archiveOutput(out: Writable): End & { readonly stdin: Writable }
       else
         next(
           new CommandFailed(
-            `the export is incomplete, because the program that reads it has exited. Check that program, or write to a file: \`${toFile("data.tar")}\``,
+            `the export is incomplete, because the program that reads the archive has exited. Check that program, or write to a file: \`${toFile("data.tar")}\``,
           ),
         );
     },

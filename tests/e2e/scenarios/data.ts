@@ -110,7 +110,7 @@ export const DATA: readonly Scenario[] = [
         await world.upFails({ ...revised, ...app("worker-0-r2") }),
         /its shop_rows is on worker-0 .*, which its constraints exclude/,
       );
-      assert.match(await moveAsAdvised(world, log), /shop_db stays stopped/);
+      assert.match(await moveAsAdvised(world, log), /services stay stopped.*: shop_db\./);
       assert.match(
         await world.upFails({ ...revised, ...app("worker-0") }),
         /its shop_rows is on worker-0-r2/,
