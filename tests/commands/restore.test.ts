@@ -37,7 +37,7 @@ function choose(changes: Partial<Backup>, options: RestoreOptions = {}): string 
 
 test("the newest backup until a time is chosen, also after a move", () => {
   expect([choose({ node: "b" }), choose({}, { at: parseTime("2026-12-01") })]).toEqual(["second", "first"]);
-  expect(() => choose({}, { at: parseTime("2026-11-30") })).toThrow("there is no backup of rows until");
+  expect(() => choose({}, { at: parseTime("2026-11-30") })).toThrow("there is no backup of rows up to");
 });
 
 test("the user chooses if the newest backup is empty, or if two nodes had their own copies", () => {
