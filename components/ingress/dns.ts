@@ -56,7 +56,7 @@ export async function zoneOf(owner: Owner, { domain, path, names }: WantedRecord
     existing.some(record => record.name === relativeName(name, zone) && /^(A|AAAA|CNAME)$/.test(record.type)),
   );
   const reason = (name: string) =>
-    `${name} already has a DNS record. If a site is live there, first move its data: see docs/migrating.md, or "The state is lost" in docs/recovery.md. Otherwise delete that record, or keep it by listing only the other names in \`ingress.records\``;
+    `${name} already has a DNS record. If a site is live at that name, first move the site's data: see docs/migrating.md, or "The state is lost" in docs/recovery.md. Otherwise delete that record, or keep it by listing only the other names in \`ingress.records\``;
   raise(
     errorPrefix,
     takenNames.map(name => ({ path: "records", reason: reason(name) })),

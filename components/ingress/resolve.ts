@@ -88,8 +88,8 @@ function checkCertificate(args: SwarmIngressArgs, reader: Reader): void {
       "is missing: DigitalOcean issues certificates only for domains in its own DNS. Upload a certificate and set its name here, or set `loadBalancer: false`",
     );
   if (!loadBalancer && certificate !== undefined)
-    reader.addError("certificate", "applies only with a load balancer: remove it");
+    reader.addError("certificate", "applies only with a load balancer: remove `certificate`");
   if (loadBalancer && letsEncrypt)
-    reader.addError("letsEncrypt", "applies only with `loadBalancer: false`: remove it");
+    reader.addError("letsEncrypt", "applies only with `loadBalancer: false`: remove `letsEncrypt`");
   integer(letsEncrypt?.retrySeconds, [10, DAY], reader.at("letsEncrypt.retrySeconds"));
 }

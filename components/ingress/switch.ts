@@ -41,7 +41,7 @@ export function interruptionOf({ turnsOn }: Switch, hasDns: boolean, retrySecond
     ? `for about ${turnsOn ? 10 : 30} s. The sites' address changes, so visitors whose DNS cache has the old address are cut off for up to ${TTL_SECONDS / 60} minutes more`
     : "until you point their A records to the new address, which `pulumi up` prints, and DNS caches have dropped the old address. Lower the records' TTL beforehand";
   const certificate = turnsOn
-    ? "The old address serves until all managers have joined, and the load balancer exists with its new certificate"
+    ? "The old address keeps working until all managers have joined and the load balancer is ready with its new certificate"
     : `The proxy also needs a new certificate for each host name. If Let's Encrypt still finds the old address, browsers show a certificate error until the next attempt, ${retrySeconds} s later`;
   return `turning the load balancer ${turnsOn ? "on" : "off"} interrupts the sites ${duration}. ${certificate}`;
 }

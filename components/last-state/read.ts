@@ -32,7 +32,7 @@ export const lastState = oncePerRun(async (): Promise<LastState> => {
     } catch (error) {
       const reasons = [...new Set([engineError, error].map(reasonOf))].join("; ");
       void log.warn(
-        `could not read the stack's last state (${reasons}). As a result, all nodes must be up, changes of \`imageCleanup\` are not applied to running nodes, and nothing checks that \`name\`, \`region\`, \`vpc\` and the other fixed settings are unchanged. ${STATE_ADVICE}`,
+        `could not read the stack's last state (${reasons}). As a result, all nodes must be up, changes to \`imageCleanup\` are not applied to running nodes, and nothing checks that \`name\`, \`region\`, \`vpc\` and the other fixed settings are unchanged. ${STATE_ADVICE}`,
       );
       return new LastState({}, reasons);
     }

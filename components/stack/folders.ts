@@ -27,8 +27,8 @@ export function describeFolders(
     if (isSource)
       warnings.push(
         former.includes(key)
-          ? `${line}, so releases do not update the code in it. ${REMOVE_SOURCE}. ${exportFirst(`${stack}_${key}`)}`
-          : `${at}: \`pulumi up\` refuses the mount of ${path}, unless it is already deployed. ${REMOVE_SOURCE}`,
+          ? `${line}, so releases do not update the code in that volume. ${REMOVE_SOURCE}. ${exportFirst(`${stack}_${key}`)}`
+          : `${at}: \`pulumi up\` refuses the mount of ${path}, unless that mount is already deployed. ${REMOVE_SOURCE}`,
       );
     else if (hasFiles) warnings.push(`${line}, which does not get the folder's local files. ${advice}`);
     else notes.push(line);

@@ -16,7 +16,7 @@ export function loginsIn(config: string, errorPrefix: string): Login[] {
     return username && password ? [{ server, username, password }] : [];
   });
   const reason =
-    "contains no registry credentials; pass the contents of a `config.json` that has them under `auths`, not one that stores its passwords in a `credsStore`";
+    "contains no registry credentials; pass the contents of a `config.json` that has the credentials under `auths`. Passwords in a `credsStore` cannot be read";
   raise(errorPrefix, logins.length === 0 ? [{ path: "dockerConfig", reason }] : []);
   return logins;
 }

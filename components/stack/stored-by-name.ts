@@ -19,7 +19,7 @@ export function fromStoredByName(stack: Tree, addError: AddError): Tree {
         if (!isLineOf(name, line))
           addError(
             `storedFiles[${JSON.stringify(file)}].${name}`,
-            `must be the whole line, as in ${name}=value. Remove it, and run \`digitalocean-swarm env set ${name}\``,
+            `must be the whole line, as in ${name}=value. Remove this entry, and run \`digitalocean-swarm env set ${name}\``,
           );
       return joinLines(lines);
     });

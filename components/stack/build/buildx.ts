@@ -70,7 +70,7 @@ export async function whyNoBuildx(): Promise<string | undefined> {
   if (succeeded) return undefined;
   return output.includes("ENOENT")
     ? "this machine has no `docker`; install Docker with buildx: https://docs.docker.com/get-started/get-docker/"
-    : "this machine's `docker` lacks buildx; install it: https://github.com/docker/buildx#installing";
+    : "this machine's `docker` lacks buildx; install buildx: https://github.com/docker/buildx#installing";
 }
 
 /** Returns whether `docker version` fails and no buildx builder is running. Returns false if Docker is not installed. */

@@ -244,7 +244,7 @@ async function requireDocker(
   raise(errorPrefix, [
     {
       path: "build",
-      reason: "Docker does not respond on this machine. Start it, and check with `docker version`",
+      reason: "Docker does not respond on this machine. Start Docker, and check with `docker version`",
     },
   ]);
 }

@@ -61,7 +61,7 @@ export function likelyPasswordsIn(name: string, { args }: Build, { passwords }: 
 
     return variable === undefined || PUBLIC_NAME.test(key)
       ? []
-      : `services.${name}.build.args.${key}: contains the value of ${variable}, which ${IN_HISTORY}. If it is a secret, pass it with \`build.secrets\``;
+      : `services.${name}.build.args.${key}: contains the value of ${variable}, which ${IN_HISTORY}. If the value is a secret, pass it with \`build.secrets\``;
   });
 }
 
@@ -100,7 +100,7 @@ export function privateFilesIn(
     .filter(pathInImage)
     .map(
       file =>
-        `services.${name}.build: the build needs ${file}, which is not committed, and which anybody who pulls the image may read. If the file contains no secret, commit it. Otherwise pass the file with \`build.secrets\``,
+        `services.${name}.build: the build needs ${file}, which is not committed. Anybody who pulls the image may be able to read that file. If the file contains no secret, commit it. Otherwise pass the file with \`build.secrets\``,
     );
 
   // Without a known COPY, the Dockerfile may not have been understood. A wildcard counts as matching any rest.
@@ -126,16 +126,16 @@ export function privateFilesIn(
   );
   const advice = [
     unmountedEnvFiles[0] &&
-      `If the application reads ${unmountedEnvFiles.join(" or ")} from its image, first add that file to the service's \`env_file\`, and mount it with \`:ro\` at its former path in the image, such as ${pathInImage(unmountedEnvFiles[0])}.`,
+      `If the application reads ${unmountedEnvFiles.join(" or ")} from the image, first add that file to the service's \`env_file\`, and mount the file with \`:ro\` where the application expects it, such as ${pathInImage(unmountedEnvFiles[0])}.`,
     secrets.some(file => isEnvFile(file) && buildMayRead(absolutePathOf(file), stage)) &&
-      "First move the values that the build needs to `build.args`.",
+      "If the build reads values from an env file, first pass those values in `build.args`.",
     `Add these lines at the end of ${ignoreFileOf(build)}:`,
   ];
 
   const lines = [...new Set([...secrets, ...dataFolders])].map(file => `\n    ${lineFor(file)}`);
   return [
     ...warnings,
-    `services.${name}.build: the build context has files with ${kinds}, which \`COPY\` can put into the image. ${advice.filter(Boolean).join(" ")}${lines.join("")}`,
+    `services.${name}.build: the build context has files with ${kinds}, and \`COPY\` can put those files into the image. ${advice.filter(Boolean).join(" ")}${lines.join("")}`,
   ];
 }
 

@@ -12,7 +12,7 @@ export function platformWarnings(service: string, build: Build): string[] {
 
       const effect =
         architecture === BUILDER_ARCHITECTURE
-          ? `the architecture of the machine that builds it, such as arm64 on Apple silicon. Unless that architecture matches ${wanted},`
+          ? `the architecture of the machine that runs the build, such as arm64 on Apple silicon. Unless that architecture matches ${wanted},`
           : `the architecture ${architecture}. On ${wanted},`;
       return `services.${service}.build: \`FROM --platform\` gives the final stage ${effect} the service's tasks fail with "exec format error". Remove \`--platform\` from \`FROM ${base}\` in the Dockerfile`;
     })

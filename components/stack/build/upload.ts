@@ -23,7 +23,8 @@ export function storeErrors(builds: Compose["builds"], cluster?: ProgramCluster)
     .filter(([, { platforms }]) => platforms.length > 1)
     .map(([name]) => ({
       path: `services.${name}.build.platforms`,
-      reason: "the cluster's image store takes one platform; keep only linux/amd64, or use a registry",
+      reason:
+        "the cluster's image store supports only one platform; keep only linux/amd64, or use a registry",
     }));
   const path = "build.repository";
   if (cluster && !cluster.ports.store)
@@ -58,7 +59,7 @@ export class Upload {
       allBuilt(this.errorPrefix, [run], () => this.build(run)).catch((error: unknown) => {
         if (!this.isSending && !this.stopper.signal.aborted)
           void log.warn(
-            `${(error as Error).message}\nThe cluster is still being set up. Fix the build meanwhile`,
+            `${(error as Error).message}\nThe cluster is still being set up. You can fix the build in the meantime`,
             this.parent,
           );
       });

@@ -50,7 +50,7 @@ export class Changes {
     const files = [...this.files].filter(file => !isCommitted(file)).map(file => path.relative(".", file));
     if (files.length === 0) return [];
     return [
-      `this release replaces deployed values with those in your uncommitted ${files.sort().join(", ")}. If you did not mean to change them, get the current values first. \`${settingPrefix}storedFiles\` gives everybody the same values: see docs/variables.md`,
+      `this release replaces deployed values with those in your uncommitted ${files.sort().join(", ")}. If you did not mean to change the deployed values, first get the current values from the person who last deployed. \`${settingPrefix}storedFiles\` gives everybody the same values: see docs/variables.md`,
     ];
   }
 

@@ -23,8 +23,8 @@ export function checkoutWarnings(folder: string, live?: Origin & Partial<LiveRel
     return [`cannot tell whether these files include ${commit}, because Git finds no repository here`];
   return [
     shallow === "true"
-      ? `cannot tell whether this checkout has ${commit}, because it is a shallow clone. Run \`git fetch --unshallow\`, or give actions/checkout \`fetch-depth: 0\``
-      : `this checkout lacks ${commit}, so this release may undo it. Run \`git pull\` first, unless that commit was rebased or squashed`,
+      ? `cannot tell whether this checkout has ${commit}, because the checkout is a shallow clone. Run \`git fetch --unshallow\`, or give actions/checkout \`fetch-depth: 0\``
+      : `this checkout lacks ${commit}, so this release may undo that commit. Run \`git pull\` first, unless that commit was rebased or squashed`,
   ];
 }
 

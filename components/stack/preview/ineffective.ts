@@ -31,7 +31,7 @@ export function changedPasswords({ file }: Compose, before: Snapshot, after: Sna
 
   return [...new Set(changed)].map(
     variable =>
-      `${variable} changes, but a database reads it only when its volume is empty. Change the password in the database too: see "A database password" in docs/recipes.md`,
+      `${variable} changes, but a database reads this variable only when its volume is empty. Change the password in the database too: see "A database password" in docs/recipes.md`,
   );
 }
 
@@ -62,6 +62,6 @@ export function unpulledLatest(
   if (names.length === 0 || (before.redeploy ?? "") !== after.redeploy) return [];
 
   return [
-    `${names.map(name => `services.${name}`).join(", ")}: the tag \`latest\` is not pulled again. To deploy its newest image, change \`${settingPrefix}redeploy\`. To avoid this warning, use a tag with a fixed version`,
+    `${names.map(name => `services.${name}`).join(", ")}: the tag \`latest\` is not pulled again. To deploy the newest image with that tag, change \`${settingPrefix}redeploy\`. To avoid this warning, use a tag with a fixed version`,
   ];
 }

@@ -65,7 +65,8 @@ export function buildsOf(
       target,
     } = build;
 
-    if (isRemote(context)) addError(`${at}.context`, "is a remote URL; clone it, and use the local folder");
+    if (isRemote(context))
+      addError(`${at}.context`, "is a remote URL; clone the repository, and use the local folder");
     const args = Object.entries(mapValues(build.args ?? {}, (value, key) => value ?? lookUp(key)));
     for (const [key, value = ""] of args) reportMarkers(value, `${at}.args.${key}`, addError);
 

@@ -85,7 +85,9 @@ function checkMounts({ volumes = [] }: Service, file: ComposeFile, addError: Add
       refuse(`a mount of type ${type} ${source ? "must not have a" : "needs a"} source`);
     for (const kind of ["volume", "bind", "tmpfs", "image"] as const)
       if (type && kind !== type && mount[kind])
-        refuse(`has options under \`${kind}\`, which do not apply to this type of mount; remove them`);
+        refuse(
+          `has options under \`${kind}\`, which do not apply to this type of mount; remove those options`,
+        );
     if (type === "bind" && source?.startsWith("/") && mount.bind?.create_host_path)
       refuse(
         "has `create_host_path`, but Swarm does not create folders on nodes; use a volume, or create the folder in `cloudInit`",

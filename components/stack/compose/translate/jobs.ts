@@ -41,7 +41,8 @@ export function withJobs(services: Tree, jobs: unknown, translation: Translation
   note("jobs", "Docker calls this key experimental, so its syntax may change");
   const jobServices = named((job, at, _, name) => {
     const { triggers, ...service } = treeOf(job);
-    if (getOwnProperty(services, name)) addError(at, "has the name of a service; rename one of them");
+    if (getOwnProperty(services, name))
+      addError(at, "has the name of a service; rename the job or the service");
     for (const key of FOR_SERVICES)
       if (getOwnProperty(service, key)) addError(`${at}.${key}`, "is only for services; remove it");
 
@@ -79,7 +80,7 @@ function triggersOf(written: unknown, at: string, { addError }: TranslationConte
   if (manual)
     addError(
       `${at}.manual`,
-      "cannot be true with a `schedule`; remove it, as a scheduled job can be run by hand too",
+      "cannot be true with a `schedule`; remove `manual`. You can still run a scheduled job manually",
     );
   if (more.length > 0)
     addError(

@@ -301,7 +301,7 @@ export class LocalMounts {
     for (const inner of this.innerVolumes(bind))
       this.translation.warn(
         list,
-        `${displayPath} is uploaded without ${inner.path}, which is a volume. If ${service} needs its files, add the mount \`${inner.path}:${inner.target}${mount.read_only ? ":ro" : ""}\``,
+        `${displayPath} is uploaded without ${inner.path}, which is a volume. If ${service} needs that volume's files, add the mount \`${inner.path}:${inner.target}${mount.read_only ? ":ro" : ""}\``,
       );
     // Mount an empty tmpfs at the folder's path, and the uploaded files on top of it. The tmpfs hides the image's own
     // files in that folder, as a bind mount would.

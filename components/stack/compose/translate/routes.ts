@@ -79,7 +79,7 @@ export class Routes {
     if (first)
       this.translation.warn(
         at,
-        `Traefik ignores ${first}${more.length > 0 ? ` and ${more.length} more` : ""} here. On a swarm it reads only \`deploy.labels\`: move the labels there if they are meant for the swarm${routes.length > 0 ? `. The routers of \`x-ports\` are ${routers.join(", ")}` : ""}`,
+        `Traefik ignores ${first}${more.length > 0 ? ` and ${more.length} more` : ""} here. On a swarm, Traefik reads only \`deploy.labels\`. Move the labels that production needs to \`deploy.labels\`${routes.length > 0 ? `. The routers of \`x-ports\` are ${routers.join(", ")}` : ""}`,
       );
     return Object.fromEntries(used);
   }

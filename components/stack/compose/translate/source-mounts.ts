@@ -113,7 +113,7 @@ export function warnOfFrozenCode(
     const volume = declared?.name ?? (declared?.external ? source : `${stack}_${source}`);
     warn(
       `services.${name}.volumes`,
-      `the volume ${source} keeps the code at ${target} as it was in the first release. ${REMOVE_SOURCE}. ${exportFirst(volume)}`,
+      `the volume ${source} keeps the code at ${target} unchanged after the first release, so new code never runs. ${REMOVE_SOURCE}. ${exportFirst(volume)}`,
     );
   }
 }

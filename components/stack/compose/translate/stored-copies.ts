@@ -59,7 +59,7 @@ export function warnOfStoredFiles(
     if (!stored.used.has(copy))
       translation.warn(
         stored.settingOf(copy),
-        `nothing reads ${copy}. Name that file in an \`env_file\`, in \`envFiles\` or as a secret's \`file\`, or remove the copy`,
+        `nothing reads ${copy}. Name that file in an \`env_file\`, in \`envFiles\` or as a secret's \`file\`, or remove this entry from \`storedFiles\``,
       );
 
   warnOfRepeatedValues(translation);
@@ -96,7 +96,7 @@ export function warnOfUnknownServices(
   for (const service of Object.keys(environment).filter(name => !serviceNames.includes(name)))
     warn(
       `environment.${service}`,
-      "the compose files have no such service. Rename or remove this key of the stack's settings",
+      "the compose files have no such service. Rename or remove this key in the stack's settings",
     );
 }
 
@@ -169,7 +169,7 @@ function warnOfMountedLines(
     if (lacking.length > 0)
       warn(
         `variables.${name}`,
-        `differs from its line in ${disk.stored.settingOf(copy)}, which is mounted unchanged. To give ${lacking.join(", ")} the value, ${setValue(name, translation, lacking)}`,
+        `differs from its line in ${disk.stored.settingOf(copy)}, and that file is mounted unchanged. To give ${lacking.join(", ")} the new value, ${setValue(name, translation, lacking)}`,
       );
   }
 }

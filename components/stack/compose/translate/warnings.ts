@@ -35,7 +35,7 @@ export function warnOfHostMounts(
     if (DOCKER_SOCKET.test(source) && !isSwarmAware(service))
       warn(
         at,
-        `through ${source} the service sees only the containers of its own node, but other services may run on other nodes. If the service is a proxy, use \`x-ports\` and the ingress instead. If it has work to do on each node, give it \`deploy.mode: global\``,
+        `through ${source} the service sees only the containers of its own node, but other services may run on other nodes. If the service is a proxy, use \`x-ports\` and the ingress instead. If the service must run on every node, set \`deploy.mode: global\``,
       );
     if (ON_EVERY_NODE.test(source) || deployed.includes(`"source":${JSON.stringify(source)}`)) continue;
 
@@ -113,6 +113,6 @@ export function warnOfPrivateFiles(name: string, service: Service, { warn }: Tra
   if (first)
     warn(
       `services.${name}`,
-      `${first.target ?? first.source}${more.length > 0 ? ` (and ${more.length} more)` : ""} belongs to user ${first.uid ?? 0}, and its mode does not let others read it. Set \`user\` to the numeric ID of the user that reads the file, which \`ps\` shows in the container. That user then owns bind-mounted files. An entry of \`secrets\` or \`configs\` needs the same \`uid\``,
+      `${first.target ?? first.source}${more.length > 0 ? ` (and ${more.length} more)` : ""} belongs to user ${first.uid ?? 0}, and other users cannot read the file. Find the numeric ID of the application's user with \`ps\` in the container. For a bind-mounted file, set the service's \`user\` to that ID. For an entry of \`secrets\` or \`configs\`, also set the entry's \`uid\` to that ID`,
     );
 }
