@@ -189,7 +189,7 @@ test.each<[string, Partial<Flags>, RegExp]>([
   ["services: { web: { imaeg: nginx } }", {}, /fix docker-compose.yml[^]*imaeg/],
   ["services: { web: { build: missing } }", {}, /missing.* does not exist/],
   ["services: { web: { image: registry.example/team/web:1 } }", {}, /set --registry-user/],
-  [BUILT.replace("build: .", "build: { platforms: [linux/amd64, linux/arm64] }"), {}, /takes one platform/],
+  [BUILT.replace("build: .", "build: { platforms: [linux/amd64, linux/arm64] }"), {}, /only one platform/],
   [BUILT.replace("build: .", 'build: ., ports: ["7948:80"]'), {}, /the image store/],
   [BUILT, { ...PUSH, domain: "example.net" }, /already routes shop.example.com/],
   [BUILT, { ...PUSH, registryUser: "you" }, /does not let you pull team\/shop/],
