@@ -76,7 +76,7 @@ function accessOf(reference: pulumi.StackReference): pulumi.Output<unknown> {
     const exported = outputs as Readonly<Record<string, unknown>>;
     if (Object.keys(exported).length === 0)
       throw new UserError(
-        `stack "${stack}" has no cluster: it was destroyed, or no update has succeeded there. Create the cluster first, or remove this stack with \`pulumi destroy\``,
+        `stack "${stack}" has no cluster: that stack was destroyed, or has never been deployed successfully. Create the cluster first, or remove the current stack with \`pulumi destroy\``,
       );
 
     const missing = ["controlEndpoint", "sshPrivateKey", "sshHostKey"].filter(name => !(name in exported));
@@ -115,7 +115,7 @@ function outputOf(
     if (value !== undefined) return value;
     return reference.name.apply((stack): never => {
       throw new UserError(
-        `stack "${stack}" has no output "${name}": it is not the stack of a cluster, or no update has succeeded there, or its program does not export the output "${name}" of \`SwarmCluster\`. If its index.js has \`briefOutputs\`, remove that option`,
+        `stack "${stack}" has no output "${name}": that stack contains no cluster, has never been deployed successfully, or does not export the output "${name}" of \`SwarmCluster\`. Export the output, and deploy that stack. If that stack's index.js has \`briefOutputs\`, remove that option`,
       );
     });
   });

@@ -175,7 +175,7 @@ export function checkSameName(
   return [
     {
       what: `the account has droplets of a cluster named "${cluster}" that this stack does not know: ${nameList}. \`pulumi up\` will create a second cluster next to them`,
-      todo: 'If the droplets belong to another stack, give this cluster another name to tell them apart. If this stack has lost its state, see "The state is lost" in docs/recovery.md',
+      todo: 'If the droplets belong to another stack, give this cluster another name to tell the clusters apart. If this stack has lost its state, see "The state is lost" in docs/recovery.md',
       isWarning: true,
     },
   ];
@@ -183,7 +183,7 @@ export function checkSameName(
 
 /** Returns the message for droplets from which the cluster's tag was removed. */
 export function withoutTag(tag: string, names: readonly string[]): string {
-  return `the tag ${tag} was removed from ${names.join(", ")}, and the firewall protects only droplets that have it`;
+  return `the tag ${tag} was removed from ${names.join(", ")}, and the firewall protects only droplets with that tag`;
 }
 
 /** Returns the problem and the fix for a node that is in a different VPC from the managers. */

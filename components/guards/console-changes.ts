@@ -114,8 +114,8 @@ export async function warnOfAddress(
 
   void log.warn(
     ip === savedAddress.ip
-      ? `the reserved IP ${ip} was unassigned from ${savedAddress.node} outside of Pulumi. This \`up\` assigns it to the node again`
-      : `the reserved IP ${savedAddress.ip} of ${savedAddress.node} was deleted outside of Pulumi, and the node gets a new one. Point your DNS records to the new IP, and run \`pulumi up\` in the stacks that use this cluster`,
+      ? `the reserved IP ${ip} was unassigned from ${savedAddress.node} outside of Pulumi. This \`up\` assigns the IP to the node again`
+      : `the reserved IP ${savedAddress.ip} of ${savedAddress.node} was deleted outside of Pulumi, and the node gets a new IP. Point your DNS records to the new IP, and run \`pulumi up\` in the stacks that use this cluster`,
     assignment,
   );
 }

@@ -23,7 +23,7 @@ export async function refuseUnguardedRemovals(cluster: string, { errorPrefix, ar
   throw new UserError(
     [
       `${errorPrefix} has \`deletionProtection\`, but an earlier version of this package deployed ${names} with \`removeVolumes\`, so a removal would delete the volumes despite the protection. Nothing was changed.`,
-      `  - If you have removed ${names}, undo the removal, run \`pulumi up\`, and then repeat the removal. To keep the volumes, leave out \`removeVolumes\`. To delete them, name them in \`deleteData\`.`,
+      `  - If you have removed ${names}, undo the removal, run \`pulumi up\`, and then repeat the removal. To keep the volumes, leave out \`removeVolumes\`. To delete the volumes, name them in \`deleteData\`.`,
       `  - If the program still creates ${names}, in another language or after an \`await\`, run one \`pulumi up\` without \`deletionProtection\` first`,
     ].join("\n"),
   );

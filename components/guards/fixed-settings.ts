@@ -17,7 +17,7 @@ export async function refuseOtherName(name: string): Promise<void> {
     raise("Stack configuration", [
       {
         path: "name",
-        reason: `is ${name}, and the running cluster is ${names[0]}, which this edit would delete with its data. Set it back to ${names[0]}. ${NEW_CLUSTER}`,
+        reason: `is ${name}, and the running cluster is ${names[0]}. This edit would delete that cluster and its data. Set the name back to ${names[0]}. ${NEW_CLUSTER}`,
       },
     ]);
 }
@@ -57,7 +57,7 @@ export async function refuseFixedSettings(wanted: Wanted, existingCluster: Exist
     declaredFormer?: string | number,
   ) => {
     const runningValues = last.settings[`ssh.${key}`] ?? [];
-    const advice = `To change it, give every node the new ${key} by hand, then set \`ssh.${formerKey}\` to ${runningValues[0]}: see "Another SSH port or user" in docs/networking.md`;
+    const advice = `To change the ${key}, give every node the new ${key} by hand, then set \`ssh.${formerKey}\` to ${runningValues[0]}: see "Another SSH port or user" in docs/networking.md`;
     return runningValues.includes(String(declaredFormer)) ? [] : compare(`ssh.${key}`, value, advice);
   };
 
@@ -103,7 +103,7 @@ async function vpcErrors(
   const error = (path: string, problem: string, howToRevert: string): ValidationError[] => [
     {
       path,
-      reason: `${problem}, and the cluster runs in the VPC ${currentVpc}, which its droplets cannot leave. ${howToRevert}. ${NEW_CLUSTER}`,
+      reason: `${problem}, and the cluster runs in the VPC ${currentVpc}. Droplets cannot move to another VPC. ${howToRevert}. ${NEW_CLUSTER}`,
     },
   ];
 

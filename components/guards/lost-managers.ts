@@ -25,7 +25,7 @@ export function checkManagers(
   // The scripts rely on the generation to tell that services may have lost their data.
   if (swarm.generation < latestGeneration)
     throw new UserError(
-      `swarm.generation is ${swarm.generation}, and a recovery cannot be undone, so nothing was changed. Set it to ${latestGeneration} again`,
+      `swarm.generation is ${swarm.generation}, and a recovery cannot be undone, so nothing was changed. Set swarm.generation to ${latestGeneration} again`,
     );
   if (!existingCluster.all || last.generations.length === 0) return;
 
@@ -70,7 +70,7 @@ export function requireRunning(
       );
     if (existingCluster.droplet(id)?.status === "off")
       throw new UserError(
-        `the swarm cannot be recovered on ${node.name}, whose droplet is powered off. Power it on, or see docs/recovery.md`,
+        `the swarm cannot be recovered on ${node.name}, whose droplet is powered off. Power the droplet on, or see docs/recovery.md`,
       );
 
     return id;

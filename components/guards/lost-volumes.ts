@@ -110,7 +110,7 @@ export function refuseUncheckedDataLoss(
     .droplets(tag)
     .filter(droplet => droplet.volumeIds.length > 0 || !desiredNames.has(droplet.name.slice(0, -8)));
   if (risky.length > 0)
-    throw withoutState(`whether it would delete data of ${risky.map(({ name }) => name).join(", ")}`);
+    throw withoutState(`whether it would delete data on ${risky.map(({ name }) => name).join(", ")}`);
 }
 
 /**
@@ -178,7 +178,7 @@ function refuseLoss(names: readonly string[]): never {
   throw new UserError(
     [
       `this edit would delete ${names.length === 1 ? "a block volume with its" : "block volumes with their"} data, so nothing is deleted: ${names.join(", ")}`,
-      "  - If you renamed a pool or a volume, give it its old name as `formerName`: it keeps the data.",
+      "  - If you renamed a pool or a volume, set `formerName` to the old name to keep the data.",
       "  - If you lowered `count`, list the number of the node to remove in `skip`, or revert the edit.",
       `  - If the data may be deleted, allow that with: \`deleteData: [${names.map(name => `"${name}"`).join(", ")}]\``,
     ].join("\n"),

@@ -188,7 +188,7 @@ async function checkAttachedVolumes(
       .map(otherDroplet => ({
         of: [droplet],
         what: `its volume \`${key}\` is attached to the droplet ${otherDroplet.name}`,
-        todo: `Unmount the volume on that droplet, then detach it: \`doctl compute volume-action detach ${id} ${otherDroplet.id}\`. If a killed \`pulumi up\` left that droplet behind, \`digitalocean-swarm orphans\` lists it`,
+        todo: `Unmount the volume on that droplet, then detach it: \`doctl compute volume-action detach ${id} ${otherDroplet.id}\`. If a killed \`pulumi up\` left that droplet behind, \`digitalocean-swarm orphans\` lists the droplet`,
       }));
   });
 

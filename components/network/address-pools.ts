@@ -28,7 +28,8 @@ export function parsePools(pools: readonly string[], poolSize: number, report: R
     if (range.prefix > poolSize)
       reportPool(`${text} is smaller than one overlay network (/${poolSize}): use a larger range`);
     for (const other of parsed.slice(0, i))
-      if (other.range && overlap(other.range, range)) reportPool(`${text} overlaps ${other.text}`);
+      if (other.range && overlap(other.range, range))
+        reportPool(`${text} overlaps ${other.text}: choose ranges that do not overlap`);
   });
 
   return pools;

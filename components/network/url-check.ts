@@ -107,7 +107,7 @@ export async function checkUrl(
   // A string is the reason why the request failed.
   if (typeof result === "string") {
     const what = `${url} does not respond to this machine${address ? ` at ${address}` : ""} (${result})`;
-    const todo = "Check that this machine may connect to port 443, and that the proxy of the ingress runs";
+    const todo = "Check that this machine may connect to port 443, and that the ingress proxy is running";
     return { url, service, problems: [{ kind: "connection", what, todo }, ...recordProblems] };
   }
 
@@ -249,7 +249,7 @@ function responseProblems(route: Route, { response, page }: Visit<HttpResult>): 
       `responds with ${statusCode}, and the request does not reach ${service}`,
       statusCode === 404
         ? "The proxy has no route for this URL. Check that the service has a task; the proxy's log names invalid labels"
-        : "Check that the proxy of the ingress runs, and that the load balancer finds it healthy",
+        : "Check that the ingress proxy is running and passes the load balancer's health check",
     );
 
   // The proxy sets this header to identify the service that it chose. `ids` lists the expected values.
@@ -284,7 +284,7 @@ function responseProblems(route: Route, { response, page }: Visit<HttpResult>): 
 
   if (isProxyError(page) && !allows5xx) {
     const todo =
-      "The response looks like an error of the proxy itself: `digitalocean-swarm logs traefik` may show why";
+      "The response seems to come from the proxy itself: `digitalocean-swarm logs traefik` may show why";
     return [{ kind: "status", what: `${url} ${page.symptom}`, todo }];
   }
 
@@ -359,7 +359,7 @@ function certificateProblems(host: string, result: HttpResult, now: Date): UrlPr
   const { expires, isForHost, distrust } = result;
   if (!isForHost) {
     const todo =
-      "Without a load balancer, the proxy obtains a certificate once the hostname points to the proxy. If the hostname already points there, `digitalocean-swarm logs traefik` shows why the proxy got no certificate. With a load balancer, add the domain to the `domains` of the ingress, or to your own certificate";
+      "Without a load balancer, the proxy obtains a certificate once the hostname points to the proxy. If the DNS record is already correct, `digitalocean-swarm logs traefik` shows why the proxy got no certificate. With a load balancer, add the domain to the `domains` of the ingress, or to your own certificate";
     return [{ kind: "trust", what: `${host} has no certificate yet`, todo }];
   }
 

@@ -81,7 +81,7 @@ function existingVpc({
       raise(errorPrefix, [
         {
           path: "vpc.id",
-          reason: `is a VPC of ${vpc.region}, not of ${wantedRegion}: choose a VPC in the cluster's region`,
+          reason: `is a VPC in ${vpc.region}, not in ${wantedRegion}: choose a VPC in the cluster's region`,
         },
       ]);
     return vpc;
@@ -125,7 +125,7 @@ function managedVpc(
   if (isDefault)
     vpc.region.apply(region =>
       log.warn(
-        `this VPC has become the default one of ${region}, which DigitalOcean never deletes: \`destroy\` will leave the VPC in your account. To have it deleted, make another VPC the default (\`doctl vpcs update ID --default\`) and run \`pulumi up\` before you destroy the stack`,
+        `this VPC has become the default VPC of ${region}. DigitalOcean never deletes a default VPC, so \`destroy\` will leave the VPC in your account. To avoid that, make another VPC the default (\`doctl vpcs update ID --default\`) and run \`pulumi up\` before you destroy the stack`,
         vpc,
       ),
     );

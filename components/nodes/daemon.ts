@@ -150,7 +150,7 @@ function checkRaw(raw: Readonly<Record<string, unknown>>, report: Report): void 
   // https://docs.docker.com/engine/daemon/live-restore/
   if (raw["live-restore"])
     report(
-      "is incompatible with swarm mode, and would keep the Docker engine from starting: remove it",
+      "is incompatible with swarm mode, and would keep the Docker engine from starting: remove the setting",
       ".raw.live-restore",
     );
 

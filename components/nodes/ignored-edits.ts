@@ -91,8 +91,8 @@ function ignoredEdits(node: string, running: Settings, wanted: Settings): string
   // An edit of `volumes` goes with a new `revision`, so that the volumes and the droplet change in the same update.
   const advice =
     formatSetting(running.volumes) === formatSetting(wanted.volumes)
-      ? `Run \`digitalocean-swarm replace ${node}\`, which also moves its data`
-      : "Change the node's `revision` to replace it; data on the droplet's own disk needs `digitalocean-swarm volumes move`";
+      ? `Run \`digitalocean-swarm replace ${node}\` to replace the node and move its data`
+      : "Change the node's `revision` to replace the droplet. First move any data off the droplet's own disk with `digitalocean-swarm volumes move`";
 
   return `${node} keeps ${edits.join(" and ")}: running nodes are not replaced by an edit. ${advice}`;
 }

@@ -23,7 +23,7 @@ export function deletedVolume({ node, key, names: [name] }: MissingVolume): stri
   const ways =
     node.volumes?.[key]?.existing === undefined
       ? [
-          `  - Restore a snapshot: set \`${path}.snapshot\` to its id.`,
+          `  - Restore a snapshot: set \`${path}.snapshot\` to the snapshot's ID.`,
           `  - Start with an empty volume: add "${name}" to \`deleteData\`, and remove the name afterwards.`,
         ]
       : [`  - Set \`${path}.existing\` to the id of another volume.`, "  - Remove the volume from the pool."];

@@ -71,7 +71,7 @@ export function checkFormerName(
   if (former !== undefined && [...others, ...reserved].includes(former))
     reader.addError(
       `${path}.formerName`,
-      `"${former}" is still in use as a name; remove \`formerName\`, or rename one at a time`,
+      `"${former}" is still in use as a name; remove \`formerName\`, or do each renaming in a separate update`,
     );
 }
 
@@ -136,7 +136,7 @@ export function checkLengths(
     if (excess > 0)
       reader.addError(
         `${path}.${name}`,
-        `is too long when combined with the names of the cluster and the pool; shorten it by ${excess}`,
+        `is too long when combined with the names of the cluster and the pool; shorten the volume's name by ${excess} ${excess === 1 ? "character" : "characters"}`,
       );
   }
 }
@@ -224,7 +224,7 @@ export function makeVolumes(node: WantedNode, site: VolumeSite, opts: pulumi.Cus
       .apply(async ([id, region, clusterRegion]) => {
         if (existing !== undefined && region && region !== clusterRegion)
           throw new UserError(
-            `${pathOf(node, name)}.existing is a volume of ${region}, not of ${clusterRegion}: choose a volume in the cluster's region`,
+            `${pathOf(node, name)}.existing is a volume in ${region}, not in ${clusterRegion}: choose a volume in the cluster's region`,
           );
 
         // Fail if the volume was deleted outside of Pulumi. Until a `pulumi refresh`, the state still lists its ID as

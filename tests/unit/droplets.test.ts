@@ -79,7 +79,8 @@ test("a volume's name is an error if it is too long together with those of its c
   expect(faultsOf("production-frankfurt", { ...CLUSTER, workers })).toEqual([
     {
       path: "workers.database-replicas.volumes.postgres-archive",
-      reason: "is too long when combined with the names of the cluster and the pool; shorten it by 1",
+      reason:
+        "is too long when combined with the names of the cluster and the pool; shorten the volume's name by 1 character",
     },
   ]);
 });
@@ -140,7 +141,7 @@ describe("warnings", () => {
       { droplets: { "demo-web-1": { size: "s-1vcpu-2gb", image: "debian-12-x64" } } },
     );
     expect(world.warnings).toEqual([
-      "web-1 keeps size s-1vcpu-2gb, not s-4vcpu-8gb and image debian-12-x64, not ubuntu-24-04-x64: running nodes are not replaced by an edit. Run `digitalocean-swarm replace web-1`, which also moves its data",
+      "web-1 keeps size s-1vcpu-2gb, not s-4vcpu-8gb and image debian-12-x64, not ubuntu-24-04-x64: running nodes are not replaced by an edit. Run `digitalocean-swarm replace web-1` to replace the node and move its data",
     ]);
   });
 
@@ -151,7 +152,7 @@ describe("warnings", () => {
       { droplets: { "demo-web-0": { monitoring: false, ipv6: true, backups: false } } },
     );
     expect(world.warnings).toEqual([
-      "web-0 keeps monitoring off, not on and ipv6 on, not off: running nodes are not replaced by an edit. Run `digitalocean-swarm replace web-0`, which also moves its data",
+      "web-0 keeps monitoring off, not on and ipv6 on, not off: running nodes are not replaced by an edit. Run `digitalocean-swarm replace web-0` to replace the node and move its data",
     ]);
   });
 

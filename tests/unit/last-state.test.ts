@@ -78,6 +78,6 @@ test.each([
   const wanted = resolve("demo", { ...CLUSTER, ...(edited ?? before) });
   const { found } = await runPreflightChecks("demo", wanted, {});
   expect(() => refuseUncheckedDataLoss(wanted, found, "demo-tag")).toThrow(
-    new RegExp(`would delete data of .*${droplet}`),
+    new RegExp(`would delete data on .*${droplet}`),
   );
 });

@@ -53,7 +53,7 @@ describe("the region's default VPC", () => {
     expect(world.get("demo", "Vpc").deletedWith).toBe("Network demo");
     expect(world.warnings).toEqual([
       expect.stringMatching(
-        /become the default one of fra1, .* never deletes: `destroy` will leave the VPC in your account/,
+        /become the default VPC of fra1\. DigitalOcean never deletes a default VPC, so `destroy` will leave the VPC in your account/,
       ),
     ]);
   });

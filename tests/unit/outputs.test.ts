@@ -168,7 +168,7 @@ test("an output that the stack does not have is an error when it is used, which 
   expect(missing).toEqual([
     true,
     expect.stringMatching(
-      /stack "me\/cluster\/dev" has no output "vpcRange": it is not the stack of a cluster/,
+      /stack "me\/cluster\/dev" has no output "vpcRange": that stack contains no cluster/,
     ),
   ]);
 });

@@ -33,7 +33,7 @@ test("one deleted manager of three is only a warning", async () => {
 
 test("the generation cannot be lowered after a recovery", async () => {
   const { refusal } = await guarded(ONE_NODE, after(await sharedCluster({ ...ONE_NODE, ...RAISED })));
-  expect(refusal).toMatch(/Set it to 1 again/);
+  expect(refusal).toMatch(/Set swarm\.generation to 1 again/);
 });
 
 const fileWith = (volumes: object, ...mounts: string[]) =>

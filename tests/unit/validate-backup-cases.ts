@@ -77,7 +77,12 @@ export const BACKUP_CASES: Record<string, Case[]> = {
     ),
     one("a bucket with capitals", "bucket", "Shop-Files", /write it in lower case, as "shop-files"/),
     one("a prefix that ends in a slash", "prefix", "prod/", /^"prod\/" is not a path made of letters/),
-    one("no key", "secretAccessKey", "", "is empty, or contains spaces"),
+    one(
+      "no key",
+      "secretAccessKey",
+      "",
+      "is empty, or contains spaces: copy the key again from your storage provider",
+    ),
     one("a schedule of two lines", "schedule", "daily\nExecStart=x", /is not a schedule/),
     one("a misspelt recipient", "recipient", RECIPIENT.replace(/.$/, "q"), /is not an age public key/),
     one("a recipient that is a word", "recipient", "age1", /is not an age public key/),

@@ -219,7 +219,7 @@ export const NETWORK_CASES: Record<string, Case[]> = {
       "pools that overlap",
       { swarm: { addressPools: ["10.192.0.0/16", "10.192.64.0/18"] } },
       "swarm.addressPools[1]",
-      "10.192.64.0/18 overlaps 10.192.0.0/16",
+      "10.192.64.0/18 overlaps 10.192.0.0/16: choose ranges that do not overlap",
     ],
   ],
 };

@@ -51,7 +51,7 @@ function fromCron(text: string, report: Report): string {
 
   if (day !== "*")
     report(
-      `"${text}" has both a day of the month and a day of the week. Cron would run on the days that match either field, but a systemd timer cannot do that. Set one of the two fields to \`*\`, or write \`${weekday} ${byDate}\` for the days that match both`,
+      `"${text}" has both a day of the month and a day of the week. Cron would run on the days that match either field, but a systemd timer cannot do that. Set one of the two fields to \`*\`, or write \`${weekday} ${byDate}\` for the days that match both fields`,
     );
 
   return `${weekday} ${byDate}`;

@@ -87,5 +87,6 @@ export function mustMatch(pattern: RegExp, what: string) {
  * may be secret.
  */
 function checkCredential(text: string, report: Report): void {
-  if (!/^\S+$/.test(text)) report("is empty, or contains spaces");
+  if (!/^\S+$/.test(text))
+    report("is empty, or contains spaces: copy the key again from your storage provider");
 }

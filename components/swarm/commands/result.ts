@@ -54,7 +54,7 @@ export function resultIn(stdout: string | undefined, what: ResultKind, command: 
   const result = stdout?.match(RESULTS[what])?.at(-1);
   if (result === undefined)
     throw new UserError(
-      `${command}: the host returned no ${what}. Something on the host, such as ~/.bashrc, aborts SSH commands or hides their output: remove it, then run \`pulumi up --replace '**::${command}'\``,
+      `${command}: the host returned no ${what}. Something on the host, such as ~/.bashrc, aborts SSH commands or hides their output: fix that on the host, then run \`pulumi up --replace '**::${command}'\``,
     );
   return result;
 }

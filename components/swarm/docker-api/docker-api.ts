@@ -116,16 +116,14 @@ export class DockerApi extends pulumi.ComponentResource {
     let dependencies = after;
     for (const node of managers) {
       const files = this.files.get(node);
-      const stdin = pulumi
-        .all([change, unlockKey ?? "", files])
-        .apply(([CHANGE, UNLOCK_KEY, serverFiles]) =>
-          input({
-            WANTED: serverFiles ? "on" : "off",
-            CHANGE,
-            UNLOCK_KEY,
-            ...serverFiles,
-          } satisfies Inputs["docker-api"]),
-        );
+      const stdin = pulumi.all([change, unlockKey ?? "", files]).apply(([CHANGE, UNLOCK_KEY, serverFiles]) =>
+        input({
+          WANTED: serverFiles ? "on" : "off",
+          CHANGE,
+          UNLOCK_KEY,
+          ...serverFiles,
+        } satisfies Inputs["docker-api"]),
+      );
       const command = context.run(
         {
           name: `${node.name}-docker-api`,

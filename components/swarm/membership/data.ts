@@ -71,7 +71,7 @@ export function saveDataLabels(
     for (const [i, { name }] of nodes.entries())
       if (cluster?.withPersistentVolumes.includes(name) && !disks[i]?.lasting.includes("volumes"))
         void log.warn(
-          `${name} still stores Docker's volumes on its droplet's own disk. Change its \`revision\` to put them on the block volume`,
+          `${name} still stores Docker's volumes on its droplet's own disk. Change the node's \`revision\` to put Docker's volumes on the block volume`,
         );
 
     const [last, existingCluster] = await Promise.all([context.last, cluster?.found]);

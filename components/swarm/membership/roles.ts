@@ -69,8 +69,8 @@ function wrongRoleWarning(node: string, actual: Role): string {
   const desired = actual === "manager" ? "worker" : "manager";
   const fix = actual === "manager" ? "demote" : "promote";
   return (
-    `${node} is a ${actual} in the swarm, but a ${desired} in the configuration, and this update has not changed its role. ` +
+    `${node} is a ${actual} in the swarm, but a ${desired} in the configuration, and this update has not changed the node's role. ` +
     `To ${fix} the node, set \`swarm.reconcile\` to a new value, and run \`pulumi up\`. ` +
-    "That also resets any node's availability that was changed by hand"
+    "Changing `swarm.reconcile` also undoes manual changes to the availability of all nodes"
   );
 }

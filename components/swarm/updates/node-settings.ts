@@ -78,7 +78,7 @@ export function planSetting(
       !(await isPortOpen(loginAddress(host), ssh.port));
     const exemption = existingCommand ? undefined : setting.exemption?.(currentJoin);
     const warning = isDown
-      ? `does not respond to SSH, so a later \`pulumi up\` will apply \`${setting.argument}\` to it`
+      ? `does not respond to SSH, so a later \`pulumi up\` will apply \`${setting.argument}\` to that node`
       : exemption;
     if (warning === undefined) return { version: setting.version, runs: true };
     void log.warn(`${node.name} ${warning}`, parent);

@@ -64,7 +64,7 @@ export const ACCOUNT: readonly Scenario[] = [
       const { changes, log } = await world.up(config);
       assert.match(
         log,
-        /has become the default one of fra1, .* `destroy` will leave the VPC in your account/,
+        /has become the default VPC of fra1\. .* `destroy` will leave the VPC in your account/,
       );
       assert.deepEqual({ ...changes, same: 0 }, { create: 0, update: 0, replace: 0, delete: 0, same: 0 });
       await world.destroy();
@@ -93,7 +93,7 @@ export const ACCOUNT: readonly Scenario[] = [
         /swarm\.addressPools\[0\]: 10\.192\.0\.0\/11 overlaps the VPC \(10\.200\.0\.0\/20\)/,
       );
       const elsewhere = await world.upFails({ ...ONE_NODE, ...pools, vpc: { id: far.id } });
-      assert.match(elsewhere, /vpc\.id: is a VPC of nyc3, not of fra1/);
+      assert.match(elsewhere, /vpc\.id: is a VPC in nyc3, not in fra1/);
       assert.deepEqual(await world.lab.droplets(), []);
       const config = { ...ONE_NODE, ...pools, vpc: { id: near.id } };
       const inbound = [{ ports: "80/tcp", tags: ["ofice"] }];

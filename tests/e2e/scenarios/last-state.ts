@@ -52,7 +52,7 @@ export const LAST_STATE: readonly Scenario[] = [
       assert.equal((await world.up(small, blind)).changes.delete, 0);
       assert.match(
         await world.upFails(ALONE, blind),
-        /cannot tell whether it would delete data of swarm-worker-0/,
+        /cannot tell whether it would delete data on swarm-worker-0/,
       );
       assert.match(
         await world.upFails({ ...small, ...SHOP }, blind),

@@ -258,7 +258,7 @@ export const STACKS: readonly Scenario[] = [
       assert.equal(await page(world), "fourth");
 
       await world.destroy();
-      assert.match(await app.upFails(web("fourth")), /has no cluster: it was destroyed/);
+      assert.match(await app.upFails(web("fourth")), /has no cluster: that stack was destroyed/);
       const [, advice] =
         /If it is gone for good, run `(.*?)`/.exec(await failing("destroy", app.driver.destroy())) ?? [];
       assert.ok(advice);
