@@ -47,7 +47,7 @@ def refusal(swarm: Swarm, node: Node, name: str) -> str:
     archive = file_name(f"{node.hostname}/{name}") + ".tar"
     removal = "empty that folder on the node, and run" if is_path(name) else "run"
     lines = [
-        f"{node.title} has an abandoned copy of {name}, on which no service may start.",
+        f"{node.title} has an abandoned copy of {name}. No service may start on that copy.",
         f"To save that copy: digitalocean-swarm volumes export {quoted} --from {node.hostname}"
         f" {to_file(archive)}",
         f"To delete that copy, {removal}: digitalocean-swarm volumes remove {quoted} --from {node.hostname}",

@@ -142,6 +142,6 @@ def kept_alias_warnings(visible: VisibleNames, removed: set[tuple[str, str, str]
     for name in visible.short_names.get(INGRESS_NETWORK, ()) if visible.answers else ():
         if (visible.service, INGRESS_NETWORK, name) not in removed:
             yield PlanWarning(
-                f"other stacks reach {visible.service} as `{name}` only until one of them has a service of"
-                f" that name. Make those stacks call it `{visible.service}`"
+                f"other stacks reach {visible.service} as `{name}` only until one of those stacks has a"
+                f" service of that name. Make those stacks use the name `{visible.service}`"
             )

@@ -142,8 +142,9 @@ def too_few_nodes(swarm: Swarm, draft: Draft) -> Iterator[str]:
     room = limit * sum(node.availability is Availability.ACTIVE for node in fitting)
     if limit and fitting and room < spec.replicas:
         yield (
-            f".deploy.placement.max_replicas_per_node: the active nodes have room for {room} of its"
-            f" {spec.replicas} replicas; make more nodes active, raise the limit, or lower `replicas`"
+            f".deploy.placement.max_replicas_per_node: the active nodes have room for {room} of the"
+            f" service's {spec.replicas} replicas; make more nodes active, raise the limit, or lower"
+            " `replicas`"
         )
 
 
@@ -156,7 +157,7 @@ def unchangeable(swarm: Swarm, draft: Draft) -> Iterator[str]:
     if draft.running and draft.running.spec.mode is not draft.spec.mode:
         yield (
             f".deploy.mode: is {draft.running.spec.mode.in_compose} in the swarm, which cannot change a mode;"
-            " give the service another name, or remove it for one deployment"
+            " give the service another name, or remove the service for one deployment"
         )
 
 

@@ -66,8 +66,9 @@ def dropped_mounts(request: Request, swarm: Swarm, draft: Draft, running: Servic
         if is_at_risk and not (successor and has_moved(swarm, running, name, successor)):
             yield (
                 f"services.{draft.key}: has data in {name} at {mount.target}, and would no longer mount it."
-                f" To keep the data, {how_to_keep(name, successor)}. To continue without it, add the label"
-                f" `{UNMOUNT_LABEL}: {name}` to the service's `deploy.labels`; the data stays on its node"
+                f" To keep the data, {how_to_keep(name, successor)}. To continue without the data, add the"
+                f" label `{UNMOUNT_LABEL}: {name}` to the service's `deploy.labels`; the data stays on its"
+                " node"
             )
 
 
@@ -174,14 +175,15 @@ def continuity_warnings(draft: Draft) -> Iterator[PlanWarning]:
             and (mount.name, mount.target, mount.subpath) not in places
         ):
             yield PlanWarning(
-                f"{at} no longer finds its files of {mount.name} at {mount.target}, because the mount has"
-                " changed. If the service still needs the files there, restore the earlier mount"
+                f"{at} no longer finds its files from {mount.name} at {mount.target}, because the mount has"
+                " changed. If the service still needs the files at that path, restore the earlier mount"
             )
 
     for mount in spec.template.mounts if spec.may_have_data else []:
         is_ignored = any(contains_path(path, mount.path) for path in spec.ignored_paths)
         if mount.kind == "volume" and not (mount.source or mount.is_read_only or is_ignored):
             yield PlanWarning(
-                f"{at} has a volume without a name at {mount.target}, which each update empties. Name the"
-                f" volume. If it is a cache, give the service the label {DISPOSABLE_LABEL}=true"
+                f"{at} has a volume without a name at {mount.target}. Each update empties that volume, so"
+                f" name the volume. If the data is a cache, give the service the label"
+                f" {DISPOSABLE_LABEL}=true"
             )

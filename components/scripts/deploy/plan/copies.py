@@ -149,9 +149,9 @@ class CopyFinder:
         """Returns why a service with local volumes is not constrained to a single node, or an empty string if
         it should be constrained."""
         if draft.spec.should_be_spread:
-            return "its placement settings spread it over the nodes"
+            return "the service's placement settings spread it over the nodes"
         if draft.spec.replicas > 1 and any(self.is_scattered(draft, name) for name in draft.spec.data):
-            return "it has several replicas, and there are copies on several nodes"
+            return "the service has several replicas, and there are copies on several nodes"
         return ""
 
     def is_scattered(self, draft: Draft, name: str) -> bool:
@@ -175,13 +175,15 @@ class CopyFinder:
                 and not self.is_persistent_on_one_node(draft, name)
             )
             return (
-                "it has several replicas, and each may have its own copy" if may_have_several_copies else ""
+                "the service has several replicas, and each may have its own copy"
+                if may_have_several_copies
+                else ""
             )
 
         # The service only reads it, and cannot follow writers that run on several nodes.
         is_split = len(self.swarm.nodes_written(name)) > 1 and self.find(draft, name).node is None
         if (name in self.spread or is_split) and not self.is_pinned_to(draft, name):
-            return "the services that write there may run on several nodes"
+            return "the services that write to that data may run on several nodes"
         return ""
 
     def is_persistent_on_one_node(self, draft: Draft, name: str) -> bool:

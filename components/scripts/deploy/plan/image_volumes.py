@@ -48,8 +48,9 @@ def image_volume_warnings(spec: ServiceSpec, image: ImageConfig, swarm: Swarm) -
         )
         yield PlanWarning(
             f"services.{key}: its image has a volume at {path} that the service does not mount, so each new"
-            f" task starts with an empty one. To keep the data at that path, add `- {volume}:{path}` to its"
-            f" `volumes`, and `{volume}:` to the top-level `volumes`. `digitalocean-swarm volumes` lists the"
+            f" task starts with an empty volume. To keep the data at that path, add `- {volume}:{path}` to"
+            f" the service's `volumes`, and `{volume}:` to the top-level `volumes`."
+            " `digitalocean-swarm volumes` lists the"
             " data of earlier tasks. If that data does not matter, mount a tmpfs at the path, or give the"
             f" service the label {DISPOSABLE_LABEL}=true{instead}"
         )

@@ -95,13 +95,13 @@ def conflicts(
         elif existing.labels.get(STACK_LABEL) != request.name:
             yield (
                 f"networks.{key}: the swarm has a network {network.name} that is not this stack's; mark it"
-                " as `external`, or give it another name"
+                " as `external`, or give this stack's network another name"
             )
         elif changed := differences(network, existing):
             also = " and another subnet" if overlap(network.subnets, existing.subnets) else ""
             yield (
-                f"networks.{key}: a swarm cannot change a network ({', '.join(changed)}); give it another"
-                f" `name`{also}"
+                f"networks.{key}: a swarm cannot change a network ({', '.join(changed)}); give the network"
+                f" another `name`{also}"
             )
 
 

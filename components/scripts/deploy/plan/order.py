@@ -37,8 +37,8 @@ def order_of(request: Request) -> tuple[Mapping[str, Needs], Sequence[PlanWarnin
         if len(cycle) > 1 or cycle[0] in graph[cycle[0]]:
             warnings.append(
                 PlanWarning(
-                    f"the `depends_on` of {', '.join(cycle)} form a cycle, so they start together. To start"
-                    " these services in order, remove one of the dependencies"
+                    f"the `depends_on` of {', '.join(cycle)} form a cycle, so these services start"
+                    " together. To start them in order, remove one of the dependencies"
                 )
             )
     return needs, warnings

@@ -40,18 +40,21 @@ def exclusive_resources(spec: ServiceSpec) -> Iterator[tuple[str, str]]:
     mounts = [mount for mount in spec.template.mounts if mount.kind != "tmpfs" and not mount.is_read_only]
     if mounts:
         yield (
-            f"it writes to {', '.join(mount.source or mount.target for mount in mounts)}",
-            "Two tasks then write there at once, which suits uploads, but can corrupt an embedded database"
-            " such as SQLite",
+            f"the service writes to {', '.join(mount.source or mount.target for mount in mounts)}",
+            "Two tasks then write to the same files at once, which suits uploads, but can corrupt an"
+            " embedded database such as SQLite",
         )
     if any(
         port["PublishMode"] == "host" for port in (spec.body.get("EndpointSpec") or {}).get("Ports") or []
     ):
-        yield "it has a port with `mode: host`", "That needs a spare node, or a port without `mode: host`"
+        yield (
+            "the service has a port with `mode: host`",
+            "`start-first` needs a spare node, or a port without `mode: host`",
+        )
     if (spec.template.body.get("Resources") or {}).get("Reservations"):
-        yield "it reserves resources", "That needs room for a second reservation"
+        yield "the service reserves resources", "`start-first` needs room for a second reservation"
     if spec.max_per_node:
-        yield "it has `max_replicas_per_node`", "That needs a node that is below this limit"
+        yield "the service has `max_replicas_per_node`", "`start-first` needs a node that is below this limit"
 
 
 def servers_with_clients(plan: Plan) -> Iterator[tuple[ServicePlan, ServiceSpec]]:
@@ -123,7 +126,7 @@ def outage_of(request: Request, service: ServicePlan, front: ServiceSpec, swarm:
     outage = f"{'each' if is_new else 'this'} release of {at} interrupts {site_of(front)}"
     accept = "To accept the interruption, set `deploy.update_config.order: stop-first`"
     if service.role is Role.DATABASE:
-        cause = "it may be a database, whose old task must stop first"
+        cause = "the service may be a database, whose old task must stop first"
         return "" if is_new else f"{outage}, because {cause}. {accept}"
 
     # Collect the causes of the interruption, and the edits of the compose file that would avoid it.
@@ -131,7 +134,7 @@ def outage_of(request: Request, service: ServicePlan, front: ServiceSpec, swarm:
     reasons = [reason for reason, _ in resources]
     edits = []
     if not spec.waits_until_ready:
-        reasons.append("it has no `healthcheck`")
+        reasons.append("the service has no `healthcheck`")
         edits.append("a `healthcheck`")
     if may_get_readiness_check(spec) and request.readiness_check:
         reasons.append("its image could not run /bin/sh for the readiness check")
@@ -140,7 +143,7 @@ def outage_of(request: Request, service: ServicePlan, front: ServiceSpec, swarm:
     if not is_rolling and (resources or not spec.takes_requests):
         edits.append("`deploy.update_config.order: start-first`")
 
-    cause = " and ".join(reasons) or "its old task stops before the new one starts"
+    cause = " and ".join(reasons) or "the service's old task stops before the new task starts"
     advice = f"To avoid that, give the service {' and '.join(edits)}"
     last = [] if spec.starts_first else [accept]
     return ". ".join([f"{outage}, because {cause}", advice, *(risk for _, risk in resources), *last])

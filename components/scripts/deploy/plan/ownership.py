@@ -27,8 +27,8 @@ def ownership_refusals(
             yield (
                 f"volumes.{keys[name]}: the stack {owner} writes to {name}, so two stacks would write to"
                 " the same files. To give this stack a separate volume, remove the volume's `name`. If"
-                f" a service moves here from {owner}, remove it there first, in a separate `pulumi up`."
-                " To share the files, mark the volume `external: true`"
+                f" a service moves here from {owner}, remove the service from {owner} first, in a separate"
+                " `pulumi up`. To share the files, mark the volume `external: true`"
             )
 
     wanted = {draft.name for draft in drafts}
@@ -36,9 +36,9 @@ def ownership_refusals(
         for name, other in added_writers(swarm, draft):
             if other.spec.stack == request.name and not request.prune and other.name not in wanted:
                 yield (
-                    f"services.{draft.key}.volumes: {other.name} was removed from the file, but `prune` is"
-                    f" false, so both would write to {name}; run 'docker service rm {other.name}' on a"
-                    " manager first"
+                    f"services.{draft.key}.volumes: {other.name} was removed from the compose file, but"
+                    f" `prune` is false, so {other.name} and {draft.name} would both write to {name}; run"
+                    f" 'docker service rm {other.name}' on a manager first"
                 )
 
 
@@ -63,8 +63,9 @@ def shared_with_other_stacks(swarm: Swarm, draft: Draft, node: Node) -> tuple[li
         if is_path(name) and is_same_program(draft.spec, other.spec, name):
             refusals.append(
                 f"services.{draft.key}.volumes: {other.name} writes to {name} on {node.title} with the same"
-                " image, so both would use the same files. Give each stack its own path, for example with"
-                f" ${{COMPOSE_PROJECT_NAME}} in it. If the services are meant to share the path, give the"
+                " image, so the two services would use the same files. Give each stack its own path, for"
+                " example with ${COMPOSE_PROJECT_NAME} in it."
+                " If the services are meant to share the path, give the"
                 f" service the label {DISPOSABLE_LABEL}=true, and a constraint for that node"
             )
         else:

@@ -85,7 +85,8 @@ class PlacementChecks:
             nodes = titles(node for node in self.swarm.nodes if node.id in search.found_on)
             return (
                 f"{at}: is external, and there is a {name} on {nodes}. To name the right node, {add_label}."
-                f" If it is a network file system, give its services the label {DISPOSABLE_LABEL}=true"
+                f" If the volume is a network file system, give its services the label"
+                f" {DISPOSABLE_LABEL}=true"
             )
 
         unsearched = titles(node for node in self.swarm.nodes if node.id in search.unresponsive)
@@ -142,8 +143,8 @@ class PlacementChecks:
                 copy, origin = next((copy, node) for copy, node in located if node is not target)
                 source = f" --from {origin.hostname}" if len(self.swarm.nodes_with(copy.name)) > 1 else ""
                 yield PlacementProblem(
-                    f"services.{member.draft.key}: its volumes are on different nodes: {places}. Bring them"
-                    f" together: {MOVE} {shlex.quote(copy.name)} {target.hostname}{source}"
+                    f"services.{member.draft.key}: its volumes are on different nodes: {places}. Bring the"
+                    f" volumes together: {MOVE} {shlex.quote(copy.name)} {target.hostname}{source}"
                 )
                 return
 
@@ -152,7 +153,8 @@ class PlacementChecks:
         copy = next(copy for copy in group.copies if copy.node not in (None, target))
         yield PlacementProblem(
             f"{listed(group.drafts)}: they share a volume, and their other volumes are on"
-            f" {titles(group.nodes)}. Bring them together: {MOVE} {shlex.quote(copy.name)} {target.hostname}"
+            f" {titles(group.nodes)}. Bring the volumes together: {MOVE}"
+            f" {shlex.quote(copy.name)} {target.hostname}"
         )
 
     def moved_along(self, group: Group) -> Sequence[ServiceSpec]:
@@ -271,7 +273,7 @@ class PlacementChecks:
         if any(reasons) and (spec.mode.is_global or all(reasons)):
             yield (
                 f"services.{draft.key}.deploy.update_config.order: is `start-first`, but a new task has no"
-                f" room while the old one runs ({max(reasons)}). Set it to `stop-first`"
+                f" room while the old task runs ({max(reasons)}). Set the order to `stop-first`"
             )
 
     def with_room(self, group: Group, nodes: Sequence[Node]) -> Sequence[Node]:

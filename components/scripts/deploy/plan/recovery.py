@@ -86,7 +86,7 @@ def waiting_services(awaited: Mapping[str, Draft], facts: Facts) -> Iterator[str
         why = (
             "which the bucket of `volumeBackups` remembers"
             if name in facts.in_bucket
-            else "which it had before the swarm was recovered"
+            else "which the service had before the swarm was recovered"
         )
         groups[draft.key, why].append(name)
 

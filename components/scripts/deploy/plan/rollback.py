@@ -161,7 +161,7 @@ class RollbackPlanner:
 
         for volume in sorted({volume for service in self.running.values() for volume in service.spec.pins}):
             if {node.data_labels.get(volume) for node in self.swarm.nodes} - {None} == {INCOMING}:
-                yield f"the copy of files into {volume} is unfinished. `pulumi up` finishes it"
+                yield f"the copy of files into {volume} is unfinished. Run `pulumi up` to finish the copy"
 
     def has_drifted(self) -> bool:
         """Returns whether a deployment or a manual update has moved the services away from the target

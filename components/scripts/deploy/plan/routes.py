@@ -56,8 +56,8 @@ def refusal_of_url(ingress: ServiceSpec, url: str, owner: Optional[str]) -> str:
         return f"{host} needs a wildcard certificate, which only a load balancer has; list each name instead"
     if names and not {host, f"*.{host.partition('.')[2]}"} & set(names):
         return (
-            f"the certificate is for {', '.join(names)}, and not for {host}; add its domain to the"
-            " `domains` of the ingress"
+            f"the certificate is for {', '.join(names)}, and not for {host}; add the host's domain to"
+            " the `domains` of the ingress"
         )
     return ""
 
@@ -99,8 +99,8 @@ def withdrawn_definitions(
     for other in others:
         for name in sorted(removed.intersection(other.references)):
             yield (
-                f"{other.service} needs {name}, which only this stack defines; first define it in the stack"
-                f" of {other.service}"
+                f"{other.service} needs {name}, which only this stack defines; first define {name} in the"
+                f" stack of {other.service}"
             )
 
 
@@ -115,7 +115,7 @@ def label_warnings(swarm: Swarm, specs: Mapping[str, ServiceSpec]) -> Iterator[P
         for name in unmatched_routers(spec):
             yield PlanWarning(
                 f"{at}: {name} has no effect, because it has no rule and is not one of the service's routers"
-                f" ({routers}). If the name depends on the stack, put a variable into it"
+                f" ({routers}). If the name depends on the stack, put a variable into the name"
             )
         if has_routes and objects_of(spec) and not option(spec.labels, "traefik.enable"):
             yield PlanWarning(

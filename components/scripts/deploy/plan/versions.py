@@ -80,8 +80,8 @@ def resolve(request: Request, swarm: Swarm, lookups: Mapping[str, Lookup]) -> Re
             )
         elif before and UNKNOWN_TAG.search(lookup.error) and is_from_registry_of(tag, before):
             refusals.append(
-                f"services.{key}.image: the registry has no {tag} ({lookup.error}); push it, or correct"
-                " its tag"
+                f"services.{key}.image: the registry has no {tag} ({lookup.error}); push the image, or"
+                " correct its tag"
             )
 
         services[key] = escape_service(service)
