@@ -122,7 +122,7 @@ const ofNetwork = (name: string, from: object | null, to: object): Change => ({
   name: `a network's ${name}`,
   from: network(from),
   to: network(to),
-  refused: /a swarm cannot change a network \(\w+\); give it another `name`$/m,
+  refused: /a swarm cannot change a network \(\w+\); give the network another `name`$/m,
   wayOn: [network({ ...to, name: `renamed-${name.replaceAll(/\W/g, "")}` })],
 });
 
@@ -203,7 +203,7 @@ export const CHANGES: readonly Change[] = [
     from: file({ a: owner }, rows),
     to: file({ b: owner }, rows),
     args: { prune: false },
-    refused: /both would write to \w+_rows/,
+    refused: /would both write to \w+_rows/,
   },
   {
     name: "a volume is renamed",
@@ -250,7 +250,7 @@ export const CHANGES: readonly Change[] = [
     name: "a network's subnet",
     from: subnet(1),
     to: subnet(2),
-    refused: /\(ipam\); give it another `name`$/m,
+    refused: /\(ipam\); give the network another `name`$/m,
     wayOn: [subnet(2, { name: "second" })],
   },
   {

@@ -116,7 +116,7 @@ def test_an_update_that_cannot_place_all_replicas_is_refused():
     cluster.change("n2", availability=Availability.DRAIN)
     assert not cluster.plan(request({"web": service(replicas=3, deploy=spread)})).refusals
     plan = cluster.plan(request({"web": service(replicas=3, deploy=spread, image="app:2")}))
-    assert "the active nodes have room for 2 of its 3 replicas" in said(plan)
+    assert "the active nodes have room for 2 of the service's 3 replicas" in said(plan)
 
 
 def test_no_move_is_advised_that_would_stop_a_service_of_another_stack():

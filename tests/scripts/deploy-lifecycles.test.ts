@@ -204,7 +204,7 @@ test("an image's volume without a mount is warned of whenever a task is replaced
   host.engine.objects.imageVolumes.db = ["/var/lib/db"];
   const warns = async (V: number) =>
     (await deploy(host, { services: { db: { image: "db:1", environment: { V } } } })).stderr.includes(
-      "add `- db-db:/var/lib/db` to its `volumes`",
+      "add `- db-db:/var/lib/db` to the service's `volumes`",
     );
   expect([await warns(1), await warns(1), await warns(2)]).toEqual([true, false, true]);
 });

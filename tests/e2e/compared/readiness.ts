@@ -85,7 +85,7 @@ web.test(web.SimpleHTTPRequestHandler)`;
   for (const V of [1, 2]) {
     const more = { image: "shop:1", entrypoint: "env", volumes: ["rows:/data"], environment: { V } };
     const log = await stack.deploy(fileOf(stack, `exec python3 -c '${program}'`, more), READY);
-    assert.match(log, /interrupts .*because it writes to \S+\. /);
+    assert.match(log, /interrupts .*because the service writes to \S+\. /);
   }
 }
 

@@ -43,7 +43,7 @@ async function manualRollback(stack: DirectStack): Promise<void> {
 
   const include = advised(printed, /_dump, which shares its image with \S+_db\. `(.*?)`/);
   const included = await run(world, `rollback ${name} --to 1 ${include} --yes`);
-  assert.doesNotMatch(included, /_dump will run on its present files/);
+  assert.doesNotMatch(included, /_dump will run on the service's present files/);
   assert.deepEqual(await versions(stack), { app: "1", db: "1", dump: "1", vacuum: "1" });
 }
 

@@ -133,11 +133,11 @@ export const DATA: readonly Scenario[] = [
       const { log } = await world.up({ ...cluster(), ...app });
       assert.match(
         log,
-        /warning: services.nameless has a volume without a name at \/data, which each update empties/,
+        /warning: services.nameless has a volume without a name at \/data\. Each update empties/,
       );
       assert.match(
         log,
-        /warning: services.many is not pinned to shop_uploads, because its placement settings spread it/,
+        /warning: services.many is not pinned to shop_uploads, because the service's placement settings spread it/,
       );
       for (const service of ["shop_db", "shop_path"]) await write(world, service);
       await hasFile(world, "shop_reader");

@@ -161,7 +161,7 @@ async function room(stack: DirectStack): Promise<void> {
     },
   });
   await stack.deploy(file(1));
-  await stack.refuses(file(2), /agent.deploy.update_config.order: .* Set it to `stop-first`/);
+  await stack.refuses(file(2), /agent.deploy.update_config.order: .* Set the order to `stop-first`/);
 }
 
 async function outages(stack: DirectStack, images: Images): Promise<void> {

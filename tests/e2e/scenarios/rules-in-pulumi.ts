@@ -74,7 +74,7 @@ export const RULES_IN_PULUMI: readonly Scenario[] = [
         isRefused,
       ).then(() => inContainer(world, `${owner}_web`, "touch /tmp/ready")),
     ]);
-    assert.match(refusal, /remove it there first, in a separate `pulumi up`/);
+    assert.match(refusal, /remove the service from \S+ first, in a separate `pulumi up`/);
     assert.deepEqual(await containersOf(world, "store_db"), []);
     await world.up(withStacks(rest));
     await world.up(moved);

@@ -202,7 +202,7 @@ async function keepsRowsAsAdvised(stack: DirectStack, mounts: readonly string[])
   assert.match(log.slice(0, log.indexOf(": deploys ")), UNMOUNTED);
   assert.equal(await sql(stack, "SELECT to_regclass('orders')"), "");
 
-  const fixed = [...mounts, advised(log, /add `- (\S+:\/var\/lib\/postgresql)` to its `volumes`/)];
+  const fixed = [...mounts, advised(log, /add `- (\S+:\/var\/lib\/postgresql)` to the service's `volumes`/)];
   assert.doesNotMatch(await stack.deploy(file(2, fixed)), UNMOUNTED);
   await addOrder(stack);
   await stack.deploy(file(3, fixed));
