@@ -96,7 +96,7 @@ def main(
         say(
             node,
             f"warning: deleteData names {name}, but no node has such data: correct the name, or remove it"
-            " from deleteData, unless a stack of another project waits for that data",
+            " from deleteData. Keep the name only if a stack in another project is waiting for that data",
         )
 
     # Replace lost volumes that the user has given up. Then refuse node removals that would lose data.
@@ -161,7 +161,11 @@ def remove_lost(inventory: Inventory, gone: list[str]) -> None:
     ]:
         if is_down(inventory, old):
             for name in at_stake(inventory.swarm, old):
-                say(inventory.who, f"warning: {name} is lost with the droplet of {old.title}")
+                say(
+                    inventory.who,
+                    f"warning: {name} is lost with the droplet of {old.title}. To look for a backup to"
+                    " restore, run `digitalocean-swarm volumes backups`",
+                )
             remove(inventory, old, "whose droplet is gone")
 
 
@@ -232,7 +236,8 @@ def warn_of_missed_data(inventory: Inventory) -> None:
         fix = (
             f"There are copies on {copies}. Choose a copy: digitalocean-swarm volumes move {name} NODE"
             if copies
-            else f"{how_to_restore(inventory.swarm, name)}, or add it to deleteData to start empty"
+            else f"{how_to_restore(inventory.swarm, name)}, or add {name} to deleteData to start without the"
+            " data"
         )
         names = ", ".join(service.name for service in services)
         say(inventory.who, f"warning: {names} does not run, as the node with its {name} is gone. {fix}")

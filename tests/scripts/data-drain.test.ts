@@ -37,7 +37,7 @@ describe.each<[string, (host: FakeHost) => ReturnType<FakeHost["run"]>]>([
     host.engine.specs.add("shop_db", { mounts: ["shop_rows"], stack: "shop" });
     const { code, stderr } = await drain(host);
     expect(stderr).toContain(
-      "warning: shop_db stays on the node that has shop_rows, so it is down while web-0 (host-web-0) is drained",
+      "warning: shop_db stays on the node that has shop_rows, so the service is down while web-0 (host-web-0) is drained",
     );
     expect([code, host.engine.specs.constraintsOf("shop_db"), host.engine.specs.placesOf("shop_db")]).toEqual(
       [0, [PIN], []],

@@ -271,7 +271,7 @@ const AGAINST_BOTH: RefusalCase[] = [
   [
     "an unpinned writer on two nodes",
     host => addUser(host, "many", { constraints: [], on: ["web-0", "web-1"] }),
-    /many mounts shop_rows, and is not pinned to it: it also runs on web-1/,
+    /many mounts shop_rows, and is not pinned to that data's node: the service also runs on web-1/,
   ],
   ["a paused node", host => (host.engine.node("web-0").Spec.Availability = "pause"), /is paused/],
 ];

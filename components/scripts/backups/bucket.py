@@ -41,7 +41,7 @@ class Bucket:
                 with request_storage(self.storage, method, key, content, self.seconds, **query) as response:
                     return response.read()
             except (OSError, http.client.HTTPException) as error:
-                reason = f"the storage at {self.storage.endpoint} broke off its response: {error}"
+                reason = f"the storage at {self.storage.endpoint} sent an incomplete response: {error}"
             except StorageError as error:
                 if error.status == NOT_FOUND and method == "GET" and key:
                     return b""
@@ -60,7 +60,9 @@ class Bucket:
         try:
             return dict(json.loads(self.request("GET", key) or b"{}"))
         except ValueError as error:
-            raise BackupError(f"{key} in the bucket {self.storage.bucket} is damaged: delete it") from error
+            raise BackupError(
+                f"{key} in the bucket {self.storage.bucket} is damaged: delete that file"
+            ) from error
 
     def write(self, name: str, value: Json) -> None:
         self.request("PUT", f"{self.storage.prefix}/{name}.json", json.dumps(value).encode())

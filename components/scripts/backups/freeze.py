@@ -37,8 +37,8 @@ def prepare_copy(journal: Journal, group: Sequence[Source], limit: int) -> list[
     )
     if needed > free:
         raise BackupError(
-            f"its local copy needs {needed // MIB} MiB, and {root} has {free // MIB} MiB free, so nothing was"
-            f" paused. Make room there. {INSTEAD}"
+            f"the backup's local copy needs {needed // MIB} MiB, and {root} has {free // MIB} MiB free, so"
+            f" nothing was paused. Free some space on that disk. {INSTEAD}"
         )
 
     journal.staging = str(root / "volume-backups")
@@ -102,7 +102,7 @@ def copy_in_pause(
         resume(journal)
 
     if error:
-        raise BackupError(f"its local copy failed: {error}")
+        raise BackupError(f"the backup's local copy failed: {error}")
     return time.monotonic() - began
 
 

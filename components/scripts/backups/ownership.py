@@ -56,7 +56,7 @@ def refuse_other_owner(settings: Settings, owner: Json) -> None:
             " `volumeBackups.prefix`"
         )
     if owner.get("generation", 0) > settings.generation:
-        raise BackupError("the cluster was recovered without this node, so its data is not backed up")
+        raise BackupError("the cluster was recovered without this node, so this node's data is not backed up")
 
 
 def owner_to_set_up(settings: Settings, was_set_up: bool) -> Json:
@@ -105,8 +105,8 @@ def owner_after_loss(settings: Settings) -> Json:
         ]
     except BackupError as error:
         raise BackupError(
-            f"{loss_in(settings.storage, {})}, and {error}. {AFTER_A_LOSS}. If its remaining files are"
-            " damaged, set another `volumeBackups.prefix`"
+            f"{loss_in(settings.storage, {})}, and {error}. {AFTER_A_LOSS}. If the bucket's remaining files"
+            " are damaged, set another `volumeBackups.prefix`"
         ) from error
 
     _, newest = max(owners, default=(0, settings.owner))

@@ -30,8 +30,8 @@ INCOMPLETE_JOB, SPARE = "doubt=", "spare"
 FILES_SKIPPED = 3
 WRONG_PASSWORD = (
     "wrong password: these backups were made with another `volumeBackups.password`. To read them with"
-    " `--prefix`, first set that password and an unused `volumeBackups.prefix`, and run `pulumi up`. Set both"
-    " back afterwards"
+    " `--prefix`, first set that password and an unused `volumeBackups.prefix`, and run `pulumi up`."
+    " Afterwards, set the password and the prefix back to their current values"
 )
 
 

@@ -64,7 +64,10 @@ def restore(
     move_up(next(staging.iterdir()), folder)
     for inner in (folder / relative for relative in without):
         if inner.parent.resolve() != inner.parent:
-            raise BackupError(f"{inner.parent} is a symbolic link in the backup. Restore it with --as")
+            raise BackupError(
+                f"{inner.parent} is a symbolic link in the backup. Use --as to restore the backup under"
+                " another name"
+            )
         delete(inner)
     os.sync()
 
@@ -84,7 +87,8 @@ def download(
     needed, free = size + min(size, SPARE_BYTES), shutil.disk_usage(staging.parent).free
     if needed > free:
         raise BackupError(
-            f"{name} needs {needed // MIB} MiB, and its disk has {free // MIB} MiB free. Make room there"
+            f"{name} needs {needed // MIB} MiB, and its disk has {free // MIB} MiB free. Free some space on"
+            " that disk"
         )
 
     # The size is an estimate, and the applications use the disk too.
@@ -94,7 +98,9 @@ def download(
         """Stops the restore if the disk is nearly full, and reports the progress."""
         nonlocal reported_at
         if shutil.disk_usage(staging.parent).free < reserve:
-            raise BackupError(f"the disk of {name} was about to become full. Make room there")
+            raise BackupError(
+                f"the disk that holds {name} was about to become full. Free some space on that disk"
+            )
         if time.monotonic() - reported_at > PROGRESS_SECONDS:
             progress(free - shutil.disk_usage(staging.parent).free)
             reported_at = time.monotonic()

@@ -100,7 +100,10 @@ def path_of(name: str) -> Path:
     volume = ask("GET", f"/volumes/{quote(name, safe='')}")
     has_device = volume["Driver"] != "local" or (volume.get("Options") or {}).get("device")
     if has_device and not os.path.ismount(volume["Mountpoint"]):
-        raise BackupError(f"{name} has a device, which is not mounted while no container uses it")
+        raise BackupError(
+            f"{name} has a device that is mounted only while a container uses the volume. Start the volume's"
+            " service, and try again"
+        )
     return Path(volume["Mountpoint"])
 
 

@@ -192,7 +192,7 @@ class Run:
             if is_incomplete:
                 self.add_error(
                     source.target,
-                    f"{reasons}, so its copy of {iso_time(taken_at)} is marked as incomplete."
+                    f"{reasons}, so the copy taken at {iso_time(taken_at)} is marked as incomplete."
                     f" {how_to_complete(source, repository, runs, incomplete_jobs)}",
                 )
                 continue
@@ -290,9 +290,12 @@ class Run:
             if after.time != taken_at or before.time <= deleted_at:
                 return
             if not after.size:
-                raise BackupError("the data has become empty. Its last backups with files are kept")
+                raise BackupError(
+                    "the data has become empty. Its last backups with files are kept. If the files were"
+                    " lost, restore them with `digitalocean-swarm volumes restore`"
+                )
             self.log(
-                f"warning: {source.name} has shrunk by more than half, so its backup of"
+                f"warning: {source.name} has shrunk by more than half, so the backup taken at"
                 f" {iso_time(before.time)} is kept"
             )
 

@@ -83,11 +83,12 @@ def refuse_unchecked(node: str, node_id: str, is_listed: bool = False) -> None:
     fail(
         node,
         f"{droplet} may have data, so it is not deleted. The droplet was a member of the swarm, but the"
-        " swarm has no record of what is on its disk.\n"
-        "  - To copy its data, power it on if it is off, and run these commands for each volume or path:\n"
+        " swarm has no record of what is on the droplet's disk.\n"
+        "  - To copy the data, power the droplet on if it is off, and run these commands for each"
+        " volume or path:\n"
         f"      digitalocean-swarm volumes export --stop --from {droplet} NAME {to_file('data.tar')} &&\n"
         "      digitalocean-swarm volumes import NAME <data.tar\n"
-        f"    This lists its volumes: digitalocean-swarm ssh {droplet} docker volume ls\n"
+        f"    This lists the droplet's volumes: digitalocean-swarm ssh {droplet} docker volume ls\n"
         f"  - When you need nothing more from the droplet, add {droplet} to the cluster's deleteData, and run"
         " `pulumi up` again",
     )

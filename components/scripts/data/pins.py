@@ -65,8 +65,10 @@ def require_pins(who: str, node_ids: Optional[set[str]] = None) -> Swarm:
             pins = pinned(swarm, spec, data_node).template.constraints
             flags = " ".join(f"--constraint-add {pin}" for pin in pins if pin not in constraints)
             unpinned.append(
-                f"\n  - {spec.name} has {', '.join(sorted(spec.data))} on {data_node.title}. This pins it"
-                f" there, without a restart: docker service update --detach {flags} {spec.name}"
+                "\n"
+                f"  - {spec.name} has {', '.join(sorted(spec.data))} on {data_node.title}. This command pins"
+                f" the service to that node, without a restart: docker service update --detach {flags}"
+                f" {spec.name}"
             )
 
     if unpinned:
@@ -98,7 +100,7 @@ def announce_drains(who: str, swarm: Swarm, node_ids: Optional[set[str]] = None)
         elif data_node:
             say(
                 who,
-                f"warning: {spec.name} stays on the node that has {names}, so it is down while"
+                f"warning: {spec.name} stays on the node that has {names}, so the service is down while"
                 f" {data_node.title} is drained",
             )
 

@@ -109,8 +109,9 @@ def left_worse_off(
         if any(task.node_id == node_id and not task.has_exited for task in service.stopped_replicas):
             say(
                 who,
-                f"warning: the drain has stopped {service.name}, and its restart policy does not start it"
-                f" again. To start it, run 'docker service update --force {service.name}' on a manager",
+                f"warning: the drain has stopped {service.name}, and the service's restart policy prevents a"
+                f" restart. To start the service, run 'docker service update --force {service.name}' on a"
+                " manager",
             )
 
     return [

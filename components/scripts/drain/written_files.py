@@ -28,7 +28,7 @@ def save_files_on(who: str, node_id: str) -> list[str]:
         result = call_on_node(node_id, partial(save_before_drain, targets), ARCHIVE_SECONDS)
     except NodeError as error:
         # save-files.py comes over SSH, so it also reaches a node that starts no task.
-        say(who, f"note: its files outside volumes cannot be checked before the drain: {error}")
+        say(who, f"note: this node's files outside volumes cannot be checked before the drain: {error}")
         return []
 
     scans = scans_of(targets, result)

@@ -115,7 +115,7 @@ def chunks_of(stream: BufferedIOBase, size: int) -> Iterator[bytes]:
     while size > 0:
         chunk = stream.read1(min(size, CHUNK_BYTES))
         if not chunk:
-            raise StoreError("the connection was closed during a transfer")
+            raise StoreError("the connection was closed during an image transfer. Run `pulumi up` again")
         size -= len(chunk)
         yield chunk
 

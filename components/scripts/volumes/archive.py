@@ -59,12 +59,12 @@ def against_stop(node: Node, name: str, on_disk: OnDisk) -> Iterator[str]:
         if ANONYMOUS.fullmatch(name):
             yield (
                 f"{name[:12]} is an anonymous volume, so {service} would start again with an empty volume."
-                " Export it without --stop, or make a dump"
+                " Export the volume without --stop, or make a dump"
             )
         elif is_path(name) and node.is_persistent(name):
             yield (
-                f"{name} is on a block volume, so --stop cannot stop its services."
-                f" {preflight.scale_down(service)}, and scale it up again after the export"
+                f"{name} is on a block volume, so --stop cannot stop the services that use this path."
+                f" {preflight.scale_down(service)}, and scale the service up again after the export"
             )
 
 
@@ -76,7 +76,10 @@ def locate(swarm: Swarm, name: str, source: str) -> tuple[Node, OnDisk]:
     """
     refuse_tmpfs(swarm, name)
     if is_template(name):
-        raise Refusal(f"{name} is a template for volume names, not a volume; {LISTED} of its volumes")
+        raise Refusal(
+            f"{name} is a template for volume names, not a volume. Export one of the volumes that were"
+            f" created from the template; {LISTED}"
+        )
 
     if source:
         nodes = [find_node(swarm, source)]
@@ -92,15 +95,15 @@ def locate(swarm: Swarm, name: str, source: str) -> tuple[Node, OnDisk]:
         raise Refusal(f"{name} does not exist on {places}, so there is nothing to export; {LISTED}")
     if len(copies) > 1:
         places = " and on ".join(node.title for node, _ in copies)
-        raise Refusal(f"there is a {name} on {places}; choose a node with --from")
+        raise Refusal(f"{name} exists on {places}; choose a node with --from")
 
     node, on_disk = copies[0]
     if node.data_labels.get(name) == INCOMING:
         raise Refusal(f"the {name} on {node.title} is an incomplete copy; choose another node with --from")
     if on_disk.content is Content.DEVICE and not on_disk.containers:
         raise Refusal(
-            f"{name} on {node.title} has a driver or a device, and cannot be read while no container has it"
-            " mounted"
+            f"{name} on {node.title} has a driver or a device, and can be read only while a container mounts"
+            " the volume. Start the volume's service, and try again"
         )
     preflight.refuse(preflight.against_reading(node, {name: on_disk}))
     return node, on_disk
@@ -131,7 +134,10 @@ def receive(name: str, to: str, is_upload: bool = False) -> None:
         on_disk = inspect_disk(target, [name])[name]
         is_leftover = target.data_labels.get(name) in (INCOMING, MOVED) and on_disk.content is Content.FILES
         if on_disk.writers:
-            raise Refusal(f"{on_disk.writers[0].title} writes to {name} on {target.title}. Stop it first")
+            raise Refusal(
+                f"{on_disk.writers[0].title} writes to {name} on {target.title}. Stop"
+                f" {on_disk.writers[0].title} first"
+            )
         if not on_disk.is_vacant and not is_leftover:
             raise Refusal(preflight.occupied(target, name))
         groups = [pinned_group(swarm, node, name) for node, value in replaced.items() if value is None]
@@ -178,8 +184,9 @@ def replaced_data_labels(swarm: Swarm, name: str) -> Mapping[Node, Optional[str]
         else:
             raise Refusal(
                 f"there is a {name} on {node.title} already, and nothing is overwritten. Import under"
-                " another name, and set that as the volume's `name` in the compose file. Then give its"
-                f" services the label `{UNMOUNT_LABEL}: {name}` in `deploy.labels`, for one deployment"
+                " another name, and set that as the volume's `name` in the compose file. Then give the"
+                f" volume's services the label `{UNMOUNT_LABEL}: {name}` in `deploy.labels`, for one"
+                " deployment"
             )
     return values
 

@@ -65,7 +65,7 @@ def inspect_disk(node: Node, names: Sequence[str], measure: bool = False) -> Map
     if not line:
         raise Refusal(
             f"the `volumes` command exited before it had inspected {node.title}, so the data stays where it"
-            " was"
+            " was. Run the command again"
         )
 
     return {

@@ -38,7 +38,7 @@ def find_origin(swarm: Swarm, name: str, source: str) -> Node:
     candidates = in_use or originals or current or nodes
     if len(candidates) > 1:
         places = " and on ".join(node.title for node in candidates)
-        raise Refusal(f"there is a {name} on {places}; choose a node with --from")
+        raise Refusal(f"{name} exists on {places}; choose a node with --from")
     return find_node(swarm, candidates[0].hostname)
 
 

@@ -102,7 +102,7 @@ def label_if_made_by_hand(inventory: Inventory, swarm: Swarm, name: str, source:
         node for node in unlabelled if inspect_disk(node, [name])[name].content is not Content.MISSING
     ]
     if len(nodes_with_volume) > 1:
-        raise Refusal(f"there is a {name} on {titles(nodes_with_volume)}; choose a node with --from")
+        raise Refusal(f"{name} exists on {titles(nodes_with_volume)}; choose a node with --from")
     for node in nodes_with_volume:
         inventory.label_copy(node, name)
 

@@ -68,11 +68,14 @@ def against_pinning(swarm: Swarm, group: Group, service: Service) -> Iterator[st
     if other_nodes or spec.should_be_spread or has_template:
         name = min(spec.mounted & group.copy_ids.keys())
         why = (
-            f"it also runs on {titles(other_nodes)}"
+            f"the service also runs on {titles(other_nodes)}"
             if other_nodes
-            else "its replicas may run on several nodes"
+            else "the service's replicas may run on several nodes"
         )
-        yield f"{spec.name} mounts {name}, and is not pinned to it: {why}. {scale_down(spec.name)}"
+        yield (
+            f"{spec.name} mounts {name}, and is not pinned to that data's node: {why}."
+            f" {scale_down(spec.name)}"
+        )
 
 
 def scale_down(service: str) -> str:
@@ -83,7 +86,9 @@ def against_reading(node: Node, disk: Mapping[str, OnDisk]) -> Iterator[str]:
     """Yields a reason for each path that cannot be copied because it is a single file."""
     for name, on_disk in disk.items():
         if on_disk.content is Content.SINGLE_FILE:
-            yield f"{name} on {node.title} is a single file, and only folders are copied: copy it by hand"
+            yield (
+                f"{name} on {node.title} is a single file, and only folders are copied: copy the file by hand"
+            )
 
 
 def against_a_stopped_copy(group: Group, disk: Mapping[str, OnDisk]) -> Iterator[str]:
@@ -94,12 +99,15 @@ def against_a_stopped_copy(group: Group, disk: Mapping[str, OnDisk]) -> Iterator
         if on_disk.content is Content.DEVICE:
             yield (
                 f"{name} on {node} has a driver or a device, so its files cannot be read while its services"
-                " are stopped. Export it without --stop, or make a dump"
+                " are stopped. Export the volume without --stop, or make a dump"
             )
         for writer in on_disk.writers:
             if writer.service not in stopped:
                 fix = f"Stop {writer.title}, or mount the data read-only"
-                yield f"{writer.title} writes to {name} on {node}, and this command cannot stop it. {fix}"
+                yield (
+                    f"{writer.title} writes to {name} on {node}, and this command cannot stop that writer."
+                    f" {fix}"
+                )
 
 
 def against_moving(group: Group) -> Iterator[str]:
@@ -112,8 +120,9 @@ def against_moving(group: Group) -> Iterator[str]:
             yield template_refusal(title)
         elif is_path(name) and group.node.is_persistent(name):
             yield (
-                f"{title} is on a block volume and stays with its node. Use `volumes export` and `volumes"
-                " import`, and change the compose file"
+                f"{title} is on a block volume and stays with its node. Copy the files with `volumes export`"
+                " and `volumes import`. Then, in the compose file, point the service's mount and placement"
+                " constraints at the new path and node"
             )
 
 
@@ -129,8 +138,8 @@ def against_target(swarm: Swarm, group: Group, target: Node) -> Iterator[str]:
     """Yields the reasons why the target node cannot run a group's services."""
     if group.due and not target.takes_tasks:
         yield (
-            f"{target.title} accepts no tasks, as its availability is {target.availability.value}. Make it"
-            " active, or choose another node"
+            f"{target.title} accepts no tasks, as its availability is {target.availability.value}. Make that"
+            " node active, or choose another node"
         )
 
     for name in group.copy_ids:
@@ -142,7 +151,10 @@ def against_target(swarm: Swarm, group: Group, target: Node) -> Iterator[str]:
     specs = [service.spec for service in group.due if may_run_on(target, group, service)]
     other_services = (service for service in swarm.services.values() if service not in group.services)
     if reason := Capacity(other_services).shortage(specs, target):
-        yield f"the tasks do not fit on {target.title}: {reason}. Choose another node, or make room there"
+        yield (
+            f"the tasks do not fit on {target.title}: {reason}. Choose another node, or free resources on"
+            f" {target.title}"
+        )
 
 
 def may_run_on(node: Node, group: Group, service: Service) -> bool:
@@ -170,7 +182,10 @@ def against_overwriting(
         # source node.
         is_leftover = target.data_labels.get(name) in (INCOMING, MOVED) and on_disk.content is Content.FILES
         if on_disk.writers:
-            yield f"{on_disk.writers[0].title} writes to another {name} on {target.title}. Stop it first"
+            yield (
+                f"{on_disk.writers[0].title} writes to another {name} on {target.title}. Stop"
+                f" {on_disk.writers[0].title} first"
+            )
         elif not on_disk.is_vacant and not (is_leftover and source[name].content is not Content.MISSING):
             yield occupied(target, name)
         needed[on_disk.file_system] += (source[name].size or 0) - (on_disk.size or 0)
@@ -178,9 +193,9 @@ def against_overwriting(
     for on_disk in disk.values():
         if 0 < needed[on_disk.file_system] > on_disk.free - SPARE_BYTES:
             yield (
-                f"the copy needs {(needed[on_disk.file_system] + SPARE_BYTES) // MIB} MiB, and {target.title}"
-                f" has {on_disk.free // MIB} MiB free at {on_disk.file_system}. Make room there, or choose"
-                " another node"
+                f"the copy needs {(needed[on_disk.file_system] + SPARE_BYTES) // MIB} MiB, and"
+                f" {target.title} has {on_disk.free // MIB} MiB free at {on_disk.file_system}. Free some"
+                " space on that disk, or choose another node"
             )
 
 

@@ -21,7 +21,7 @@ def remove(name: str, source: str) -> None:
         if not nodes:
             raise Refusal(f"{name} is not known on {source or 'any node'}; {LISTED}")
         if len(nodes) > 1:
-            raise Refusal(f"there is a {name} on {titles(nodes)}; choose a node with --from")
+            raise Refusal(f"{name} exists on {titles(nodes)}; choose a node with --from")
 
         node = find_node(swarm, nodes[0].hostname)
         for user in swarm.users(name) if node.copy_id(name) else []:

@@ -84,7 +84,10 @@ def against_swapping(swarm: Swarm, users: Users, names: Sequence[str]) -> Iterat
     yield from preflight.against_stopping(swarm, group)
     for name, on_disk in disk.items():
         if on_disk.content in (Content.SINGLE_FILE, Content.DEVICE) or on_disk.file_system == name:
-            yield f"{name} is a single file or a mount point, which cannot be swapped. Restore it with --as"
+            yield (
+                f"{name} is a single file or a mount point, so it cannot be swapped. Use --as to restore the"
+                " backup under another name"
+            )
             return
     yield from preflight.against_a_stopped_copy(replace(group, services=[*group.services, *users.tied]), disk)
 

@@ -67,7 +67,10 @@ class Journey {
     const steps: Record<string, () => Promise<unknown>> = {
       daemon: async () => {
         const { log } = await this.up({ daemon: { labels: { rack: "a" } } });
-        assert.match(log, /shop_postgres stays on the node that has shop_rows, so it is down while db-0/);
+        assert.match(
+          log,
+          /shop_postgres stays on the node that has shop_rows, so the service is down while db-0/,
+        );
       },
       maintenance: () => this.up({ maintenance: "spring" }),
       "a new revision": () => this.revision(),
