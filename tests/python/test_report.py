@@ -15,4 +15,4 @@ from deploy.apply.report import explain_exec_format
 )
 def test_exec_format_error_is_explained(line: str, is_explained: bool) -> None:
     advice = explain_exec_format(["task: non-zero exit (255)", line])
-    assert ("another architecture" in advice) is is_explained
+    assert ("a different architecture" in advice) is is_explained

@@ -170,5 +170,5 @@ def post(node: str, url: str, text: str, may_be_absent: bool = False) -> None:
     fail(
         node,
         f"alerts.url does not accept a report ({reason}). Copy the check's ping URL again,"
-        " and check that `firewall.outbound` allows it",
+        " and check that `firewall.outbound` allows requests to that URL",
     )

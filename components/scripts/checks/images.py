@@ -18,5 +18,6 @@ def lost_images(swarm: Swarm) -> Iterator[Violation]:
                     Rule.IMAGE,
                     name,
                     f"no reachable manager has the image of {name}, so no node can pull it",
-                    f"Change `{redeploy_setting(service.spec.stack)}`, and run `pulumi up` to rebuild it",
+                    f"Change `{redeploy_setting(service.spec.stack)}`, and run `pulumi up` to rebuild"
+                    " the image",
                 )

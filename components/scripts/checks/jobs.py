@@ -61,8 +61,8 @@ def how_to_stop(swarm: Swarm, run: Service) -> str:
             command = (
                 f"digitalocean-swarm ssh {node.name or node.hostname} docker kill {task.container_id[:12]}"
             )
-            return f"To stop it, run `{command}`"
-    return f"To stop it, run `docker service rm {run.name}` on a manager"
+            return f"To stop the job, run `{command}`"
+    return f"To stop the job, run `docker service rm {run.name}` on a manager"
 
 
 def orphaned_runs(swarm: Swarm) -> dict[str, Service]:

@@ -61,15 +61,15 @@ def scaled_to_zero(swarm: Swarm, service: Service) -> Iterator[Violation]:
             Rule.HANDED_OVER,
             spec.name,
             f"{title_of(service)} is down, while a deployment waits for its old task to stop",
-            "That takes at most its `stop_grace_period`. If the program ignores its stop signal, give the"
-            " service `init: true`",
+            "The wait lasts at most the service's `stop_grace_period`. If the program ignores its stop"
+            " signal, give the service `init: true`",
         )
     elif scale == Scale.STOPPED.value:
         yield Violation(
             Rule.HANDED_OVER,
             spec.name,
             f"{title_of(service)} has no task, as a deployment has passed its data to another service",
-            f"If it is still needed, {redeploy(spec.stack)}. Otherwise remove it:"
+            f"If {spec.name} is still needed, {redeploy(spec.stack)}. Otherwise remove it:"
             f" `docker service rm {spec.name}`",
         )
     elif not scale and spec.label(OWNER_LABEL) and service.lifecycle is Lifecycle.SERVER:
@@ -204,8 +204,8 @@ def misplaced_tasks(swarm: Swarm, service: Service) -> Iterator[Violation]:
             yield Violation(
                 Rule.CO_LOCATION,
                 spec.name,
-                f"{title_of(service)} runs on {titles(elsewhere)}, and its {name} is on {titles(sources)}. It"
-                " sees another copy, which may be empty",
+                f"{title_of(service)} runs on {titles(elsewhere)}, but {name} is on {titles(sources)}."
+                " The service sees another copy, which may be empty",
                 how_to_co_locate(swarm, service, name, sources[0]),
                 name,
             )
@@ -238,14 +238,18 @@ def how_to_co_locate(swarm: Swarm, service: Service, name: str, node: Node) -> s
     others = [other for other in sorted(spec.mounted) if swarm.nodes_written(other) not in ([], [node])]
     if others and others != [name]:
         return (
-            f"Bring its volumes together: `digitalocean-swarm volumes move {shlex.quote(others[0])}"
+            f"Move the service's volumes to one node:"
+            f" `digitalocean-swarm volumes move {shlex.quote(others[0])}"
             f" {node.hostname}`, then {redeploy(spec.stack)}"
         )
     if not node.meets(spec.user_constraints) or spec.should_be_spread:
-        return f"Change its placement, so that all its tasks may run on {node.title}. {IF_A_CACHE}"
+        return (
+            f"Change the service's `deploy.placement` so that all its tasks may run on {node.title}."
+            f" {IF_A_CACHE}"
+        )
     if spec.label(OWNER_LABEL) and not is_path(name):
         return f"A deployment moves the service to that node: {redeploy(spec.stack)}"
-    return f"Give it the constraint `node.hostname=={node.hostname}`. {IF_A_CACHE}"
+    return f"Give the service the constraint `node.hostname=={node.hostname}`. {IF_A_CACHE}"
 
 
 def several_owners(swarm: Swarm, service: Service) -> Iterator[Violation]:
@@ -258,7 +262,7 @@ def several_owners(swarm: Swarm, service: Service) -> Iterator[Violation]:
                 service.name,
                 f"{title_of(service)} writes to {name}, as the stack {min(stacks - {service.spec.stack})}"
                 " does",
-                "Give one of the stacks a volume of its own. If they are meant to share the files, mark the"
+                "Give one of the stacks a volume of its own. If the stacks should share the files, mark the"
                 " volume `external: true` in all stacks but one",
             )
 

@@ -54,7 +54,7 @@ def unavailable_nodes(swarm: Swarm) -> Iterator[Violation]:
                 f"Check that the other managers can connect to {node.manager_address}, and check"
                 " `journalctl -u docker` on that node"
             )
-            what = f"{name} is unreachable for the other managers"
+            what = f"{name} is unreachable from the other managers"
             yield Violation(Rule.NODE, name, what, fix, node_id=node.id)
 
 
@@ -114,7 +114,7 @@ def data_in_use(swarm: Swarm) -> Iterator[Violation]:
                 yield Violation(
                     Rule.DATA,
                     name,
-                    f"the services of {name} are stopped while it is copied",
+                    f"the services that use {name} are stopped while it is copied",
                     "If no `volumes` command is still running, start the services again:"
                     f" `digitalocean-swarm volumes move {shlex.quote(name)} {node.hostname}`",
                 )

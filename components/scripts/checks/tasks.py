@@ -91,7 +91,7 @@ def broken_tasks(service: Service, statuses: Statuses) -> list[Violation]:
         # If all fail, the check of the URL says enough, or they need a middleware of the proxy.
         if 0 < len(broken) < len(codes) - codes.count(None):
             tasks = " and ".join(name_of(service, task) for task in broken)
-            what = f"https://{route.url} gets a server error from {tasks}, of {len(running)} tasks"
+            what = f"https://{route.url} gets a server error from {tasks}, out of {len(running)} tasks"
             return [Violation(Rule.REPLICA, service.name, what, logs_or_restart(service.name))]
     return []
 

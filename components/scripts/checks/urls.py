@@ -173,7 +173,7 @@ def certificate_problems(proxy: Proxy, host: str, now: float, responds: bool) ->
     and its DNS record points to the proxy."""
     certificate = proxy.certificate(host)
     if responds and not certificate and proxy.address in addresses_of(host):
-        what = f"{host} has no certificate, so browsers refuse it"
+        what = f"{host} has no certificate, so browsers refuse to connect"
         yield Violation(
             Rule.CERTIFICATE, host, what, f"`digitalocean-swarm logs {proxy.spec.name}` shows why"
         )
@@ -182,5 +182,8 @@ def certificate_problems(proxy: Proxy, host: str, now: float, responds: bool) ->
     if validity := VALIDITY.search(certificate):
         end = f"20{b'-'.join(validity.groups()).decode()}"
         if parse_time(f"{end}T00:00:00") - now < RENEWED_DAYS * 86400:
-            fix = "Renew it if you uploaded it. Otherwise check the domain's DNS records, and run `pulumi up`"
+            fix = (
+                "If you uploaded the certificate, renew it. Otherwise check the domain's DNS records, and"
+                " run `pulumi up`"
+            )
             yield Violation(Rule.CERTIFICATE, host, f"the certificate of {host} expires on {end}", fix)

@@ -51,7 +51,7 @@ export async function lackOfMemory(stack: DirectStack): Promise<void> {
   await stack.deploy(file(FOREVER));
   assert.match(
     await stack.fails(file("sleep 1; exec tail /dev/zero")),
-    /_web failed[^]*Raise its memory limit/,
+    /_web failed[^]*Raise the service's memory limit/,
   );
 }
 

@@ -62,7 +62,7 @@ export async function hiddenFiles(stack: DirectStack, outside: Outside): Promise
     return stack.deploy(file, { ...login(outside), built: [image] });
   };
   const hidden =
-    /warning: services.a: the volume \S+_code hides changed files of its image, such as .www.page/;
+    /warning: services.a: the volume \S+_code hides changed files in the image, such as .www.page/;
   await release("1", "old");
   assert.doesNotMatch(await release("2", "old"), /hides/);
   assert.match(await release("3", "new"), hidden);
@@ -98,7 +98,7 @@ export async function pulledImages(stack: DirectStack, outside: Outside): Promis
 export async function foreignProgram(stack: DirectStack, outside: Outside): Promise<void> {
   const image = await build(stack, outside, "1", "RUN echo unknown >/program && chmod +x /program");
   const services = { a: { image, entrypoint: ["/program"], restart: "always" } };
-  assert.match(await stack.fails({ services }, login(outside)), /built for another architecture/);
+  assert.match(await stack.fails({ services }, login(outside)), /built for a different architecture/);
 }
 
 /** The init script takes longer than the health check allows. */

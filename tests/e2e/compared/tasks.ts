@@ -94,7 +94,7 @@ export async function busyWorker(stack: DirectStack): Promise<void> {
   await release(1);
   assert.match(
     await release(2),
-    /warning: .*work that it was finishing is lost. Set its `stop_grace_period`/,
+    /warning: .*work that it was finishing is lost. Set the service's `stop_grace_period`/,
   );
   assert.match(await release(3, advised), /warning: .*applies from the next release on/);
   assert.doesNotMatch(await release(4, advised), /an old task/);
@@ -117,7 +117,7 @@ export async function laterFailures(stack: DirectStack, env: NodeJS.ProcessEnv):
   const printed = await command(world, "status", 1, { env });
   assert.match(
     printed,
-    new RegExp(`server error from the task ${name}_a.2, of 3 tasks[^]*restart ${name}_a`),
+    new RegExp(`server error from the task ${name}_a.2, out of 3 tasks[^]*restart ${name}_a`),
   );
   assert.match(printed, new RegExp(`no longer listens on any port, in the task ${name}_b.1`));
   assert.match(printed, new RegExp(`${name}_c runs, but one of its processes ran out of memory`));

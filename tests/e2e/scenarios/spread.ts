@@ -161,7 +161,7 @@ async function writtenFiles(stack: DirectStack): Promise<void> {
   await stack.execInAll("web", "mkdir /rows && printf 'SQLite format 3\\0%4096s' '' >/rows/app.db");
 
   const log = await stack.deploy(fileOf(2, ALL_AT_ONCE));
-  assert.match(log, /could not be spread: that could delete a container with .*app.db/);
+  assert.match(log, /could not be spread: moving a replica could delete a container with .*app.db/);
 
   const labels = { "digitalocean-swarm.ignore-files": advised(log, /be spread.*ignore-files: (\S+)`/) };
   await stack.deploy(fileOf(3, { ...ALL_AT_ONCE, labels }));

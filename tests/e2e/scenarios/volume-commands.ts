@@ -216,7 +216,7 @@ async function findsViolations(world: World): Promise<void> {
       said,
       /prod_server of the stack prod runs 0 of 1 tasks: it is a server, and has exited with status 0/,
     );
-    assert.match(said, /prod_reader of the stack prod runs on .* It sees another copy/);
+    assert.match(said, /prod_reader of the stack prod runs on .* The service sees another copy/);
     assert.match(said, /prod_db of the stack prod writes to shared-rows, as the stack staging does/);
   });
 

@@ -29,7 +29,9 @@ def remove_aliases(client: StackClient, swarm: Swarm, removals: Sequence[AliasRe
 
     for name, service_removals in sorted(by_service.items()):
         aliases = " and ".join(f"`{removal.name}` on {removal.network}" for removal in service_removals)
-        client.console.say(f"plan: restart {name} without the alias {aliases}, as two stacks have that name")
+        client.console.say(
+            f"plan: restart {name} without the alias {aliases}, because two stacks use that alias"
+        )
         service = swarm.services[name]
         errors = update(client, swarm, service, service_removals)
         if not errors:

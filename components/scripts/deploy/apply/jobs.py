@@ -31,8 +31,8 @@ def job_refusals(plan: Plan) -> list[str]:
         except ZoneInfoNotFoundError:
             refusals.append(
                 f"{spec.name}: the manager does not know the `timezone` {zone}. Choose a name that"
-                " `timedatectl list-timezones` shows there, such as Europe/Kyiv. A former name, such as"
-                " Europe/Kiev or US/Eastern, needs the package tzdata-legacy on the managers"
+                " `timedatectl list-timezones` shows on a manager, such as Europe/Kyiv. A former name, such"
+                " as Europe/Kiev or US/Eastern, needs the package tzdata-legacy on the managers"
             )
     return refusals
 

@@ -28,8 +28,8 @@ def half_initialized(monitor: Monitor, plan: Plan) -> Iterator[str]:
             for volume in sorted(watched.spec.data & new_volumes):
                 yield (
                     f"{name} has exited during its first start ({why}), so {volume} may be half initialized."
-                    f" If you need none of its data, start again: fix the cause, deploy without {name}, and"
-                    f" run `digitalocean-swarm volumes remove {shlex.quote(volume)}`"
+                    f" If you need none of the volume's data, start again: fix the cause, deploy without"
+                    f" {name}, and run `digitalocean-swarm volumes remove {shlex.quote(volume)}`"
                 )
 
 

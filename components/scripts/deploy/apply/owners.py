@@ -33,8 +33,9 @@ def set_owners(
         errors = [retry_on_host(client, owner, task) for task in tasks if task.state is State.FAILED]
         if error := next(filter(None, errors), ""):
             client.console.warn(
-                f"{owner.spec.name} may be unable to write to {owner.mount.source}, which could not be given"
-                f" to the user {owner.user}: {error}. Create {owner.mount.path} for that user in the image,"
+                f"{owner.spec.name} may be unable to write to {owner.mount.source}, because the volume's"
+                f" owner could not be changed to the user {owner.user}: {error}."
+                f" Create {owner.mount.path} for that user in the image,"
                 " or run `sudo chown -R UID:GID` on the volume's folder"
             )
 

@@ -189,7 +189,8 @@ class ReleaseRecorder:
         if undeclared := [name for name in partial if not services[name].spec.declared_role]:
             yield (
                 f"The rollback is partial. `digitalocean-swarm rollback {self.request.name}` asks whether"
-                f" {', '.join(undeclared)} should go back too. The label `{ROLE_LABEL}`, set to `application`"
+                f" {', '.join(undeclared)} should be rolled back too."
+                f" The label `{ROLE_LABEL}`, set to `application`"
                 " or `database`, decides that in advance."
             )
 
@@ -211,5 +212,5 @@ class ReleaseRecorder:
             yield
         except (EngineError, ValueError) as error:
             self.console.warn(
-                f"a release could not be recorded, so `status` and `rollback` may not know it: {error}"
+                f"a release could not be recorded, so it may be missing from `status` and `rollback`: {error}"
             )

@@ -48,7 +48,7 @@ STATES = {
 }
 NOT_HEALTHY = "its health check has not succeeded yet"
 NOT_READY = "it does not respond on the port of its `x-ports` yet"
-MORE_MEMORY = "Raise its memory limit, or use a larger droplet."
+MORE_MEMORY = "Raise the service's memory limit, or use a larger droplet."
 SERVER_EXITS = "it is a server, and its command exits with status 0"
 
 
@@ -112,7 +112,7 @@ def advice_for(console: Console, monitor: Monitor, name: str, task: Task, has_he
     if task.has_failed and task.exit_code == KILLED:
         return f"The task was killed, which usually means a lack of memory. {MORE_MEMORY}"
 
-    if_slow = f"If it needs longer to start, raise `{console.setting('timeoutSeconds')}`."
+    if_slow = f"If the service needs longer to start, raise `{console.setting('timeoutSeconds')}`."
     if (problem := monitor.port_problem(name)) and problem.task == task:
         if problem.socket:
             return how_to_bind(problem.socket)
@@ -125,7 +125,7 @@ def explain_exec_format(output: Sequence[str]) -> str:
     if not any("exec format error" in line.lower() for line in output):
         return ""
     return (
-        '"exec format error" means that a program is built for another architecture than the node\'s, or'
+        '"exec format error" means that a program is built for a different architecture from the node\'s, or'
         " that a script lacks its `#!` line. Droplets are linux/amd64: remove `--platform` from the `FROM` of"
         " the Dockerfile's final stage, and compile for `$TARGETARCH`."
     )
@@ -236,9 +236,9 @@ def describe_health_check(console: Console, monitor: Monitor, task: Task, check:
 
     node = monitor.swarm.node(task.node_id)
     return [
-        f"  Its health check {command}. Its result is unknown. While the task exists,"
+        f"  Its health check {command}. The check's result is unknown. While the task exists,"
         f" 'docker inspect {task.container_id[:12]}' on {node.title if node else 'its node'}"
-        " shows its output."
+        " shows the check's output."
     ]
 
 
@@ -290,8 +290,8 @@ def left_running(name: str) -> str:
     """Returns the message about a one-off that still runs after a failed deployment."""
     return (
         f"{name} is still running, and is left alone with its dependencies. The next `pulumi up` waits for"
-        f" it and uses its result. To stop it instead, run 'docker service rm {name}' on a manager. If it"
-        " is meant to keep running, give it `restart: always`."
+        f" the service and uses its result. To stop the service instead, run 'docker service rm {name}'"
+        " on a manager. If the service is meant to keep running, give it `restart: always`."
     )
 
 

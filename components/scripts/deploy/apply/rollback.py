@@ -109,12 +109,12 @@ class Rollback:
         self.lines += [line for name in sorted(one_offs) for line in self.runs_of(name, name in removed)]
         self.lines += [
             f"{name} keeps its new version. Its new image has started, and the old image may not be able"
-            " to read its data any more."
+            " to read the service's data any more."
             for name in sorted(databases)
         ]
         self.lines += [
             f"{name} is new, and keeps running, because it may still be initializing its data. Check its log"
-            " before you change or remove it."
+            " before you change or remove the service."
             for name in sorted(new_databases)
         ]
 

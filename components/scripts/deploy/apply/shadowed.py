@@ -116,7 +116,7 @@ def copy_into_volumes(client: StackClient, new: ServiceSpec, sources: Sequence[S
         finish(client, update_service(client.who, new.name, stop), sources)
     except EngineError as error:
         # A rollback would start the old version without its files.
-        client.console.fail(f"the copy of the files of {new.name} has failed: {error}. Run `pulumi up` again")
+        client.console.fail(f"copying the files of {new.name} has failed: {error}. Run `pulumi up` again")
 
 
 def resume_copies(client: StackClient, swarm: Swarm) -> None:
@@ -148,7 +148,7 @@ def finish(client: StackClient, spec: ServiceSpec, sources: Sequence[Source]) ->
             is_filled = call_on_node(node_id, call, stop_seconds + COPY_SECONDS)
         except NodeError as error:
             client.console.fail(
-                f"{paths} could not be copied into {volume} on its node: {printable(str(error))}.\n"
+                f"{paths} could not be copied into {volume}: {printable(str(error))}.\n"
                 f"{spec.name} stays stopped, and its files are in the container {container[:12]}, so do not"
                 " prune containers or restart Docker. Fix that cause, and run `pulumi up` again, which"
                 " repeats the copy. To cancel the copy instead, first save the files with `docker cp`, and"
@@ -158,8 +158,9 @@ def finish(client: StackClient, spec: ServiceSpec, sources: Sequence[Source]) ->
         set_node_labels(client.who, node_id, {volume: spec.pins[volume] if is_filled else None})
         if not is_filled:
             client.console.fail(
-                f"the container {container[:12]} was deleted before {paths} was copied into {volume}. Run"
-                " `pulumi up` again, which says how to import that volume or to start without it"
+                f"the container {container[:12]} was deleted before its files at {paths} were copied into"
+                f" {volume}. Run `pulumi up` again for instructions on importing the files or starting with"
+                " an empty volume"
             )
 
 

@@ -39,12 +39,12 @@ def killed_task_warning(service: Service, killed: Task) -> str:
 
     what += ", so any work that it was finishing is lost"
     if grace_seconds(new) > grace_seconds(old):
-        return f"{what}. Its new `stop_grace_period` applies from the next release on"
+        return f"{what}. The service's new `stop_grace_period` applies from the next release on"
 
     return (
-        f"{what}. Set its `stop_grace_period` to the time of its longest request or job. The new value"
-        " applies only to tasks that were started with it. If the program ignores the signal instead, set"
-        " the `stop_signal` that it expects"
+        f"{what}. Set the service's `stop_grace_period` to the duration of its longest request or job."
+        " The new value applies only to tasks that were started with it. If the program ignores the signal"
+        " instead, set the `stop_signal` that it expects"
     )
 
 

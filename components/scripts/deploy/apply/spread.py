@@ -91,9 +91,10 @@ def require_no_written_files(swarm: Swarm, service: Service) -> None:
     if finding := next((finding for scan in scans for finding in scan.findings), None):
         raise SpreadError(
             printable(
-                f"that could delete a container with {finding.kind.value} ({finding.path}). If these files"
-                f" do not matter, add `{IGNORE_FILES_LABEL}: {finding.place}` to its `deploy.labels`"
+                f"moving a replica could delete a container with {finding.kind.value} ({finding.path})."
+                f" If these files do not matter, add `{IGNORE_FILES_LABEL}: {finding.place}` to the"
+                " service's `deploy.labels`"
             )
         )
     if problems := list(unchecked(scan for scan in scans if scan.is_incomplete)):
-        raise SpreadError(f"that would delete containers, but {'; '.join(problems)}")
+        raise SpreadError(f"moving a replica would delete containers, but {'; '.join(problems)}")

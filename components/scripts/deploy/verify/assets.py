@@ -121,7 +121,7 @@ class AssetCheck:
         addresses = {address for asset in checked for address in asset.local_addresses}
         if new := addresses - self.attempt.read().local_addresses:
             self.console.warn(
-                f"the site's scripts or styles name {', '.join(sorted(new)[:3])}. If they send requests"
-                " there, build them with the public address"
+                f"the site's scripts or styles name {', '.join(sorted(new)[:3])}. If browsers send"
+                " requests to such an address, rebuild the site with its public address"
             )
             self.attempt.add(local_addresses=new)

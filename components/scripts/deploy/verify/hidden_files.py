@@ -91,7 +91,7 @@ class HiddenFiles:
         if hidden:
             path = min(hidden)
             self.console.warn(
-                f"{at}: the volume {volume_at(mounts, path)} hides changed files of its image, such as"
+                f"{at}: the volume {volume_at(mounts, path)} hides changed files in the image, such as"
                 f" {path}, so their new version is not live. {ADVICE}"
             )
         elif is_new_image:
@@ -104,7 +104,7 @@ class HiddenFiles:
         service = self.monitor.services.get(plan.name)
         task = next((task for task in service.live_tasks if task.is_running), None) if service else None
         if task is None:
-            raise NodeError("it does not run")
+            raise NodeError("the service is not running")
 
         images = self.before[plan.name].template.image, plan.spec.template.image
         folders = [mount.target for mount in mounts]

@@ -33,6 +33,6 @@ def not_undone(failed_specs: Iterable[ServiceSpec]) -> str:
         return f"{fact} {migrations}"
 
     return (
-        f"{fact} The failed version could write to {', '.join(sorted(volumes))}. Look there for its cached"
-        f" or compiled files, for example with `digitalocean-swarm exec`. {migrations}"
+        f"{fact} The failed version could write to {', '.join(sorted(volumes))}. Check those volumes for"
+        f" cached or compiled files, for example with `digitalocean-swarm exec`. {migrations}"
     )

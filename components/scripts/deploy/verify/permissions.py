@@ -85,8 +85,9 @@ def observed_warnings(name: str, access: Access, node: str) -> Iterator[str]:
     for path, folder in access.unwritable.items():
         command = on_node(node, shlex.join(["sudo", "chown", "-R", access.user, folder]))
         yield (
-            f"{name} runs as {access.user}, and cannot write to its volume at {path}. If it only reads"
-            f" there, add `:ro`. Otherwise, unless another user needs the files, run `{command}`"
+            f"{name} runs as {access.user}, and cannot write to its volume at {path}. If the service"
+            " only reads the volume, add `:ro`. If the service must write, and no other user needs the"
+            f" files, run `{command}`"
         )
 
 

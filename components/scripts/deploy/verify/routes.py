@@ -107,8 +107,8 @@ class RouteCheck:
             with suppress(OSError), socket.create_connection((via, 443), SHORT_SECONDS):
                 return via
         self.console.warn(
-            "the routes were not tried, as the first manager is drained and reaches no proxy. Check the URLs"
-            " with `digitalocean-swarm status`"
+            "the routes were not tested, because the first manager is drained and cannot reach a proxy."
+            " Check the URLs with `digitalocean-swarm status`"
         )
         return None
 

@@ -96,7 +96,7 @@ class WrittenFiles:
         causes = "; ".join(dict.fromkeys(result.error for result in scans))
         downloads = " and ".join(download(result.subject, "/") for result in scans)
         manager = next(node.name or node.hostname for node in self.swarm.nodes if node.id == local_node_id())
-        without = f"add `{IGNORE_FILES_LABEL}: /` to its `deploy.labels` for one deployment"
+        without = f"add `{IGNORE_FILES_LABEL}: /` to the service's `deploy.labels` for one deployment"
         if name not in self.plan.services:
             without = f"run `{on_node(manager, f'docker service rm {name}')}`"
 
