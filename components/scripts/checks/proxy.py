@@ -17,7 +17,7 @@ from model.traefik import CHECK_HEADER, ID_HEADER, UNAVAILABLE_ID, Route
 from shared.service_labels import INGRESS_LABEL
 
 AT_A_TIME = 8
-PROXY_ERROR = "The response looks like an error from the proxy itself"
+PROXY_ERROR = "The response seems to come from the proxy itself"
 
 
 class RouteProblem(Enum):
