@@ -5,7 +5,7 @@
 import * as pulumi from "@pulumi/pulumi";
 
 import type { SwarmClusterArgs as Args } from "./args";
-import { type ValidationError, InvalidArgsError, raise } from "./common/errors";
+import { InvalidArgsError, raise, type ValidationError } from "./common/errors";
 import { boolean, type Keys, plain, string } from "./common/kinds";
 import type { HostFacts, SwarmNode as TodaysSwarmNode } from "./nodes/node";
 import { resolve } from "./resolve";

@@ -4,7 +4,7 @@ import { Manager } from "../remote/manager";
 import type { Request } from "../remote/requests";
 import { type Session, untrusted } from "../remote/session";
 import type { FilesView, OtherNode } from "./data";
-import { type Inspected, inspected, type SwarmView, type SwarmProblem } from "./swarm";
+import { type Inspected, inspected, type SwarmProblem, type SwarmView } from "./swarm";
 
 const AT_A_TIME = 24;
 /** The time limit for one node, including its login. */

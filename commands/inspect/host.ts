@@ -3,10 +3,10 @@ import { X509Certificate } from "node:crypto";
 import { readFileSync } from "node:fs";
 import * as path from "node:path";
 
+import type { Problem } from "../../components/common/problem";
 import { type Inventory, inventoryIn } from "../remote/inventory";
 import type { Ssh } from "../remote/ssh";
 import type { EngineInfo } from "./engine-objects";
-import type { Problem } from "../../components/common/problem";
 import { tasksIn, type TaskView } from "./listeners";
 import { type Usage, usageIn } from "./usage";
 

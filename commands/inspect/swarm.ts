@@ -1,6 +1,7 @@
 /** Asks a manager for the state of the swarm and the results of its checks: see components/scripts/cli/status.py. */
 import { setTimeout as sleep } from "node:timers/promises";
 
+import type { Problem } from "../../components/common/problem";
 import type { PortRoute, Route } from "../../components/network/url-check";
 import { CommandFailed, messageOf } from "../common/process";
 import { type Cluster, managerNames } from "../pulumi/cluster";
@@ -10,7 +11,6 @@ import type { Ssh } from "../remote/ssh";
 import { CONTROL } from "../remote/ssh-files";
 import type { DataView, FilesView, OtherNode } from "./data";
 import type { EngineNode, EngineService, EngineTask } from "./engine-objects";
-import type { Problem } from "../../components/common/problem";
 import type { Release } from "./releases";
 
 /** How long the control endpoint may take before the other managers are asked too. */

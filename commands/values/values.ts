@@ -11,7 +11,7 @@ import { hasErrorMarker } from "../../components/stack/compose/error-markers";
 import { type ComposeError, ErrorCollector } from "../../components/stack/compose/errors";
 import { COMMIT_VARIABLE, loadSources } from "../../components/stack/compose/load/sources";
 import { deployedName } from "../../components/stack/compose/translate/service-names";
-import { listOf, getOwnProperty, treeOf } from "../../components/stack/compose/tree";
+import { getOwnProperty, listOf, treeOf } from "../../components/stack/compose/tree";
 import { type Source, VariableSources } from "../../components/stack/variable-sources";
 import { CommandFailed } from "../common/process";
 import { byName } from "./by-name";

@@ -1,6 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 
-import { type ValidationError, raise } from "./errors";
+import { raise, type ValidationError } from "./errors";
 
 /** Reports a validation error. `below` is an optional suffix for the argument's path, such as `[2]` or `.key`. */
 export type Report = (reason: string, below?: string) => void;

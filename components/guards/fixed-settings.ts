@@ -1,6 +1,6 @@
 /** Rejects changes to settings that are fixed once a cluster exists, such as its region. */
 import type { ExistingCluster } from "../account/existing-cluster";
-import { type ValidationError, raise, UserError } from "../common/errors";
+import { raise, UserError, type ValidationError } from "../common/errors";
 import { known } from "../common/run";
 import { lastClusterNames } from "../last-state/last-cluster";
 import type { RunningSettings } from "../last-state/settings";

@@ -2,7 +2,7 @@ import * as digitalocean from "@pulumi/digitalocean";
 import * as pulumi from "@pulumi/pulumi";
 
 import type { ExistingCluster } from "../account/existing-cluster";
-import { type ValidationError, raise } from "../common/errors";
+import { raise, type ValidationError } from "../common/errors";
 import { log } from "../common/log";
 import { isUnitTest, known } from "../common/run";
 import { SLOW_DELETES } from "../common/slow-deletes";

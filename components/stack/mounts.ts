@@ -7,7 +7,7 @@ import * as pulumi from "@pulumi/pulumi";
 
 import type { SavedMounts, Snapshot, StackHistory } from "../last-state/stacks";
 import { HIDDEN } from "./compose/load/variables";
-import { listOf, getOwnProperty, treeOf } from "./compose/tree";
+import { getOwnProperty, listOf, treeOf } from "./compose/tree";
 import type { StackContext } from "./context";
 import { withAttempt } from "./preview/snapshot";
 

@@ -9,7 +9,7 @@ import { loadSources, type Sources } from "./compose/load/sources";
 import { onlyVariable, referencedNames } from "./compose/load/variables";
 import { isLocal } from "./compose/translate/folder-kinds";
 import { deployedName } from "./compose/translate/service-names";
-import { listOf, getOwnProperty, type Tree, treeOf } from "./compose/tree";
+import { getOwnProperty, listOf, type Tree, treeOf } from "./compose/tree";
 
 export interface Source {
   /** What messages call it. */

@@ -1,5 +1,5 @@
 /** Tests what makes the program require a preview, and the builds that start before the question. */
-import type * as pulumi from "@pulumi/pulumi";
+import * as pulumi from "@pulumi/pulumi";
 
 import { ANSWER_VARIABLE, STATE_VARIABLE } from "../../components/common/question";
 import { clusterHash } from "../../components/last-state/cluster-hash";
@@ -79,7 +79,7 @@ describe("an early build", () => {
     const open = jest
       .spyOn(Store, "open")
       .mockResolvedValue({ missing, close: jest.fn() } as unknown as Store);
-    const upload = new Upload([run], "shop", {} as pulumi.Resource);
+    const upload = new Upload([run], "shop", Object.create(pulumi.Resource.prototype) as pulumi.Resource);
     upload.startEarly([run]);
     return { build, open, send: () => upload.send({ host: "127.0.0.1" }) };
   }

@@ -11,8 +11,8 @@ import {
 } from "../../../components/common/messages";
 import { briefly } from "../../../components/stack/preview/brief";
 import { announcedStack, announceStack } from "../../common/print";
-import { RunSummary } from "./run-summary";
 import type { Listener } from "./engine";
+import { RunSummary } from "./run-summary";
 import type { Screen } from "./screen";
 import { Stacks } from "./stacks";
 import {

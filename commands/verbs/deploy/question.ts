@@ -60,7 +60,10 @@ export class PromptingNarrator extends Narrator {
     const isYes = await this.screen.withoutStatus(() => confirm(this.prompt.signal)).catch(() => false);
     clearTimeout(timer);
     if (this.prompt.signal.aborted) return;
-    if (!isYes) return this.decline();
+    if (!isYes) {
+      this.decline();
+      return;
+    }
 
     writeFileSync(this.answerFile, "");
     this.isPreview = false;

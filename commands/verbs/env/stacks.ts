@@ -5,7 +5,7 @@ import { isDeepStrictEqual } from "node:util";
 import { type ComposeError, ErrorCollector } from "../../../components/stack/compose/errors";
 import { loadSources, type Sources } from "../../../components/stack/compose/load/sources";
 import { HIDDEN } from "../../../components/stack/compose/load/variables";
-import { isTree, mapValues, getOwnProperty, type Tree, treeOf } from "../../../components/stack/compose/tree";
+import { getOwnProperty, isTree, mapValues, type Tree, treeOf } from "../../../components/stack/compose/tree";
 import { fromStoredByName } from "../../../components/stack/stored-by-name";
 import { report } from "../../common/print";
 import { CommandFailed, messageOf } from "../../common/process";

@@ -9,14 +9,14 @@ import type { ComposeError } from "../../../components/stack/compose/errors";
 import { within } from "../../../components/stack/compose/load/disk";
 import { isEnvFile } from "../../../components/stack/compose/load/env-file";
 import { HIDDEN, referencedNames } from "../../../components/stack/compose/load/variables";
-import { isLocal, displayPathOf } from "../../../components/stack/compose/translate/folder-kinds";
+import { displayPathOf, isLocal } from "../../../components/stack/compose/translate/folder-kinds";
 import { REMOVE_SOURCE } from "../../../components/stack/compose/translate/source-mounts";
 import { listOf, mapValues, treeOf } from "../../../components/stack/compose/tree";
 import { describeFolders } from "../../../components/stack/folders";
 import { closedPorts, reservedPorts } from "../../../components/stack/ports";
 import { mayBePublic } from "../../values/secrecy";
 import type { Draft } from "./draft/draft";
-import { samplesIn, displayPath } from "./local-files";
+import { displayPath, samplesIn } from "./local-files";
 import { refuse } from "./questions";
 import { copyIntoImage, hasProject, mountsWithoutImage } from "./review/mounts";
 

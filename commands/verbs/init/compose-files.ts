@@ -4,11 +4,11 @@ import * as path from "node:path";
 
 import { inspectCompose } from "../../../components/stack/compose/compose";
 import { isFile, overridesBeside } from "../../../components/stack/compose/load/files";
-import { listOf, getOwnProperty, treeOf } from "../../../components/stack/compose/tree";
+import { getOwnProperty, listOf, treeOf } from "../../../components/stack/compose/tree";
 import { offerComposeFile } from "./dockerfile";
 import type { ComposeFiles } from "./draft/draft";
 import { COMPOSE_FOLDER, DEVELOPMENT, PRODUCTION } from "./guesses";
-import { codeOf, pathsIn, displayPath } from "./local-files";
+import { codeOf, displayPath, pathsIn } from "./local-files";
 import { itemsOf, type Questions, refuse, say, warn } from "./questions";
 
 /** In the order in which Docker Compose looks for them. */

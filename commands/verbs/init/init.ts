@@ -5,7 +5,7 @@ import * as path from "node:path";
 import type { Source } from "../../pulumi/cli";
 import { leavesOf, toConfigFormat } from "../../values/layout";
 import { checkMachine } from "../doctor/machine";
-import { type Answers, promptForAnswers, configOf } from "./answers";
+import { type Answers, configOf, promptForAnswers } from "./answers";
 import { stackName } from "./backend";
 import { excludeFromBuilds } from "./build-contexts";
 import { previewWarnings, requireValid } from "./checks";

@@ -6,11 +6,11 @@ import { DATABASE_FILE, isNamedLikeData } from "../../../components/stack/compos
 import { hasCode, isInside } from "../../../components/stack/compose/translate/folders";
 import { sourceMountsOf } from "../../../components/stack/compose/translate/source-mounts";
 import type { Draft } from "./draft/draft";
-import { type Change, type Suggestion, namesOf, titleOf } from "./draft/suggestion";
+import { type Change, namesOf, type Suggestion, titleOf } from "./draft/suggestion";
 import { apply } from "./draft/verify";
 import { volumeKeys } from "./draft/volume-keys";
 import { DATA_FOLDER } from "./guesses";
-import { pathsIn, displayPath } from "./local-files";
+import { displayPath, pathsIn } from "./local-files";
 import { isNone, itemsOf, type Questions, refuse, say, warn } from "./questions";
 import {
   type CodeFolder,

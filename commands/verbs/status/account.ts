@@ -1,12 +1,12 @@
 /** Detects changes made in DigitalOcean's console by comparing the account with the stack's state. */
 import { inOtherVpc, withoutTag } from "../../../components/account/checks";
 import { outagesOf } from "../../../components/account/outages";
+import type { Problem } from "../../../components/common/problem";
 import { clusterIn, type LastCluster } from "../../../components/last-state/cluster";
 import { byUrn, LastState } from "../../../components/last-state/state";
 import { attachAgain } from "../../../components/nodes/missing-volumes";
 import { Api } from "../../common/api";
 import { CommandFailed } from "../../common/process";
-import type { Problem } from "../../../components/common/problem";
 import type { Cluster } from "../../pulumi/cluster";
 import type { Config } from "../../pulumi/config";
 import type { StateResource } from "../../pulumi/state";

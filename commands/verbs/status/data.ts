@@ -2,9 +2,9 @@
 import { basename } from "node:path/posix";
 
 import { toFile } from "../../../components/common/advice";
+import type { Problem } from "../../../components/common/problem";
 import type { Copy } from "../../inspect/data";
 import { percentUsed, stackOf } from "../../inspect/facts";
-import type { Problem } from "../../../components/common/problem";
 import type { ClusterView } from "../../inspect/inspect";
 import type { Cluster } from "../../pulumi/cluster";
 import { type AnonymousVolume, anonymousVolumes, type Inventories } from "../../remote/inventory";

@@ -1,8 +1,8 @@
 /** Finds a cluster's problems by comparing the stack's outputs with the inspected swarm and hosts. */
 import { ALLOW_ACCESS } from "../../../components/common/advice";
+import type { Problem } from "../../../components/common/problem";
 import type { NodeOutput } from "../../../components/nodes/node";
 import { hostnameOf, isShort, percentUsed } from "../../inspect/facts";
-import type { Problem } from "../../../components/common/problem";
 import type { HostView } from "../../inspect/host";
 import type { ClusterView } from "../../inspect/inspect";
 import { partialRollbackProblems } from "../../inspect/releases";

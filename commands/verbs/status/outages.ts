@@ -1,7 +1,7 @@
 /** Explains why a cluster does not respond although its droplets exist: SSH is blocked, a disk is full, or the swarm's state is damaged. */
 import { ALLOW_ACCESS } from "../../../components/common/advice";
-import { REVERT_FIRST } from "../../../components/common/rollback";
 import type { Problem } from "../../../components/common/problem";
+import { REVERT_FIRST } from "../../../components/common/rollback";
 import type { ClusterView } from "../../inspect/inspect";
 import { TOO_SLOW } from "../../remote/ssh";
 import type { AccountView } from "./account";

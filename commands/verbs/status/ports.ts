@@ -1,6 +1,7 @@
 /** Probes the published ports from this machine, and diagnoses ports that do not respond. */
 import { connect } from "node:net";
 
+import type { Problem } from "../../../components/common/problem";
 import { INGRESS_LABEL } from "../../../components/network/ingress";
 import { cutsConnections } from "../../../components/network/mesh";
 import { accessTo, mayBeHttp } from "../../../components/network/ports";
@@ -8,7 +9,6 @@ import type { NodeOutput } from "../../../components/nodes/node";
 import { eachOf } from "../../common/process";
 import type { EngineService } from "../../inspect/engine-objects";
 import { liveTasks, taskCounts } from "../../inspect/facts";
-import type { Problem } from "../../../components/common/problem";
 import type { ClusterView } from "../../inspect/inspect";
 import type { Listener } from "../../inspect/listeners";
 import type { SwarmView } from "../../inspect/swarm";

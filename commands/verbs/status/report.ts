@@ -1,10 +1,10 @@
 /** Builds the report of `status`, and formats it as text. */
+import type { Problem } from "../../../components/common/problem";
 import type { UrlStatus } from "../../../components/network/url-check";
 import type { NodeOutput } from "../../../components/nodes/node";
 import { bytesText, table } from "../../common/table";
 import type { Copy, FilesView } from "../../inspect/data";
 import { backupOf, liveTasks, percentUsed, span, stackOf, taskCounts } from "../../inspect/facts";
-import type { Problem } from "../../../components/common/problem";
 import type { ClusterView } from "../../inspect/inspect";
 import { type Release, releaseLines } from "../../inspect/releases";
 import type { JobStatus, Raft, SwarmView } from "../../inspect/swarm";
@@ -15,7 +15,7 @@ import { anonymousTable, dataTable } from "../volumes/list";
 import type { AccountView } from "./account";
 import { anonymousOf, diskUsageOf, inventoriesOf } from "./data";
 import { diagnose } from "./diagnose";
-import type { ReachabilityProblem, PortStatus } from "./ports";
+import type { PortStatus, ReachabilityProblem } from "./ports";
 import { causesOfUrls, urlTable } from "./urls";
 
 /** A node of the stack, with its observed state. A field is missing if its value could not be determined. */

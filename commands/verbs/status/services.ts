@@ -1,8 +1,8 @@
 /** Finds problems with the services of a swarm. */
+import type { Problem } from "../../../components/common/problem";
 import { stacksIn } from "../../../components/last-state/commands";
 import { byUrn, LastState } from "../../../components/last-state/state";
 import { stackOf } from "../../inspect/facts";
-import type { Problem } from "../../../components/common/problem";
 import type { ClusterView } from "../../inspect/inspect";
 import type { SwarmView } from "../../inspect/swarm";
 import type { Cluster } from "../../pulumi/cluster";

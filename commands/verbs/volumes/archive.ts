@@ -9,8 +9,8 @@ import { Disk, FilesChanged } from "../../remote/disk";
 import { Manager } from "../../remote/manager";
 import type { Session } from "../../remote/session";
 import { CONTROL } from "../../remote/ssh-files";
-import { awaitStop, type VolumeLock, reportCompleted } from "./lock";
 import { ANONYMOUS, findAnonymous } from "./list";
+import { awaitStop, reportCompleted, type VolumeLock } from "./lock";
 import { archiveOutput, transfer } from "./transfer";
 
 /**

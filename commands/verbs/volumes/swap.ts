@@ -10,7 +10,7 @@ import type { Session } from "../../remote/session";
 import { type Backup, sizeOf } from "./backups";
 import type { RestoreOptions } from "./choose-backup";
 import type { Contents } from "./contents";
-import { awaitStop, type VolumeLock, reportCompleted } from "./lock";
+import { awaitStop, reportCompleted, type VolumeLock } from "./lock";
 import { removeData } from "./remove";
 
 /** The replacement of a volume's or a path's files with a backup. */

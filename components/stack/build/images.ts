@@ -4,7 +4,7 @@
  */
 import * as pulumi from "@pulumi/pulumi";
 
-import { type ValidationError, raise } from "../../common/errors";
+import { raise, type ValidationError } from "../../common/errors";
 import { CLUSTER_REPOSITORY, storeRepository } from "../../common/image-store";
 import { describesChanges, log, logActivity, logMessage } from "../../common/log";
 import { hasEngine, isUnitTest, stackChecks } from "../../common/run";

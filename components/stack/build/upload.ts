@@ -5,7 +5,7 @@ import { setMaxListeners } from "node:events";
 import * as pulumi from "@pulumi/pulumi";
 
 import { ALLOW_ACCESS } from "../../common/advice";
-import { type ValidationError, reasonOf, UserError } from "../../common/errors";
+import { reasonOf, UserError, type ValidationError } from "../../common/errors";
 import { log, logActivity, logMessage } from "../../common/log";
 import { isUnitTest } from "../../common/run";
 import type { ProgramCluster } from "../../ssh/access";

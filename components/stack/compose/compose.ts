@@ -23,7 +23,7 @@ import { LocalVariables } from "./translate/local-variables";
 import { type Release, releaseOf } from "./translate/release";
 import { Routes } from "./translate/routes";
 import { translate } from "./translate/service";
-import { deployedName, withoutDots, withLoopbackHostEntry } from "./translate/service-names";
+import { deployedName, withLoopbackHostEntry, withoutDots } from "./translate/service-names";
 import { buildFor, sourceMountsOf, warnOfFrozenCode } from "./translate/source-mounts";
 import { mountedCopies, setValue, warnOfStoredFiles, warnOfUnknownServices } from "./translate/stored-copies";
 import { Uploads } from "./translate/uploads";
@@ -33,7 +33,7 @@ import {
   warnOfPrivateFiles,
   warnOfTopLevelExtensions,
 } from "./translate/warnings";
-import { isTree, listOf, mapValues, getOwnProperty, type Tree, treeOf } from "./tree";
+import { getOwnProperty, isTree, listOf, mapValues, type Tree, treeOf } from "./tree";
 
 export type { Sources };
 

@@ -1,6 +1,6 @@
 /** Collects the validation errors in a stack's compose files, and attributes each error to the file that caused it. */
 import type { ValidationError } from "../../common/errors";
-import { type AddError, type ErrorDetails, isTree, listOf, getOwnProperty, type Tree, treeOf } from "./tree";
+import { type AddError, type ErrorDetails, getOwnProperty, isTree, listOf, type Tree, treeOf } from "./tree";
 
 /** A validation error in a stack's files. */
 export type ComposeError = ValidationError & ErrorDetails;

@@ -1,7 +1,7 @@
 /** Validators, called shapes, for the kinds of value in a compose file. */
 import { isTypoOf } from "../../common/typos";
 import { hasErrorMarker, reportMarkers, UNREADABLE } from "./error-markers";
-import { below, type AddError, isTree, mapValues, getOwnProperty, treeOf } from "./tree";
+import { type AddError, below, getOwnProperty, isTree, mapValues, treeOf } from "./tree";
 
 /**
  * Validates a value, and converts it to the type that scripts/deploy/model/compose.py expects. Returning `undefined` omits

@@ -3,7 +3,7 @@ import * as path from "node:path";
 
 import type { Snapshot } from "../../last-state/stacks";
 import type { Compose } from "../compose/compose";
-import { listOf, getOwnProperty, treeOf } from "../compose/tree";
+import { getOwnProperty, listOf, treeOf } from "../compose/tree";
 
 /** The official images of PostgreSQL, MySQL, MariaDB and MongoDB read these only while their volume is empty. */
 const INITIAL_PASSWORD = /^(POSTGRES|(MYSQL|MARIADB)(_ROOT)?|MONGO_INITDB_ROOT)_PASSWORD(_FILE)?$/;

@@ -3,7 +3,7 @@ import { createHash } from "node:crypto";
 
 import type { Attempts, Deployment, ServiceSnapshot, Snapshot, StackHistory } from "../../last-state/stacks";
 import { isEnvFile, parseEnvFile } from "../compose/load/env-file";
-import { isTree, listOf, mapValues, getOwnProperty, type Tree, treeOf } from "../compose/tree";
+import { getOwnProperty, isTree, listOf, mapValues, type Tree, treeOf } from "../compose/tree";
 
 const NOTHING: Snapshot = { services: {} };
 

@@ -1,5 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import * as tls from "@pulumi/tls";
+
 import { ifCreated } from "../../common/skipped";
 
 /** A private key and its certificate, in PEM format. */

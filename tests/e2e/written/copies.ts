@@ -6,8 +6,8 @@ import { AppStack, sleeper } from "../app-stack";
 import { run } from "../commands";
 import { command, on } from "../data";
 import { advised, DirectStack } from "../direct-stack";
-import type { World } from "../world";
 import { shell } from "../workloads";
+import type { World } from "../world";
 import { Notes, paste } from "./notes";
 
 const BROKEN = { command: "missing.py" };

@@ -3,8 +3,8 @@ import { isCommitted } from "../../../../components/common/git";
 import { linesIn, quoted, unquoted } from "../../../../components/stack/compose/load/env-lines";
 import type { Draft } from "./draft";
 import { openedFilesOf } from "./env-files";
-import { type Change, combine, type Edit, type NewValue } from "./suggestion";
 import { labelOf, type Setting, settingsOf } from "./settings";
+import { type Change, combine, type Edit, type NewValue } from "./suggestion";
 import type { ServiceView } from "./view";
 
 export interface Value {

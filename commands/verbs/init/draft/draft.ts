@@ -8,8 +8,8 @@ import { withSingleDefinitions } from "../../../values/layout";
 import { Values } from "../../../values/values";
 import { exactTextOf, textOf } from "../local-files";
 import type { Flags } from "../questions";
-import type { Change, Suggestion } from "./suggestion";
 import { overrideText } from "./override";
+import type { Change, Suggestion } from "./suggestion";
 import { readView, type View } from "./view";
 
 export interface ComposeFiles {

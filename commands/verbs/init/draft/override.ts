@@ -6,11 +6,11 @@ import { stringify } from "yaml";
 import { keyOf, type Mount } from "../../../../components/stack/compose/translate/folder-kinds";
 import {
   type Change,
-  type Suggestion,
   type Keys,
   mountText,
   type Port,
   portText,
+  type Suggestion,
   titleOf,
 } from "./suggestion";
 

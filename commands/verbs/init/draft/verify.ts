@@ -8,12 +8,12 @@ import { isFile } from "../../../../components/stack/compose/load/files";
 import type { Mount } from "../../../../components/stack/compose/translate/folder-kinds";
 import { deployedName } from "../../../../components/stack/compose/translate/service-names";
 import { getOwnProperty } from "../../../../components/stack/compose/tree";
-import { exactTextOf, displayPath, textOf } from "../local-files";
+import { displayPath, exactTextOf, textOf } from "../local-files";
 import { refuse } from "../questions";
 import type { Draft } from "./draft";
 import { openedFilesOf } from "./env-files";
-import { type Change, type Suggestion, mountText, type NewValue, type Port, portText } from "./suggestion";
 import { allSettingsOf, argumentLabel, labelOf } from "./settings";
+import { type Change, mountText, type NewValue, type Port, portText, type Suggestion } from "./suggestion";
 import type { ServiceView } from "./view";
 
 /** What a service gets. */

@@ -2,8 +2,8 @@
 import { imageOf, type Stage, stagesOf } from "../../../../components/stack/build/dockerfile";
 import type { Build } from "../../../../components/stack/compose/translate/builds";
 import type { Draft } from "../draft/draft";
-import type { Change, Suggestion } from "../draft/suggestion";
 import { literal } from "../draft/override";
+import type { Change, Suggestion } from "../draft/suggestion";
 import { apply } from "../draft/verify";
 import type { ServiceView } from "../draft/view";
 import { DEVELOPMENT, FINAL_STAGE, PRODUCTION } from "../guesses";

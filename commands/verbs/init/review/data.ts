@@ -14,11 +14,11 @@ import {
   NO_CONTENT,
 } from "../../../../components/stack/compose/translate/folders";
 import type { Draft } from "../draft/draft";
-import type { Suggestion } from "../draft/suggestion";
 import { settingsOf } from "../draft/settings";
+import type { Suggestion } from "../draft/suggestion";
 import type { ServiceView } from "../draft/view";
 import { DATA_FOLDER, DATABASE, DEVELOPMENT, PROXY, SETTINGS_FILE } from "../guesses";
-import { codeOf, codeWith, pathsIn, displayPath } from "../local-files";
+import { codeOf, codeWith, displayPath, pathsIn } from "../local-files";
 import { isDataStore } from "../site/fronts";
 import { startScriptOf } from "./commands";
 

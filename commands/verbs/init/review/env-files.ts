@@ -11,11 +11,11 @@ import { isLocal } from "../../../../components/stack/compose/translate/folder-k
 import { sourceMountsOf } from "../../../../components/stack/compose/translate/source-mounts";
 import type { Draft } from "../draft/draft";
 import { envFilesOf, listedFilesOf, openedFilesOf } from "../draft/env-files";
-import { type Change, type Suggestion, namesOf } from "../draft/suggestion";
 import { isUnset, settingsOf } from "../draft/settings";
+import { type Change, namesOf, type Suggestion } from "../draft/suggestion";
 import type { ServiceView } from "../draft/view";
 import { DEVELOPMENT, PRODUCTION, PROXY } from "../guesses";
-import { exactTextOf, samplesIn, displayPath, textOf } from "../local-files";
+import { displayPath, exactTextOf, samplesIn, textOf } from "../local-files";
 import { isDataStore } from "../site/fronts";
 
 /** Pulumi passes the whole configuration in one environment variable, which Linux limits to 128 KiB. */

@@ -5,19 +5,19 @@ import { destinationsOf } from "../../../../components/stack/build/dockerfile";
 import { within } from "../../../../components/stack/compose/load/disk";
 import { isFile } from "../../../../components/stack/compose/load/files";
 import {
+  displayPathOf,
   isLocal,
   isNamedLikeData,
   type Mount,
-  displayPathOf,
 } from "../../../../components/stack/compose/translate/folder-kinds";
 import { hasCode, isFolder, isInside } from "../../../../components/stack/compose/translate/folders";
 import { sourceMountsOf } from "../../../../components/stack/compose/translate/source-mounts";
 import type { Draft } from "../draft/draft";
 import { type OpenedFile, openedFilesOf } from "../draft/env-files";
-import { type Change, type Suggestion, mountText } from "../draft/suggestion";
+import { type Change, mountText, type Suggestion } from "../draft/suggestion";
 import type { ServiceView } from "../draft/view";
 import { ASSET_FOLDER, DEPENDENCY_FOLDER, PROXY } from "../guesses";
-import { pathsIn, displayPath } from "../local-files";
+import { displayPath, pathsIn } from "../local-files";
 import { isDataStore } from "../site/fronts";
 import { startScriptOf } from "./commands";
 

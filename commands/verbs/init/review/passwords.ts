@@ -1,5 +1,5 @@
 /** Replaces a data store's sample password, on its side and on that of its clients. */
-import { isLocal, displayPathOf } from "../../../../components/stack/compose/translate/folder-kinds";
+import { displayPathOf, isLocal } from "../../../../components/stack/compose/translate/folder-kinds";
 import { treeOf } from "../../../../components/stack/compose/tree";
 import {
   assign,
@@ -13,8 +13,8 @@ import {
   variableFor,
 } from "../draft/assign";
 import type { Draft } from "../draft/draft";
-import { type Change, combine, type Edit, type Suggestion, namesOf } from "../draft/suggestion";
 import { servicesOf, type Setting, settingsOf } from "../draft/settings";
+import { type Change, combine, type Edit, namesOf, type Suggestion } from "../draft/suggestion";
 import { contentsOf, namesHost, type ServiceView } from "../draft/view";
 import { DATA_STORE, DATABASE, LOCAL_ADDRESS, NO_PASSWORD, PROXY, SERVER_PASSWORD } from "../guesses";
 import { codeWith } from "../local-files";

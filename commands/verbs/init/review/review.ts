@@ -1,7 +1,7 @@
 /** Lists the development settings of a stack, and applies the changes that the user accepts. */
 import type { Draft } from "../draft/draft";
-import { type Suggestion, titleOf } from "../draft/suggestion";
 import { OVERRIDE_FILE } from "../draft/override";
+import { type Suggestion, titleOf } from "../draft/suggestion";
 import { tryToApply } from "../draft/verify";
 import { isYes, itemsOf, type Questions, refuse, say, warn } from "../questions";
 import { developmentBuilds } from "./builds";

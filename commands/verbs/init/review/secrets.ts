@@ -7,8 +7,8 @@ import { lenientEntries } from "../../../../components/stack/compose/load/env-li
 import { assign } from "../draft/assign";
 import type { Draft } from "../draft/draft";
 import { envFilesOf } from "../draft/env-files";
-import { type Suggestion, namesOf } from "../draft/suggestion";
 import { grouped, servicesOf, type Setting, settingsOf } from "../draft/settings";
+import { namesOf, type Suggestion } from "../draft/suggestion";
 import { PLACEHOLDER, SAMPLE_SECRET, SIGNING_KEY } from "../guesses";
 import { samplesIn, textOf } from "../local-files";
 

@@ -2,10 +2,10 @@
 import { INGRESS_NETWORK } from "../../../../components/network/ingress";
 import { within } from "../../../../components/stack/compose/load/disk";
 import { isLocal } from "../../../../components/stack/compose/translate/folder-kinds";
-import { listOf, getOwnProperty, treeOf } from "../../../../components/stack/compose/tree";
+import { getOwnProperty, listOf, treeOf } from "../../../../components/stack/compose/tree";
 import { portsOf } from "../../../../components/stack/ports";
 import type { Draft } from "../draft/draft";
-import { type Change, type Suggestion, namesOf } from "../draft/suggestion";
+import { type Change, namesOf, type Suggestion } from "../draft/suggestion";
 import type { ServiceView, View } from "../draft/view";
 import { DEVELOPMENT, DEVELOPMENT_PROFILE, DISPENSABLE_KEY, PRODUCTION, PROXY } from "../guesses";
 import { codeOf, pathsIn } from "../local-files";

@@ -1,8 +1,8 @@
 /** Turns off the debug switches and development modes whose meaning is known. */
 import { assign } from "../draft/assign";
 import type { Draft } from "../draft/draft";
-import { type Suggestion, namesOf } from "../draft/suggestion";
 import { grouped, servicesOf, type Setting, settingsOf } from "../draft/settings";
+import { namesOf, type Suggestion } from "../draft/suggestion";
 import { DEBUG_SWITCHES, MODES, ON } from "../guesses";
 import { whyDevelopment } from "./commands";
 

@@ -5,8 +5,8 @@ import { isCommitted } from "../../../../components/common/git";
 import { quote } from "../../../../components/common/quote";
 import { ADDRESS_VARIABLE, BUILD_VARIABLE } from "../../../values/secrecy";
 import type { Draft } from "../draft/draft";
-import { type Suggestion, namesOf } from "../draft/suggestion";
 import { servicesOf, type Setting, settingsOf } from "../draft/settings";
+import { namesOf, type Suggestion } from "../draft/suggestion";
 import { hostNamesOf, type ServiceView } from "../draft/view";
 import {
   DRIVER_ADDRESSES,

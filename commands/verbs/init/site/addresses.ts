@@ -2,8 +2,8 @@
 import { ADDRESS_VARIABLE } from "../../../values/secrecy";
 import { replacePart } from "../draft/assign";
 import type { Draft } from "../draft/draft";
-import { combine, type Suggestion, namesOf } from "../draft/suggestion";
 import { grouped, servicesOf, type Setting, settingsOf } from "../draft/settings";
+import { combine, namesOf, type Suggestion } from "../draft/suggestion";
 import { apply, tryToApply } from "../draft/verify";
 import { hostNamesOf } from "../draft/view";
 import { DATA_STORE, LOCAL_ADDRESS, PLACEHOLDER, SECRET } from "../guesses";

@@ -1,6 +1,6 @@
 /** Asks what becomes of the published ports. */
 import type { Draft } from "../draft/draft";
-import { type Change, type Suggestion, type Port, portText } from "../draft/suggestion";
+import { type Change, type Port, portText, type Suggestion } from "../draft/suggestion";
 import { apply } from "../draft/verify";
 import type { ServiceView, View } from "../draft/view";
 import { type Questions, refuse, say } from "../questions";

@@ -3,7 +3,7 @@ import { domainToASCII } from "node:url";
 
 import { isHostName } from "../../../../components/network/ingress";
 import { mayBeHttp } from "../../../../components/network/ports";
-import { type Change, type Suggestion, namesOf, portText } from "../draft/suggestion";
+import { type Change, namesOf, portText, type Suggestion } from "../draft/suggestion";
 import type { ServiceView, View } from "../draft/view";
 import { type Questions, refuse, say, warn } from "../questions";
 import {

@@ -10,8 +10,8 @@ import { type Flags, isNone, type Questions, refuse, say } from "../questions";
 import { announce } from "../review/review";
 import { promptForAddresses } from "./addresses";
 import { frontText, publishedPortsOf } from "./fronts";
-import { promptForFurtherPorts, promptForMainPort, firewallRule, isProxyPort } from "./ports";
-import { promptForFront, hostName, hostOf, type Route, routeSuggestion } from "./routes";
+import { firewallRule, isProxyPort, promptForFurtherPorts, promptForMainPort } from "./ports";
+import { hostName, hostOf, promptForFront, type Route, routeSuggestion } from "./routes";
 import {
   promptForTlsProxy,
   suggestDroppingProxy,

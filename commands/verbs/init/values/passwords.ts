@@ -2,8 +2,8 @@
 import { isOptional } from "../../../../components/stack/compose/load/variables";
 import { ADDRESS_VARIABLE } from "../../../values/secrecy";
 import type { Draft } from "../draft/draft";
-import type { Suggestion } from "../draft/suggestion";
 import type { Setting } from "../draft/settings";
+import type { Suggestion } from "../draft/suggestion";
 import { apply } from "../draft/verify";
 import { isNone, itemsOf, type Questions, refuse } from "../questions";
 import { type Password, replacementOf, weakPasswords } from "../review/passwords";

@@ -3,8 +3,8 @@ import { isOptional } from "../../../../components/stack/compose/load/variables"
 import { isSecret, mayBePublic } from "../../../values/secrecy";
 import { assign, newSetting, QUOTE_IN_FILE } from "../draft/assign";
 import type { Draft } from "../draft/draft";
-import { type Suggestion, namesOf } from "../draft/suggestion";
 import { grouped, servicesOf, type Setting, settingsOf } from "../draft/settings";
+import { namesOf, type Suggestion } from "../draft/suggestion";
 import { apply } from "../draft/verify";
 import { PROXY } from "../guesses";
 import { isNone, itemsOf, type Questions, refuse, say } from "../questions";

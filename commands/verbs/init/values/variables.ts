@@ -4,8 +4,8 @@ import { isOptional } from "../../../../components/stack/compose/load/variables"
 import { isSecret, mayBePublic } from "../../../values/secrecy";
 import { openedCopies, QUOTE_IN_FILE, type Value } from "../draft/assign";
 import type { Draft } from "../draft/draft";
-import { type Change, namesOf } from "../draft/suggestion";
 import { allSettingsOf, servicesOf } from "../draft/settings";
+import { type Change, namesOf } from "../draft/suggestion";
 import { INTERNAL_SECRET, SIGNING_KEY } from "../guesses";
 import { type Questions, refuse, say } from "../questions";
 import { randomFor } from "../review/secrets";

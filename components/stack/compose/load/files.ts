@@ -5,7 +5,7 @@ import * as path from "node:path";
 import type { ErrorCollector } from "../errors";
 import { MAX_DEPTH, TooLarge } from "../limits";
 import { either, keys, list, string } from "../shapes";
-import { isTree, listOf, mapValues, getOwnProperty, type Tree, treeOf } from "../tree";
+import { getOwnProperty, isTree, listOf, mapValues, type Tree, treeOf } from "../tree";
 import { type Disk, type EnvFile, isRemote, type Report, within } from "./disk";
 import { type Layer, layerOf } from "./layer";
 import { merge, mergeService, without } from "./merge";

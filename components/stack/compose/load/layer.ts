@@ -8,7 +8,7 @@ import { errorMarker, hasErrorMarker } from "../error-markers";
 import type { ErrorCollector } from "../errors";
 import { type Budget, MAX_DEPTH } from "../limits";
 import * as shapes from "../shapes";
-import { type AddError, isTree, listOf, mapValues, getOwnProperty, type Tree, treeOf } from "../tree";
+import { type AddError, getOwnProperty, isTree, listOf, mapValues, type Tree, treeOf } from "../tree";
 import { isRemote, within } from "./disk";
 import { inLongForms, ITEMS, withShellFolder } from "./long-forms";
 import { type Resets, withoutRepeats } from "./merge";

@@ -1,6 +1,6 @@
 /** Converts service keys that have several syntaxes to Compose's long syntax, so that files can be merged. */
 import { errorMarker, hasErrorMarker, leadingUnset, UNREADABLE } from "../error-markers";
-import { isTree, listOf, mapValues, getOwnProperty, type Tree } from "../tree";
+import { getOwnProperty, isTree, listOf, mapValues, type Tree } from "../tree";
 
 /** Converts a list of `KEY=value` strings to a mapping. A key without a value maps to `null`. */
 export function pairs(value: unknown): unknown {

@@ -1,7 +1,7 @@
 /** Merges compose files as Compose does: https://github.com/compose-spec/compose-go/tree/v2.15.0/override */
 import * as path from "node:path";
 
-import { isTree, mapValues, getOwnProperty, type Tree, treeOf } from "../tree";
+import { getOwnProperty, isTree, mapValues, type Tree, treeOf } from "../tree";
 
 /** Merges a value from a later compose file into the value from an earlier file. */
 type Rule = (earlier: unknown, later: unknown) => unknown;

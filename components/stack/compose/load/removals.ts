@@ -2,7 +2,7 @@
 import * as path from "node:path";
 
 import { UNREADABLE } from "../error-markers";
-import { isTree, listOf, mapValues, getOwnProperty, type Tree, treeOf } from "../tree";
+import { getOwnProperty, isTree, listOf, mapValues, type Tree, treeOf } from "../tree";
 import { within } from "./disk";
 import type { Layer, ListItem } from "./layer";
 import { without } from "./merge";

@@ -5,7 +5,7 @@ import { reportMarkers } from "../error-markers";
 import { isRemote } from "../load/disk";
 import { all, boolean, dropped, items, keys, list, refused, string } from "../shapes";
 import { type ComposeFile, environment, values } from "../table";
-import { mapValues, getOwnProperty } from "../tree";
+import { getOwnProperty, mapValues } from "../tree";
 import { TOO_LARGE } from "./contents";
 import type { TranslationContext } from "./context";
 

@@ -9,7 +9,7 @@ import { type ComposeFile, type Service, SERVICE_KEYS } from "../table";
 import { type AddError, getOwnProperty, type Tree, treeOf } from "../tree";
 import type { Build } from "./builds";
 import type { TranslationContext } from "./context";
-import { DATABASE_FILE, isLocal, type Mount, displayPathOf } from "./folder-kinds";
+import { DATABASE_FILE, displayPathOf, isLocal, type Mount } from "./folder-kinds";
 import { isFolder, isInside, statsOf, unlessUnreadable } from "./folders";
 import { LOOPBACK, type Port, portText } from "./ports";
 import { routedPorts } from "./routes";

@@ -12,11 +12,11 @@ import type { TranslationContext } from "./context";
 import {
   CONFIG_TARGET,
   DATABASE_FILE,
+  displayPathOf,
   type FolderKinds,
   isLocal,
   keyOf,
   type Mount,
-  displayPathOf,
 } from "./folder-kinds";
 import {
   filesToUpload,

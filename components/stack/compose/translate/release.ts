@@ -3,7 +3,7 @@
  * service spec.
  */
 import type { ComposeFile } from "../table";
-import { mapValues, getOwnProperty } from "../tree";
+import { getOwnProperty, mapValues } from "../tree";
 import { type Awaited, hasRestartPolicy, type Lifecycle, lifecycleOf } from "./lifecycle";
 
 /** The deployment settings of one service, in the format that scripts/deploy/model/request.py expects. */

@@ -1,6 +1,6 @@
 /** Ensures that the DNS names by which services reach each other under Docker Compose also resolve on a swarm. */
 import type { ComposeFile, Service } from "../table";
-import { mapValues, getOwnProperty } from "../tree";
+import { getOwnProperty, mapValues } from "../tree";
 import type { TranslationContext } from "./context";
 
 export const deployedName = (name: string): string => name.replaceAll(".", "-");

@@ -7,7 +7,7 @@ import { mergeService } from "../load/merge";
 import type { LookUp, Variables } from "../load/variables";
 import { bytes } from "../shapes";
 import { type Service, tmpfsMode } from "../table";
-import { type AddError, mapValues, getOwnProperty, type Tree } from "../tree";
+import { type AddError, getOwnProperty, mapValues, type Tree } from "../tree";
 import type { TranslationContext } from "./context";
 import { publishedPorts } from "./ports";
 import { warnOfContradictions } from "./warnings";
