@@ -59,7 +59,8 @@ async function chooseCertificateName(
   const { name, state, domains = [] } = (await lastCertificate(ingress)) ?? {};
   if (name === undefined) return undefined;
   const replacementName = `${ingress}${REISSUED}${createHash("sha256").update(name).digest("hex").slice(0, 7)}`;
-  if (state !== "verified" || (await hasRenewalFailed(name, parent))) return replacementName;
+  const needsReplacement = state !== "verified" || (await hasRenewalFailed(name, parent));
+  if (needsReplacement) return replacementName;
   if (!name.includes(REISSUED)) return undefined;
   return domains.toSorted().join() === names.toSorted().join() ? name : replacementName;
 }

@@ -23,7 +23,7 @@ export const RETRY_SECONDS = 720;
  * A Docker API filter that selects the services with Traefik's label. Percent signs are doubled to escape them in
  * HAProxy's configuration.
  */
-const LABELED = encodeURIComponent('{"label":["traefik.enable"]}').replaceAll("%", "%%");
+const TRAEFIK_LABEL_FILTER = encodeURIComponent('{"label":["traefik.enable"]}').replaceAll("%", "%%");
 
 interface BehindBalancer {
   /** The IP range that is trusted to report the client's address. */
@@ -64,7 +64,7 @@ export interface ProxySettings {
  * HAProxy lists only services with Traefik's label, and caches the responses about nodes, from which Traefik reads only
  * the address. HAProxy also caches `/version`, because the engine starts other programs to answer it.
  */
-const filter = (graceSeconds: number): string => `global
+const haproxyConfig = (graceSeconds: number): string => `global
   grace ${graceSeconds}s
   hard-stop-after ${graceSeconds + 2}s
   maxconn 100
@@ -79,7 +79,7 @@ cache answers
 listen engine
   bind /questions/filter mode 600
   http-request deny unless { method GET HEAD } { path_reg ^(/v[0-9.]+)?/(_ping|version|services|tasks|networks|nodes/[a-z0-9]+)$ }
-  http-request set-query filters=${LABELED} if { path_end /services }
+  http-request set-query filters=${TRAEFIK_LABEL_FILTER} if { path_end /services }
   http-request set-var(txn.cached) bool(true) if { path_reg /(version|nodes/[a-z0-9]+)$ }
   http-request cache-use answers if { var(txn.cached) -m found }
   http-response set-header Cache-Control max-age=60 if { var(txn.cached) -m found }
@@ -248,7 +248,7 @@ export function proxyFile({ form, timeoutSeconds, accessLog, images }: ProxySett
       },
     },
     configs: {
-      filter: { content: filter(graceSeconds) },
+      filter: { content: haproxyConfig(graceSeconds) },
       middlewares: { content: JSON.stringify({ http: { middlewares: MIDDLEWARES } }) },
       ...(authority && { "authority.pem": { content: authority } }),
     },

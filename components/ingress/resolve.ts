@@ -37,6 +37,7 @@ export function resolveIngress(args: SwarmIngressArgs, reader: Reader): IngressS
     reader.at("timeoutSeconds"),
   );
 
+  // Expand the records to full names. A name that two domains share belongs only to the first domain.
   const seen = new Set<string>();
   const domains = [...paths].map(([domain, path]) => {
     const fullNames = records.map(record => (record === "@" ? domain : `${record}.${domain}`));

@@ -23,35 +23,41 @@ const SITE_KEYS = [
  */
 export type Site = { readonly [Key in keyof ClusterSite]: pulumi.Output<pulumi.Unwrap<ClusterSite[Key]>> };
 
-/** Returns the cluster's region, tag, VPC and other DigitalOcean properties. Fails if no active node could run the proxy. */
-export function siteOf(access: SwarmIngressArgs["cluster"], isBalanced: boolean, errorPrefix: string): Site {
+/**
+ * Returns the cluster properties that an ingress needs (`SITE_KEYS`: region, tag, VPC and so on), each as an Output.
+ * The update fails if the cluster is not defined in this program, or if no active manager can run the proxy.
+ * @param access - The cluster's `access` output, by which `withProgramCluster` finds the cluster.
+ * @param hasBalancer - With a load balancer, the proxy runs on every manager. Otherwise it runs only on the first.
+ */
+export function siteOf(access: SwarmIngressArgs["cluster"], hasBalancer: boolean, errorPrefix: string): Site {
   // Rejects a `cluster` argument that does not come from this program. The error is thrown inside `apply`, so that it is
   // skipped while `access` is still unknown, as in a preview of a program written in another language.
-  const rejectCluster = () =>
+  const failingOutput = () =>
     pulumi.output(access).apply((): never => {
       throw new InvalidArgsError(errorPrefix, [
         { path: "cluster", reason: "must be the `access` output of a `SwarmCluster` in the same program" },
       ]);
     });
-  const entryOf = (key: keyof ClusterSite) =>
+  const keyAndOutput = (key: keyof ClusterSite) =>
     [
       key,
       withProgramCluster<unknown>(access, cluster =>
-        cluster ? pulumi.output(cluster.site[key]) : rejectCluster(),
+        cluster ? pulumi.output(cluster.site[key]) : failingOutput(),
       ),
     ] as const;
 
-  const site = Object.fromEntries(SITE_KEYS.map(entryOf)) as Site;
-  const checked = site.availabilities.apply(availabilities => {
-    if (isBalanced ? availabilities.includes("active") : availabilities[0] === "active") return;
-    const reason = `the proxy runs on ${isBalanced ? "the managers, but none is active" : "the first manager, which is not active"}; set \`managers.availability: active\`. To keep your services off the managers, give them the constraint \`node.role == worker\``;
+  const site = Object.fromEntries(SITE_KEYS.map(keyAndOutput)) as Site;
+  const managerCheck = site.availabilities.apply(availabilities => {
+    const canRunProxy = hasBalancer ? availabilities.includes("active") : availabilities[0] === "active";
+    if (canRunProxy) return;
+    const reason = `the proxy runs on ${hasBalancer ? "the managers, but none is active" : "the first manager, which is not active"}; set \`managers.availability: active\`. To keep your services off the managers, give them the constraint \`node.role == worker\``;
     raise(errorPrefix, [{ path: "cluster", reason }]);
   });
 
   // Make the four Outputs below wait for the check that an active manager can run the proxy. Every resource of the ingress
   // depends on one of them, so no resource is created if the check fails.
   const afterCheck = <T>(value: pulumi.Output<T>) =>
-    pulumi.all([value, checked]).apply(([resolved]) => resolved);
+    pulumi.all([value, managerCheck]).apply(([resolved]) => resolved);
   return {
     ...site,
     tag: afterCheck(site.tag),

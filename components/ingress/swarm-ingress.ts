@@ -83,13 +83,13 @@ export class SwarmIngress extends pulumi.ComponentResource {
     this.address = orLastValue(wantedAddress, lastOutput("SwarmIngress", name, "address"));
 
     const firewall = this.makeFirewall(name, site, balancer);
-    const isOpen = known(firewall.id);
+    const firewallCreated = known(firewall.id);
 
     // Create the DNS records. If this update turns the load balancer on or off, they wait for the proxy to switch.
     const recordDependencies = switchOf(name, site.controlAddress, balancerAddress).then(async change => {
       if (!change || (balancer && (await wasSkipped(balancer)))) return [];
       void log.warn(interruptionOf(change, hasDns, parsedArgs.letsEncrypt?.retrySeconds), this);
-      const deployment = { ready: Promise.all([known(args.cluster), isOpen]), ended: proxyDeployed };
+      const deployment = { ready: Promise.all([known(args.cluster), firewallCreated]), ended: proxyDeployed };
       return hasDns ? untilProxySwitches(change, deployment, this) : [];
     });
 
@@ -102,7 +102,7 @@ export class SwarmIngress extends pulumi.ComponentResource {
     const address = pulumi.output(
       formerAddress.then(
         async (former): Promise<pulumi.Input<string>> =>
-          (balancer && former) ?? (await isOpen, wantedAddress),
+          (balancer && former) ?? (await firewallCreated, wantedAddress),
       ),
     );
     const form: pulumi.Output<Form> = balancer
@@ -117,11 +117,11 @@ export class SwarmIngress extends pulumi.ComponentResource {
     onProxyDeployed(known(proxy.services).then(() => proxy));
 
     // Resolve `access` once the proxy, the firewall and the DNS records exist.
-    const isReady = Promise.all(
+    const resourcesCreated = Promise.all(
       [proxy.services, firewall.id, ...records.map(({ id }) => id)].map(output => known<unknown>(output)),
     );
     this.access = pulumi
-      .secret(pulumi.all([args.cluster, isReady]))
+      .secret(pulumi.all([args.cluster, resourcesCreated]))
       .apply(([access]) => access as AccessOutput);
     registerIngressAccess(this, this.access, args.cluster);
 

@@ -27,6 +27,7 @@ export function clusterHash({ resources = [], pending_operations = [] }: Exporte
   );
   if (hasWork || pending_operations.length > 0) return undefined;
 
+  // Skip components (which have no ID) and providers. A resource that changes with each release adds only its URN.
   const versions = resources
     .filter(({ urn, id }) => id && !urn.includes("::pulumi:providers:"))
     .map(({ urn, id, modified, protect }) =>

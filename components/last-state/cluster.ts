@@ -113,7 +113,7 @@ export function clusterNamesIn(state: LastState): string[] {
 export function clusterIn(state: LastState, name: string): LastCluster {
   const outputs = state.byName<ClusterOutputs>("SwarmCluster").get(name) ?? {};
   const tag = state.byName<{ name: string }>("Tag").get(name)?.name ?? outputs.tag;
-  const { droplets, volumes } = machinesOf(state, name, tag);
+  const { droplets, volumes } = dropletsAndVolumesOf(state, name, tag);
   const assignments = state.byName<Assignment>("ReservedIpAssignment");
   const managers = [...droplets.keys()]
     .map(resource => resource.slice(name.length + 1))
@@ -148,7 +148,7 @@ export function clusterIn(state: LastState, name: string): LastCluster {
  * Returns the droplets and volumes of a cluster. A name prefix alone cannot identify them, because one cluster's name
  * may be a prefix of another's (`prod` and `prod-eu`).
  */
-function machinesOf(state: LastState, cluster: string, tag = ""): Pick<LastCluster, "droplets" | "volumes"> {
+function dropletsAndVolumesOf(state: LastState, cluster: string, tag = ""): Pick<LastCluster, "droplets" | "volumes"> {
   const clusters = state.all("SwarmCluster").map(({ name }) => name);
   const droplets = state.all<DropletOutputs>("Droplet");
   const belongsToCluster = (

@@ -60,6 +60,7 @@ export function valuesIn(stdin: unknown): Readonly<Record<string, string | numbe
   // The CLI commands read the state without decrypting its secrets, so `stdin` may be an encrypted object.
   if (typeof stdin !== "string") return {};
   if (stdin.startsWith("{")) return JSON.parse(stdin) as Record<string, string | number>;
+  // Reverse the lines, so that the first assignment of a key wins over any assignment in the script.
   const lines = [...stdin.matchAll(/^([A-Z_]+)='([^']*)'/gm)].reverse();
   return Object.fromEntries(lines.map(([, key = "", value]) => [key.toLowerCase(), value]));
 }

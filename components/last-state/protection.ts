@@ -16,11 +16,13 @@ export async function unguardedRemovals(cluster: string): Promise<string[]> {
   const state = await lastState();
   const markers = await protectedMarkers();
   const clusterHostKey = state.byName<{ sshHostKey: string }>("SwarmCluster").get(cluster)?.sshHostKey;
+  // The SSH host key identifies the cluster. If either key is unknown, assume that the stack is on this cluster.
   const isOnCluster = (key: unknown) =>
     typeof key !== "string" || typeof clusterHostKey !== "string" || key.trim() === clusterHostKey.trim();
 
   return undeclaredStacks(state)
     .filter(stack => stack.removesVolumes && !stack.obeysProtection && isOnCluster(stack.hostKey))
+    // Skip the stacks whose `DeletionProtection` resource is still turned on.
     .filter(({ namePrefix }) => !markers.includes(`${namePrefix}-stack-deletionProtection`))
     .map(({ name }) => name);
 }

@@ -42,7 +42,7 @@ export function runningSettings(
     ...swarmSettingsOf(commands, cluster),
     "ssh.port": logins.map(({ port = 22 }) => port),
     "ssh.user": logins.map(({ user = "root" }) => user),
-    controlEndpoint: endpointsOf(commands, cluster, outputs),
+    controlEndpoint: endpointKindsOf(commands, cluster, outputs),
   };
 
   return Object.fromEntries(
@@ -62,7 +62,7 @@ function swarmSettingsOf(commands: Commands, cluster: string): Record<string, st
   if (bootstrapInput.advertise === undefined) return {};
 
   const [advertised, listenPort] = String(bootstrapInput.advertise).split(":");
-  const kindOf = (address?: string | number) =>
+  const addressKindOf = (address?: string | number) =>
     address === bootstrap?.connection?.host ? "public" : "private";
   const [listening] = String(bootstrapInput.listen).split(":");
 
@@ -73,9 +73,9 @@ function swarmSettingsOf(commands: Commands, cluster: string): Record<string, st
     : { listenPort, dataPathPort: bootstrapInput.data_path_port };
   const reconcileInput = valuesIn(commands.get(`${cluster}-manager-reconcile`)?.stdin);
   return {
-    "swarm.advertise": kindOf(advertised),
-    "swarm.listen": listening === "0.0.0.0" ? "any" : kindOf(listening),
-    "swarm.dataPath": kindOf(bootstrapInput.data_path === "" ? advertised : bootstrapInput.data_path),
+    "swarm.advertise": addressKindOf(advertised),
+    "swarm.listen": listening === "0.0.0.0" ? "any" : addressKindOf(listening),
+    "swarm.dataPath": addressKindOf(bootstrapInput.data_path === "" ? advertised : bootstrapInput.data_path),
     "swarm.listenPort": reconcileInput.listen_port ?? bootstrapPorts.listenPort,
     "swarm.dataPathPort": Number(reconcileInput.data_path_port) || bootstrapPorts.dataPathPort,
     "swarm.addressPools": String(bootstrapInput.pools).replaceAll(" ", ", "),
@@ -88,7 +88,7 @@ function swarmSettingsOf(commands: Commands, cluster: string): Record<string, st
  * Returns the kind of control endpoint (`reservedIp` or `firstManager`) at two times: now, and when the first manager joined
  * the swarm. The endpoint at that earlier time is the last peer address in the input of the manager's join Command.
  */
-function endpointsOf(commands: Commands, cluster: string, { controlEndpoint, managers }: Endpoint): string[] {
+function endpointKindsOf(commands: Commands, cluster: string, { controlEndpoint, managers }: Endpoint): string[] {
   const [first] = managers ?? [];
   if (!first || controlEndpoint === undefined) return [];
 
@@ -97,6 +97,7 @@ function endpointsOf(commands: Commands, cluster: string, { controlEndpoint, man
     peers,
     managers: peerAddresses = peers,
   } = valuesIn(commands.get(`${cluster}-${first.name}-join`)?.stdin);
+  // The peer addresses are read only if the manager listens on all addresses. Each has the form `IP:PORT`.
   const endpointAtJoin = String(listen).startsWith("0.0.0.0:")
     ? /([\d.]+):\d+$/.exec(String(peerAddresses))?.[1]
     : undefined;

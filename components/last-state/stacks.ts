@@ -142,6 +142,7 @@ export async function stacksOn(cluster: object): Promise<ClusterStacks> {
   const stacks = stacksInProgram().filter(stack => stack.cluster === cluster);
   const deployed = stacks.map(async ({ name, history }) => {
     const { isNew, deployedFor, savedMounts } = await history;
+    // `deployedFor` is set by a successful deployment. `wasDeployed` remembers that success after a later failure.
     return !isNew && (deployedFor ?? savedMounts?.wasDeployed) ? [name] : [];
   });
   return { declared: stacks.map(({ name }) => name), deployed: (await Promise.all(deployed)).flat() };

@@ -32,7 +32,7 @@ export interface LastLeave {
 export class LastSwarm {
   private readonly commands: ReadonlyMap<string, Partial<CommandOutputs>>;
   /** The remote Commands, including those that are pending deletion. */
-  private readonly withPending: readonly LastResource<CommandOutputs>[];
+  private readonly commandsIncludingPending: readonly LastResource<CommandOutputs>[];
   private readonly copies: ReadonlyMap<string, Partial<CommandOutputs>>;
   private readonly localCommands: ReadonlyMap<string, Partial<CommandOutputs>>;
 
@@ -46,7 +46,7 @@ export class LastSwarm {
     private readonly namePrefix: string,
     pending: readonly LastResource<CommandOutputs>[] = [],
   ) {
-    this.withPending = [...state.all<CommandOutputs>("Command"), ...pending]
+    this.commandsIncludingPending = [...state.all<CommandOutputs>("Command"), ...pending]
       .filter(({ name }) => name.startsWith(`${namePrefix}-`))
       .map(command => ({ ...command, name: command.name.slice(namePrefix.length + 1) }));
     this.commands = state.byName("Command");
@@ -57,7 +57,7 @@ export class LastSwarm {
   /** Returns the inputs with which a node last joined the swarm, received the scripts and was updated. */
   public node(name: string): LastNode {
     const joined = this.command(`${name}-join`);
-    const ranWith = ({ triggers = [], stdin }: Partial<CommandOutputs>) => ({
+    const joinInputsOf = ({ triggers = [], stdin }: Partial<CommandOutputs>) => ({
       identity: triggers[0],
       imageDays: valuesIn(stdin).image_days as number | undefined,
     });
@@ -65,7 +65,7 @@ export class LastSwarm {
     return {
       // Join Commands of release 6a7ebbe have no trigger for `generation` and `reconcile`, so assume the defaults: "0 "
       // means generation 0 and an empty `reconcile`.
-      join: joined && { ...ranWith(joined), rejoinTrigger: joined.triggers?.[1] ?? "0 " },
+      join: joined && { ...joinInputsOf(joined), rejoinTrigger: joined.triggers?.[1] ?? "0 " },
       copiedTo: this.copies.get(`${this.namePrefix}-${name}-scripts`)?.remotePath,
       updatedFor: this.triggersOf(`${name}-update`) ?? [],
     };
@@ -114,7 +114,7 @@ export class LastSwarm {
 
   /** The Commands that remove nodes from this swarm or from an earlier one, including those that are pending deletion. */
   public get leaves(): LastLeave[] {
-    return this.withPending.flatMap(({ name: command, outputs: leave }) => {
+    return this.commandsIncludingPending.flatMap(({ name: command, outputs: leave }) => {
       // The script's last argument is the node's name. Comparing it skips the Commands of another cluster whose name has
       // the same prefix, such as `prod-eu` when this cluster is `prod`.
       const name = command.slice(0, -"-leave".length);
@@ -138,7 +138,7 @@ export class LastSwarm {
    * names: `bootstrap` for generation 0, and `bootstrap-gN` for generation N.
    */
   public get generations(): number[] {
-    return this.withPending.flatMap(({ name }) =>
+    return this.commandsIncludingPending.flatMap(({ name }) =>
       /^bootstrap(-g\d+)?$/.test(name) ? Number(name.slice("bootstrap-g".length)) : [],
     );
   }
@@ -149,7 +149,7 @@ export class LastSwarm {
    * @param generation - A value of `swarm.generation`, which the user increases to form a new swarm.
    */
   public managersOf(generation: number): { readonly name: string; readonly dropletId: string }[] {
-    return this.withPending.flatMap(({ name, outputs: { triggers = [] } }) =>
+    return this.commandsIncludingPending.flatMap(({ name, outputs: { triggers = [] } }) =>
       /^manager-\d.*-join$/.test(name) && parseInt(triggers[1] ?? "0") === generation
         ? { name: name.slice(0, -"-join".length), dropletId: triggers[0] ?? "" }
         : [],

@@ -118,7 +118,7 @@ export function deploy(context: StackContext, plan: Plan, removal: pulumi.Resour
       const versionOf: VersionOf = value =>
         createHmac("sha256", values.key).update(JSON.stringify(value)).digest("hex").slice(0, 12);
       return {
-        all: versionOf(values.asked + targetOf(context)),
+        all: versionOf(values.asked + targetHashSuffix(context)),
         parts: hashesOfSecretParts(values.real, values.redacted, versionOf),
       };
     }),
@@ -136,7 +136,7 @@ export function deploy(context: StackContext, plan: Plan, removal: pulumi.Resour
   const attempt = planned.apply(async next => {
     await previewed;
     await confirmed(context);
-    return afterUpload(context, upload, next);
+    return attemptAfterUpload(context, upload, next);
   });
   const copied = copyScripts(context, attempt);
   watchManager(context, attempt, copied);
@@ -170,7 +170,7 @@ export function deploy(context: StackContext, plan: Plan, removal: pulumi.Resour
       // Redeploy only when the triggers change. In particular, `create` contains the names of other stacks that were
       // removed, and removing another stack must not redeploy this one.
       ignoreChanges: ["create", "stdin"],
-      replaceOnChanges: onMove(context.cluster),
+      replaceOnChanges: replaceOnNewSwarm(context.cluster),
     },
   );
 
@@ -198,7 +198,7 @@ function logServices({ name, parent }: StackContext, { file }: Compose): void {
  * @param attempt - Identifies this deployment's inputs. The stack is unchanged if the last successful deployment had
  * the same trigger.
  */
-async function afterUpload(context: StackContext, planned: Plan["upload"], attempt: string): Promise<string> {
+async function attemptAfterUpload(context: StackContext, planned: Plan["upload"], attempt: string): Promise<string> {
   const upload = await planned;
   if (!upload || (await context.history).deployedFor?.includes(attempt)) return attempt;
   // An Output would make the stack depend on the node pools.
@@ -240,7 +240,7 @@ function watchManager(
  * Returns a string that is added to the deployment's hash, so that the stack is redeployed if its name in the swarm or
  * the swarm's `generation` changes. The string is empty if both have their default values.
  */
-function targetOf({ resourceName, name, cluster }: StackContext): string {
+function targetHashSuffix({ resourceName, name, cluster }: StackContext): string {
   return `${name === resourceName ? "" : name}${cluster?.generation ? ` ${cluster.generation}` : ""}`;
 }
 
@@ -272,7 +272,7 @@ function hashesOfSecretParts(real: Compose, redacted: Compose, versionOf: Versio
  * `connection` would also change with every node pool. Another swarm is then detected by its different SSH key, which
  * changes the hashes in the triggers.
  */
-const onMove = (cluster?: ProgramCluster): string[] => (cluster ? [] : ["connection"]);
+const replaceOnNewSwarm = (cluster?: ProgramCluster): string[] => (cluster ? [] : ["connection"]);
 
 /**
  * Returns the folder on the manager that holds a stack's scripts. Each stack has its own folder, because one stack may
@@ -296,6 +296,6 @@ function copyScripts(
       remotePath: `${folderOf(name)}/${ARCHIVE}`,
       triggers: [attempt],
     },
-    { parent, protect: false, dependsOn: cluster?.dependencies(), replaceOnChanges: onMove(cluster) },
+    { parent, protect: false, dependsOn: cluster?.dependencies(), replaceOnChanges: replaceOnNewSwarm(cluster) },
   );
 }

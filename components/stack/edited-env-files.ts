@@ -27,11 +27,12 @@ export function editedEnvFileNotes(stack: string, merged: Merged, warnings: read
   const { disk } = merged;
   return [...disk.stored.keys].flatMap(([file, key]) => {
     const displayPath = path.relative(".", file);
+    // Mention each file only once in a run, and only if the stack reads its copy as an env file.
     if (warnings.some(warning => warning.startsWith(`${displayPath}: ${NOT_READ}`))) notedFiles().add(file);
     if (notedFiles().has(file) || !disk.stored.used.has(file) || !disk.isEnvFile(file) || !isFile(file))
       return [];
     if (!differsFromCopy(file, merged) || isFromGit(file)) return [];
-    if (statSync(file).mtimeMs <= lastChangeOfCopy(configFile, stack, key)) return [];
+    if (statSync(file).mtimeMs <= copyChangeTime(configFile, stack, key)) return [];
 
     notedFiles().add(file);
     return `${displayPath} was edited after its stored copy, but ${NOT_READ}. To change a value in production, run \`digitalocean-swarm env set NAME\``;
@@ -66,7 +67,7 @@ function isFromGit(file: string): boolean {
  * The estimate is never too early.
  * @param configFile - The path of Pulumi.STACK.yaml, which has the copy at `stacks.<stack>.storedFiles.<key>`.
  */
-function lastChangeOfCopy(configFile: string, stack: string, key: string): number {
+function copyChangeTime(configFile: string, stack: string, key: string): number {
   const folder = path.dirname(configFile);
   const name = path.basename(configFile);
   const savedAt = statSync(configFile).mtimeMs;

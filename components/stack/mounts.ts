@@ -27,16 +27,16 @@ export function mountsOf(
   file: unknown,
   { savedMounts, isNew, deployedFor }: StackHistory,
 ): Mounts {
-  const present = sourcesIn(stack, file);
+  const present = mountSourcesIn(stack, file);
   // Older states have no saved mounts. Unless they show all mounts of the last deployment, every mount counts as an earlier one.
-  const deployed = deployedFor && sourcesIn(stack, deployedFor[0]);
+  const deployed = deployedFor && mountSourcesIn(stack, deployedFor[0]);
   const assumed = deployed?.every(name => !name.includes(HIDDEN)) ? deployed : present;
   const earlier = savedMounts?.mounts ?? (isNew ? [] : assumed);
   return { earlier_mounts: [...earlier], new_mounts: present.filter(name => !earlier.includes(name)) };
 }
 
 /** Returns the names of the volumes, and the host paths, that the services of a translated compose file mount. */
-function sourcesIn(stack: string, file: unknown): string[] {
+function mountSourcesIn(stack: string, file: unknown): string[] {
   const { services, volumes } = treeOf(file);
   const mounts = Object.values(treeOf(services)).flatMap(service => listOf(treeOf(service).volumes));
   const sources = mounts.map(treeOf).flatMap(({ type, source }) => {

@@ -7,7 +7,14 @@
 import { isLineOf, joinLines } from "./compose/load/lines-by-name";
 import { type AddError, isTree, mapValues, type Tree } from "./compose/tree";
 
-/** Converts a configured stack to the arguments of a `SwarmStack`. */
+/**
+ * Converts a stack in Pulumi's configuration to the arguments of a `SwarmStack`. Only two keys change:
+ * - In `storedFiles`, a map of lines becomes text: `{ ".env": { A: "A=1" } }` becomes `{ ".env": "A=1\n" }`. A line
+ *   that neither sets the variable in its key nor is a comment is reported with `addError`.
+ * - In `environment`, each value loses its prefix `NAME=`: `{ web: { A: "A=1" } }` becomes `{ web: { A: "1" } }`.
+ *
+ * Values of any other shape are left unchanged.
+ */
 export function fromStoredByName(stack: Tree, addError: AddError): Tree {
   const converted = { ...stack };
   if (isTree(stack.storedFiles))
@@ -26,10 +33,10 @@ export function fromStoredByName(stack: Tree, addError: AddError): Tree {
 
   if (isTree(stack.environment))
     converted.environment = mapValues(stack.environment, values =>
-      isTree(values) ? mapValues(values, withoutName) : values,
+      isTree(values) ? mapValues(values, withoutNamePrefix) : values,
     );
   return converted;
 }
 
-const withoutName = (value: unknown, name: string): unknown =>
+const withoutNamePrefix = (value: unknown, name: string): unknown =>
   typeof value === "string" && value.startsWith(`${name}=`) ? value.slice(name.length + 1) : value;

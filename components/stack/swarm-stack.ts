@@ -58,7 +58,7 @@ export class SwarmStack extends pulumi.ComponentResource {
     if (!/^[a-z\d][\w-]{0,39}$/i.test(nameInSwarm))
       reader.addError(
         "name",
-        'a stack\'s name may contain only letters, digits, "-" and "_", and at most 40 characters',
+        'a stack\'s name may contain only letters, digits, "-" and "_", must start with a letter or a digit, and may have at most 40 characters',
       );
     integer(parsedArgs.timeoutSeconds, [10, 86_400], reader.at("timeoutSeconds"));
     if (!isUnitTest()) reader.errors.push(...machineErrors());

@@ -59,6 +59,7 @@ export async function checkUrls(context: StackContext, deployed: Deployed): Prom
   const printedAddress = deployed.isNew && printed.address ? printed.address : undefined;
   const address = ingress && printed.routes.length > 0 ? await known(ingress.address) : printedAddress;
   const deadline = Date.now() + RETRY_TIMEOUT_MS;
+  // Only these URLs are retried, and can fail the update.
   const required = new Set(
     printed.routes.filter(route => deployed.isNew && !route.mayFail).map(({ url }) => url),
   );

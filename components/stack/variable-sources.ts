@@ -61,7 +61,7 @@ export class VariableSources {
    */
   public of(service: string, name: string): Source[] {
     const { source, references } = this.definitionOf(service, name);
-    const referenced = this.ofReferences(references);
+    const referenced = this.sourcesOfVariables(references);
 
     // Omit the compose file if it takes the value from other variables, as in `PASSWORD: ${DB_PASSWORD}`.
     return source === COMPOSE_FILE && referenced.length > 0 ? referenced : [source, ...referenced];
@@ -81,7 +81,7 @@ export class VariableSources {
     const { environment, env_file } = treeOf(this.services.get(service));
     const written = getOwnProperty(treeOf(environment), name);
     if (written === undefined)
-      return this.lineOf(listOf(env_file) as EnvFile[], name) ?? { source: COMPOSE_FILE, references: [] };
+      return this.definitionIn(listOf(env_file) as EnvFile[], name) ?? { source: COMPOSE_FILE, references: [] };
 
     const template = typeof written === "string" ? written : `\${${name}}`;
     return { source: COMPOSE_FILE, references: referencedNames(template), variable: onlyVariable(template) };
@@ -90,7 +90,7 @@ export class VariableSources {
   /** Returns what gives `${NAME}` its value in the compose files. */
   public ofVariable(name: string): Source | undefined {
     const files = this.loaded.files.variableFiles.map(file => ({ path: file }));
-    return Object.hasOwn(this.sources.variables, name) ? inVariables(name) : this.lineOf(files, name)?.source;
+    return Object.hasOwn(this.sources.variables, name) ? inVariables(name) : this.definitionIn(files, name)?.source;
   }
 
   /** Returns the variables that the compose files use anywhere but in a service's `environment`. */
@@ -153,11 +153,11 @@ export class VariableSources {
       return [...(env_file ?? []).flatMap(entry => entry.path ?? []), ...mounted.filter(isEnvFile)];
     });
 
-    const interpolated = finder.ofReferences([...merged.used]).flatMap(({ file }) => file ?? []);
+    const interpolated = finder.sourcesOfVariables([...merged.used]).flatMap(({ file }) => file ?? []);
     return [...files, ...interpolated].filter(file => !disk.stored.has(file)).map(file => path.resolve(file));
   }
 
-  private ofReferences(names: readonly string[]): Source[] {
+  private sourcesOfVariables(names: readonly string[]): Source[] {
     return names.flatMap(name => this.ofVariable(name) ?? []);
   }
 
@@ -178,7 +178,7 @@ export class VariableSources {
    * the value's source: the local file, its copy in `storedFiles`, or the stack's `variables` if they override that
    * copy.
    */
-  private lineOf(files: readonly Omit<EnvFile, "report">[], name: string): Definition | undefined {
+  private definitionIn(files: readonly Omit<EnvFile, "report">[], name: string): Definition | undefined {
     const { disk } = this.loaded;
     for (const file of [...files].reverse()) {
       const line = this.linesOf(file).get(name);

@@ -6,7 +6,7 @@ import type { Build } from "../compose/translate/builds";
 import { Dockerignore, type Match } from "./dockerignore";
 
 /** Git and Pulumi files are left out of the image hash: they change constantly, and images are not built from them. */
-const LEFT_OUT = /^(\.git|\.pulumi|Pulumi(\..+)?\.ya?ml)$/;
+const GIT_OR_PULUMI_FILE = /^(\.git|\.pulumi|Pulumi(\..+)?\.ya?ml)$/;
 
 /** A file, a link or a folder in a build context. */
 export interface Entry {
@@ -60,7 +60,7 @@ export function entriesOf(build: Build): Entry[] {
     for (const type of listFolder(path.join(build.context, folder), parent?.isIgnored ?? false)) {
       const name = folder + type.name;
       const match = rules.match(name, parent);
-      const isListed = !LEFT_OUT.test(type.name);
+      const isListed = !GIT_OR_PULUMI_FILE.test(type.name);
       const isEntered = isListed && type.isDirectory() && (!match.isIgnored || rules.mayIncludeIn(name));
       const hasIncludedChildren = isEntered && walk(`${name}/`, match);
       if (match.isIgnored && !hasIncludedChildren) continue;

@@ -240,6 +240,7 @@ function copyFromStage(stage: Stage, words: readonly string[], sourceStage: Stag
   const destination = path.resolve(stage.workdir, words.at(-1) ?? "");
   stage.runs = distinct([...stage.runs, ...sourceStage.runs]);
   stage.inputs = distinct([...stage.inputs, ...sourceStage.inputs, ...sourceStage.copies]);
+  // Each earlier copy either lies inside the copied path and moves whole, or contains that path and moves in part.
   for (const source of words.slice(0, -1).map(word => path.resolve("/", word)))
     for (const { from, to } of [...sourceStage.copies])
       if (isInside(to, source))

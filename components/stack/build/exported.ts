@@ -12,7 +12,7 @@ import { cachePath } from "../../common/cache";
 import { BuildError, type BuildRun, csvField, runBuild } from "./buildx";
 
 const SAVE_SECONDS = 1800;
-const KEPT_MS = 30 * 86_400_000;
+const MAX_CACHE_AGE_MS = 30 * 86_400_000;
 
 /** A gzipped layer. */
 export interface LayerFile {
@@ -40,7 +40,7 @@ export const cacheFolder = (...key: readonly string[]): string => cachePath("ima
 export async function buildAndExport(run: BuildRun, folder: string): Promise<ExportedImage> {
   // These two calls are synchronous, so no other build finds its folder half removed.
   mkdirSync(path.dirname(folder), { recursive: true, mode: 0o700 });
-  removeOld(path.dirname(folder));
+  removeStaleFolders(path.dirname(folder));
   await mkdir(folder, { recursive: true });
   await removeExcept(folder, ["blobs"]);
 
@@ -69,7 +69,7 @@ async function readOciFolder(folder: string): Promise<ExportedImage> {
   );
 
   await removeExcept(blobs, [...index.manifests, config, ...layers].map(nameOf));
-  return imageOf(
+  return readExportedImage(
     fileOf(config),
     layers.map(layer => () => Promise.resolve({ ...layer, file: fileOf(layer) })),
   );
@@ -93,7 +93,7 @@ async function buildAndSave(run: BuildRun, folder: string): Promise<ExportedImag
   const [{ Config, Layers }] = await readJson<[{ Config: string; Layers: string[] }]>(
     path.join(folder, "manifest.json"),
   );
-  return imageOf(
+  return readExportedImage(
     path.join(folder, Config),
     Layers.map(layer => () => compress(path.join(folder, layer))),
   );
@@ -109,7 +109,7 @@ async function compress(plain: string): Promise<LayerFile> {
 }
 
 /** Reads an image's config file, and indexes the layers by the diff IDs in that config. */
-async function imageOf(
+async function readExportedImage(
   configFile: string,
   layers: readonly (() => Promise<LayerFile>)[],
 ): Promise<ExportedImage> {
@@ -119,11 +119,11 @@ async function imageOf(
 }
 
 /** Removes the folders of services and checkouts that are no longer built. */
-function removeOld(cache: string): void {
+function removeStaleFolders(cache: string): void {
   for (const name of readdirSync(cache)) {
     const folder = path.join(cache, name);
     const { mtimeMs = Date.now() } = statSync(folder, { throwIfNoEntry: false }) ?? {};
-    if (Date.now() - mtimeMs > KEPT_MS) rmSync(folder, { recursive: true, force: true });
+    if (Date.now() - mtimeMs > MAX_CACHE_AGE_MS) rmSync(folder, { recursive: true, force: true });
   }
 }
 

@@ -113,8 +113,8 @@ export class Hasher {
       const { mode, size } = fstatSync(handle);
       const permissions = permissionsOf(mode);
       // Treat every mode as normal on Windows, which has no file modes: Node.js reports 666 for files there.
-      const isUsual = permissions === 0o644 || permissions === 0o755 || process.platform === "win32";
-      update(`${name}\0${isUsual ? mode & 0o100 : `mode ${permissions}`}\0${size}\0`);
+      const hasUsualMode = permissions === 0o644 || permissions === 0o755 || process.platform === "win32";
+      update(`${name}\0${hasUsualMode ? mode & 0o100 : `mode ${permissions}`}\0${size}\0`);
       for (let left = size, read = 1; left > 0 && read > 0; left -= read)
         update(this.buffer.subarray(0, (read = readSync(handle, this.buffer))));
     } finally {

@@ -67,7 +67,7 @@ export async function provideImages(
   const { errorPrefix, repository, deployed, parent } = settings;
   const { images, hasher } = nameImages(real, settings);
   for (const compose of [real, redacted]) setImages(compose, images);
-  const runs = runsOf(real, images, settings);
+  const runs = buildRunsOf(real, images, settings);
   const sources = Object.fromEntries(
     runs.map(({ image, build }) => [image, hasher.sourceOf(build, settings.commit)]),
   );
@@ -127,7 +127,7 @@ export function repositoryErrors(repository: string): ValidationError[] {
   if (repository === CLUSTER_REPOSITORY) return [];
   if (REPOSITORY.test(repository) && repository === repository.toLowerCase()) return [];
   const reason =
-    "must be a repository in lower case and without a tag, such as `ghcr.io/team/shop`, or `cluster`";
+    "must be a repository in lower case and without a tag, such as `ghcr.io/team/shop`. To use the cluster's image store instead of a registry, set the value `cluster`";
   return [{ path: "build.repository", reason }];
 }
 
@@ -194,7 +194,7 @@ function setImages({ file: { services } }: Compose, images: ReadonlyMap<string, 
  * progress. Several services may share an image.
  * @param images - Maps each service to the name of its image.
  */
-function runsOf(real: Compose, images: ReadonlyMap<string, string>, settings: BuildSettings): BuildRun[] {
+function buildRunsOf(real: Compose, images: ReadonlyMap<string, string>, settings: BuildSettings): BuildRun[] {
   const { redeploy, secrets, parent } = settings;
   const runs = new Map<string, BuildRun>();
   for (const [service, build] of Object.entries(real.builds)) {

@@ -40,6 +40,7 @@ export function secretsIn(
   ];
 
   return (["args", "labels", "dockerfile"] as const).flatMap(key => {
+    // Masking changes the setting only if the setting contains a secret variable.
     const hasVariable = JSON.stringify(masked?.[key]) !== JSON.stringify(build[key]);
     const hasValue = Object.values(build[key]).some(text =>
       secrets.some(secret => containsSecret(text, secret)),
@@ -53,6 +54,7 @@ export function secretsIn(
 /** Returns a warning for each build argument that contains the value of a password-like variable from an env file. */
 export function likelyPasswordsIn(name: string, { args }: Build, { passwords }: Compose): string[] {
   return Object.entries(args).flatMap(([key, text]) => {
+    // Find a password that is in the argument's value, or has the argument's name. Skip names that are public by design.
     const [variable] =
       passwords.find(
         ([variable, value]) =>

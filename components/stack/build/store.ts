@@ -15,7 +15,7 @@ const CONNECT_SECONDS = 60;
 /** The manager may first copy an image from another one, or check a large layer. */
 const RESPONSE_SECONDS = 900;
 
-const nameOf = (image: string): string => image.slice(STORE_PREFIX.length);
+const nameInStore = (image: string): string => image.slice(STORE_PREFIX.length);
 
 export class Store {
   private constructor(
@@ -36,7 +36,7 @@ export class Store {
     for (;;) {
       const program = new RemoteProgram(login, command);
       try {
-        const { missing } = await request(program, { action: "lacks-images", names: images.map(nameOf) });
+        const { missing } = await request(program, { action: "lacks-images", names: images.map(nameInStore) });
         return new Store(
           program,
           missing.map(name => STORE_PREFIX + name),
@@ -84,7 +84,7 @@ export class Store {
 
     await request(this.program, {
       action: "image",
-      name: nameOf(image),
+      name: nameInStore(image),
       config: exported.config.toString("base64"),
     });
     return sent + exported.config.length;

@@ -94,6 +94,7 @@ export class Upload {
       );
       const { missing } = store;
       const runs = this.runs.filter(({ image }) => missing.includes(image));
+      // Start showing the progress of the builds that have run silently in the background.
       for (const run of runs) {
         const step = this.earlySteps.get(run);
         this.earlySteps.delete(run);

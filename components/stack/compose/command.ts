@@ -11,6 +11,7 @@ export const command: Shape<string | string[]> = (value, at, addError) => {
   if (typeof value !== "string") return list(string)(value, at, addError);
   const line = string(value, at, addError);
   const words = line === undefined ? line : wordsOf(line, reason => addError(at, reason));
+  // Keep the string unless it has no words, or has a comment sign, a backslash, a backtick or a parenthesis.
   return words?.length && !/[#\\`(]/.test(value) ? value : words;
 };
 

@@ -84,7 +84,7 @@ export interface Merged {
   readonly mountedCopies: Readonly<Record<string, readonly string[]>>;
 }
 
-const NOTHING: Omit<Compose, "errors"> = {
+const EMPTY_STACK: Omit<Compose, "errors"> = {
   file: { services: {}, volumes: {} },
   contents: { configs: {}, secrets: {} },
   hidden: [],
@@ -123,7 +123,7 @@ export function inspectCompose(sources: Sources): { compose: Compose; merged?: M
     return { compose: { ...compose, errors }, merged };
   } catch (error) {
     if (!(error instanceof TooLarge)) throw error;
-    return { compose: { ...NOTHING, errors: [{ path: "compose", reason: error.message }] } };
+    return { compose: { ...EMPTY_STACK, errors: [{ path: "compose", reason: error.message }] } };
   }
 }
 
@@ -165,7 +165,7 @@ function loadAndTranslate(
   const allServices = FILE({ services: tree.services }, "", () => undefined)?.services ?? {};
   const written = treeOf(tree.services);
   if (isTree(tree.services))
-    tree.services = collector.services = inProfiles(tree.services, sources.profiles, translation);
+    tree.services = collector.services = inActiveProfiles(tree.services, sources.profiles, translation);
   for (const [name, service] of Object.entries(treeOf(tree.services)))
     warnOfExtensions(name, treeOf(service), translation);
   warnOfTopLevelExtensions(tree, translation);
@@ -175,7 +175,7 @@ function loadAndTranslate(
   if (Object.keys(file.services ?? {}).length === 0 && collector.all.length === 0)
     collector.addError(
       "services",
-      "there is no service to deploy; add one, or list its profile in `profiles`",
+      "there is no service to deploy; add a service. If every service has a profile, list the profiles to deploy in the stack's `profiles`",
       {
         kind: "no-service",
       },
@@ -288,7 +288,7 @@ const inheritedNames = ({ environment = {} }: Service): string[] =>
  * Returns the services that have no profile or an active one. If the stack sets no `profiles`, COMPOSE_PROFILES selects
  * them.
  */
-function inProfiles(
+function inActiveProfiles(
   services: Tree,
   requested: readonly string[],
   { lookUp, addError }: TranslationContext,
@@ -331,12 +331,12 @@ function validateFile(tree: Tree, { addError }: TranslationContext): ComposeFile
   const others = mapValues({ ...tree, services: null }, (objects, kind) => {
     if (!isTree(objects) || !["networks", "volumes", "configs", "secrets"].includes(kind)) return objects;
 
-    const isKept = ([name, declaration]: [string, unknown]) => {
+    const isUsedOrValid = ([name, declaration]: [string, unknown]) => {
       const errors: string[] = [];
       FILE({ [kind]: { [name]: declaration } }, "", at => errors.push(at));
       return used.has(`${kind}.${name}`) || errors.length === 0;
     };
-    return Object.fromEntries(Object.entries(objects).filter(isKept));
+    return Object.fromEntries(Object.entries(objects).filter(isUsedOrValid));
   });
   return { ...FILE(others, "", addError), services };
 }

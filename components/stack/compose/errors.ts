@@ -38,7 +38,7 @@ export class ErrorCollector {
     const item = listOf(getOwnProperty(treeOf(getOwnProperty(this.services, service)), key))[Number(index)];
     const origin = isTree(item) ? this.origins.get(item) : undefined;
     if (origin) this.add(origin.file, `services.${service}.${key}[${origin.index}]${rest}`, reason, details);
-    else this.add(this.fileOf(this.asWritten(at)), at, reason, details);
+    else this.add(this.fileToBlame(this.asWritten(at)), at, reason, details);
   };
 
   /** Records an error at a key path or a line of the given file. */
@@ -57,10 +57,10 @@ export class ErrorCollector {
    * Returns the compose file to blame for an error at a key path, such as `services.web.image`: the file that defines
    * the most keys of that path. If several files tie, the last one is returned.
    */
-  private fileOf(at: string): string {
+  private fileToBlame(at: string): string {
     let best = { file: "", depth: 1 };
     for (const { file, tree } of this.layers) {
-      const depth = depthOf(at, tree);
+      const depth = countDefinedKeys(at, tree);
       if (depth >= best.depth) best = { file, depth };
     }
     return best.file;
@@ -71,9 +71,9 @@ export class ErrorCollector {
  * Returns how many keys of the path `at` exist in `value`. For `services.web.image`, the result is 2 if the service
  * `web` exists but has no `image`. A key may itself contain a dot.
  */
-function depthOf(at: string, value: unknown): number {
+function countDefinedKeys(at: string, value: unknown): number {
   const entry = Object.entries(treeOf(value)).find(
     ([key, child]) => child !== null && at.startsWith(key) && /^[.[]?$/.test(at.charAt(key.length)),
   );
-  return entry ? 1 + depthOf(at.slice(entry[0].length + 1), entry[1]) : 0;
+  return entry ? 1 + countDefinedKeys(at.slice(entry[0].length + 1), entry[1]) : 0;
 }

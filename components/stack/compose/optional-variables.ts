@@ -21,16 +21,16 @@ export function emptyOptionalVariables(tree: Tree, translation: TranslationConte
     const changed = { ...service };
     const { environment, build } = service;
     if (isTree(environment))
-      changed.environment = emptied(environment, `services.${name}.environment`, translation);
+      changed.environment = emptyAndWarn(environment, `services.${name}.environment`, translation);
     if (isTree(build) && isTree(build.args))
-      changed.build = { ...build, args: emptied(build.args, `services.${name}.build.args`, translation) };
+      changed.build = { ...build, args: emptyAndWarn(build.args, `services.${name}.build.args`, translation) };
     return changed;
   });
   return { ...tree, services };
 }
 
 /** Replaces each value that consists of one unset, optional variable with "", and warns about those variables. */
-function emptied(settings: Tree, at: string, { settingPrefix, warn }: TranslationContext): Tree {
+function emptyAndWarn(settings: Tree, at: string, { settingPrefix, warn }: TranslationContext): Tree {
   const variables = new Set<string>();
   const values = mapValues(settings, (value, key) => {
     const { variable, rest } = leadingUnset(typeof value === "string" ? value : "");

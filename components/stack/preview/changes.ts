@@ -29,6 +29,7 @@ export class Changes {
       const next = getOwnProperty(after.services, name);
       return old && next && this.describeService(name, old, next);
     });
+    // A failed deployment may have changed these services, and this deployment will restore or remove them.
     const leftOver = touched.filter(
       name => !names.includes(name) && (getOwnProperty(after.services, name) ?? after.prune),
     );

@@ -9,6 +9,7 @@ import type { LiveRelease } from "./live";
  */
 export function checkoutWarnings(folder: string, live?: Origin & Partial<LiveRelease>): string[] {
   if (!live || !/^[\da-f]{40,}$/.test(live.commit)) return [];
+  // This Git command succeeds if the checkout contains the live commit.
   if (git(folder, "merge-base", "--is-ancestor", live.commit, "HEAD") !== undefined)
     return uncommittedWarnings(folder, live);
 

@@ -9,11 +9,11 @@ import { lastLogins } from "../../last-state/stacks";
 import { type Login, NO_CONNECTION, RemoteError, RemoteProgram } from "../../ssh/remote-program";
 import { PLACE } from "../../swarm/commands/script-copy";
 
-const SECONDS = 3;
+const QUERY_SECONDS = 3;
 const PLAN_SECONDS = 10;
 const LABEL = "digitalocean-swarm.release";
 const FORMAT = `[{{json (.Label "com.docker.stack.namespace")}},{{json (.Label "${LABEL}")}}]`;
-const LIST = `all=$(timeout 30 docker config ls --filter label=${LABEL} --format '${FORMAT}') && printf '{"records":[%s]}\\n' "$(printf %s "$all" | paste -sd, -)"`;
+const LIST_RELEASES = `all=$(timeout 30 docker config ls --filter label=${LABEL} --format '${FORMAT}') && printf '{"records":[%s]}\\n' "$(printf %s "$all" | paste -sd, -)"`;
 
 /** The label of a release's record. */
 export interface LiveRelease extends Origin, Rollback {
@@ -39,7 +39,7 @@ export async function liveRelease(
   void otherWork.then(startWaiting, startWaiting);
 
   // All stacks on a manager share one query, which returns the releases by stack name.
-  return (await (await queries()).get(keyOf(login)))?.get(stack);
+  return (await (await queries()).get(managerKeyOf(login)))?.get(stack);
 }
 
 /** A run of the planner on a manager. The planner changes nothing in the stack. */
@@ -75,12 +75,12 @@ export function startPlanner(stack: string, login: Login, request: string | unde
   }
 }
 
-const keyOf = ({ host, port = 22, proxy }: Login): string => `${host} ${port} ${proxy?.host ?? ""}`;
+const managerKeyOf = ({ host, port = 22, proxy }: Login): string => `${host} ${port} ${proxy?.host ?? ""}`;
 
 /** Queries each manager once for its live releases. The queries run in parallel, so that the waits do not add up. */
 const queries = oncePerRun(async () => {
   const logins = await lastLogins();
-  const managers = new Map(logins.map(login => [keyOf(login), login]));
+  const managers = new Map(logins.map(login => [managerKeyOf(login), login]));
   return new Map([...managers].map(([key, login]) => [key, releasesOn(login)]));
 });
 
@@ -88,10 +88,10 @@ const queries = oncePerRun(async () => {
 async function releasesOn(login: Login): Promise<ReadonlyMap<string, LiveRelease> | undefined> {
   let program: RemoteProgram | undefined;
   try {
-    program = new RemoteProgram(login, LIST);
+    program = new RemoteProgram(login, LIST_RELEASES);
     const [hasStarted] = waiting();
     await hasStarted;
-    const { records } = await program.response<{ records: [stack: string, label: string][] }>(SECONDS);
+    const { records } = await program.response<{ records: [stack: string, label: string][] }>(QUERY_SECONDS);
     const releases = records.map(([stack, label]) => [stack, JSON.parse(label) as LiveRelease] as const);
     return new Map(releases.sort(([, a], [, b]) => a.number - b.number));
   } catch (error) {

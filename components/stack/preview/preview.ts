@@ -32,9 +32,9 @@ export async function previewRelease(
 ): Promise<void> {
   if (!describesChanges() || proxyStacks().has(context.resourceName)) return;
 
-  const planner = plannerFor(context, attempt, request);
+  const planner = startPlannerIfNeeded(context, attempt, request);
   try {
-    await describeRelease(context, plan, snapshot, attempt, planner);
+    await logReleaseChanges(context, plan, snapshot, attempt, planner);
   } finally {
     (await planner)?.close();
   }
@@ -49,7 +49,7 @@ const isBeforeConfirmation = (): boolean => pulumi.runtime.isDryRun() || prompts
  * @param attempt - The trigger that changes with any input of the deployment.
  * @param request - The input of the deployment script.
  */
-async function plannerFor(
+async function startPlannerIfNeeded(
   context: StackContext,
   attempt: pulumi.Output<string>,
   request: pulumi.Output<string>,
@@ -66,7 +66,7 @@ async function plannerFor(
  * Logs the changes since the last successful deployment. Warns about an outdated checkout, a rollback that still
  * holds, and whatever the manager's planner reports.
  */
-async function describeRelease(
+async function logReleaseChanges(
   context: StackContext,
   plan: Plan,
   snapshot: pulumi.Output<Snapshot>,

@@ -5,7 +5,7 @@ import type { Attempts, Deployment, ServiceSnapshot, Snapshot, StackHistory } fr
 import { isEnvFile, parseEnvFile } from "../compose/load/env-file";
 import { getOwnProperty, isTree, listOf, mapValues, type Tree, treeOf } from "../compose/tree";
 
-const NOTHING: Snapshot = { services: {} };
+const EMPTY_SNAPSHOT: Snapshot = { services: {} };
 
 /** Reduces a deployment to what a preview compares. The values of its services are replaced by hashes. */
 export function snapshotOf(deployment: Deployment): Snapshot {
@@ -29,7 +29,7 @@ export function baselineOf({
   savedMounts,
 }: StackHistory): Attempts | undefined {
   if (!isKnown) return undefined;
-  if (isNew) return { before: NOTHING, touched: [] };
+  if (isNew) return { before: EMPTY_SNAPSHOT, touched: [] };
   if (!deployment) return savedMounts?.attempts;
 
   // After a failure, Pulumi may keep the deleted Command in the state until it is replaced.
@@ -56,7 +56,7 @@ export function withAttempt(history: StackHistory, next: Snapshot): Attempts | u
 /** Returns the keys that were added, changed or removed. */
 export function changedKeys(before: Readonly<Tree> = {}, after: Readonly<Tree> = {}): string[] {
   return Object.keys({ ...before, ...after })
-    .filter(key => canonical(getOwnProperty(before, key)) !== canonical(getOwnProperty(after, key)))
+    .filter(key => canonicalJson(getOwnProperty(before, key)) !== canonicalJson(getOwnProperty(after, key)))
     .sort();
 }
 
@@ -106,10 +106,10 @@ function variablesIn(base64: string): Tree {
 }
 
 const digest = (value: unknown): string =>
-  createHash("sha256").update(canonical(value)).digest("hex").slice(0, 16);
+  createHash("sha256").update(canonicalJson(value)).digest("hex").slice(0, 16);
 
 /** Returns JSON that does not depend on the order of keys. */
-function canonical(value: unknown): string {
+function canonicalJson(value: unknown): string {
   return JSON.stringify(value ?? null, (_, part: unknown) =>
     isTree(part) ? Object.fromEntries(Object.entries(part).sort(([a], [b]) => (a < b ? -1 : 1))) : part,
   );

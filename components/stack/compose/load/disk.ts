@@ -33,7 +33,7 @@ interface SizeLimit {
 }
 
 const TEXT_LIMIT: SizeLimit = { bytes: MAX_FILE_BYTES, advice: "split it into smaller files" };
-const exceeds = ({ bytes, advice }: SizeLimit): string =>
+const tooLargeMessage = ({ bytes, advice }: SizeLimit): string =>
   `is too large: the limit is ${bytes / KIB} KiB; ${advice}`;
 
 /** An env file that a compose file refers to. */
@@ -77,7 +77,7 @@ export class Disk {
         return;
       }
       if (stats.size >= limit.bytes) {
-        refuse(exceeds(limit));
+        refuse(tooLargeMessage(limit));
         return;
       }
       content = readFileSync(file);
@@ -99,7 +99,7 @@ export class Disk {
   public readSecret(file: string, report: Report, limit: SizeLimit): Buffer | undefined {
     const content = this.readCopyOrFile(file, report, limit);
     if (this.stored.has(file)) this.stored.mounted.add(path.resolve(file));
-    if (content) for (const [name, value] of this.storedEntries(file)) this.addValue(name, value);
+    if (content) for (const [name, value] of this.storedEntries(file)) this.addMaskedValue(name, value);
     return content;
   }
 
@@ -130,7 +130,7 @@ export class Disk {
     const content = Buffer.from(copy);
     this.budget.spend(1, content.length);
     if (content.length < limit.bytes) return content;
-    report(`${this.stored.settingOf(file)} ${exceeds(limit)}`);
+    report(`${this.stored.settingOf(file)} ${tooLargeMessage(limit)}`);
     return undefined;
   }
 
@@ -166,7 +166,8 @@ export class Disk {
       for (const [name, value] of valuesOf(this.settingsOf(file), this.nameOf(file.path), lookUp, merged)) {
         this.budget.spend(1, value.length);
         merged.set(name, value);
-        if (this.replacementIn(file.path, name) === undefined) this.addValue(name, value);
+        // A value that comes from the stack's `variables` is not registered here.
+        if (this.replacementIn(file.path, name) === undefined) this.addMaskedValue(name, value);
       }
 
     // COMPOSE_PROFILES is never masked, because the masked stack in a preview must have the same services as the real one.
@@ -177,12 +178,12 @@ export class Disk {
 
   /** Registers values as secrets, like the values of an env file. Returns the values, masked if `hides` is set. */
   public asSecrets(values: Variables): Variables {
-    for (const [name, value] of Object.entries(values)) this.addValue(name, value);
+    for (const [name, value] of Object.entries(values)) this.addMaskedValue(name, value);
     return this.hides ? mapValues(values, () => HIDDEN) : values;
   }
 
   /** Registers a variable for masking, unless it is already registered or its value has an error marker. */
-  private addValue(name: string, value: string): void {
+  private addMaskedValue(name: string, value: string): void {
     const line = `${name}=${value}`;
     if (!hasErrorMarker(value) && !this.seenLines.has(line)) this.values.push([name, value]);
     this.seenLines.add(line);
@@ -218,6 +219,7 @@ export class Disk {
     this.settings.set(key, settings);
     this.formats.set(path.resolve(file), format);
     if (settings.length > 0) this.envPaths.add(path.resolve(file));
+    // Count the entries without a value towards the size limit here. `envFiles` counts the values.
     this.budget.spend(settings.filter(({ value }) => value === undefined).length);
 
     return settings.map(setting => {

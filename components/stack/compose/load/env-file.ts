@@ -68,7 +68,7 @@ export function parseEnvFile(text: string, report: Report): Setting[] {
     if (!separator) settings.push({ name, span: [entryStart, offset] });
     else if (quote === '"' || quote === "'") {
       const start = offset;
-      const end = closingQuote(text, offset);
+      const end = closingQuoteIndex(text, offset);
       offset = end + 1;
       if (end < 0 || !matchHere(AFTER_QUOTE)) {
         offset = start;
@@ -93,7 +93,7 @@ export function parseEnvFile(text: string, report: Report): Setting[] {
 }
 
 /** Returns the index of the unescaped quote that closes the quote at `start`, or -1. */
-function closingQuote(text: string, start: number): number {
+function closingQuoteIndex(text: string, start: number): number {
   for (let i = start + 1; i < text.length; i += text[i] === "\\" ? 2 : 1)
     if (text[i] === text[start]) return i;
   return -1;

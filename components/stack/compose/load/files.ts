@@ -41,15 +41,15 @@ const EXTENDS = either(string, keys({ file: string, service: string }));
 /** The maximum length of a chain of services that extend each other. */
 const MAX_BASES = 1000;
 
-const isText = (source: string): boolean => /\n|^\{/.test(source);
+const isInline = (source: string): boolean => /\n|^\{/.test(source);
 
 /** Returns the base folder of a stack's relative paths: the folder of its first compose file. */
 export const folderOf = ([first = ""]: readonly string[]): string =>
-  isText(first) ? "." : path.dirname(first);
+  isInline(first) ? "." : path.dirname(first);
 
 /** Returns the `compose.override.yaml` next to the first compose file, if it exists and is not among the stack's files. */
 export function overridesBeside([first = "", ...others]: readonly string[]): string[] {
-  const [, stem] = /^(.*\bcompose)\.ya?ml$/.exec(isText(first) ? "" : first) ?? [];
+  const [, stem] = /^(.*\bcompose)\.ya?ml$/.exec(isInline(first) ? "" : first) ?? [];
   const isUnread = (file: string) => !others.some(other => path.resolve(other) === path.resolve(file));
   return stem
     ? ["yaml", "yml"]
@@ -124,10 +124,10 @@ export class Files {
   /** Parses a compose file, given as a path or as inline text, and returns a layer for each YAML document. */
   private readLayers(source: string, { folder, lookUp }: Scope, report: Report): Layer[] {
     const { errors, disk, project, keepsReferences } = this;
-    const file = isText(source) ? "compose" : source;
-    if (!isText(source)) this.composeFiles.push(path.resolve(source));
+    const file = isInline(source) ? "compose" : source;
+    if (!isInline(source)) this.composeFiles.push(path.resolve(source));
 
-    const documents = parseYaml(isText(source) ? source : disk.text(source, report), (line, reason) =>
+    const documents = parseYaml(isInline(source) ? source : disk.text(source, report), (line, reason) =>
       errors.add(file, line, reason),
     );
     if (documents.length > MAX_DEPTH)
@@ -162,7 +162,8 @@ export class Files {
 
     const sources = [includedPaths].flat().map(source => within(folder, source));
     if (sources.length === 0) return parsed === undefined ? {} : refuse("needs a `path`");
-    if (sources.some(source => chain.includes(path.resolve(source))))
+    const isCircular = sources.some(source => chain.includes(path.resolve(source)));
+    if (isCircular)
       return refuse("is circular: it leads back to this file; remove one of the includes");
     if (chain.length > MAX_DEPTH)
       return refuse(
@@ -211,6 +212,7 @@ export class Files {
       );
     this.errors.layers.push({ file: baseFile.file, tree: { services: { [name]: base } } });
 
+    // Drop what the service's `!reset`, `!override` and `x-remove` take from the base, and then merge the two.
     const resets = composeFile.resets.get("services");
     const kept = without(this.disk.budget.count(base), resets === true ? undefined : resets?.get(name));
     const merged = mergeService(this.removals.fromService(name, kept, composeFile), rest);

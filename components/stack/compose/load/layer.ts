@@ -47,7 +47,7 @@ export interface LayerContext {
 }
 
 /** Unknown top-level `x-` extensions are skipped. Their contents matter only where a YAML alias refers to them. */
-const isUnread = (keys: readonly string[]): boolean =>
+const isUnknownExtension = (keys: readonly string[]): boolean =>
   keys.length === 1 && keys.join().startsWith("x-") && keys[0] !== "x-local-variables";
 
 /** Returns whether a key path leads to a value that a service's processes or its build get. */
@@ -128,12 +128,12 @@ function interpolated(
   if (typeof value === "number")
     return isDecimalMode(value, keys.join(".")) ? `0${value.toString(8)}` : String(value);
   if (typeof value === "string") {
-    const isKept = layerContext.keepsReferences && isPassedOn(keys);
-    return layerContext.budget.count(isKept ? value : interpolate(value, layerContext.lookUp));
+    const staysAsWritten = layerContext.keepsReferences && isPassedOn(keys);
+    return layerContext.budget.count(staysAsWritten ? value : interpolate(value, layerContext.lookUp));
   }
 
   layerContext.budget.spend(1);
-  if (value === null || isUnread(keys)) return null;
+  if (value === null || isUnknownExtension(keys)) return null;
   if (above.includes(value) || above.length > MAX_DEPTH) {
     layerContext.errors.add(
       layerContext.file,
@@ -191,7 +191,7 @@ function withInheritedEnvironment(service: Tree, { lookUp, keepsReferences }: La
  */
 function withLongItems(service: Tree, layerContext: LayerContext): Tree {
   return mapValues(service, (value, key) => {
-    if (key === "build" && isTree(value)) return withContext(value, layerContext.folder);
+    if (key === "build" && isTree(value)) return withResolvedContext(value, layerContext.folder);
 
     const expand = getOwnProperty(ITEMS, key);
     if (!expand || value === null) return value;
@@ -213,7 +213,7 @@ function withLongItems(service: Tree, layerContext: LayerContext): Tree {
  * Resolves a build context relative to its compose file's folder. If this file sets no context, stores the folder in
  * `x-folder`, which becomes the context unless another file sets one.
  */
-function withContext(build: Tree, folder: string): Tree {
+function withResolvedContext(build: Tree, folder: string): Tree {
   const { context } = build;
   if (typeof context !== "string") return { ...build, "x-folder": folder };
   return { ...build, context: isRemote(context) ? context : within(folder, context) };

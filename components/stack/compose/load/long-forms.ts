@@ -37,7 +37,7 @@ const FORMS: Readonly<Record<string, (value: unknown) => unknown>> = {
   "x-ports": listOf,
   build: value => {
     const build = typeof value === "string" ? { context: value } : value;
-    return isTree(build) ? mapValues(build, (part, key) => buildPart(part, key)) : build;
+    return isTree(build) ? mapValues(build, (part, key) => longBuildValue(part, key)) : build;
   },
   dns_search: listOf,
   tmpfs: listOf,
@@ -50,7 +50,7 @@ const FORMS: Readonly<Record<string, (value: unknown) => unknown>> = {
 };
 
 /** Converts the value of one key under `build` to the long syntax. */
-function buildPart(value: unknown, key: string): unknown {
+function longBuildValue(value: unknown, key: string): unknown {
   if (key === "args" || key === "labels") return pairs(value);
   return key === "secrets" && value
     ? listOf(value).map(secret => (typeof secret === "string" ? { source: secret } : secret))

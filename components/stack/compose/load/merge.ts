@@ -15,7 +15,7 @@ const keys =
   (earlier, later) => {
     if (later === null) return earlier ?? null;
     if (Array.isArray(earlier) && Array.isArray(later))
-      return lastOf([earlier, later].flat(), JSON.stringify);
+      return deduplicate([earlier, later].flat(), JSON.stringify);
     if (!isTree(earlier) || !isTree(later)) return later;
 
     const merged = mapValues(later, (value, key) =>
@@ -93,8 +93,8 @@ export function withoutRepeats(service: Tree): Tree {
     if (!Array.isArray(list)) return list;
     const identityOf = getOwnProperty(IDENTITIES, key);
     // A malformed item has no identity. Keep it, so that validation can report it.
-    if (identityOf) return lastOf(list, item => [identityOf(treeOf(item))].find(Boolean) ?? item);
-    if (key === "tmpfs") return lastOf(list, item => String(item).split(":")[0]);
+    if (identityOf) return deduplicate(list, item => [identityOf(treeOf(item))].find(Boolean) ?? item);
+    if (key === "tmpfs") return deduplicate(list, item => String(item).split(":")[0]);
     return SETS.includes(key) ? [...new Set<unknown>(list)] : (list as unknown[]);
   });
 }
@@ -103,7 +103,7 @@ export function withoutRepeats(service: Tree): Tree {
  * Removes duplicates. Of several items with the same identity, the last one is kept and moved to the position of the
  * first.
  */
-function lastOf(items: readonly unknown[], identityOf: (item: unknown) => unknown): unknown[] {
+function deduplicate(items: readonly unknown[], identityOf: (item: unknown) => unknown): unknown[] {
   return [...new Map(items.map(item => [identityOf(item), item])).values()];
 }
 

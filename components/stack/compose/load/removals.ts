@@ -36,7 +36,7 @@ export class Removals {
    */
   public apply(earlier: Tree, layer: Layer): Tree {
     for (const entry of layer.removals) if (!this.matches.has(entry)) this.matches.set(entry, false);
-    this.discarded = this.discarded.filter(discarded => !this.isListed(discarded, layer));
+    this.discarded = this.discarded.filter(discarded => !this.markIfListed(discarded, layer));
 
     const reduced = mapValues(earlier, (services, section) =>
       layer.removals.length > 0 && SECTIONS.includes(section) && isTree(services)
@@ -47,7 +47,7 @@ export class Removals {
 
     for (const section of SECTIONS.filter(key => layer.resets.has(key)))
       for (const [service, definition] of Object.entries(treeOf(reduced[section])))
-        this.collectRemoved(
+        this.saveDiscardedItems(
           service,
           treeOf(definition),
           treeOf(getOwnProperty(treeOf(kept[section]), service)),
@@ -61,7 +61,7 @@ export class Removals {
     if (!isTree(definition)) return definition;
     return mapValues(definition, (list, key) =>
       Array.isArray(list)
-        ? list.filter(item => !this.isListed({ service, key, item: treeOf(item) }, layer))
+        ? list.filter(item => !this.markIfListed({ service, key, item: treeOf(item) }, layer))
         : list,
     );
   }
@@ -72,7 +72,7 @@ export class Removals {
    * @param earlier - The service before the tags were applied.
    * @param kept - The service after the tags were applied.
    */
-  private collectRemoved(service: string, earlier: Tree, kept: Tree, { file }: Layer): void {
+  private saveDiscardedItems(service: string, earlier: Tree, kept: Tree, { file }: Layer): void {
     for (const key of ["volumes", "ports", "env_file"] as const)
       if (kept[key] === undefined)
         for (const item of listOf(earlier[key]).filter(isTree))
@@ -80,7 +80,7 @@ export class Removals {
   }
 
   /** Returns whether the layer's `x-remove` lists an item of a service, and flags the matching entries as used. */
-  private isListed(
+  private markIfListed(
     { service, key, item }: { service: string; key: string; item: Tree },
     layer: Layer,
   ): boolean {

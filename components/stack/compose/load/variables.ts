@@ -35,7 +35,7 @@ export function interpolate(text: string, lookUp: LookUp, reason?: string, depth
   let from = 0;
   for (let match; (match = reference.exec(text)); reference.lastIndex = from) {
     const [matchedText, bareName, name = bareName, colon, operator] = match;
-    const end = operator ? closingBrace(text, reference.lastIndex) : reference.lastIndex - 1;
+    const end = operator ? closingBraceIndex(text, reference.lastIndex) : reference.lastIndex - 1;
     if (end < 0 || matchedText === "${")
       return marker('has a "${" that does not start a valid variable; write "$$" for a dollar sign');
 
@@ -75,7 +75,7 @@ function unsetMessage(name: string, customMessage?: string): string {
  * Finds the brace that ends `${NAME:-default}` as Compose does: the matching brace, or else the last one on the line.
  * Returns -1 if there is none.
  */
-function closingBrace(text: string, start: number): number {
+function closingBraceIndex(text: string, start: number): number {
   let last = -1;
   for (let i = start, depth = 1; i < text.length && (last < 0 || text[i] !== "\n"); i++) {
     if (text[i] === "}") {

@@ -18,9 +18,9 @@ export function checkService(
   if (!/^[\w-]{1,62}[a-z\d]$/i.test(`${translation.stack}_${name}`))
     translation.addError(
       `services.${name}`,
-      'a service name may contain only letters, digits, "-" and "_", and at most 63 characters including the stack\'s name; rename the service',
+      'a service name may contain only letters, digits, "-" and "_", and must end with a letter or a digit. The full name STACK_SERVICE may have at most 63 characters; rename the service',
     );
-  checkNames(service, file, addError);
+  checkDeclarations(service, file, addError);
   checkMounts(service, file, addError);
   for (const [dependency, { required = true }] of Object.entries(depends_on))
     if (required && !getOwnProperty(file.services, dependency))
@@ -32,7 +32,8 @@ export function checkService(
     if (!hook.command && !hook.image) addError(`pre_start[${i}]`, "has nothing to run; give it a `command`");
   });
 
-  if (links.some(link => new Set(link.split(":")).size > 1))
+  const hasLinkAlias = links.some(link => new Set(link.split(":")).size > 1);
+  if (hasLinkAlias)
     addError(
       "links",
       "Swarm does not support link aliases; add the alias to `aliases` under the linked service's network",
@@ -57,7 +58,7 @@ export function checkService(
 }
 
 /** Reports an error if a service uses a network, volume, config or secret that the compose file does not declare. */
-function checkNames(service: Service, file: ComposeFile, addError: AddError): void {
+function checkDeclarations(service: Service, file: ComposeFile, addError: AddError): void {
   const requireDeclared = (
     kind: "networks" | "volumes" | "configs" | "secrets",
     name: string,
@@ -95,7 +96,8 @@ function checkMounts({ volumes = [] }: Service, file: ComposeFile, addError: Add
 
     const { o = "", device = "/" } =
       getOwnProperty(file.volumes, (type === "volume" ? source : undefined) ?? "")?.driver_opts ?? {};
-    if (/\br?bind\b/.test(o) && !device.startsWith("/"))
+    const bindsRelativePath = /\br?bind\b/.test(o) && !device.startsWith("/");
+    if (bindsRelativePath)
       refuse(
         "is a volume whose `device` is a path on this machine, which the nodes do not have; mount that path directly, or remove `driver_opts`",
       );

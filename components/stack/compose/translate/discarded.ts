@@ -29,11 +29,11 @@ export interface DeployedService {
 /** A discarded item is not deployed, so it need not be valid. */
 const ignore: AddError = () => undefined;
 
-const itemsOf = ({ discarded }: DeployedService, list: string): Tree[] =>
+const discardedItems = ({ discarded }: DeployedService, list: string): Tree[] =>
   discarded.filter(({ key }) => key === list).map(({ item }) => item);
 
 export const discardedMounts = (service: DeployedService): Mount[] =>
-  SERVICE_KEYS.volumes(itemsOf(service, "volumes"), "", ignore) ?? [];
+  SERVICE_KEYS.volumes(discardedItems(service, "volumes"), "", ignore) ?? [];
 
 /**
  * Reports the entries of `x-remove` that match no mount or port of an earlier compose file. An invalid entry is an
@@ -114,12 +114,14 @@ function lostMounts(service: DeployedService, file: ComposeFile, project: string
 
   return difference("volumes", discarded, volumes, project).filter(mount => {
     const { type, source, target } = mount;
+    // An anonymous volume is no loss. Neither is a mount of source code that the image contains.
     if (!source || !target || code.has(mount)) return false;
 
     const isMoved = added.some(other => other.source === source);
     const isReplaced = [...added, ...configs, ...secrets].some(other => other.target === target);
     if (isMoved || isReplaced) return false;
 
+    // A named volume is reported only if the compose file still declares it.
     if (type === "volume") return getOwnProperty(file.volumes, source) !== undefined;
     return !isLocal(mount) || !comesFromImage(path.resolve(within(project, source)), target, build, project);
   });
@@ -142,7 +144,7 @@ function runsAnotherStage({ build, discarded }: DeployedService): boolean {
 /** Returns the public ports that an override file discards, except those that another port or a route replaces. */
 function lostPorts(service: DeployedService, project: string): Port[] {
   const { ports = [] } = service.declared;
-  const discarded = SERVICE_KEYS.ports(itemsOf(service, "ports"), "", ignore) ?? [];
+  const discarded = SERVICE_KEYS.ports(discardedItems(service, "ports"), "", ignore) ?? [];
   const added = difference("ports", ports, discarded, project);
   const routed = routedPorts(service.declared);
   // Another build stage may listen on another port. Its route then takes the place of the service's only port.

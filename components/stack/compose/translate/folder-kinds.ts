@@ -68,16 +68,16 @@ export class FolderKinds {
     all: readonly Service[],
     former: readonly string[],
   ) {
-    this.mounts = this.foldersOf(deployed);
-    const inAllProfiles = this.foldersOf(all);
+    this.mounts = this.mountsByFolder(deployed);
+    const inAllProfiles = this.mountsByFolder(all);
     // Classify subfolders before their parents. If a subfolder becomes a volume, its files are ignored when the parent
     // is classified.
     for (const [absolutePath, mounts] of [...this.mounts].sort(([a], [b]) => b.length - a.length)) {
       const key = keyOf(this.displayPath(absolutePath));
       const wasVolume = former.includes(key);
       if (mounts.some(isWritable)) {
-        const isConfiguration = !wasVolume && key !== "" && this.isConfiguration(absolutePath, mounts);
-        (isConfiguration ? this.undecided : this.volumes).add(absolutePath);
+        const isConfigFolder = !wasVolume && key !== "" && this.isConfigFolder(absolutePath, mounts);
+        (isConfigFolder ? this.undecided : this.volumes).add(absolutePath);
       } else {
         // All deployed services mount this folder read-only, but it may still hold data. There are two signs of that:
         // the folder was a volume in the last deployment, or a service in an inactive profile writes to it. The folder
@@ -109,10 +109,11 @@ export class FolderKinds {
   }
 
   /** Groups the services' mounts of local folders by absolute path. A missing or unreadable path counts as a folder. */
-  private foldersOf(services: readonly Service[]): Map<string, Mount[]> {
+  private mountsByFolder(services: readonly Service[]): Map<string, Mount[]> {
     const folders = new Map<string, Mount[]>();
     for (const mount of services.flatMap(({ volumes = [] }) => volumes.filter(isLocal))) {
       const absolutePath = this.absolutePathOf(mount);
+      // A path in `storedFiles` is a file, even if this machine lacks it.
       if (this.translation.disk.stored.has(absolutePath)) continue;
       if (unlessUnreadable(() => statsOf(absolutePath)?.isDirectory()) !== false)
         folders.set(absolutePath, [...(folders.get(absolutePath) ?? []), mount]);
@@ -121,17 +122,21 @@ export class FolderKinds {
   }
 
   /**
-   * Returns whether a folder looks like configuration: it has a few small files, and nothing suggests that a service stores
-   * data in it.
+   * Returns whether a local folder that is mounted without `:ro` looks like configuration rather than data: its names
+   * do not suggest data, and it has a few small files, none of which is a data file such as a database or a log.
+   * @param mounts - All mounts of the folder. The caller has checked that at least one mount is writable.
    */
-  private isConfiguration(absolutePath: string, mounts: readonly Mount[]): boolean {
-    // If one mount of the folder has `:ro` and another does not, the user probably wants the second mount to write
-    // data. The folder then does not count as configuration.
-    if (!mounts.every(isWritable) || mounts.some(({ target = "" }) => isNamedLikeData(absolutePath, target)))
-      return false;
+  private isConfigFolder(absolutePath: string, mounts: readonly Mount[]): boolean {
+    // A user who wrote `:ro` on one mount probably left it off the other mount on purpose, to write data there.
+    const hasReadOnlyMount = !mounts.every(isWritable);
+    if (hasReadOnlyMount) return false;
+
+    const hasDataName = mounts.some(({ target = "" }) => isNamedLikeData(absolutePath, target));
+    if (hasDataName) return false;
+    // Subfolders that become volumes are skipped. The list is empty if the folder is unreadable or too large.
     const files = unlessUnreadable(() => filesToUpload(absolutePath, this.volumes)) ?? [];
-    const fits = (file: string) => (statsOf(file)?.size ?? Infinity) < TOO_LARGE.configs.bytes;
-    return files.length > 0 && files.every(file => !DATA_FILE.test(file) && fits(file));
+    const fitsInConfig = (file: string) => (statsOf(file)?.size ?? Infinity) < TOO_LARGE.configs.bytes;
+    return files.length > 0 && files.every(file => !DATA_FILE.test(file) && fitsInConfig(file));
   }
 }
 
@@ -142,5 +147,6 @@ export function isNamedLikeData(absolutePath: string, target: string): boolean {
   const folder = path.posix.resolve("/", target);
   if (CONFIG_TARGET.test(folder)) return false;
   const names = [path.basename(absolutePath), path.posix.basename(folder)];
+  // A name such as `datasources` contains "data", but stands for configuration.
   return DATA_TARGET.test(folder) || names.some(name => DATA_NAME.test(name.replace(/datasources?/, "")));
 }

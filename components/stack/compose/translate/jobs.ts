@@ -6,7 +6,7 @@ import { getOwnProperty, type Tree, treeOf } from "../tree";
 import type { TranslationContext } from "./context";
 import { JOB_LABEL, LIFECYCLE_LABEL } from "./lifecycle";
 
-const FOR_SERVICES = [
+const SERVICE_ONLY_KEYS = [
   "deploy",
   "restart",
   "scale",
@@ -43,7 +43,7 @@ export function withJobs(services: Tree, jobs: unknown, translation: Translation
     const { triggers, ...service } = treeOf(job);
     if (getOwnProperty(services, name))
       addError(at, "has the name of a service; rename the job or the service");
-    for (const key of FOR_SERVICES)
+    for (const key of SERVICE_ONLY_KEYS)
       if (getOwnProperty(service, key)) addError(`${at}.${key}`, "is only for services; remove it");
 
     const labels = {

@@ -79,7 +79,7 @@ interface BindMount {
   readonly absolutePath: string;
   readonly isSource: boolean;
   /** Returns whether a container path inside this mount is shadowed by another mount of the same service. */
-  readonly isHidden: (target: string) => boolean;
+  readonly isShadowed: (target: string) => boolean;
 }
 
 interface Translated {
@@ -112,7 +112,7 @@ export class LocalMounts {
       if (!isLocal(mount)) return { mounts: [mount] };
 
       const inner = targets.filter(target => target !== mount.target && isInside(target, mount.target));
-      const isHidden = (target: string) => inner.some(other => isInside(target, other));
+      const isShadowed = (target: string) => inner.some(other => isInside(target, other));
       const bind = {
         service: name,
         mount,
@@ -120,7 +120,7 @@ export class LocalMounts {
         list,
         absolutePath: this.kinds.absolutePathOf(mount),
         isSource: sourceMounts.has(mount),
-        isHidden,
+        isShadowed,
       };
 
       try {
@@ -156,7 +156,8 @@ export class LocalMounts {
 
     const stats = statsOf(bind.absolutePath);
     if (stats && !stats.isDirectory()) return this.uploadFile(bind, stats.size);
-    if (!stats && FILE_NAME.test(bind.absolutePath))
+    const isMissingFile = !stats && FILE_NAME.test(bind.absolutePath);
+    if (isMissingFile)
       return this.refuse(
         bind,
         "does not exist; if it is meant to be a data folder, create it. Otherwise create the file",
@@ -194,7 +195,8 @@ export class LocalMounts {
   /** Uploads a mounted file as a config or a secret. Refuses a writable mount of an empty file or of a database. */
   private uploadFile(bind: BindMount, size?: number): Translated {
     const { mount, absolutePath, at, list } = bind;
-    if (!mount.read_only && (size === 0 || DATABASE_FILE.test(absolutePath)))
+    const looksWrittenTo = !mount.read_only && (size === 0 || DATABASE_FILE.test(absolutePath));
+    if (looksWrittenTo)
       return this.refuse(
         bind,
         "looks like a file that the service writes to, but uploaded files are read-only; mount its folder instead, or add `:ro`",
@@ -205,8 +207,8 @@ export class LocalMounts {
 
     const text = `${displayPathOf(mount)} is uploaded as a ${upload.kind.slice(0, -1)}`;
     if (mount.read_only) this.translation.note(list, text);
-    else if (isConfiguration(mount)) this.translation.note(list, `${text}, which is read-only`);
-    else this.warnOnce(bind, `${text}, ${writesFail(bind)}`);
+    else if (hasConfigTarget(mount)) this.translation.note(list, `${text}, which is read-only`);
+    else this.warnOnce(bind, `${text}, ${readOnlyWarning(bind)}`);
     return { files: [{ ...upload, target: mount.target ?? "" }] };
   }
 
@@ -262,11 +264,11 @@ export class LocalMounts {
    * Returns the subfolders of a mounted folder that are volumes. Skips a subfolder if another mount of the service
    * shadows the subfolder.
    */
-  private innerVolumes({ mount, absolutePath, isHidden }: BindMount): { path: string; target: string }[] {
+  private innerVolumes({ mount, absolutePath, isShadowed }: BindMount): { path: string; target: string }[] {
     return this.kinds
       .volumesIn(absolutePath)
       .map(inner => ({ path: this.kinds.displayPath(inner), target: targetOf(inner, absolutePath, mount) }))
-      .filter(({ target }) => !isHidden(target));
+      .filter(({ target }) => !isShadowed(target));
   }
 
   /** Uploads the files of a mounted folder as configs and secrets, and mounts them on a tmpfs at the folder's target. */
@@ -293,7 +295,7 @@ export class LocalMounts {
       const upload = this.uploads.add(file, at);
       return upload ? { ...upload, target: targetOf(file, absolutePath, mount) } : [];
     });
-    const files = uploads.filter(file => !bind.isHidden(file.target));
+    const files = uploads.filter(file => !bind.isShadowed(file.target));
     const secretCount = uploads.filter(({ kind }) => kind === "secrets").length;
     const text = `${displayPath} is uploaded as ${describeCounts(uploads.length - secretCount, secretCount)}`;
     if (bind.isSource) this.translation.warn(list, `${text}. ${REMOVE_SOURCE}`);
@@ -315,7 +317,7 @@ export class LocalMounts {
     if (!bind.isSource)
       this.warnOnce(
         bind,
-        `${text}, ${writesFail(bind)}. If the swarm already has the volume ${volume}, that volume is mounted instead`,
+        `${text}, ${readOnlyWarning(bind)}. If the swarm already has the volume ${volume}, that volume is mounted instead`,
       );
 
     const targets = files.map(file => file.target);
@@ -338,14 +340,14 @@ const errorDetailsOf = ({ service, mount }: BindMount): ErrorDetails => ({
   target: mount.target,
 });
 
-const isConfiguration = ({ target = "" }: Mount): boolean =>
+const hasConfigTarget = ({ target = "" }: Mount): boolean =>
   CONFIG_TARGET.test(target.replace(/^\/usr\/local/, "")) || /\.(conf|cnf)$/.test(target);
 
 /**
  * Returns the end of the warning about a writable mount that becomes read-only. For code, the warning does not
  * suggest a named volume, which would hide the only copy of that code.
  */
-const writesFail = ({ absolutePath }: BindMount): string =>
+const readOnlyWarning = ({ absolutePath }: BindMount): string =>
   hasCode(absolutePath)
     ? "so writes to it fail. Copy the code into the image, or add `:ro` if the service only reads the code"
     : "so writes to it fail. If the service only reads from this mount, add `:ro`. If the service writes there, use a named volume";

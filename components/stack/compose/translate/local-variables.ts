@@ -99,10 +99,10 @@ export class LocalVariables {
     // Production does not read a local `env_file` that has a copy in `storedFiles`, or that an override file drops.
     const unread = [
       ...listed.filter(file => disk.stored.has(file)),
-      ...resetFiles(service).filter(file => !listed.includes(file)),
+      ...discardedEnvFiles(service).filter(file => !listed.includes(file)),
     ];
     // An application that loads the file itself keeps the values of its image's `ENV`.
-    const missingFromMounts = [...mounted, ...emptiedFiles(service, project)]
+    const missingFromMounts = [...mounted, ...emptiedEnvFiles(service, project)]
       .flatMap(missingFrom)
       .filter(({ name }) => !service.build || !Object.hasOwn(imageOf(service.build).environment, name));
     return [...unread.flatMap(missingFrom), ...missingFromMounts];
@@ -156,7 +156,7 @@ export class LocalVariables {
       const variable = Object.keys(variables).find(
         key => `__${key}`.endsWith(`__${name}`) && variables[key] === value,
       );
-      if (variable && resetFiles(service).some(file => this.localEntries(file).has(name)))
+      if (variable && discardedEnvFiles(service).some(file => this.localEntries(file).has(name)))
         warn(
           `services.${service.name}.environment.${name}`,
           `\`${name}: \${${variable}}\` in ${reset.file} hides the value of an earlier compose file. To deploy that value, delete the line. Otherwise add \`x-local-variables: [${name}]\` at the top level`,
@@ -166,7 +166,7 @@ export class LocalVariables {
 }
 
 /** Returns the absolute paths of the env files that an override file has discarded from a service. */
-const resetFiles = ({ discarded }: DeployedService): string[] =>
+const discardedEnvFiles = ({ discarded }: DeployedService): string[] =>
   discarded.flatMap(({ key, item }) =>
     key === "env_file" && typeof item.path === "string" ? path.resolve(item.path) : [],
   );
@@ -175,7 +175,7 @@ const resetFiles = ({ discarded }: DeployedService): string[] =>
  * Returns the local `.env` that the config `EMPTY_ENV_FILE` replaces in a service's container, in a list of at most
  * one path. A source mount or the build would have put that file at the config's target.
  */
-function emptiedFiles(service: DeployedService, project: string): string[] {
+function emptiedEnvFiles(service: DeployedService, project: string): string[] {
   const target = service.declared.configs?.find(({ source }) => source === EMPTY_ENV_FILE)?.target;
   if (!target) return [];
 

@@ -56,7 +56,7 @@ export class Routes {
    */
   private misplacedLabels(name: string, service: Service, routes: readonly Route[]): Record<string, string> {
     const routers = routes.map(routerOf);
-    const applies = (key: string): boolean => {
+    const configuresRoute = (key: string): boolean => {
       const [, kind = "", object = ""] = /^traefik\.http\.(\w+)\.([^.]+)\./i.exec(key) ?? [];
       return routers.includes(object) || (routes.length > 0 && kind.toLowerCase() === "middlewares");
     };
@@ -66,7 +66,7 @@ export class Routes {
     const written = Object.entries(service.labels ?? {}).filter(
       ([key, value]) => /^traefik\./i.test(key) && !isNeedless(key, value),
     );
-    const used = written.filter(([key]) => applies(key) && service.deploy?.labels?.[key] === undefined);
+    const used = written.filter(([key]) => configuresRoute(key) && service.deploy?.labels?.[key] === undefined);
     const [first, ...more] = written.filter(label => !used.includes(label)).map(([key]) => key);
     const at = `services.${name}.labels`;
 

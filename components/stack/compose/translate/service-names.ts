@@ -54,8 +54,9 @@ export function withLoopbackHostEntry(
   const { healthcheck = {}, container_name = [], hostname, networks = {}, extra_hosts = [] } = service;
   const check = healthcheck.disable ? "" : [healthcheck.test ?? []].flat().join(" ");
   const aliases = Object.values(networks).flatMap(attachment => attachment.aliases ?? []);
+  // Select the service's names that the check calls. Names in `hostname` or `extra_hosts` already resolve.
   const called = [...new Set([name, `${translation.stack}_${name}`, container_name, aliases].flat())].filter(
-    host => host !== hostname && !extra_hosts.some(line => line.startsWith(`${host}:`)) && calls(check, host),
+    host => host !== hostname && !extra_hosts.some(line => line.startsWith(`${host}:`)) && usesHost(check, host),
   );
   if (called.length === 0) return service;
 
@@ -69,7 +70,7 @@ export function withLoopbackHostEntry(
  * postgres`, for example, `postgres` is a user and not the service's host name. The four patterns match a URL, an
  * option such as `-h HOST`, `HOST:PORT`, and an argument of curl, wget or nc.
  */
-function calls(command: string, host: string): boolean {
+function usesHost(command: string, host: string): boolean {
   const name = `${host.replaceAll(/\W/g, "\\$&")}(?![\\w.-])`;
   const notALogin = String.raw`(?![^\s/]*@)`;
   return [

@@ -57,9 +57,9 @@ export function translate(
   for (const mount of kept.volumes ?? []) delete mount.bind?.create_host_path;
 
   // Resolve the environment. The stack's `environment` overrides the service's, which overrides each `env_file`.
-  const withValues = (written: typeof environment = {}) =>
+  const withInherited = (written: typeof environment = {}) =>
     mapValues(written, (value, key) => value ?? translation.lookUp(key));
-  const valuesOf = (key: string, entries: Service["env_file"] = [], lookUp: LookUp): Tree => {
+  const readEnvFiles = (key: string, entries: Service["env_file"] = [], lookUp: LookUp): Tree => {
     const report: Report = (reason, details) => addError(key, reason, details);
     const files = entries.flatMap(({ path, required = true, format }) =>
       path !== undefined && (required || translation.disk.stored.has(path) || existsSync(path))
@@ -74,7 +74,7 @@ export function translate(
       reportMarkers(String(value), `${key}.${variable}`, addError);
     return values;
   };
-  const fromFiles = valuesOf(
+  const fromFiles = readEnvFiles(
     "env_file",
     env_file,
     key => translation.lookUp(key) ?? getOwnProperty(environment, key) ?? undefined,
@@ -87,14 +87,14 @@ export function translate(
   const translated = {
     environment: reportMarkedErrors("environment", {
       ...fromFiles,
-      ...withValues(environment),
+      ...withInherited(environment),
       ...stackEnvironment,
     }),
     pre_start: pre_start.map(hook => ({
       ...hook,
-      environment: reportMarkedErrors("pre_start", withValues(hook.environment)),
+      environment: reportMarkedErrors("pre_start", withInherited(hook.environment)),
     })),
-    labels: reportMarkedErrors("labels", valuesOf("label_file", label_file, translation.lookUp)),
+    labels: reportMarkedErrors("labels", readEnvFiles("label_file", label_file, translation.lookUp)),
     networks:
       container_name && container_name !== name
         ? mapValues(kept.networks ?? { default: {} }, () => ({ aliases: [container_name] }))

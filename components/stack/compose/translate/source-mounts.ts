@@ -48,6 +48,7 @@ export function sourceMountsOf(
         sourceFolders.set(mount, folder);
     } else if (mount.type === "volume" && mount.source) {
       const { copies, workdir } = imageOf(build);
+      // A named volume shadows code if the Dockerfile copies code to its target: the whole context, or into WORKDIR.
       const copy = copies.find(
         ({ from, to }) =>
           to === target && (from === build.context || to === workdir) && isCode(from, to, build),
@@ -63,6 +64,7 @@ export function sourceMountsOf(
  * volume.
  */
 const isCode = (folder: string, target: string, { context }: Build): boolean =>
+  // A folder that contains the whole build context counts as code, unless its target is named like data.
   isFolder(folder) &&
   !isNamedLikeData(isInside(context, folder) ? "" : folder, target) &&
   (isInside(context, folder) || hasCode(folder));

@@ -115,6 +115,7 @@ function warnOfOverriddenLines(
   mountingServices: readonly DeployedService[],
   { disk, variables, settingPrefix, warn }: TranslationContext,
 ): void {
+  // Only a stack in the configuration has a `settingPrefix`. `formats` lists the files that were parsed as env files.
   if (!settingPrefix || !disk.formats.has(copy)) return;
 
   const names = [...disk.storedEntries(copy)]

@@ -107,8 +107,10 @@ export function warnOfContradictions(
 /** Warns about uploads, configs and secrets that others cannot read, unless the service's user ID is known. */
 export function warnOfPrivateFiles(name: string, service: Service, { warn }: TranslationContext): void {
   const { user = "", configs = [], secrets = [] } = service;
-  if (/^(\d+|root)(:|$)/.test(user)) return;
+  const isUserIdKnown = /^(\d+|root)(:|$)/.test(user);
+  if (isUserIdKnown) return;
 
+  // The bit 0o004 is the read permission for other users.
   const [first, ...more] = [...configs, ...secrets].filter(({ mode = 0o444 }) => (mode & 0o004) === 0);
   if (first)
     warn(
