@@ -17,7 +17,7 @@ import type { SwarmCluster } from "./swarm-cluster";
  * Creates the configured `SwarmIngress` and `SwarmStack`s on the cluster, and returns the stack outputs that describe
  * them.
  */
-export function applicationsOn(
+export function createApplications(
   cluster: SwarmCluster,
   { ingress: ingressArgs, stacks = {} }: Pick<ClusterConfig, "ingress" | "stacks">,
 ): Record<string, unknown> {

@@ -51,7 +51,7 @@ export function clusterFromStack(reference: pulumi.StackReference): ClusterOutpu
   for (const [name, presence] of Object.entries(PRESENCE_BY_OUTPUT))
     Object.defineProperty(outputs, name, {
       enumerable: true,
-      get: () => outputOf(reference, name, presence),
+      get: () => referencedOutput(reference, name, presence),
     });
 
   // Reading `access` also registers the cluster's ID and open ports, for the stacks that are deployed to it.
@@ -103,7 +103,7 @@ function accessOf(reference: pulumi.StackReference): pulumi.Output<unknown> {
  * Returns an output of the referenced stack. The Output fails if the stack lacks an output that every
  * cluster has.
  */
-function outputOf(
+function referencedOutput(
   reference: pulumi.StackReference,
   name: string,
   presence: Presence,

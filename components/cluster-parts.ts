@@ -3,7 +3,7 @@ import * as pulumi from "@pulumi/pulumi";
 
 import type { ClusterGates } from "./cluster-gates";
 import { ifCreated } from "./common/skipped";
-import { warnOfAddress, warnOfFirewall } from "./guards/console-changes";
+import { warnOfAddress, warnOfDeletedFirewall } from "./guards/console-changes";
 import { requireRunning } from "./guards/lost-managers";
 import { refuseUncheckedDataLoss, releaseVolumes } from "./guards/lost-volumes";
 import { stacksOn } from "./last-state/stacks";
@@ -45,7 +45,7 @@ export function createNetwork({ name, settings, gates, child }: ClusterContext):
     child,
   );
 
-  void warnOfFirewall(network.firewall, gates.last);
+  void warnOfDeletedFirewall(network.firewall, gates.last);
   return network;
 }
 

@@ -55,7 +55,7 @@ export function readConfig(): ClusterConfig {
     .filter(key => key.startsWith(`${config.name}:`))
     .map(key => key.slice(config.name.length + 1));
   const values = Object.fromEntries(
-    configuredKeys.map(key => [key, parse(config.get(key) ?? "", KEYS[key])]),
+    configuredKeys.map(key => [key, parseConfigValue(config.get(key) ?? "", KEYS[key])]),
   );
 
   // Validate the values. The reader collects all errors, and `raise` throws them together.
@@ -114,7 +114,7 @@ class ConfigReader extends Reader {
 }
 
 /** Parses a config value. Pulumi passes structured values as JSON, and scalar values as plain strings. */
-function parse(value: string, argument?: Argument): unknown {
+function parseConfigValue(value: string, argument?: Argument): unknown {
   if (argument?.kind === "string") return value;
   try {
     return JSON.parse(value);

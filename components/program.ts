@@ -1,9 +1,9 @@
 import * as pulumi from "@pulumi/pulumi";
 
-import { applicationsOn } from "./applications";
+import { createApplications } from "./applications";
 import { CLUSTER_REPOSITORY } from "./common/image-store";
 import { type ClusterConfig, readConfig } from "./config";
-import { refuseOtherName } from "./guards/fixed-settings";
+import { refuseClusterRename } from "./guards/fixed-settings";
 import { refuseNewerState } from "./guards/state-format";
 import { STATE_FORMAT } from "./last-state/format";
 import { hadImageStore } from "./last-state/image-store";
@@ -13,7 +13,7 @@ import { SwarmCluster } from "./released-programs";
 import { skipUnusedTraces } from "./stack-traces";
 
 /** The outputs that neither the commands nor another stack's `access` need. */
-const UNNEEDED = [
+const UNNEEDED_OUTPUTS = [
   "dockerHost",
   "firewallId",
   "managerToken",
@@ -24,7 +24,7 @@ const UNNEEDED = [
   "workerToken",
 ];
 /** The needed outputs that would fill the screen. Pulumi prints a secret in one line, and has no other way to shorten an output. */
-const LONG = ["dockerApi", "managers", "openPorts", "sshHostKey", "sshProxy", "workers"];
+const LONG_OUTPUTS = ["dockerApi", "managers", "openPorts", "sshHostKey", "sshProxy", "workers"];
 
 /** Options of `swarmFromConfig`. */
 export interface ProgramOptions {
@@ -51,14 +51,14 @@ export async function swarmFromConfig(options: ProgramOptions = {}): Promise<Rec
   void pendingCommands();
 
   const config = readConfig();
-  await refuseOtherName(config.name);
+  await refuseClusterRename(config.name);
   const cluster = new SwarmCluster(config.name, {
     ...((await needsImageStore(config)) && { imageStore: true }),
     ...config.args,
   });
 
-  const outputs = { ...outputsOf(cluster), ...applicationsOn(cluster, config), stateFormat: STATE_FORMAT };
-  return options.briefOutputs ? brief(outputs) : outputs;
+  const outputs = { ...outputsOf(cluster), ...createApplications(cluster, config), stateFormat: STATE_FORMAT };
+  return options.briefOutputs ? shortenOutputs(outputs) : outputs;
 }
 
 /**
@@ -73,16 +73,16 @@ async function needsImageStore({ name, stacks = {} }: ClusterConfig): Promise<bo
 }
 
 /** Implements `briefOutputs`: omits the outputs that nothing needs, and shortens the long outputs. */
-function brief(outputs: Readonly<Record<string, unknown>>): Record<string, unknown> {
+function shortenOutputs(outputs: Readonly<Record<string, unknown>>): Record<string, unknown> {
   return Object.fromEntries(
     Object.entries(outputs)
-      .filter(([name]) => !UNNEEDED.includes(name))
-      .map(([name, value]) => [name, LONG.includes(name) ? collapsed(value) : value]),
+      .filter(([name]) => !UNNEEDED_OUTPUTS.includes(name))
+      .map(([name, value]) => [name, LONG_OUTPUTS.includes(name) ? secretUnlessEmpty(value) : value]),
   );
 }
 
 /** Marks an output as secret, so that Pulumi prints it in one line. */
-function collapsed(output: unknown): pulumi.Output<unknown> {
+function secretUnlessEmpty(output: unknown): pulumi.Output<unknown> {
   // Pulumi does not print an empty list at all.
   return pulumi
     .output(output as object)

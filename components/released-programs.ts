@@ -57,7 +57,7 @@ export interface SwarmClusterArgs extends Omit<Args, "swarm"> {
 /** Returns all validation errors in the arguments of a `SwarmCluster` named `name`. The list is empty if they are valid. */
 export function validate(name: string, args: Lenient<SwarmClusterArgs>): ValidationError[] {
   try {
-    resolve(name, clusterArgs(name, args));
+    resolve(name, toCurrentArgs(name, args));
     return [];
   } catch (error) {
     if (error instanceof InvalidArgsError) return [...error.faults];
@@ -74,7 +74,7 @@ export class SwarmCluster extends TodaysCluster {
    * @throws InvalidArgsError that lists every validation error, before any resource is created.
    */
   public constructor(name: string, args: Lenient<SwarmClusterArgs>, opts?: pulumi.ComponentResourceOptions) {
-    super(name, clusterArgs(name, args), opts);
+    super(name, toCurrentArgs(name, args), opts);
     const api = this.dockerApi;
     // In release 6a7ebbe, `dockerApi` was a single Output, so existing programs may call `dockerApi.apply`. The added
     // property is not enumerable, which keeps it out of the stack's outputs.
@@ -89,10 +89,10 @@ function applyOf(values: pulumi.Output<DockerApiValues>): pulumi.Output<DockerAp
 }
 
 /** Converts a cluster's arguments, which may have deprecated keys in `swarm`, to the current arguments. */
-function clusterArgs(name: string, { swarm, ...args }: Lenient<SwarmClusterArgs>): Args {
+function toCurrentArgs(name: string, { swarm, ...args }: Lenient<SwarmClusterArgs>): Args {
   return {
     ...args,
-    ...(swarm ? { swarm: swarmOptions(`SwarmCluster "${name}"`, "swarm", swarm) } : {}),
+    ...(swarm ? { swarm: toCurrentOptions(`SwarmCluster "${name}"`, "swarm", swarm) } : {}),
   } as Args;
 }
 
@@ -102,7 +102,7 @@ function clusterArgs(name: string, { swarm, ...args }: Lenient<SwarmClusterArgs>
  * @param errorPrefix - Names the component in the error.
  * @param path - The name of the argument that contains the options.
  */
-function swarmOptions(
+function toCurrentOptions(
   errorPrefix: string,
   path: string,
   { rejoin, encryptedOverlays, ...options }: Lenient<SwarmOptions & FormerSwarmOptions>,
@@ -154,15 +154,15 @@ export class Swarm extends TodaysSwarm {
    */
   public constructor(name: string, args: SwarmArgs, opts?: pulumi.ComponentResourceOptions) {
     // Convert the deprecated forms of the arguments to the current forms, which the base class takes.
-    const options = args.options && swarmOptions(`Swarm "${name}"`, "options", args.options);
+    const options = args.options && toCurrentOptions(`Swarm "${name}"`, "options", args.options);
     const deletedWith = "lifetime" in args ? args.lifetime : args.deletedWith;
-    const todays = {
+    const currentArgs = {
       ...("nodes" in args ? args : flattenPools(args)),
       options,
       deletedWith,
       lifetime: undefined,
     };
-    super(name, todays as TodaysSwarmArgs, opts);
+    super(name, currentArgs as TodaysSwarmArgs, opts);
   }
 
   /** The former name of `firstManager`. */

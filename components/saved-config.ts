@@ -38,6 +38,7 @@ export function savedConfig(file: string): Record<string, unknown> {
       // Pulumi's YAML parser, written in Go, also reads `089`, `1e3` and `0o17` as numbers.
       const isString =
         typeof value === "string" && !(type === "PLAIN" && /^[-+]?\.?\d[\w.+-]*$/.test(source));
+      // Keep keys as they are written, except for YAML's merge key `<<`.
       if (role === "key" && source !== "<<") scalar.value = source;
       else if (role !== "key" && value !== null) scalar.value = new SavedValue(source, isString);
     },

@@ -21,6 +21,7 @@ export function sharedEnvFileWarnings(): string[] {
   const others = [...configs].filter(([stack]) => stack !== current);
   if (!currentConfig || others.length === 0) return [];
 
+  // A missing or empty file has no secrets to share.
   const uncommitted = envFilesOf(currentConfig).filter(
     file => statSync(file, { throwIfNoEntry: false })?.size && !isCommitted(file),
   );

@@ -9,7 +9,7 @@
  * The position, in a stack trace, of the call that creates a resource. The frames before that position belong to the
  * SDK and to constructors.
  */
-const CREATOR = 5;
+const CREATOR_FRAME_INDEX = 5;
 
 /** Stops formatting the stack traces that Pulumi's SDK captures for its promises, which is slow. */
 export function skipUnusedTraces(): void {
@@ -26,7 +26,8 @@ export function skipUnusedTraces(): void {
  * store the whole trace in the state.
  */
 function framesToKeep(frames: NodeJS.CallSite[]): NodeJS.CallSite[] {
-  const isOurs =
-    frames[0]?.getFunctionName() === "callsites" && frames[CREATOR]?.getFileName()?.startsWith(__dirname);
-  return isOurs ? frames.slice(0, CREATOR + 1) : frames;
+  // The SDK captures the trace of a new resource in its function `callsites`.
+  const isResourceOfThisPackage =
+    frames[0]?.getFunctionName() === "callsites" && frames[CREATOR_FRAME_INDEX]?.getFileName()?.startsWith(__dirname);
+  return isResourceOfThisPackage ? frames.slice(0, CREATOR_FRAME_INDEX + 1) : frames;
 }

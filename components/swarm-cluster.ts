@@ -226,7 +226,7 @@ function warnOfArguments({ args, ignored, software }: ClusterSettings, cluster: 
     const affectedVersion = versions.find(cutsConnections);
     if (affectedVersion)
       void log.warn(
-        `Docker ${affectedVersion} cuts open connections through the routing mesh whenever a task stops; set dockerVersion to 29.2.0 or later`,
+        `Docker ${affectedVersion} drops established connections in the routing mesh whenever a task stops; set dockerVersion to 29.2.0 or later`,
         cluster,
       );
   });

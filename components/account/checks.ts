@@ -114,7 +114,7 @@ export function checkRoom(what: string, wanted: number, used: number, limit: num
 }
 
 /** Checks that a new cluster fits within the account's droplet limit, and otherwise suggests node counts that would fit. */
-export function checkFirstDroplets(
+export function checkNewClusterFits(
   wanted: { readonly managers: number; readonly droplets: number },
   used: number,
   limit: number,
@@ -182,12 +182,12 @@ export function checkSameName(
 }
 
 /** Returns the message for droplets from which the cluster's tag was removed. */
-export function withoutTag(tag: string, names: readonly string[]): string {
+export function removedTagMessage(tag: string, names: readonly string[]): string {
   return `the tag ${tag} was removed from ${names.join(", ")}, and the firewall protects only droplets with that tag`;
 }
 
 /** Returns the problem and the fix for a node that is in a different VPC from the managers. */
-export function inOtherVpc(name: string): { readonly what: string; readonly todo: string } {
+export function otherVpcProblem(name: string): { readonly what: string; readonly todo: string } {
   return {
     what: `${name} is in a different VPC from the managers, so its containers cannot reach the containers on other nodes`,
     todo: `Replace the node: \`digitalocean-swarm replace ${name}\``,

@@ -1,15 +1,15 @@
 /** Detects and reports changes made outside of Pulumi, in DigitalOcean's control panel or through its API. */
 import type * as digitalocean from "@pulumi/digitalocean";
 
-import { inOtherVpc, withoutTag } from "../account/checks";
+import { otherVpcProblem, removedTagMessage } from "../account/checks";
 import type { ExistingCluster } from "../account/existing-cluster";
 import { UserError } from "../common/errors";
 import { log } from "../common/log";
 import { known } from "../common/run";
 import { wasSkipped } from "../common/skipped";
 import type { LastCluster } from "../last-state/cluster";
-import { deletedVolume, type MissingVolume } from "../nodes/missing-volumes";
-import { ofNode, type WantedNode } from "../nodes/node";
+import { deletedVolumeMessage, type MissingVolume } from "../nodes/missing-volumes";
+import { lookUpNode, type WantedNode } from "../nodes/node";
 import { namesInDeleteData, volumeNames } from "../nodes/volumes";
 import type { Wanted } from "./wanted";
 
@@ -20,10 +20,10 @@ export function warnOfDroplets(existingCluster: ExistingCluster): void {
   const { tag } = existingCluster.last;
   const untagged = droplets.filter(({ tags }) => tag && !tags.includes(tag)).map(({ name }) => name);
   if (untagged.length > 0)
-    void log.warn(`${withoutTag(String(tag), untagged)}. \`pulumi up --refresh\` restores the tag`);
+    void log.warn(`${removedTagMessage(String(tag), untagged)}. \`pulumi up --refresh\` restores the tag`);
 
   for (const { name } of droplets.filter(({ vpcId }) => vpcId !== droplets[0]?.vpcId)) {
-    const { what, todo } = inOtherVpc(name);
+    const { what, todo } = otherVpcProblem(name);
     void log.warn(`${what}. ${todo}`);
   }
 }
@@ -42,13 +42,13 @@ export async function missingVolumes(
   const missing = (
     await Promise.all(keys.map(({ node, key }) => missingVolume(node, key, existingCluster)))
   ).flat();
-  const unhandled = missing.filter(
+  const deletedWithoutReplacement = missing.filter(
     ({ node, key, isDeleted, names }) =>
       isDeleted &&
       node.volumes?.[key]?.snapshot === undefined &&
       !args.deleteData?.some(entry => names.includes(entry)),
   );
-  if (unhandled.length > 0) throw new UserError(unhandled.map(deletedVolume).join("\n"));
+  if (deletedWithoutReplacement.length > 0) throw new UserError(deletedWithoutReplacement.map(deletedVolumeMessage).join("\n"));
   return missing;
 }
 
@@ -63,7 +63,7 @@ async function missingVolume(
 ): Promise<MissingVolume[]> {
   // Compare the volume that the node had in the last Pulumi state with the droplet's current attachments.
   const { cluster, last, all: accountDroplets, account } = existingCluster;
-  const { dropletId = "", volumes = [] } = ofNode(last.savedNodes, cluster, node) ?? {};
+  const { dropletId = "", volumes = [] } = lookUpNode(last.savedNodes, cluster, node) ?? {};
   const resources = volumeNames(cluster, node, key);
   const volume = volumes.find(({ resource }) => resources.includes(resource));
   const droplet = accountDroplets?.find(({ id }) => id === dropletId);
@@ -81,7 +81,7 @@ async function missingVolume(
 }
 
 /** Warns if `pulumi refresh` has found that the cluster's firewall was deleted. */
-export async function warnOfFirewall(
+export async function warnOfDeletedFirewall(
   firewall: digitalocean.Firewall,
   last: Promise<LastCluster>,
 ): Promise<void> {
@@ -110,6 +110,7 @@ export async function warnOfAddress(
   ]);
 
   const savedAddress = addresses.find(address => address.dropletId === String(dropletId));
+  // Nothing was lost if the droplet had no reserved IP, or if the saved assignment still exists.
   if (!savedAddress || (id !== undefined && id === savedAddress.assignmentId)) return;
 
   void log.warn(

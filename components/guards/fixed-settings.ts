@@ -6,18 +6,18 @@ import { lastClusterNames } from "../last-state/last-cluster";
 import type { RunningSettings } from "../last-state/settings";
 import type { Wanted } from "./wanted";
 
-const NEW_CLUSTER =
+const NEW_CLUSTER_ADVICE =
   'To use a different value, create a cluster in a new stack and migrate to it: see "What cannot change" in docs/operate.md';
-const TAKE_BACK = "`digitalocean-swarm take-back`";
+const TAKE_BACK_COMMAND = "`digitalocean-swarm take-back`";
 
 /** @throws UserError if the stack's configuration renames the cluster, which would delete the cluster and its data. */
-export async function refuseOtherName(name: string): Promise<void> {
+export async function refuseClusterRename(name: string): Promise<void> {
   const names = await lastClusterNames();
   if (names[0] !== undefined && !names.includes(name))
     raise("Stack configuration", [
       {
         path: "name",
-        reason: `is ${name}, and the running cluster is ${names[0]}. This edit would delete that cluster and its data. Set the name back to ${names[0]}. ${NEW_CLUSTER}`,
+        reason: `is ${name}, and the running cluster is ${names[0]}. This edit would delete that cluster and its data. Set the name back to ${names[0]}. ${NEW_CLUSTER_ADVICE}`,
       },
     ]);
 }
@@ -36,7 +36,7 @@ export async function refuseFixedSettings(wanted: Wanted, existingCluster: Exist
   const compare = (
     path: string,
     value: string | number | undefined,
-    advice = NEW_CLUSTER,
+    advice = NEW_CLUSTER_ADVICE,
   ): ValidationError[] => {
     const runningValues = running[path] ?? [];
     return value === undefined || runningValues[0] === undefined || runningValues.includes(String(value))
@@ -83,7 +83,7 @@ export async function refuseFixedSettings(wanted: Wanted, existingCluster: Exist
     ...compareSshSetting("user", "formerUser", await known(ssh.user), args.ssh?.formerUser),
   ]);
 
-  await refuseOtherAddress(wanted, existingCluster);
+  await refuseControlIpChange(wanted, existingCluster);
 }
 
 /**
@@ -103,7 +103,7 @@ async function vpcErrors(
   const error = (path: string, problem: string, howToRevert: string): ValidationError[] => [
     {
       path,
-      reason: `${problem}, and the cluster runs in the VPC ${currentVpc}. Droplets cannot move to another VPC. ${howToRevert}. ${NEW_CLUSTER}`,
+      reason: `${problem}, and the cluster runs in the VPC ${currentVpc}. Droplets cannot move to another VPC. ${howToRevert}. ${NEW_CLUSTER_ADVICE}`,
     },
   ];
 
@@ -111,6 +111,7 @@ async function vpcErrors(
 
   // Without `vpc`, the arguments ask for the region's default VPC.
   if (!vpc) {
+    // Removing `vpc` is harmless only if it named an existing VPC that is the default anyway.
     const wouldLeaveVpc =
       configuredVpc === currentVpc && (isManaged || !(await existingCluster.account.vpc(currentVpc)).default);
     return wouldLeaveVpc ? error("vpc", "is not set", howToRevert) : [];
@@ -125,7 +126,7 @@ async function vpcErrors(
   // Otherwise, the arguments ask for a VPC that the cluster creates.
   if (!isManaged) {
     const takeBackAdvice = managedVpc
-      ? `. If you changed \`vpc.range\` with an earlier version of this package, run ${TAKE_BACK} instead`
+      ? `. If you changed \`vpc.range\` with an earlier version of this package, run ${TAKE_BACK_COMMAND} instead`
       : "";
     return error(
       "vpc",
@@ -142,7 +143,7 @@ async function vpcErrors(
  * Refuses an update that would replace or release the control endpoint's reserved IP, unless the IP was already deleted
  * outside of Pulumi.
  */
-async function refuseOtherAddress(
+async function refuseControlIpChange(
   { errorPrefix, network }: Wanted,
   { last, account }: ExistingCluster,
 ): Promise<void> {
@@ -151,13 +152,14 @@ async function refuseOtherAddress(
   const { reserved, assigned, named: lastConfiguredIp } = last.control;
   if (assigned === undefined) return;
 
-  const isLeftOut = lastConfiguredIp !== undefined && network.reservedIp === undefined;
-  const configuredIp = isLeftOut ? "not set" : ((await known(network.reservedIp)) ?? assigned);
-  const isReplaced = (reserved ?? assigned) !== assigned;
-  if ((!isReplaced && configuredIp === assigned) || (await account.regionOf(assigned)) === undefined) return;
-  if (isReplaced)
+  const wasArgumentRemoved = lastConfiguredIp !== undefined && network.reservedIp === undefined;
+  const configuredIp = wasArgumentRemoved ? "not set" : ((await known(network.reservedIp)) ?? assigned);
+  const isHalfReplaced = (reserved ?? assigned) !== assigned;
+  // Allow the update if the IP stays, or if the account no longer has the IP, which then has no region.
+  if ((!isHalfReplaced && configuredIp === assigned) || (await account.regionOf(assigned)) === undefined) return;
+  if (isHalfReplaced)
     throw new UserError(
-      `an earlier \`pulumi up\` has begun to replace the control endpoint, ${assigned}, and this update would delete that address. Nothing was changed. Run ${TAKE_BACK}, then \`pulumi up\` again`,
+      `an earlier \`pulumi up\` has begun to replace the control endpoint, ${assigned}, and this update would delete that address. Nothing was changed. Run ${TAKE_BACK_COMMAND}, then \`pulumi up\` again`,
     );
 
   raise(errorPrefix, [

@@ -27,6 +27,7 @@ export function checkManagers(
     throw new UserError(
       `swarm.generation is ${swarm.generation}, and a recovery cannot be undone, so nothing was changed. Set swarm.generation to ${latestGeneration} again`,
     );
+  // Skip the check if the account's droplets could not be listed, or if no swarm exists yet.
   if (!existingCluster.all || last.generations.length === 0) return;
 
   const isRecovery = swarm.generation > latestGeneration;
@@ -63,6 +64,7 @@ export function requireRunning(
   const identity = pulumi.output(node.identity).apply(async id => {
     const [existingCluster, last] = await facts;
     const isExistingDroplet = [...existingCluster.last.droplets.values()].some(droplet => droplet.id === id);
+    // There is nothing to check for a new droplet, or if this recovery (`generation`) has already happened.
     if (!isExistingDroplet || last.generations.includes(generation)) return id;
     if (existingCluster.isGone(id))
       throw new UserError(

@@ -45,7 +45,7 @@ export async function checkVolumes(
 
   for (const node of wanted.nodes)
     for (const [key, volume] of Object.entries(node.volumes ?? {})) {
-      refuseAttached(node, key, await known(volume.existing), existingCluster);
+      refuseIfAttachedElsewhere(node, key, await known(volume.existing), existingCluster);
       // Find the volume in the state as Pulumi does: by its current name first, then by its former names (aliases).
       // Pulumi ignores aliases for an `existing` volume, which it only reads, so only the current name is tried in that
       // case.
@@ -63,7 +63,7 @@ export async function checkVolumes(
 
   // Find the volumes that the cluster created, and that the arguments neither keep nor allow to be deleted.
   const managedVolumes = [...last.volumes]
-    .filter(([, volume]) => isManaged(volume))
+    .filter(([, volume]) => wasCreatedByCluster(volume))
     .map(([name, volume]) => {
       const names = namesInDeleteData(cluster, name, volume);
       return {
@@ -80,8 +80,8 @@ export async function checkVolumes(
   );
   // In a preview, the ID in `existing` may still be unknown. It could refer to a volume that seems to be lost, so the
   // preview does not fail. The real update repeats the check with the known ID.
-  const isUndecided = pulumi.runtime.isDryRun() && existingIds.includes(undefined);
-  if (lost.length > 0 && !isUndecided) refuseLoss(lost.map(({ short }) => short));
+  const hasUnknownIds = pulumi.runtime.isDryRun() && existingIds.includes(undefined);
+  if (lost.length > 0 && !hasUnknownIds) throwVolumeLossError(lost.map(({ short }) => short));
 
   return {
     unmatched: deleteData.filter(
@@ -106,11 +106,11 @@ export function refuseUncheckedDataLoss(
 
   // Pulumi appends a hyphen and seven random characters to a droplet's name.
   const desiredNames = new Set(nodes.map(({ name }) => `${existingCluster.cluster}-${name}`));
-  const risky = existingCluster
+  const dropletsAtRisk = existingCluster
     .droplets(tag)
     .filter(droplet => droplet.volumeIds.length > 0 || !desiredNames.has(droplet.name.slice(0, -8)));
-  if (risky.length > 0)
-    throw withoutState(`whether it would delete data on ${risky.map(({ name }) => name).join(", ")}`);
+  if (dropletsAtRisk.length > 0)
+    throw withoutState(`whether it would delete data on ${dropletsAtRisk.map(({ name }) => name).join(", ")}`);
 }
 
 /**
@@ -127,7 +127,8 @@ export function releaseVolumes(checked: Promise<CheckedVolumes>, pool: pulumi.Re
 }
 
 /** Returns whether the cluster created the volume, and would therefore delete it when it is removed from the arguments. */
-function isManaged({ initialFilesystemType, snapshotId }: Partial<VolumeOutputs>): boolean {
+function wasCreatedByCluster({ initialFilesystemType, snapshotId }: Partial<VolumeOutputs>): boolean {
+  // The cluster creates each volume either with a new file system or from a snapshot.
   return [initialFilesystemType, snapshotId].some(Boolean);
 }
 
@@ -149,7 +150,7 @@ async function refuseReplacement(
   const hasOtherSnapshot = ((await known(snapshot)) ?? savedVolume.snapshotId) !== savedVolume.snapshotId;
   if (
     hasOtherSnapshot ||
-    (isManaged(savedVolume) && ((await known(existing)) ?? savedVolume.id) !== savedVolume.id)
+    (wasCreatedByCluster(savedVolume) && ((await known(existing)) ?? savedVolume.id) !== savedVolume.id)
   )
     throw new UserError(
       `workers.${node.pool}.volumes.${key}.${hasOtherSnapshot ? "snapshot" : "existing"} would replace a volume that exists, and its data would be lost. Add a volume with another name instead: see docs/backups.md`,
@@ -160,7 +161,7 @@ async function refuseReplacement(
  * Refuses an `existing` volume that is attached to another node. Attaching the volume to the new droplet would fail,
  * because the volume would still be attached to the old droplet.
  */
-function refuseAttached(
+function refuseIfAttachedElsewhere(
   node: WantedNode,
   key: string,
   id: string | undefined,
@@ -174,7 +175,7 @@ function refuseAttached(
 }
 
 /** Throws the error for an edit that would delete these block volumes. */
-function refuseLoss(names: readonly string[]): never {
+function throwVolumeLossError(names: readonly string[]): never {
   throw new UserError(
     [
       `this edit would delete ${names.length === 1 ? "a block volume with its" : "block volumes with their"} data, so nothing is deleted: ${names.join(", ")}`,

@@ -1,7 +1,7 @@
 /** Checks that the account can create this update's new droplets, before any droplet is created or deleted. */
 import {
   type Check,
-  checkFirstDroplets,
+  checkNewClusterFits,
   checkImage,
   checkRoom,
   checkSizes,
@@ -10,7 +10,7 @@ import {
 import type { ExistingCluster } from "../account/existing-cluster";
 import { UserError } from "../common/errors";
 import { isUnitTest, known } from "../common/run";
-import { ofNode, REPLACED_DROPLETS, type WantedNode } from "../nodes/node";
+import { lookUpNode, REPLACED_DROPLETS, type WantedNode } from "../nodes/node";
 import { volumeNames } from "../nodes/volumes";
 import type { Wanted } from "./wanted";
 
@@ -30,7 +30,7 @@ type DropletCheck = Check & { readonly of?: readonly NewDroplet[] };
 export async function checkNewDroplets(wanted: Wanted, existingCluster: ExistingCluster): Promise<void> {
   if (!existingCluster.last.isKnown || isUnitTest()) return;
 
-  const droplets = (await Promise.all(wanted.nodes.map(node => newDroplet(node, existingCluster)))).flat();
+  const droplets = (await Promise.all(wanted.nodes.map(node => dropletToCreate(node, existingCluster)))).flat();
   if (droplets.length === 0) return;
 
   const results = await Promise.all([
@@ -59,22 +59,23 @@ export async function checkNewDroplets(wanted: Wanted, existingCluster: Existing
  * image or `revision` is assumed to replace the droplet. This is a precaution: a program cannot detect `pulumi up --replace`,
  * which deletes such a node's old droplet before it creates the new one.
  */
-async function newDroplet(node: WantedNode, { cluster, last }: ExistingCluster): Promise<NewDroplet[]> {
-  const savedDroplet = ofNode(last.droplets, cluster, node);
+async function dropletToCreate(node: WantedNode, { cluster, last }: ExistingCluster): Promise<NewDroplet[]> {
+  const savedDroplet = lookUpNode(last.droplets, cluster, node);
+  // The `replace` command lists the IDs of the droplets to replace in this environment variable.
   const isReplacementRequested = process.env[REPLACED_DROPLETS]?.split(" ").includes(
     savedDroplet?.id ?? "none",
   );
   if (savedDroplet && !isReplacementRequested && !node.volumes) return [];
 
   const [size, image] = await Promise.all([known(node.droplet.size), known(node.droplet.image)]);
-  const { revision = "" } = ofNode(last.savedNodes, cluster, node) ?? {};
-  const isSame =
+  const { revision = "" } = lookUpNode(last.savedNodes, cluster, node) ?? {};
+  const keepsDroplet =
     savedDroplet &&
     !isReplacementRequested &&
     revision === node.revision &&
     size === savedDroplet.size &&
     image === savedDroplet.image;
-  return isSame ? [] : [{ node, size, image, replaces: savedDroplet?.id }];
+  return keepsDroplet ? [] : [{ node, size, image, replaces: savedDroplet?.id }];
 }
 
 /**
@@ -133,7 +134,7 @@ async function checkLimits(
     const managers = droplets.filter(({ node }) => node.role === "manager").length;
     return [
       ...status,
-      checkFirstDroplets(
+      checkNewClusterFits(
         { managers, droplets: additionalDroplets },
         accountDroplets.length,
         limits.dropletLimit,

@@ -14,6 +14,7 @@ export async function previewIfClusterChanged(existingCluster: ExistingCluster):
 
   // The preview reports why the export fails.
   const hash = await encryptedState().then(clusterHash, () => undefined);
+  // `deploy` passes the hash that it expects in an environment variable.
   if (!hash || hash !== process.env[STATE_VARIABLE]) await requirePreview("Pulumi's state has changed");
 
   const { droplets, tag = "", isKnown } = existingCluster.last;

@@ -11,6 +11,7 @@ export interface Cidr {
 export function parseCidr(text: string): Cidr | undefined {
   if (!ipaddr.isValidCIDR(text)) return undefined;
   const [address, prefix] = ipaddr.parseCIDR(text);
+  // Refuse the short, octal and hexadecimal forms that the library accepts, such as `10.1/16`.
   if (address.kind() === "ipv4" && !ipaddr.IPv4.isValidFourPartDecimal(text.split("/")[0] ?? ""))
     return undefined;
   return { address, prefix };

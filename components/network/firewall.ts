@@ -69,7 +69,7 @@ const DOCKER_API = tcp(DOCKER_API_PORT);
  * Returns the swarm's internal ports, which only its own nodes may connect to:
  * https://docs.docker.com/engine/swarm/swarm-tutorial/#open-protocols-and-ports-between-the-hosts
  */
-function memberPorts({ listen, dataPath, report, store }: SwarmPorts): GuardedPort[] {
+function internalSwarmPorts({ listen, dataPath, report, store }: SwarmPorts): GuardedPort[] {
   const port = (what: string, number: number, protocol: "tcp" | "udp") => ({
     what: `${what} (${number}/${protocol})`,
     ofSwarm: true,
@@ -92,7 +92,7 @@ export function guardedPorts(ports: SwarmPorts): GuardedPort[] {
   return [
     { ...tcp(ports.ssh), what: `SSH (${ports.ssh}/tcp; use \`firewall.sshFrom\`)`, ofSwarm: false },
     { ...DOCKER_API, what: "the Docker API (2376/tcp; use `firewall.dockerApiFrom`)", ofSwarm: false },
-    ...memberPorts(ports),
+    ...internalSwarmPorts(ports),
   ];
 }
 
@@ -173,7 +173,7 @@ export function inboundRules(
   const { dockerApiFrom } = firewall;
   return [
     ruleOf(tcp(ports.ssh), { addresses: firewall.sshFrom }),
-    ...memberPorts(ports).map(port => ruleOf(port, "members")),
+    ...internalSwarmPorts(ports).map(port => ruleOf(port, "members")),
     ...(dockerApiFrom ? [ruleOf(DOCKER_API, { addresses: dockerApiFrom })] : []),
     ...publish.map(port => ruleOf(port, { addresses: WORLD })),
     ...firewall.inbound.map(({ ports: range, peers }) => ruleOf(range, peers)),
@@ -199,7 +199,7 @@ export function outboundRules(
   if (!firewall.outbound) return [...allPorts, undefined].map(range => ruleOf(range, { addresses: WORLD }));
 
   return [
-    ...memberPorts(ports).map(port => ruleOf(port, "members")),
+    ...internalSwarmPorts(ports).map(port => ruleOf(port, "members")),
     ...(control === undefined ? [] : [ruleOf(tcp(ports.listen), { addresses: [control] })]),
     ...firewall.outbound.map(({ ports: range, peers }) => ruleOf(range, peers)),
   ];
@@ -215,7 +215,7 @@ export function openPorts({ publish, inbound }: Firewall): pulumi.Output<OpenPor
 }
 
 /** Reports an error if the inbound and outbound rules together exceed DigitalOcean's limit for one firewall. */
-export function countRules(rules: readonly Rule[], report: Report): void {
+export function checkRuleCount(rules: readonly Rule[], report: Report): void {
   if (rules.length > MAX_RULES)
     report(
       `results in ${rules.length} rules; a firewall allows at most ${MAX_RULES}. Combine adjacent ports into ranges`,

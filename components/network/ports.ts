@@ -33,11 +33,11 @@ export const GOSSIP_PORT = 7946;
 /** scripts/checks/hosts.py has the same number. */
 export const REPORT_PORT = 7947;
 
-const TEXT = /^(\d+)(?:-(\d+))?(?:\/(tcp|udp))?$/;
+const PORT_RANGE_PATTERN = /^(\d+)(?:-(\d+))?(?:\/(tcp|udp))?$/;
 
 /** Parses `port[-port][/tcp|/udp]`: `8000-8100/udp`. Returns `undefined` if it is malformed. */
 export function parsePorts(text: string): PortRange | undefined {
-  const match = TEXT.exec(text);
+  const match = PORT_RANGE_PATTERN.exec(text);
   if (!match) return undefined;
   const first = Number(match[1]);
   const last = Number(match[2] ?? match[1]);
@@ -68,11 +68,11 @@ export function swarmPorts(
 }
 
 /** The usual ports of mail, SSH, DNS, databases and message brokers. */
-const NOT_HTTP = [
+const NON_HTTP_PORTS = [
   21, 22, 25, 53, 465, 587, 993, 1025, 1433, 1883, 2222, 3306, 4222, 5432, 5672, 6379, 9092, 11211, 27017,
 ];
 
-export const mayBeHttp = (port: number): boolean => !NOT_HTTP.includes(port);
+export const mayBeHttp = (port: number): boolean => !NON_HTTP_PORTS.includes(port);
 
 /**
  * Returns the TCP port ranges that are open to everyone, as `[first, last]` pairs. A range is split around
@@ -83,7 +83,7 @@ export function httpRanges({ toAll }: OpenPortsOutput): number[][] {
     const range = parsePorts(text);
     if (range?.protocol !== "tcp") return [];
 
-    const excludedPorts = NOT_HTTP.filter(port => range.first <= port && port <= range.last);
+    const excludedPorts = NON_HTTP_PORTS.filter(port => range.first <= port && port <= range.last);
 
     // Return the gaps between the excluded ports. `before` is the port just before a gap.
     return [range.first - 1, ...excludedPorts].flatMap((before, i) => {

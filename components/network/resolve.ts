@@ -3,12 +3,12 @@ import { isIPv4 } from "node:net";
 import * as pulumi from "@pulumi/pulumi";
 
 import { map, oneOf, type Reader, type Report } from "../common/reader";
-import { keepOutOfVpc } from "./address-pools";
+import { reportVpcOverlaps } from "./address-pools";
 import { ControlEndpoint, type FirewallOptions, type FirewallRule, type VpcOptions } from "./args";
 import { isWorld } from "./cidr";
 import {
   type ConfiguredRule,
-  countRules,
+  checkRuleCount,
   type Firewall,
   inboundRules,
   outboundRules,
@@ -74,12 +74,13 @@ function resolveVpc(
   { id, range }: VpcOptions,
   addressPools: pulumi.Input<readonly string[]>,
 ): VpcOptions {
+  // There is no range to validate for an existing VPC, or if DigitalOcean chooses the range.
   if (id !== undefined || range === undefined) return { id };
 
   const given = { range: reader.read("vpc.range", range, parseVpcRange), addressPools };
   return {
     range: reader.read("swarm.addressPools", given, (resolved, report) => {
-      keepOutOfVpc(resolved.addressPools, resolved.range, report);
+      reportVpcOverlaps(resolved.addressPools, resolved.range, report);
       return resolved.range;
     }),
   };
@@ -132,7 +133,7 @@ function resolveFirewall(
       const published = parsePublished(texts, ports, report);
       // Only the number of rules matters here, so an empty string serves as a placeholder for the control endpoint.
       const outbound = outboundRules(parts, ports, hasReservedIp ? "" : undefined);
-      countRules([...inboundRules(parts, published, ports), ...outbound], report);
+      checkRuleCount([...inboundRules(parts, published, ports), ...outbound], report);
       return published;
     }),
   };

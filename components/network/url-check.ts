@@ -17,7 +17,7 @@ const DAY_MS = 86_400_000;
  * A certificate that expires in fewer days than this is reported as a problem. DigitalOcean and Traefik renew
  * certificates 30 days before expiry, so its renewal must be failing.
  */
-const RENEWED_DAYS = 14;
+const MIN_VALID_DAYS = 14;
 const HOST_WIDE_KINDS: readonly UrlProblem["kind"][] = ["dns", "trust", "expiry"];
 
 /** A URL, and the service that must respond to it. */
@@ -98,7 +98,7 @@ export async function checkUrl(
   const { hostname } = start;
 
   const [result, recordProblems] = await Promise.all([
-    sample(start, requests, (path, headers) => get(hostname, path, address, headers)).catch(
+    sample(start, requests, (path, headers) => httpsGet(hostname, path, address, headers)).catch(
       (error: unknown) => reasonOf(error),
     ),
     address ? dnsProblems(hostname, address.replace(/:\d+$/, "")) : [],
@@ -194,7 +194,7 @@ export function unreported(problems: readonly UrlProblem[], reported: Set<string
 
 /** Returns whether an HTTPS request gets the status 200, whatever the server's certificate. */
 export function respondsOk(host: string, path: string, address: string): Promise<boolean> {
-  return get(host, path, address).then(
+  return httpsGet(host, path, address).then(
     ({ response }) => response.statusCode === 200,
     () => false,
   );
@@ -205,7 +205,7 @@ export function respondsOk(host: string, path: string, address: string): Promise
  * the certificate covers the host, and any reason to distrust it. The request contains no secret, so it is sent even
  * if the certificate is invalid.
  */
-function get(
+function httpsGet(
   host: string,
   path: string,
   address = host,
@@ -312,7 +312,7 @@ function statusProblems(
 ): UrlProblem[] {
   const what = `${url} ${symptom}`;
   const logs = `\`digitalocean-swarm logs ${service}\` may show why`;
-  const ifIntended = (statuses: string) =>
+  const allowStatusAdvice = (statuses: string) =>
     `If this status is intended, add \`digitalocean-swarm.allow-${statuses}: "${name}"\` to the service's \`deploy.labels\``;
 
   // `needsPage` is set if the URL showed a page before. A 400, 403 or 404 is then an error (true) or a warning
@@ -322,7 +322,7 @@ function statusProblems(
       {
         kind: needsPage ? "status" : "setup",
         what: `${what}, but it showed a page before`,
-        todo: `${logs}. ${ifIntended("4xx")}`,
+        todo: `${logs}. ${allowStatusAdvice("4xx")}`,
       },
     ];
   if (status === 400 && !allows4xx) {
@@ -334,7 +334,7 @@ function statusProblems(
 
   const todo = isLoop
     ? "The application probably treats the request as plain HTTP: configure the application to trust the header X-Forwarded-Proto, or turn off its redirect to HTTPS"
-    : `${logs}, and \`digitalocean-swarm restart ${service}\` replaces its tasks. ${ifIntended("5xx")}`;
+    : `${logs}, and \`digitalocean-swarm restart ${service}\` replaces its tasks. ${allowStatusAdvice("5xx")}`;
   return [{ kind: "status", what, todo }];
 }
 
@@ -363,7 +363,7 @@ function certificateProblems(host: string, result: HttpResult, now: Date): UrlPr
     return [{ kind: "trust", what: `${host} has no certificate yet`, todo }];
   }
 
-  if (expires.getTime() - now.getTime() < RENEWED_DAYS * DAY_MS) {
+  if (expires.getTime() - now.getTime() < MIN_VALID_DAYS * DAY_MS) {
     const what = `the certificate of ${host} ${expires < now ? "has expired" : "expires"} on ${expires.toISOString().slice(0, 10)}`;
     const todo =
       "If you uploaded the certificate, renew it. Otherwise its automatic renewal is failing: check the domain's records and name servers, and run `pulumi up`";

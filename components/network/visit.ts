@@ -1,7 +1,7 @@
 /** Defines a working URL for `status`, as scripts/checks/visit.py does for releases and alerts. tests/url-cases.json has the cases of both. */
 import type { ClientRequest, IncomingHttpHeaders, IncomingMessage, OutgoingHttpHeaders } from "node:http";
 
-const REDIRECTS = [301, 302, 303, 307, 308];
+const REDIRECT_STATUSES = [301, 302, 303, 307, 308];
 const MAX_REDIRECTS = 20;
 /** What an application responds if it has lost a page, or does not know its host name. */
 export const NO_PAGE = [400, 403, 404];
@@ -85,7 +85,7 @@ async function visit<Result extends Exchange>(start: URL, send: Send<Result>): P
     if (redirects === MAX_REDIRECTS)
       return { ...first, page: { status, headers, isLoop: true, symptom: "redirects in a loop" } };
 
-    const target = REDIRECTS.includes(status) && headers.location && onSameHost(url, headers.location);
+    const target = REDIRECT_STATUSES.includes(status) && headers.location && sameOriginRedirect(url, headers.location);
     if (!target) {
       // The query may have a token.
       const redirectClause =
@@ -98,6 +98,7 @@ async function visit<Result extends Exchange>(start: URL, send: Send<Result>): P
 
     for (const cookie of headers["set-cookie"] ?? []) {
       const [, name = "", value = ""] = /^([^=;]*)=([^;]*)/.exec(cookie) ?? [];
+      // A server deletes a cookie with an empty value or with `Max-Age=0`.
       if (value && !/max-age=0/i.test(cookie)) cookies.set(name, `${name}=${value}`);
       else cookies.delete(name);
     }
@@ -111,7 +112,8 @@ async function visit<Result extends Exchange>(start: URL, send: Send<Result>): P
  * Returns the URL in a redirect's `Location` header, or `undefined` if that URL is invalid or has another
  * origin.
  */
-function onSameHost(url: URL, header: string): URL | undefined {
+function sameOriginRedirect(url: URL, header: string): URL | undefined {
+  // Node.js decodes headers as Latin-1, but browsers read this header as UTF-8.
   const location = Buffer.from(header, "latin1").toString();
   if (!URL.canParse(location, url.href)) return undefined;
   const target = new URL(location, url);

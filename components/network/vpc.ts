@@ -6,7 +6,7 @@ import { raise, type ValidationError } from "../common/errors";
 import { log } from "../common/log";
 import { isUnitTest, known } from "../common/run";
 import { SLOW_DELETES } from "../common/slow-deletes";
-import { keepOutOfVpc } from "./address-pools";
+import { reportVpcOverlaps } from "./address-pools";
 import type { VpcOptions } from "./args";
 
 /** The ID and CIDR range of a VPC. */
@@ -34,7 +34,7 @@ export function vpcFor(wanted: WantedVpc, parent: pulumi.Resource): pulumi.Outpu
     wanted.id === undefined ? pulumi.output(createVpc(wanted, parent)) : existingVpc(wanted);
   return pulumi.all([configuredVpc, wanted.addressPools]).apply(([vpc, pools]) => {
     const errors: ValidationError[] = [];
-    keepOutOfVpc(pools, vpc.range, (reason, subpath = "") => {
+    reportVpcOverlaps(pools, vpc.range, (reason, subpath = "") => {
       errors.push({ path: `swarm.addressPools${subpath}`, reason });
     });
     raise(wanted.errorPrefix, errors);
@@ -66,7 +66,7 @@ export async function keepManagedVpc(
   const id = existingCluster.last.managedVpc?.id;
   if (!existingCluster.droplets().some(({ vpcId }) => vpcId === id)) return [];
   const { region, ipRange, default: isDefault } = await existingCluster.account.vpc(id);
-  return [managedVpc(existingCluster.cluster, { region, ipRange }, isDefault, parent)];
+  return [registerVpc(existingCluster.cluster, { region, ipRange }, isDefault, parent)];
 }
 
 /** Looks up the VPC that `vpc.id` names. The Output fails if that VPC is in another region. */
@@ -97,10 +97,10 @@ async function createVpc(
 
   // A preview may not know the region. The empty object then skips the check.
   const defaultVpc = regionSlug === undefined ? {} : await account.defaultVpc(regionSlug);
-  if (!defaultVpc) raise(errorPrefix, [{ path: "vpc", reason: wouldBeDefault(String(regionSlug)) }]);
+  if (!defaultVpc) raise(errorPrefix, [{ path: "vpc", reason: firstVpcMessage(String(regionSlug)) }]);
 
   const isDefault = last.managedVpc !== undefined && last.managedVpc.id === defaultVpc?.id;
-  const vpc = managedVpc(
+  const vpc = registerVpc(
     cluster,
     { region, ...(range === undefined ? {} : { ipRange: range }) },
     isDefault,
@@ -114,7 +114,7 @@ async function createVpc(
  * Registers the VPC that the cluster owns. DigitalOcean cannot delete a region's default VPC, so `pulumi destroy` skips
  * the VPC if it is the default.
  */
-function managedVpc(
+function registerVpc(
   name: string,
   args: digitalocean.VpcArgs,
   isDefault: boolean,
@@ -133,5 +133,5 @@ function managedVpc(
   return vpc;
 }
 
-const wouldBeDefault = (region: string) =>
+const firstVpcMessage = (region: string) =>
   `${region} has no VPC yet: the first one becomes the region's default, which DigitalOcean never deletes. Omit \`vpc\`, or create the default VPC first: \`doctl vpcs create --name default-${region} --region ${region}\``;

@@ -33,7 +33,7 @@ const HOSTNAME = "is not allowed: the hostname must match the droplet's name, wh
  * The cloud-config keys that are refused, each with its reason. This package sets these keys itself or cannot work with
  * them.
  */
-const REFUSED: Readonly<Record<string, string>> = {
+const REFUSAL_BY_KEY: Readonly<Record<string, string>> = {
   ssh_keys: HOST_KEY,
   ssh_deletekeys: HOST_KEY,
   ssh_genkeytypes: HOST_KEY,
@@ -71,7 +71,7 @@ export function cloudConfig(config: object): string {
  * @throws if both configs have the same key and its value is not a list. `parseCloudInit` has already refused such
  * keys.
  */
-export function withExtra(
+export function mergeCloudConfigs(
   baseConfig: Readonly<Record<string, unknown>>,
   extra: Extra["config"],
 ): Extra["config"] {
@@ -97,12 +97,12 @@ export function parseCloudInit(text: string, report: Report): Extra {
  * lists are appended, and its other keys replace the cluster's keys. The pool's script runs after the cluster's
  * script.
  */
-export function mergeExtras(clusterExtra: Extra, poolExtra: Extra, report: Report): Extra {
-  const kept = Object.entries(clusterExtra.config).filter(
+export function mergeCloudInits(clusterExtra: Extra, poolExtra: Extra, report: Report): Extra {
+  const notOverridden = Object.entries(clusterExtra.config).filter(
     ([key, value]) =>
       !(key in poolExtra.config) || (Array.isArray(value) && Array.isArray(poolExtra.config[key])),
   );
-  const config = withExtra(Object.fromEntries(kept), poolExtra.config);
+  const config = mergeCloudConfigs(Object.fromEntries(notOverridden), poolExtra.config);
   if (!clusterExtra.script || !poolExtra.script)
     return checkSize({ config, script: clusterExtra.script || poolExtra.script }, report);
 
@@ -115,12 +115,12 @@ export function mergeExtras(clusterExtra: Extra, poolExtra: Extra, report: Repor
     }),
   );
 
-  const script = scriptOf(
+  const script = runcmdToScript(
     files.map(({ path }) => path),
     report,
   );
 
-  return checkSize({ config: withExtra(config, { write_files: files }), script }, report);
+  return checkSize({ config: mergeCloudConfigs(config, { write_files: files }), script }, report);
 }
 
 /**
@@ -168,7 +168,7 @@ function parseConfig(text: string, report: Report): Extra {
 
   const { runcmd, ...config } = document.toJS() as Record<string, unknown>;
   for (const key of Object.keys(config)) {
-    const reason = REFUSED[key];
+    const reason = REFUSAL_BY_KEY[key];
     if (reason !== undefined) report(reason, `.${key}`);
   }
 
@@ -182,7 +182,7 @@ function parseConfig(text: string, report: Report): Extra {
       ".users",
     );
 
-  return { config, script: scriptOf(listOf({ runcmd }, "runcmd", report), report) };
+  return { config, script: runcmdToScript(listOf({ runcmd }, "runcmd", report), report) };
 }
 
 /** Returns the list under a key of a cloud-config. Reports a validation error if the value is not a list. */
@@ -205,17 +205,17 @@ function checkFile(file: unknown, report: Report): void {
  * Turns `runcmd` entries into a shell script. Unlike cloud-init's script, this script exits at the first command that
  * fails.
  */
-function scriptOf(commands: readonly unknown[], report: Report): string {
+function runcmdToScript(commands: readonly unknown[], report: Report): string {
   const lines = commands.flatMap((command, i) => {
     if (command === null) return [];
     if (typeof command === "string") return [command];
-    if (Array.isArray(command)) return [command.map(word => quoted(String(word))).join(" ")];
+    if (Array.isArray(command)) return [command.map(word => shellQuote(String(word))).join(" ")];
     report("is neither a string nor a list of arguments", `.runcmd[${i}]`);
     return [];
   });
   return lines.length === 0 ? "" : ["#!/bin/sh -e", ...lines, ""].join("\n");
 }
 
-function quoted(word: string): string {
+function shellQuote(word: string): string {
   return `'${word.replaceAll("'", `'\\''`)}'`;
 }

@@ -12,9 +12,9 @@ export interface Daemon {
 }
 
 /** Docker's default log driver, whose files log collectors can read. It needs `ROTATION`, or logs would fill the disk. */
-const DRIVER = "json-file";
+const DEFAULT_LOG_DRIVER = "json-file";
 const ROTATION = { "max-size": "10m", "max-file": "3" };
-const ROTATES = ["json-file", "local"];
+const ROTATING_DRIVERS = ["json-file", "local"];
 const MIRROR = /^https?:\/\/[^\s/?#@]+(\/[^\s?#@]*)?$/;
 const LOG_DRIVER = /^[\w./:@-]+$/;
 const REGISTRY = /^[^\s/]+(\/\d{1,3})?$/;
@@ -35,7 +35,7 @@ const ON_COMMAND_LINE =
 const TLS = "configures the Docker API over TLS, which this program sets up: use `firewall.dockerApiFrom`";
 const OLD_SWARM = "belongs to the standalone Swarm from before Docker 1.12, and does not apply to swarm mode";
 /** Keys that are refused, and why. */
-const REFUSED: Readonly<Record<string, string>> = {
+const REFUSAL_BY_KEY: Readonly<Record<string, string>> = {
   hosts: `${ON_COMMAND_LINE}. To expose the Docker API on a port, use \`firewall.dockerApiFrom\``,
   containerd: ON_COMMAND_LINE,
   tls: TLS,
@@ -51,7 +51,7 @@ const REFUSED: Readonly<Record<string, string>> = {
 export function parseDaemon(options: pulumi.Unwrap<DaemonOptions>, report: Report = throwError): Daemon {
   const { logDriver, logOptions, registryMirrors, insecureRegistries, metricsAddress, labels, raw } = options;
   if (logDriver !== undefined && !LOG_DRIVER.test(logDriver))
-    report(`"${logDriver}" is not a driver's name such as \`${DRIVER}\``, ".logDriver");
+    report(`"${logDriver}" is not a driver's name such as \`${DEFAULT_LOG_DRIVER}\``, ".logDriver");
 
   registryMirrors?.forEach((mirror, i) => {
     if (!MIRROR.test(mirror))
@@ -130,8 +130,8 @@ function throwError(reason: string): never {
  * Returns the daemon.json keys for a log driver and its options. The driver and its options are always set together,
  * because a driver rejects another driver's options.
  */
-function logKeys(driver = DRIVER, options: Readonly<Record<string, string>> = {}): Daemon["defaults"] {
-  return { "log-driver": driver, "log-opts": { ...(ROTATES.includes(driver) ? ROTATION : {}), ...options } };
+function logKeys(driver = DEFAULT_LOG_DRIVER, options: Readonly<Record<string, string>> = {}): Daemon["defaults"] {
+  return { "log-driver": driver, "log-opts": { ...(ROTATING_DRIVERS.includes(driver) ? ROTATION : {}), ...options } };
 }
 
 /**
@@ -143,7 +143,7 @@ function checkRaw(raw: Readonly<Record<string, unknown>>, report: Report): void 
     const dedicatedArgument = DEDICATED_ARGUMENTS[key];
     if (dedicatedArgument !== undefined)
       report(`has an option of its own: use \`${dedicatedArgument}\``, `.raw.${key}`);
-    const reason = REFUSED[key];
+    const reason = REFUSAL_BY_KEY[key];
     if (reason !== undefined) report(reason, `.raw.${key}`);
   }
 
@@ -155,7 +155,7 @@ function checkRaw(raw: Readonly<Record<string, unknown>>, report: Report): void 
     );
 
   // https://docs.docker.com/engine/network/firewall-nftables/
-  if (raw["firewall-backend"] === "nftables" && !hasOverlays(raw.features))
+  if (raw["firewall-backend"] === "nftables" && !enablesSwarmNftables(raw.features))
     report(
       "prevents the host from joining a swarm: overlay networks support only iptables. Remove the setting",
       ".raw.firewall-backend",
@@ -166,6 +166,6 @@ function checkRaw(raw: Readonly<Record<string, unknown>>, report: Report): void 
  * Returns whether `features` enables `swarm-nftables`, the experimental nftables support for overlay networks in some
  * Docker versions.
  */
-function hasOverlays(features: unknown): boolean {
+function enablesSwarmNftables(features: unknown): boolean {
   return Boolean((features as Record<string, unknown> | undefined)?.["swarm-nftables"]);
 }

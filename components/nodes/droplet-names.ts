@@ -20,10 +20,10 @@ export function warnOfSameNames(resource: pulumi.Resource): void {
   const globalNaming = new pulumi.Config("pulumi").getObject<Naming>("autonaming");
   const providerNaming = globalNaming?.providers?.digitalocean;
   const { mode, pattern } = providerNaming?.resources?.[DROPLET] ?? providerNaming ?? globalNaming ?? {};
-  const isFixed =
+  const lacksRandomPart =
     pattern === undefined ? mode === "verbatim" : !/\$\{(hex|alphanum|string|num|uuid)\b/.test(pattern);
 
-  if (isFixed)
+  if (lacksRandomPart)
     void log.warn(
       `pulumi:autonaming gives a new droplet the name of the droplet that it replaces, and then no manager can be replaced. Exempt droplets from the setting: pulumi config set --path 'pulumi:autonaming.providers.digitalocean.resources["${DROPLET}"].mode' default`,
       resource,

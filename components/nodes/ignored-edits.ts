@@ -2,7 +2,7 @@ import type * as digitalocean from "@pulumi/digitalocean";
 import * as pulumi from "@pulumi/pulumi";
 
 import { log } from "../common/log";
-import { ofNode, type WantedNode } from "./node";
+import { lookUpNode, type WantedNode } from "./node";
 import { DROPLET } from "./table";
 import type { VolumeSite } from "./volumes";
 
@@ -31,7 +31,7 @@ export function warnOfIgnoredEdits(
     pulumi
       .all([droplet.volumeIds, disks.map(({ id }) => id)])
       .apply(([attachedIds, ids]) =>
-        attachedIds.map(id => names[ids.indexOf(id)] ?? "another").sort(byPlaceIn(names)),
+        attachedIds.map(id => names[ids.indexOf(id)] ?? "another").sort(byPositionIn(names)),
       );
 
   // Picks the settings that a running droplet cannot change, to compare their actual and desired values.
@@ -56,7 +56,7 @@ export function warnOfIgnoredEdits(
       const isReplacementPending = (await revisionOf(node, id, site)) !== node.revision;
       if (isReplacementPending) return;
 
-      const edits = ignoredEdits(name, actual, desired);
+      const edits = ignoredEditsWarning(name, actual, desired);
       // Skip the warning if the node's volume was detached or deleted: that case has its own error, with different
       // advice.
       if (edits && !(await site.missing).some(volume => volume.node.name === name))
@@ -73,7 +73,7 @@ export async function revisionOf(
   dropletId: string,
   { cluster, last }: VolumeSite,
 ): Promise<string> {
-  const savedNode = ofNode((await last).savedNodes, cluster, node);
+  const savedNode = lookUpNode((await last).savedNodes, cluster, node);
   return (savedNode?.dropletId === dropletId ? savedNode.revision : undefined) ?? node.revision;
 }
 
@@ -81,7 +81,7 @@ export async function revisionOf(
  * Returns a warning that lists the edits that are not applied to a running droplet, and says how to apply them. Returns
  * `undefined` if there are none.
  */
-function ignoredEdits(node: string, running: Settings, wanted: Settings): string | undefined {
+function ignoredEditsWarning(node: string, running: Settings, wanted: Settings): string | undefined {
   const edits = [...KEPT, "publicAddress", "volumes"]
     .map(key => ({ key, actual: formatSetting(running[key]), desired: formatSetting(wanted[key]) }))
     .filter(({ actual, desired }) => actual !== desired)
@@ -98,7 +98,7 @@ function ignoredEdits(node: string, running: Settings, wanted: Settings): string
 }
 
 /** Returns a comparator that sorts strings by their position in `names`, with unlisted strings last. */
-function byPlaceIn(names: readonly string[]): (a: string, b: string) => number {
+function byPositionIn(names: readonly string[]): (a: string, b: string) => number {
   const place = (name: string) => (names.includes(name) ? names.indexOf(name) : names.length);
   return (a, b) => place(a) - place(b);
 }

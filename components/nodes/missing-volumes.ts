@@ -18,7 +18,7 @@ export interface MissingVolume {
 }
 
 /** Returns the error message for a deleted volume, which lists the ways to replace the volume. */
-export function deletedVolume({ node, key, names: [name] }: MissingVolume): string {
+export function deletedVolumeMessage({ node, key, names: [name] }: MissingVolume): string {
   const path = `workers.${node.pool}.volumes.${key}`;
   const ways =
     node.volumes?.[key]?.existing === undefined
@@ -35,13 +35,13 @@ export function deletedVolume({ node, key, names: [name] }: MissingVolume): stri
 }
 
 /** Returns the error message for a droplet that is still running without its volume. */
-export function withoutVolume({ node, id, names: [name], dropletId, isDeleted }: MissingVolume): string {
+export function missingVolumeMessage({ node, id, names: [name], dropletId, isDeleted }: MissingVolume): string {
   return isDeleted
     ? `${node.name} gets its new block volume ${name} only with a new droplet. Give the node another \`revision\`, and run \`pulumi up --refresh\``
-    : `the block volume ${name} was detached from ${node.name} outside of Pulumi, so the node's services cannot reach their data. ${attachAgain(id, dropletId)}`;
+    : `the block volume ${name} was detached from ${node.name} outside of Pulumi, so the node's services cannot reach their data. ${reattachAdvice(id, dropletId)}`;
 }
 
 /** Returns the advice for a volume that was detached. */
-export function attachAgain(volumeId: string, dropletId: string): string {
+export function reattachAdvice(volumeId: string, dropletId: string): string {
   return `Attach the volume again, and reboot the droplet: \`doctl compute volume-action attach ${volumeId} ${dropletId} --wait\`, then \`doctl compute droplet-action reboot ${dropletId}\``;
 }

@@ -8,8 +8,8 @@ import { SLOW_DELETES } from "../common/slow-deletes";
 import type { SavedNode } from "../last-state/cluster";
 import type { SwarmPorts } from "../network/ports";
 import { KEPT, revisionOf, warnOfIgnoredEdits } from "./ignored-edits";
-import { withoutVolume } from "./missing-volumes";
-import { ofNode, type SwarmNode, type WantedNode } from "./node";
+import { missingVolumeMessage } from "./missing-volumes";
+import { lookUpNode, type SwarmNode, type WantedNode } from "./node";
 import { reserveAddress, type ReservedAddress, withAddress } from "./reserved-ips";
 import { type HostSoftware, userData } from "./user-data";
 import { type Disk, makeVolumes, type VolumeSite } from "./volumes";
@@ -18,7 +18,7 @@ import { type Disk, makeVolumes, type VolumeSite } from "./volumes";
  * Droplet properties whose changes are ignored, because a change would replace or reboot the droplet, or detach a
  * volume.
  */
-const IGNORED = ["region", ...KEPT, "vpcUuid", "sshKeys", "userData", "volumeIds", "publicNetworking"];
+const IGNORED_PROPERTIES = ["region", ...KEPT, "vpcUuid", "sshKeys", "userData", "volumeIds", "publicNetworking"];
 
 /** Arguments of {@link NodePool}. */
 export interface NodePoolArgs extends VolumeSite {
@@ -210,7 +210,7 @@ export class NodePool extends pulumi.ComponentResource {
         parent: this,
         dependsOn: hasVolumes ? dependenciesWithVolumes(node, args) : [args.firewall],
         aliases: node.formerName ? [{ name: `${args.cluster}-${node.formerName}` }] : [],
-        ignoreChanges: IGNORED,
+        ignoreChanges: IGNORED_PROPERTIES,
         customTimeouts: SLOW_DELETES,
         // Replace the droplet when `revision` changes. Only nodes with volumes need this trigger: the other nodes have
         // the revision in their resource name, so Pulumi replaces them anyway.
@@ -236,7 +236,7 @@ export class NodePool extends pulumi.ComponentResource {
  */
 async function dependenciesWithVolumes(node: WantedNode, args: NodePoolArgs): Promise<pulumi.Resource[]> {
   const { isKnown, droplets } = await args.last;
-  if (!isKnown || ofNode(droplets, args.cluster, node)) await args.deletionPermitted;
+  if (!isKnown || lookUpNode(droplets, args.cluster, node)) await args.deletionPermitted;
   return [args.firewall];
 }
 
@@ -252,8 +252,8 @@ function nodeToSave(
 ): pulumi.Output<SavedNode> {
   const volumes = pulumi.all(disks.map(({ resource, volume: { id, name } }) => ({ resource, id, name })));
   const dropletId = droplet.id.apply(async id => {
-    const lacking = (await site.missing).filter(volume => volume.dropletId === id);
-    if (lacking.length > 0) throw new UserError(lacking.map(withoutVolume).join("\n"));
+    const missingVolumes = (await site.missing).filter(volume => volume.dropletId === id);
+    if (missingVolumes.length > 0) throw new UserError(missingVolumes.map(missingVolumeMessage).join("\n"));
     return id;
   });
 

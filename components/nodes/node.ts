@@ -121,7 +121,7 @@ export interface WantedNode extends NodeSpec {
  * Looks up a node in a map keyed by the droplets' Pulumi resource names, trying the node's current name and then its
  * former name.
  */
-export function ofNode<Fact>(
+export function lookUpNode<Fact>(
   facts: ReadonlyMap<string, Fact>,
   cluster: string,
   { name, formerName = name }: Pick<NodeSpec, "name" | "formerName">,

@@ -11,7 +11,7 @@ import {
 } from "./args";
 import type { DropletSettings, Role, WantedNode } from "./node";
 import { DROPLET } from "./table";
-import { checkFormerName, checkLengths, resolveVolumes } from "./volumes";
+import { checkFormerName, checkVolumeNameLengths, resolveVolumes } from "./volumes";
 
 /** Name of the managers' pool. */
 export const MANAGERS = "manager";
@@ -25,7 +25,7 @@ const MAX_NODES = 10_000;
 /** The maximum length of a hostname without dots (one DNS label): https://www.rfc-editor.org/rfc/rfc1035#section-2.3.4 */
 const LONGEST_HOSTNAME = 63;
 /** The length of the random suffix that Pulumi appends to a droplet's name, such as "-1a2b3c4". */
-const SUFFIX = 8;
+const RANDOM_SUFFIX_LENGTH = 8;
 const HOSTNAME_LABEL = /^[a-z]([a-z0-9-]{0,18}[a-z0-9])?$/;
 const HOSTNAME_RULE = "use at most 20 lower case letters, digits and hyphens, starting with a letter";
 const REVISION = /^[a-z0-9]([a-z0-9-]{0,10}[a-z0-9])?$/;
@@ -47,7 +47,7 @@ export function resolveNodes(
     readonly workers?: Readonly<Record<string, WorkerPoolOptions>>;
   },
 ): WantedNode[] {
-  checkManagers(reader, args.managers);
+  checkManagerCount(reader, args.managers);
   const nodes = resolvePool(reader, "managers", MANAGERS, "manager", args.managers);
   checkHostnames(reader, "managers", cluster, nodes);
 
@@ -70,7 +70,7 @@ export function resolveNodes(
     checkFormerName(reader, path, pool, args.workers ?? {}, [MANAGERS]);
     const workers = resolvePool(reader, path, pool, "worker", poolArgs);
     checkHostnames(reader, path, cluster, workers);
-    checkLengths(reader, `${path}.volumes`, cluster, workers.at(-1));
+    checkVolumeNameLengths(reader, `${path}.volumes`, cluster, workers.at(-1));
     nodes.push(...workers);
   }
 
@@ -79,7 +79,7 @@ export function resolveNodes(
 
 /** Reports a validation error if a hostname in the pool would be too long. */
 function checkHostnames(reader: Reader, path: string, cluster: string, nodes: readonly WantedNode[]): void {
-  const longest = Math.max(0, ...nodes.map(({ name }) => `${cluster}-${name}`.length + SUFFIX));
+  const longest = Math.max(0, ...nodes.map(({ name }) => `${cluster}-${name}`.length + RANDOM_SUFFIX_LENGTH));
   if (longest > LONGEST_HOSTNAME)
     reader.addError(
       path,
@@ -88,7 +88,7 @@ function checkHostnames(reader: Reader, path: string, cluster: string, nodes: re
 }
 
 /** Reports a validation error if the number of managers is zero, too large, or even without `allowEvenCount`. */
-function checkManagers(reader: Reader, { count, allowEvenCount }: ManagerPoolOptions): void {
+function checkManagerCount(reader: Reader, { count, allowEvenCount }: ManagerPoolOptions): void {
   const report = reader.at("managers.count");
   if (count === 0) report("is 0; a swarm needs a manager: 1, 3, 5 or 7");
   if (count > MAX_MANAGERS)

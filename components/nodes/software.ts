@@ -2,7 +2,7 @@ import type * as pulumi from "@pulumi/pulumi";
 
 import { map, parseEnum, type Reader, type Report } from "../common/reader";
 import { DOCKER_MIRROR, type PoolOptions, SecurityUpdates } from "./args";
-import { mergeExtras, parseCloudInit } from "./cloud-init";
+import { mergeCloudInits, parseCloudInit } from "./cloud-init";
 import { mergeDaemons, parseDaemon } from "./daemon";
 import type { SOFTWARE } from "./table";
 import type { HostSoftware } from "./user-data";
@@ -59,7 +59,7 @@ export function resolvePoolSoftware(
       pool: reader.read(`${path}.cloudInit`, cloudInit, parseCloudInit),
     };
     software.cloudInit = reader.read(`${path}.cloudInit`, both, ({ common, pool }, report) =>
-      mergeExtras(common, pool, report),
+      mergeCloudInits(common, pool, report),
     );
   }
 

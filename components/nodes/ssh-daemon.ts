@@ -61,7 +61,7 @@ export function loginSetup({ port, user }: HostLogin): LoginSetup {
       ...(isNonRoot ? [["rm", "-f", "/run/nologin"]] : []),
       ...(port === 22
         ? []
-        : [["cloud-init-per", "instance", "digitalocean-swarm-port", "sh", "-c", listenAt(port)]]),
+        : [["cloud-init-per", "instance", "digitalocean-swarm-port", "sh", "-c", setPortCommand(port)]]),
     ],
   };
 }
@@ -71,7 +71,7 @@ export function loginSetup({ port, user }: HostLogin): LoginSetup {
  * DigitalOcean's web console looks for it. On Ubuntu 22.10 and later, systemd may listen on behalf of sshd;
  * `daemon-reload` makes systemd read the new port.
  */
-function listenAt(port: number): string {
+function setPortCommand(port: number): string {
   return [
     "sed -i '/^\\s*Port\\b/Id' /etc/ssh/sshd_config /etc/ssh/sshd_config.d/*.conf",
     `sed -i '1i Port ${port}' /etc/ssh/sshd_config`,

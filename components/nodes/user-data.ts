@@ -6,7 +6,7 @@ import { gzipSync, strToU8 } from "fflate";
 
 import type { SwarmPorts } from "../network/ports";
 import type { SecurityUpdates } from "./args";
-import { cloudConfig, type Extra, withExtra } from "./cloud-init";
+import { cloudConfig, type Extra, mergeCloudConfigs } from "./cloud-init";
 import type { Daemon } from "./daemon";
 import { END_UNUSED_CONNECTIONS, loginSetup, sshdConfig } from "./ssh-daemon";
 
@@ -136,7 +136,7 @@ export function userData(args: UserData): string {
       {
         path: `/etc/systemd/system/${UNIT}`,
         permissions: "0644",
-        content: unit({
+        content: prepareHostUnit({
           DOCKER_VERSION: args.dockerVersion,
           DOCKER_MIRROR: args.dockerMirror,
           SECURITY_UPDATES: args.securityUpdates,
@@ -154,14 +154,14 @@ export function userData(args: UserData): string {
     runcmd: [["systemctl", "start", "--no-block", UNIT]],
   };
 
-  return cloudConfig(withExtra(config, extra));
+  return cloudConfig(mergeCloudConfigs(config, extra));
 }
 
 /**
  * Returns the systemd unit that runs prepare-host.sh. The unit restarts the script if it is killed. On shutdown,
  * systemd first signals only the script itself, so the current step can finish.
  */
-function unit(environment: Readonly<Record<string, string | number>>): string {
+function prepareHostUnit(environment: Readonly<Record<string, string | number>>): string {
   const values = Object.entries(environment).filter(([, value]) => value !== "");
   return [
     "[Unit]",

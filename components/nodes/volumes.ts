@@ -7,7 +7,7 @@ import { integer, type Reader, type Report } from "../common/reader";
 import { SLOW_DELETES } from "../common/slow-deletes";
 import type { LastCluster } from "../last-state/cluster";
 import type { VolumeOptions } from "./args";
-import { deletedVolume, type MissingVolume } from "./missing-volumes";
+import { deletedVolumeMessage, type MissingVolume } from "./missing-volumes";
 import type { Volumes, WantedNode } from "./node";
 
 /**
@@ -16,13 +16,13 @@ import type { Volumes, WantedNode } from "./node";
  */
 const VOLUME = /^[a-z]([a-z0-9-]{0,14}[a-z0-9])?$/;
 /** Largest size in GiB: https://docs.digitalocean.com/products/volumes/details/limits/ */
-const LARGEST = 16 * 1024;
+const MAX_SIZE_GIB = 16 * 1024;
 const MAX_VOLUMES = 15;
 /** Properties whose change would make Pulumi replace the volume and lose its data. */
-const REPLACING = ["region", "snapshotId", "initialFilesystemType", "initialFilesystemLabel"];
+const REPLACING_PROPERTIES = ["region", "snapshotId", "initialFilesystemType", "initialFilesystemLabel"];
 
 /** A volume's name at DigitalOcean has at most 64 characters. The last 8 are added by Pulumi. */
-const LONGEST_NAME = 56;
+const MAX_NAME_LENGTH = 56;
 
 /**
  * Validates the number, names and options of a pool's block volumes, and returns the volumes by name.
@@ -94,12 +94,12 @@ function resolveVolume(
         `can be attached to only one droplet, but the pool has ${count}: create a pool for each volume`,
         ".existing",
       );
-    return { existing: reader.read(`${path}.existing`, existing, idFrom("volume list")) };
+    return { existing: reader.read(`${path}.existing`, existing, idParser("volume list")) };
   }
 
   if ((size ?? snapshot) === undefined) report("is missing; set the volume's size in GiB", ".size");
   const parseSize = (gib: number, reportSize: Report): number => {
-    integer(gib, [1, LARGEST], reportSize);
+    integer(gib, [1, MAX_SIZE_GIB], reportSize);
     return gib;
   };
 
@@ -108,12 +108,12 @@ function resolveVolume(
     snapshot:
       snapshot === undefined
         ? undefined
-        : reader.read(`${path}.snapshot`, snapshot, idFrom("snapshot list --resource volume")),
+        : reader.read(`${path}.snapshot`, snapshot, idParser("snapshot list --resource volume")),
   };
 }
 
 /** Returns a parser for a resource ID. Its error message points to `doctl compute <command>`, which lists the valid IDs. */
-function idFrom(command: string): (id: string, report: Report) => string {
+function idParser(command: string): (id: string, report: Report) => string {
   return (id, report) => {
     if (!/^[\da-f-]{36}$/i.test(id))
       report(`"${id}" is not an id: \`doctl compute ${command}\` shows ids beside names`);
@@ -125,14 +125,14 @@ function idFrom(command: string): (id: string, report: Report) => string {
  * Reports a validation error if a volume's name in DigitalOcean would be too long. Only the pool's last node is
  * checked, because its number makes its volume names the longest.
  */
-export function checkLengths(
+export function checkVolumeNameLengths(
   reader: Reader,
   path: string,
   cluster: string,
   { pool, index, volumes = {} }: Partial<WantedNode> = {},
 ): void {
   for (const name of Object.keys(volumes)) {
-    const excess = `${cluster}-${pool}-${index}-${name}`.length - LONGEST_NAME;
+    const excess = `${cluster}-${pool}-${index}-${name}`.length - MAX_NAME_LENGTH;
     if (excess > 0)
       reader.addError(
         `${path}.${name}`,
@@ -224,13 +224,13 @@ export function makeVolumes(node: WantedNode, site: VolumeSite, opts: pulumi.Cus
       .apply(async ([id, region, clusterRegion]) => {
         if (existing !== undefined && region && region !== clusterRegion)
           throw new UserError(
-            `${pathOf(node, name)}.existing is a volume in ${region}, not in ${clusterRegion}: choose a volume in the cluster's region`,
+            `${argumentPath(node, name)}.existing is a volume in ${region}, not in ${clusterRegion}: choose a volume in the cluster's region`,
           );
 
         // Fail if the volume was deleted outside of Pulumi. Until a `pulumi refresh`, the state still lists its ID as
         // valid.
         const gone = (await site.missing).find(lost => lost.isDeleted && lost.id === id);
-        if (gone) throw new UserError(deletedVolume(gone));
+        if (gone) throw new UserError(deletedVolumeMessage(gone));
         return id;
       });
 
@@ -238,7 +238,7 @@ export function makeVolumes(node: WantedNode, site: VolumeSite, opts: pulumi.Cus
   });
 }
 
-const pathOf = ({ pool }: WantedNode, name: string): string => `workers.${pool}.volumes.${name}`;
+const argumentPath = ({ pool }: WantedNode, name: string): string => `workers.${pool}.volumes.${name}`;
 
 /** Creates a node's block volume, either from a snapshot or with an empty ext4 file system. */
 function createVolume(
@@ -272,13 +272,13 @@ function createVolume(
     { region, ...content },
     {
       ...opts,
-      ignoreChanges: REPLACING,
+      ignoreChanges: REPLACING_PROPERTIES,
       customTimeouts: SLOW_DELETES,
       aliases: former.map(formerName => ({ name: formerName })),
     },
   );
 
-  if (snapshot !== undefined && size !== undefined) warnIfSmaller(pathOf(node, name), volume, size);
+  if (snapshot !== undefined && size !== undefined) warnIfSmaller(argumentPath(node, name), volume, size);
   return volume;
 }
 

@@ -17,10 +17,11 @@ import type { Inputs } from "./commands/script";
  * commit 6a7ebbe lack this trigger. They get it only once the user sets one of the two options, so that upgrading this
  * package makes no host join again.
  */
-export function joinsAgainFor(
+export function rejoinTriggers(
   { generation, reconcile }: { readonly generation: number; readonly reconcile: string },
   bootstrapped: pulumi.Output<{ readonly hasTokens: boolean }>,
 ): pulumi.Output<string[]> {
+  // `hasTokens` is false only for a swarm that an older version initialised.
   return bootstrapped.apply(({ hasTokens }) =>
     hasTokens || generation > 0 || reconcile !== "" ? [`${generation} ${reconcile}`] : [],
   );
@@ -34,7 +35,7 @@ export function joinsAgainFor(
  * created the cluster.
  * @param versionAndMaintenance - The Docker version and `maintenance` value that the program requests now, as one string.
  */
-export function cameWithDaemon(
+export function gotDaemonSettingsAtBoot(
   last: LastSwarm,
   firstManager: string,
   versionAndMaintenance: string,
@@ -57,7 +58,7 @@ export function cameWithDaemon(
  * @param savedSettings - The pool settings that commit 05cfbd2 saved in Pulumi's state before applying them. If applying them
  * failed, the nodes may have only some of them. Undefined after the first successful `pulumi up` with this version.
  */
-export function sentBefore(
+export function reusableLegacyStdin(
   lastStdin: string | undefined,
   savedSettings: readonly unknown[] | undefined,
   values: Inputs["reconcile-pool"],

@@ -150,7 +150,7 @@ export class Swarm extends pulumi.ComponentResource {
     this.managers = existingNodes(nodesOf("manager"), lastOutput("Swarm", name, "managers"));
     this.workers = existingNodes(nodesOf("worker"), lastOutput("Swarm", name, "workers"));
     this.recorded = recorded;
-    if (api.output) this.dockerApi = whenServed(api.output, apiCommands);
+    if (api.output) this.dockerApi = onceApiIsServed(api.output, apiCommands);
     this.registerOutputs({ clusterId: this.clusterId, managers: this.managers, workers: this.workers });
   }
 }
@@ -163,6 +163,7 @@ function existingNodes(
   return orLastValue(pulumi.output(nodes), async () => {
     const former = (await last) as NodeOutput[] | undefined;
     const joined = (await Promise.all(nodes.map(known))).flatMap(node => node ?? []);
+    // Merge the lists by name. A node's current entry replaces its former entry.
     return former && [...new Map([...former, ...joined].map(node => [node.name, node])).values()];
   });
 }
@@ -196,9 +197,9 @@ function resolveArgs(name: string, given: SwarmArgs, unknownKeys: string[]): Res
  * Returns the Docker API's address and credentials as Outputs that resolve once all managers serve the API. The Outputs
  * wait for the URNs of the managers' Commands rather than their results, so that the values stay known in a preview.
  */
-function whenServed(api: DockerApiOutput, apiCommands: readonly pulumi.Resource[]): DockerApiOutput {
-  const isServed = pulumi.all(apiCommands.map(({ urn }) => urn));
-  const wait = (value: pulumi.Output<string>) => isServed.apply(() => value);
+function onceApiIsServed(api: DockerApiOutput, apiCommands: readonly pulumi.Resource[]): DockerApiOutput {
+  const commandsFinished = pulumi.all(apiCommands.map(({ urn }) => urn));
+  const wait = (value: pulumi.Output<string>) => commandsFinished.apply(() => value);
   return {
     host: wait(api.host),
     ca: wait(api.ca),

@@ -34,6 +34,7 @@ export function swarmMocks(other: OtherMocks = {}): pulumi.runtime.Mocks {
     async newResource(args) {
       const given = (await other.newResource?.(args)) ?? {};
       const inputs = args.inputs as Values;
+      // In a preview, a resource that does not exist yet has no ID and no computed outputs.
       const isPending = pulumi.runtime.isDryRun() && !given.id && !args.id;
       if (isPending) return { id: undefined, state: { ...inputs, ...given.state } };
 

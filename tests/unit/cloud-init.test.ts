@@ -2,7 +2,7 @@ import { execFileSync } from "node:child_process";
 
 import { parse } from "yaml";
 
-import { parseCloudInit, withExtra } from "../../components/nodes/cloud-init";
+import { parseCloudInit, mergeCloudConfigs } from "../../components/nodes/cloud-init";
 import { parseDaemon } from "../../components/nodes/daemon";
 import { userData } from "../../components/nodes/user-data";
 import { CLUSTER, faultsOf, makeCluster, ONE_NODE } from "./cluster";
@@ -65,13 +65,13 @@ test("`write_files` and `bootcmd` come after the program's own, and other keys a
 });
 
 test("a key that the program sets is never overwritten: lists are joined, and other values are refused", () => {
-  expect(withExtra({ users: ["default"], a: 1 }, { users: ["me"], b: 2 })).toEqual({
+  expect(mergeCloudConfigs({ users: ["default"], a: 1 }, { users: ["me"], b: 2 })).toEqual({
     users: ["default", "me"],
     a: 1,
     b: 2,
   });
-  expect(() => withExtra({ a: 1 }, { a: 2 })).toThrow("cloudInit.a is set by the program itself");
-  expect(() => withExtra({ a: [1] }, { a: "x" })).toThrow("cloudInit.a is set by the program itself");
+  expect(() => mergeCloudConfigs({ a: 1 }, { a: 2 })).toThrow("cloudInit.a is set by the program itself");
+  expect(() => mergeCloudConfigs({ a: [1] }, { a: "x" })).toThrow("cloudInit.a is set by the program itself");
 });
 
 test("strings that cloud-init's YAML would read as other types stay strings", () => {
@@ -187,5 +187,5 @@ test.each([
   ["29.2.0", 0],
 ])("Docker %s gets %i warnings of the routing mesh", async (dockerVersion, count) => {
   const { warnings } = await makeCluster({ ...ONE_NODE, dockerVersion });
-  expect(warnings.filter(one => one.includes("cuts open connections"))).toHaveLength(count);
+  expect(warnings.filter(one => one.includes("drops established connections"))).toHaveLength(count);
 });

@@ -1,6 +1,6 @@
 import { output } from "@pulumi/pulumi";
 
-import { keepOutOfVpc } from "../../components/network/address-pools";
+import { reportVpcOverlaps } from "../../components/network/address-pools";
 import { makeCluster, ONE_NODE, sharedCluster } from "./cluster";
 import { DROPLET } from "./mocks";
 import { peersOf, sentTo } from "./sent";
@@ -88,7 +88,7 @@ test("in a preview, the droplets of a VPC that does not exist yet have an unknow
 test("address pools that overlap a VPC are errors that name both ranges", () => {
   const faults = (pools: string[], range?: string) => {
     const found: [string, string][] = [];
-    keepOutOfVpc(pools, range, (reason, below = "") => void found.push([below, reason]));
+    reportVpcOverlaps(pools, range, (reason, below = "") => void found.push([below, reason]));
     return found;
   };
   expect(faults(["10.192.0.0/11"], "10.114.0.0/20")).toEqual([]);

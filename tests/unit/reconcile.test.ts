@@ -1,5 +1,5 @@
 import type { SwarmOptions } from "../../components";
-import { knownOf } from "../../components/swarm/membership/known-members";
+import { matchingNodesText } from "../../components/swarm/membership/known-members";
 import { makeCluster, sharedCluster } from "./cluster";
 import { CLUSTER_ID, FIRST_TOKENS, type Recording } from "./mocks";
 import { sentTo, tokenOf } from "./sent";
@@ -120,7 +120,7 @@ describe("the managers' view of a host", () => {
       { id: "w0", role: "worker", hostname: "swarm-web-0-c3", name: "web-0" },
       { id: "old", role: "worker", hostname: "swarm-web-0-z9", name: "web-0" },
     ]);
-    expect(knownOf(list, hostname, name)).toBe(expected);
+    expect(matchingNodesText(list, hostname, name)).toBe(expected);
   });
 
   test("is not asked for in a new cluster", async () => {

@@ -1,5 +1,5 @@
 import type { Inputs } from "../../components/swarm/commands/script";
-import { sentBefore } from "../../components/swarm/released-states";
+import { reusableLegacyStdin } from "../../components/swarm/released-states";
 import { keptStates } from "../upgrade/kept-state";
 
 const { resources } = new Map(keptStates()).get("05cfbd2-default")?.state.deployment as {
@@ -22,10 +22,10 @@ const SAME: Inputs["reconcile-pool"] = {
 };
 
 test("a pool of 05cfbd2 is not reconciled if nothing has changed", () => {
-  expect(sentBefore(sent.stdin, undefined, SAME)).toBe(sent.stdin);
+  expect(reusableLegacyStdin(sent.stdin, undefined, SAME)).toBe(sent.stdin);
 });
 
 test.each([{ CERT_HOURS: 216 }, { LISTEN_PORT: 237 }, { DATA_PATH_PORT: 478 }, { READY_SECONDS: 6 }])(
   "it is reconciled if a number becomes the beginning of what it was: %j",
-  change => expect(sentBefore(sent.stdin, undefined, { ...SAME, ...change })).toBeUndefined(),
+  change => expect(reusableLegacyStdin(sent.stdin, undefined, { ...SAME, ...change })).toBeUndefined(),
 );

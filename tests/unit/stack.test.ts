@@ -5,7 +5,7 @@ import * as path from "node:path";
 import * as pulumi from "@pulumi/pulumi";
 
 import { SwarmCluster, SwarmStack, type SwarmStackArgs } from "../../components";
-import { applicationsOn } from "../../components/applications";
+import { createApplications } from "../../components/applications";
 import * as routing from "../../components/stack/compose/translate/routes";
 import { helloStack } from "../../lab/demo/hello";
 import { CLUSTER } from "./cluster";
@@ -70,7 +70,7 @@ test.each([true, false])("the demo's stack causes no warning (preview: %s)", asy
 test("the messages of the demo's stack show the name of its image", async () => {
   const stacks = { hello: await helloStack() };
   const world = await startRecording();
-  applicationsOn(new SwarmCluster("demo", CLUSTER), { stacks });
+  createApplications(new SwarmCluster("demo", CLUSTER), { stacks });
   await quiet();
   const { compose, hidden } = JSON.parse(world.get("hello-stack-deploy").inputs.stdin as string) as {
     compose: { services: { web: { image: string } } };

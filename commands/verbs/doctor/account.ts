@@ -1,6 +1,6 @@
 import {
   type Check,
-  checkFirstDroplets,
+  checkNewClusterFits,
   checkImage,
   checkRoom,
   checkSameName,
@@ -116,7 +116,7 @@ async function checkLimits(
 
   const [machines, addresses] = await Promise.all([api.droplets(), api.request("GET", "reserved_ips")]);
   return [
-    checkFirstDroplets({ managers, droplets }, machines.length, account.droplet_limit),
+    checkNewClusterFits({ managers, droplets }, machines.length, account.droplet_limit),
     ...(account.reserved_ip_limit === undefined
       ? []
       : [checkRoom("reserved IPs", reservedIps, totalOf(addresses), account.reserved_ip_limit)]),

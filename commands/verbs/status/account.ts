@@ -1,10 +1,10 @@
 /** Detects changes made in DigitalOcean's console by comparing the account with the stack's state. */
-import { inOtherVpc, withoutTag } from "../../../components/account/checks";
+import { otherVpcProblem, removedTagMessage } from "../../../components/account/checks";
 import { outagesOf } from "../../../components/account/outages";
 import type { Problem } from "../../../components/common/problem";
 import { clusterIn, type LastCluster } from "../../../components/last-state/cluster";
 import { byUrn, LastState } from "../../../components/last-state/state";
-import { attachAgain } from "../../../components/nodes/missing-volumes";
+import { reattachAdvice } from "../../../components/nodes/missing-volumes";
 import { Api } from "../../common/api";
 import { CommandFailed } from "../../common/process";
 import type { Cluster } from "../../pulumi/cluster";
@@ -106,7 +106,7 @@ async function compareAccount(
   const nodeProblems = nodes.map(async ({ name: node, dropletId = "", droplet }): Promise<Problem[]> => {
     const problem = (what: string, todo: string) => ({ about: node, what, todo });
     if (!droplet) return [];
-    if (droplet.vpcId !== clusterVpcId) return [{ about: node, ...inOtherVpc(node) }];
+    if (droplet.vpcId !== clusterVpcId) return [{ about: node, ...otherVpcProblem(node) }];
 
     const missingVolumes = saved.savedNodes
       .get(`${name}-${node}`)
@@ -116,7 +116,7 @@ async function compareAccount(
       (missingVolumes ?? []).map(async ({ id, resource }) => {
         const volume = `the block volume ${resource.slice(name.length + 1)}`;
         return (await api.find(`volumes/${id}`, "volume"))
-          ? problem(`${volume} was detached from ${node}`, attachAgain(id, dropletId))
+          ? problem(`${volume} was detached from ${node}`, reattachAdvice(id, dropletId))
           : problem(`${volume} of ${node} was deleted`, `${REFRESH}, which explains how to get a new volume`);
       }),
     );
@@ -128,7 +128,7 @@ async function compareAccount(
     .map(node => node.name);
   const tagProblem = {
     about: "firewall",
-    what: withoutTag(String(saved.tag), untagged),
+    what: removedTagMessage(String(saved.tag), untagged),
     todo: REFRESH,
   };
 

@@ -3,7 +3,7 @@ import * as pulumi from "@pulumi/pulumi";
 import type { Reader, Report } from "../../common/reader";
 import type { Inputs } from "../commands/script";
 import type { BackupOptions } from "./args";
-import { isRecipient } from "./recipient";
+import { isAgePublicKey } from "./recipient";
 import { KEY, mustMatch, resolveStorage, stringReader } from "./storage";
 
 /** The validated backup settings, with their defaults filled in. */
@@ -59,7 +59,7 @@ export function resolveBackup(
 function checkRecipient(text: string, report: Report): void {
   if (text.includes("AGE-SECRET-KEY"))
     report("is the secret key: use the public key, `age1...`, and store the secret key elsewhere");
-  else if (!isRecipient(text))
+  else if (!isAgePublicKey(text))
     report(
       `"${text}" is not an age public key; \`age-keygen\` prints one as \`age1...\`, with 62 letters and digits`,
     );

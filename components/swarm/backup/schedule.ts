@@ -25,14 +25,14 @@ const ADVICE =
  */
 export function readSchedule(written: string, report: Report): string {
   const text = MACROS[written.trim().toLowerCase()] ?? written.trim();
-  if (CRON.test(text)) return fromCron(text, report);
+  if (CRON.test(text)) return cronToOnCalendar(text, report);
   if (!/^([\w*:,./~+ -]+|@\d+)$/.test(text)) report(`"${text}" is not a schedule. ${ADVICE}`);
   return text;
 }
 
 /** Translates a cron expression to systemd's `OnCalendar` format, or reports why that is impossible. */
-function fromCron(text: string, report: Report): string {
-  const fields = text.split(/\s+/).map(withNumbers);
+function cronToOnCalendar(text: string, report: Report): string {
+  const fields = text.split(/\s+/).map(namesToNumbers);
   const error = cronError(fields.length === 5 ? fields.join(" ") : text);
   if (error) {
     report(`${error}. ${ADVICE}`);
@@ -62,7 +62,7 @@ function fromCron(text: string, report: Report): string {
  *
  * @param position - The field's index in the expression: 3 is the month, and 4 is the day of the week.
  */
-function withNumbers(field: string, position: number): string {
+function namesToNumbers(field: string, position: number): string {
   if (field === "*/1") return "*";
   if (position < 3) return field;
 

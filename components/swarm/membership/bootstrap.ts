@@ -4,7 +4,7 @@ import type { Role } from "../../nodes/node";
 import type { SwarmContext } from "../commands/context";
 import { relayWarnings, resultOf } from "../commands/result";
 import { BOUNDS, input, type Inputs } from "../commands/script";
-import { digest, NO_SOFTWARE, poolDaemons, type SoftwareChange } from "../updates/software";
+import { digest, NO_SOFTWARE, poolDaemonHashes, type SoftwareChange } from "../updates/software";
 import { engineAddresses } from "./addresses";
 
 /**
@@ -83,7 +83,7 @@ export function bootstrap(context: SwarmContext, change?: SoftwareChange): Initi
         CA_ROTATION: settings.caRotation,
         UNLOCK_ROTATION: settings.unlockKeyRotation,
         DAEMON: digest(software.DAEMON),
-        ...poolDaemons(softwareByPool),
+        ...poolDaemonHashes(softwareByPool),
         MAINTENANCE: software.MAINTENANCE,
       } satisfies Inputs["report-swarm"]);
 

@@ -6,7 +6,7 @@ import { known } from "../../common/run";
 import type { HostFacts, Role } from "../../nodes/node";
 import type { SwarmContext } from "../commands/context";
 import type { DockerApi } from "../docker-api/docker-api";
-import { joinsAgainFor } from "../released-states";
+import { rejoinTriggers } from "../released-states";
 import type { SoftwareChange } from "../updates/software";
 import { type Bootstrap, bootstrap } from "./bootstrap";
 import { assignToFirstManager } from "./control-endpoint";
@@ -46,7 +46,7 @@ export function joinAll(context: SwarmContext, api: DockerApi, software?: Softwa
   const { bootstrapped } = initialised;
   const { clusterId } = bootstrapped;
   const tokens = joinTokens(context, initialised);
-  const triggers = joinsAgainFor(settings, bootstrapped);
+  const triggers = rejoinTriggers(settings, bootstrapped);
 
   // Before other hosts join, the managers may be queried for an existing swarm node of that host. Skip the query for the
   // first manager. Either it initialised the swarm and is a member already, or it is a replacement host.

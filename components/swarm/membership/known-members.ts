@@ -54,15 +54,15 @@ export function knownMembers(
     { dependsOn: joined },
   );
 
-  const list = pulumi.all([resultOf(query, "list of nodes"), query.stdout.apply(pathsIn)]);
+  const list = pulumi.all([resultOf(query, "list of nodes"), query.stdout.apply(parseDataPaths)]);
   return ({ name, host }) =>
     pulumi
       .all([list, host])
-      .apply(([[text, paths], { hostname }]) => ({ KNOWN: knownOf(text, hostname, name), ...paths }));
+      .apply(([[text, paths], { hostname }]) => ({ KNOWN: matchingNodesText(text, hostname, name), ...paths }));
 }
 
 /** Extracts the host paths in which services store data from the output of `members.py`. */
-function pathsIn(stdout: string): Pick<Membership, "PATHS"> {
+function parseDataPaths(stdout: string): Pick<Membership, "PATHS"> {
   const [line] = /\{"paths".*\}$/m.exec(stdout) ?? [];
   return line ? { PATHS: (JSON.parse(line) as { paths: string[] }).paths.join("\n") } : {};
 }
@@ -80,7 +80,7 @@ interface ListedNode {
  * Finds the nodes in the output of `members.py` that match a host's hostname or name label. Returns them as `ID:ROLE ...`,
  * or the string `nothing` if none match.
  */
-export function knownOf(list: string, hostname: string, name: string): string {
+export function matchingNodesText(list: string, hostname: string, name: string): string {
   const matches = (JSON.parse(list) as ListedNode[])
     .filter(listed => listed.hostname === hostname || listed.name === name)
     .map(({ id, role }) => `${id}:${role}`);

@@ -5,7 +5,7 @@ import { map } from "../../common/reader";
 import type { NodeOutput, Role } from "../../nodes/node";
 import type { SwarmContext } from "../commands/context";
 import { BOUNDS, input, type Inputs, type RosterEntry, type SwarmWide } from "../commands/script";
-import { sentBefore } from "../released-states";
+import { reusableLegacyStdin } from "../released-states";
 import type { SwarmSettings } from "../resolve";
 import type { Member } from "./join";
 
@@ -28,7 +28,7 @@ export function reconcilePool(
 ): remote.Command {
   const { settings } = context;
   const swarmSettings =
-    role === "manager" ? map(settings.externalCas, urls => swarmWide(settings, urls)) : {};
+    role === "manager" ? map(settings.externalCas, urls => swarmWideParameters(settings, urls)) : {};
   const roster = members.map(({ node: { name, labels, availability, formerName }, id }) =>
     pulumi.output({ name, labels, availability, id, former_name: formerName }),
   );
@@ -49,7 +49,7 @@ export function reconcilePool(
 
   const stdin = parameters.apply(async values => {
     const last = await context.last;
-    return sentBefore(last.sentTo(name), last.savedSettings(`${name}-pool`), values) ?? input(values);
+    return reusableLegacyStdin(last.sentTo(name), last.savedSettings(`${name}-pool`), values) ?? input(values);
   });
 
   return context.apply(
@@ -91,7 +91,7 @@ function usesAdvertisedDataPath({ advertise, dataPath = advertise }: SwarmSettin
 /**
  * Returns the swarm-wide settings that can be changed on a running swarm, in the format that `reconcile-pool.py` expects.
  */
-function swarmWide(settings: SwarmSettings, externalCas: readonly string[]): SwarmWide {
+function swarmWideParameters(settings: SwarmSettings, externalCas: readonly string[]): SwarmWide {
   return {
     ...(settings.generation > 0 ? { GENERATION: settings.generation } : {}),
     CERT_HOURS: 24 * (settings.certificateDays ?? 0),

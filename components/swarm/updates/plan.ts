@@ -5,11 +5,11 @@ import { known } from "../../common/run";
 import { lastSwarm } from "../../last-state/swarm";
 import type { SwarmNode } from "../../nodes/node";
 import type { CopyOf } from "../commands/context";
-import { COPY, PLACE } from "../commands/script-copy";
+import { COPY as REMOTE_ARCHIVE_PATH, VERSION_FOLDER } from "../commands/script-archive";
 import type { ResolvedSwarmArgs } from "../resolved";
 import { type PlannedSetting, planSetting } from "./node-settings";
-import { changeOf, type SoftwareChange } from "./software";
-import { timersOf } from "./timers";
+import { saveSoftwareChange, type SoftwareChange } from "./software";
+import { timerSettings } from "./timers";
 
 /** The changes that this `pulumi up` makes to running hosts. */
 export interface UpdatePlan {
@@ -33,8 +33,8 @@ export function planUpdates(
   parent: pulumi.Resource,
 ): UpdatePlan {
   const last = lastSwarm(namePrefix);
-  const software = changeOf(namePrefix, args, last, parent);
-  const timers = timersOf(namePrefix, args, parent).map(timer => planSetting(timer, args, last, parent));
+  const software = saveSoftwareChange(namePrefix, args, last, parent);
+  const timers = timerSettings(namePrefix, args, parent).map(timer => planSetting(timer, args, last, parent));
   const rejoinTrigger = `${args.settings.generation} ${args.settings.reconcile}`;
   // The scripts are stored in the SSH user's home folder, so a different user needs a new copy.
   const userTrigger = args.ssh.user === "root" ? [] : [args.ssh.user];
@@ -42,14 +42,11 @@ export function planUpdates(
   const softwareTrigger = id ? [id] : [];
 
   // A worker keeps its older scripts unless it must join again, update its software or change a timer.
-  const copyToWorkerIfNeeded = async (
-    node: SwarmNode,
-    copy: () => pulumi.Resource[],
-  ): Promise<pulumi.Resource[]> => {
+  const workerNeedsUpload = async (node: SwarmNode): Promise<boolean> => {
     const { join, copiedTo, updatedFor } = (await last).node(node.name);
 
     // A new worker needs the upload. An existing upload of the current scripts stays registered.
-    if (!join || copiedTo === COPY) return copy();
+    if (!join || copiedTo === REMOTE_ARCHIVE_PATH) return true;
 
     const timerCommands = await Promise.all(
       timers.map(async ({ neededCommands }) => neededCommands.get(node)),
@@ -57,15 +54,17 @@ export function planUpdates(
     const isJoined = join.identity === (await known(node.identity)) && join.rejoinTrigger === rejoinTrigger;
     const isUpdated =
       !id || (await known(isApplied)) === true || updatedFor.includes((await known(id)) ?? "");
-    return isJoined && isUpdated && !timerCommands.some(command => command?.runs) ? [] : copy();
+    return !isJoined || !isUpdated || timerCommands.some(command => command?.runs);
   };
-  const copyOf: CopyOf = (node, copy) =>
+  // `upload` registers an upload that is repeated when a trigger changes. Each version of the scripts has a different
+  // `VERSION_FOLDER`, so managers get every version.
+  const copyOf: CopyOf = (node, upload) =>
     node.role === "manager"
-      ? pulumi.output([copy([node.identity, rejoinTrigger, PLACE, ...userTrigger])])
+      ? pulumi.output([upload([node.identity, rejoinTrigger, VERSION_FOLDER, ...userTrigger])])
       : pulumi.output(
-          copyToWorkerIfNeeded(node, () => [
-            copy([node.identity, rejoinTrigger, ...softwareTrigger, ...userTrigger]),
-          ]),
+          workerNeedsUpload(node).then(isNeeded =>
+            isNeeded ? [upload([node.identity, rejoinTrigger, ...softwareTrigger, ...userTrigger])] : [],
+          ),
         );
   return { software, timers, copyOf };
 }

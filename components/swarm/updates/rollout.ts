@@ -7,7 +7,7 @@ import { relayWarnings } from "../commands/result";
 import { BOUNDS, input, type Inputs } from "../commands/script";
 import type { Member } from "../membership/join";
 import type { Pool } from "../membership/reconcile-pool";
-import { digest, NO_SOFTWARE, poolDaemons, type SoftwareChange, softwareText } from "./software";
+import { digest, NO_SOFTWARE, poolDaemonHashes, type SoftwareChange, softwareText } from "./software";
 
 /** Time to fetch and install packages, and for the engine to start. */
 const UPDATE_SECONDS = 1200;
@@ -43,14 +43,14 @@ export function rollOut(context: SwarmContext, rollout: Rollout): void {
   const { pools, parallel, unlockKey } = rollout;
   let dependencies: readonly pulumi.Resource[] = [reactivateOnDelete(context, rollout)];
   for (const batch of batches(pools, parallel)) {
-    const drained = drain(context, rollout, batch, dependencies);
+    const drained = drainBatch(context, rollout, batch, dependencies);
     dependencies = batch.map(member => updateHost(context, rollout, member, drained));
     const [manager] = batch;
     if (unlockKey && manager?.node.role === "manager")
       dependencies = [unlockManager(context, rollout, manager, unlockKey, dependencies)];
   }
 
-  drain(context, rollout, [], dependencies);
+  drainBatch(context, rollout, [], dependencies);
 }
 
 /**
@@ -69,7 +69,7 @@ function reactivateOnDelete(context: SwarmContext, { clusterId, after }: Rollout
 }
 
 /** Reactivates the previous batch of nodes, and drains this batch. An empty batch finishes the rollout. */
-function drain(
+function drainBatch(
   context: SwarmContext,
   rollout: Rollout,
   batch: readonly Member[],
@@ -77,7 +77,7 @@ function drain(
 ): remote.Command {
   const [first] = batch;
   const name = first ? `${first.node.name}-rollout` : "rollout-end";
-  const command = updateCommand(context, rollout, after, {
+  const command = createRolloutCommand(context, rollout, after, {
     name,
     ...rolloutScript(context, rollout.clusterId, batch, rollout.change),
     triggers: [batch.map(({ node }) => node.name).join(" ")],
@@ -109,7 +109,7 @@ function rolloutScript(
         input({
           CLUSTER,
           POOL: pool,
-          ...poolDaemons(softwareByPool),
+          ...poolDaemonHashes(softwareByPool),
           VERSION: softwareByPool[pool]?.DOCKER_VERSION ?? DOCKER_VERSION,
           DAEMON: digest(DAEMON),
           MAINTENANCE,
@@ -134,7 +134,7 @@ function updateHost(
   drained: pulumi.Resource,
 ): remote.Command {
   const name = `${node.name}-update`;
-  const command = updateCommand(context, rollout, [drained], {
+  const command = createRolloutCommand(context, rollout, [drained], {
     name,
     script: "update-host",
     about: node.name,
@@ -173,7 +173,7 @@ function unlockManager(
       } satisfies Inputs["unlock"]),
     );
 
-  return updateCommand(context, rollout, after, {
+  return createRolloutCommand(context, rollout, after, {
     name: `${node.name}-unlock`,
     script: "unlock",
     about: node.name,
@@ -188,7 +188,7 @@ function unlockManager(
  * Creates a Command that runs its script whenever the desired Docker version, daemon settings or `maintenance` value
  * changes. The script is skipped if the hosts are already up to date, as in a new cluster, whose hosts are set up at boot.
  */
-function updateCommand(
+function createRolloutCommand(
   context: SwarmContext,
   { change }: Rollout,
   after: readonly pulumi.Resource[],

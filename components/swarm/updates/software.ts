@@ -7,7 +7,7 @@ import type { LastSwarm } from "../../last-state/swarm";
 import type { Daemon } from "../../nodes/daemon";
 import { saveSettings } from "../commands/context";
 import type { Inputs } from "../commands/script";
-import { cameWithDaemon } from "../released-states";
+import { gotDaemonSettingsAtBoot } from "../released-states";
 import type { ResolvedSwarmArgs, RolloutSettings } from "../resolved";
 
 /** The desired software of running hosts, in the format that the `update-host` script expects. */
@@ -36,7 +36,7 @@ export const NO_SOFTWARE: Software = {
  * Returns the software change that the program requests, and saves it in Pulumi's state. Returns `undefined` if none is
  * requested.
  */
-export function changeOf(
+export function saveSoftwareChange(
   namePrefix: string,
   { rollout: settings, nodes }: ResolvedSwarmArgs,
   last: Promise<LastSwarm>,
@@ -44,10 +44,10 @@ export function changeOf(
 ): SoftwareChange | undefined {
   if (!settings) return undefined;
 
-  const wanted = softwareOf(settings);
+  const wanted = desiredSoftware(settings);
   const pools = Object.entries(settings.pools).map(
     ([pool, { dockerVersion, daemon }]) =>
-      [pool, softwareOf({ ...settings, dockerVersion, daemon })] as const,
+      [pool, desiredSoftware({ ...settings, dockerVersion, daemon })] as const,
   );
   if (requestsNoChange(wanted) && pools.every(([, poolSoftware]) => requestsNoChange(poolSoftware)))
     return undefined;
@@ -63,7 +63,7 @@ export function changeOf(
     .apply(
       async software =>
         pools.length === 0 &&
-        cameWithDaemon(await last, firstManager, softwareText({ ...software, DAEMON: "" })),
+        gotDaemonSettingsAtBoot(await last, firstManager, softwareText({ ...software, DAEMON: "" })),
     );
 
   return {
@@ -75,7 +75,7 @@ export function changeOf(
 }
 
 /** Returns the software that running hosts must have. */
-function softwareOf(settings: RolloutSettings): pulumi.Input<Software> {
+function desiredSoftware(settings: RolloutSettings): pulumi.Input<Software> {
   const { dockerVersion, dockerMirror, daemon, maintenance } = settings;
   return map({ dockerVersion, dockerMirror, daemon }, resolved => ({
     // Only a version number changes a running host's Docker engine. Keywords such as `any` do not.
@@ -91,7 +91,7 @@ function requestsNoChange(wanted: pulumi.Input<Software>): boolean {
 }
 
 /** For each pool that has its own software settings, returns a hash of its daemon.json settings, as script input. */
-export function poolDaemons(
+export function poolDaemonHashes(
   pools: Readonly<Record<string, Software>>,
 ): Pick<Inputs["rollout"], "POOL_DAEMONS"> {
   const digests = Object.entries(pools).map(([pool, { DAEMON }]) => [pool, digest(DAEMON)] as const);

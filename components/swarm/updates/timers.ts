@@ -17,7 +17,7 @@ const OFF = "off";
  * applied. Alerts come last, so that a new cluster reports no success while it cannot access its backup
  * bucket.
  */
-export function timersOf(
+export function timerSettings(
   namePrefix: string,
   args: ResolvedSwarmArgs,
   parent: pulumi.Resource,
@@ -32,17 +32,17 @@ export function timersOf(
     : input({ SCHEDULE: "", SETTINGS: "" } satisfies Inputs["volume-backups"]);
 
   return [
-    ...imageCleanupOf(args),
-    imageStoreOf(args),
-    logRetentionOf(args),
+    ...imageCleanupSettings(args),
+    imageStoreSetting(args),
+    logRetentionSetting(args),
     {
       argument: "volumeBackups",
       script: "volume-backups",
       stdin: () => backups,
-      version: volumeBackups ? versionOf(args, volumeBackups) : OFF,
+      version: volumeBackups ? settingHash(args, volumeBackups) : OFF,
       initial: () => OFF,
     },
-    alertsOf(args),
+    alertsSetting(args),
   ];
 }
 
@@ -50,7 +50,7 @@ export function timersOf(
  * Describes how `alerts` is applied to the nodes. Only managers get the ping URL, and only the first manager
  * gets the addresses and stacks to monitor.
  */
-function alertsOf(args: ResolvedSwarmArgs): NodeSetting {
+function alertsSetting(args: ResolvedSwarmArgs): NodeSetting {
   const { alertUrl, settings, nodes, cluster, controlAddress } = args;
   const firstManager = nodes.find(({ role }) => role === "manager");
   const stdin = (URL = "", SET_UP = "") =>
@@ -74,13 +74,13 @@ function alertsOf(args: ResolvedSwarmArgs): NodeSetting {
         );
       });
     },
-    version: alertSettings ? versionOf(args, alertSettings) : OFF,
+    version: alertSettings ? settingHash(args, alertSettings) : OFF,
     initial: () => OFF,
   };
 }
 
 /** Returns a hash of secret values, keyed with the SSH key. It also changes with the scripts, and when the nodes rejoin. */
-function versionOf(
+function settingHash(
   { ssh, settings }: ResolvedSwarmArgs,
   values: pulumi.Input<unknown>,
 ): pulumi.Output<string> {
@@ -96,7 +96,7 @@ function versionOf(
  * Describes how `imageStore` is applied to the nodes. While the store is on, each new version of the scripts
  * applies the setting again.
  */
-function imageStoreOf({ settings }: ResolvedSwarmArgs): NodeSetting {
+function imageStoreSetting({ settings }: ResolvedSwarmArgs): NodeSetting {
   const { store: STORE_PORT = 0 } = settings.ports;
   return {
     argument: "imageStore",
@@ -111,7 +111,7 @@ function imageStoreOf({ settings }: ResolvedSwarmArgs): NodeSetting {
 }
 
 /** Describes how `logRetention` is applied to the nodes. The script runs again whenever `version` changes. */
-function logRetentionOf({ logDays = 0 }: ResolvedSwarmArgs): NodeSetting {
+function logRetentionSetting({ logDays = 0 }: ResolvedSwarmArgs): NodeSetting {
   return {
     argument: "logRetention",
     script: "log-retention",
@@ -125,7 +125,7 @@ function logRetentionOf({ logDays = 0 }: ResolvedSwarmArgs): NodeSetting {
  * Describes how `imageCleanup` is applied to the nodes, or returns an empty list if the argument is not set.
  * A node gets the current number of days when it joins, so the script runs only after that number changes.
  */
-function imageCleanupOf({ imageCleanup, ssh }: ResolvedSwarmArgs): NodeSetting[] {
+function imageCleanupSettings({ imageCleanup, ssh }: ResolvedSwarmArgs): NodeSetting[] {
   if (!imageCleanup) return [];
 
   const { days, isDefault } = imageCleanup;
