@@ -4,7 +4,7 @@ import { isDeepStrictEqual } from "node:util";
 import { isEnvFile } from "../../components/stack/compose/load/env-file";
 import type { Place } from "../../components/stack/variable-sources";
 import { CommandFailed } from "../common/process";
-import { isMounted, isParsed, whyUnfit, withValueAt } from "./places";
+import { isMounted, isParsed, whyFileCannotStore, withValueAt } from "./places";
 import type { Entry, Values } from "./values";
 
 /** The variable to change. Without `services`, the change applies to every service that has the variable. */
@@ -18,6 +18,7 @@ export function entriesOf(values: Values, { name, services }: Target): Entry[] {
   return values.named(name).filter(entry => {
     if (!services) return true;
     const users = values.servicesOf(entry);
+    // An entry that no service uses matches only an empty list of services.
     return users.length > 0 ? users.every(user => services.includes(user)) : services.length === 0;
   });
 }
@@ -45,11 +46,11 @@ export function setValue(start: Values, target: Target, value: string): Values {
   const receiversWithoutValue = (values: Values) =>
     receivers.filter(service => values.find({ name, service })?.value !== value);
 
-  const keepsOtherServices = (values: Values) => keepsValues(start, values, name, receivers);
+  const keepsOtherServices = (values: Values) => isUnchangedExceptFor(start, values, name, receivers);
 
   // Edit the existing definitions, where that affects no other service or variable.
   let values = start;
-  for (const place of placesOf(start, entries)) {
+  for (const place of placesToEdit(start, entries)) {
     const changed = withValueAt(values, place, value);
     // In `DB_PASS: ${PASSWORD}`, the variable may have further uses.
     if (keepsOtherServices(changed) && (place.name === name || values.isEquivalent(changed, name)))
@@ -58,7 +59,7 @@ export function setValue(start: Values, target: Target, value: string): Values {
 
   // A new name goes into a stored env file that exactly its services read.
   for (const file of start.named(name).length === 0 ? storedEnvFiles(start) : []) {
-    const changed = whyUnfit(value, file, values)
+    const changed = whyFileCannotStore(value, file, values)
       ? values
       : withValueAt(values, { kind: "line", file, name }, value);
     if (keepsOtherServices(changed) && receiversWithoutValue(changed).length === 0) return changed;
@@ -68,12 +69,13 @@ export function setValue(start: Values, target: Target, value: string): Values {
   for (const service of receiversWithoutValue(values))
     values = withValueAt(values, { kind: "environment", service, name }, value);
 
-  if (entries.some(entry => (values.find(entry)?.value ?? value) !== value))
+  const hasOldValueLeft = entries.some(entry => (values.find(entry)?.value ?? value) !== value);
+  if (hasOldValueLeft)
     throw new CommandFailed(
       `\${${name}} cannot change unless ${name} also changes for other services. Name those services too`,
     );
   refuseSharedVariable(start, values, target);
-  return receivers.length > 0 ? withoutOldCopies(values, name, entries, value) : values;
+  return receivers.length > 0 ? withoutStaleDefinitions(values, name, entries, value) : values;
 }
 
 /**
@@ -89,10 +91,8 @@ function refuseSharedVariable(start: Values, changed: Values, { name, services }
   const isVariableTargeted = services.some(
     service => users.includes(service) && !start.find({ name, service }),
   );
-  if (
-    otherServices.length > 0 &&
-    (isVariableTargeted || changed.merged.lookUp(name) !== start.merged.lookUp(name))
-  )
+  const hasValueChanged = () => changed.merged.lookUp(name) !== start.merged.lookUp(name);
+  if (otherServices.length > 0 && (isVariableTargeted || hasValueChanged()))
     throw new CommandFailed(
       `\${${name}} is also used by ${otherServices.join(", ")}, and has one value for all services. Name those services too`,
     );
@@ -102,7 +102,7 @@ function refuseSharedVariable(start: Values, changed: Values, { name, services }
  * Removes the unused definitions of a variable, and the stored lines that still have its replaced value,
  * which may have leaked. A definition stays if its removal would affect a service.
  */
-function withoutOldCopies(start: Values, name: string, replaced: readonly Entry[], value: string): Values {
+function withoutStaleDefinitions(start: Values, name: string, replaced: readonly Entry[], value: string): Values {
   const oldValues = replaced.flatMap(entry => entry.value ?? []).filter(other => other !== value);
   const places: Place[] = [
     ...start
@@ -151,6 +151,7 @@ export function unsetValue(start: Values, target: Target): Values {
     triedPlaces.push(place);
 
     const changed = withValueAt(values, place, undefined);
+    // In `DB_PASS: ${PASSWORD}`, remove PASSWORD only if nothing else depends on it.
     if (place.name === name || values.changedServices(changed, name).length === 0) values = changed;
   }
 
@@ -168,7 +169,7 @@ export function unsetValue(start: Values, target: Target): Values {
 }
 
 /** Returns whether a variable is unchanged for all services that are not in `except`. */
-const keepsValues = (before: Values, after: Values, name: string, except: readonly string[]): boolean =>
+const isUnchangedExceptFor = (before: Values, after: Values, name: string, except: readonly string[]): boolean =>
   before.services.every(
     service =>
       except.includes(service) ||
@@ -184,7 +185,7 @@ const storedEnvFiles = (values: Values): string[] =>
  * Returns the places to edit in order to change these entries. The places include lines of mounted env
  * files, because an application may prefer such a file to its environment.
  */
-function placesOf(values: Values, entries: readonly Entry[]): Place[] {
+function placesToEdit(values: Values, entries: readonly Entry[]): Place[] {
   const places = entries.flatMap(({ name, service = "", source, variable }): Place[] => [
     ...(source.place ? [source.place] : variable ? [{ kind: "variable" as const, name: variable }] : []),
     ...values

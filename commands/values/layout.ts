@@ -1,7 +1,7 @@
 /** Decides how the configuration stores a stack's values. Nothing here changes what a service gets. */
 import { joinLines } from "../../components/stack/compose/load/lines-by-name";
 import { isTree, mapValues } from "../../components/stack/compose/tree";
-import { isMounted, isParsed, isRaw, parsedLines, whyUnfit, withLine, withValueAt } from "./places";
+import { isMounted, isParsed, isRaw, parsedLines, whyFileCannotStore, withLine, withValueAt } from "./places";
 import type { Values } from "./values";
 
 /**
@@ -21,7 +21,7 @@ export function withSingleDefinitions(start: Values): Values {
     if (lines.length === 0) continue;
 
     const withValueInLine = (line: (typeof lines)[0]) =>
-      whyUnfit(value, line.file, values) ? values : withValueAt(values, line, value);
+      whyFileCannotStore(value, line.file, values) ? values : withValueAt(values, line, value);
 
     // If only one file defines the name, try to move the value into that file.
     const [firstLine, secondLine] = lines;

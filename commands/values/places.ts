@@ -108,7 +108,7 @@ function editMounted(text: string, name: string, valueText: string | undefined):
 }
 
 /** Returns why a value cannot be written into a stored env file, or `undefined` if it can. */
-export function whyUnfit(value: string, file: string, values: Values): string | undefined {
+export function whyFileCannotStore(value: string, file: string, values: Values): string | undefined {
   if (isRaw(file, values))
     return /[\r\n]/.test(value)
       ? `the stored ${file} has \`format: raw\`, which allows no line break in a value`
@@ -125,7 +125,7 @@ export function whyUnfit(value: string, file: string, values: Values): string | 
  * @throws CommandFailed if the file cannot represent the value.
  */
 function quoteForFile(value: string, file: string, values: Values): string {
-  const reason = whyUnfit(value, file, values);
+  const reason = whyFileCannotStore(value, file, values);
   if (reason)
     throw new CommandFailed(
       `${reason}. To pass this value as an environment variable, run \`env unset\` for the variable first`,

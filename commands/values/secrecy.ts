@@ -15,7 +15,8 @@ export function isSecret(name: string, value: string, names: readonly string[]):
   const isAddress = ADDRESS_VARIABLE.test(name) && isHostName(value.replaceAll(/^https?:\/\/|\/$/g, ""));
   const isCommon =
     /^(true|false|yes|no|on|off|prod|production|[\d.]{1,5})$/i.test(value) || names.includes(value);
-  return value !== "" && !(isOptional(name) && (isAddress || isCommon));
+  const hasSensitiveName = !isOptional(name);
+  return value !== "" && (hasSensitiveName || !(isAddress || isCommon));
 }
 
 /** Returns whether a variable's name allows storing its value unencrypted, as a build argument requires. */

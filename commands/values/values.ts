@@ -52,8 +52,8 @@ export class Values {
     this.merged = merged;
     this.origins = new VariableSources(sources);
 
-    const ofServices = this.services.flatMap(service => this.entriesOf(service));
-    this.entries = [...ofServices, ...this.variablesBeside(ofServices)];
+    const serviceEntries = this.services.flatMap(service => this.entriesOf(service));
+    this.entries = [...serviceEntries, ...this.stackVariableEntries(serviceEntries)];
     this.entriesByName = byName(this.entries);
   }
 
@@ -81,7 +81,7 @@ export class Values {
     if (service !== undefined) return [service];
     if (!this.merged.used.has(name)) return [];
 
-    this.users ??= this.directUsers();
+    this.users ??= this.servicesByDirectVariable();
     const users =
       this.users.get(name) ??
       this.changedServices(this.with({ variables: { ...this.sources.variables, [name]: `${value}1` } }));
@@ -112,7 +112,7 @@ export class Values {
   /** Returns the services that would get other values or settings. @param ignored - A name whose value may differ. */
   public changedServices(other: Values, ignored?: string): string[] {
     return [...new Set([...this.services, ...other.services])].filter(
-      service => !isDeepStrictEqual(this.effectOn(service, ignored), other.effectOn(service, ignored)),
+      service => !isDeepStrictEqual(this.deployedSettingsOf(service, ignored), other.deployedSettingsOf(service, ignored)),
     );
   }
 
@@ -144,7 +144,7 @@ export class Values {
    * Maps variables to the services whose environments refer to them. Leaves out the variables that are also
    * used elsewhere, for which `servicesOf` must parse the stack again.
    */
-  private directUsers(): Map<string, string[]> {
+  private servicesByDirectVariable(): Map<string, string[]> {
     const uses = this.entries.flatMap(({ name, service }) => {
       if (service === undefined) return [];
       const { source, references } = this.origins.definitionOf(service, name);
@@ -166,7 +166,7 @@ export class Values {
    * Returns everything that a service is deployed with, for comparisons.
    * @param ignored - A variable to leave out.
    */
-  private effectOn(service: string, ignored?: string): unknown {
+  private deployedSettingsOf(service: string, ignored?: string): unknown {
     const { file, builds, contents, release } = this.compose;
     const settings = getOwnProperty(file.services, service);
     const values = this.entries.filter(entry => entry.service === service && entry.name !== ignored);
@@ -227,7 +227,7 @@ export class Values {
    * Returns an entry for each stack variable that the services' `entries` do not already show, or that is
    * also used outside a service's environment.
    */
-  private variablesBeside(entries: readonly Entry[]): Entry[] {
+  private stackVariableEntries(entries: readonly Entry[]): Entry[] {
     const { disk, lookUp } = this.merged;
     // `merged.used` also has the text after each "$" in an env file, which may be part of a password.
     const { used, files } = loadSources(this.sources, new ErrorCollector());

@@ -169,8 +169,8 @@ class Reading {
         );
       }
       case "names": {
-        const isNamed = isObject(given) && (each.kind !== "keys" || Object.values(given).every(isObject));
-        return orReport(isNamed ? this.named(given, each, path) : undefined, "a map from names to values");
+        const isValidMap = isObject(given) && (each.kind !== "keys" || Object.values(given).every(isObject));
+        return orReport(isValidMap ? this.named(given, each, path) : undefined, "a map from names to values");
       }
       case "keys":
         return orReport(
@@ -221,10 +221,10 @@ class Reading {
  * another file (`--config-file`), and is not an error.
  */
 function isChangedByYaml(spelling: string, given: unknown, read: string): boolean {
-  const isKept = String(Number(spelling)) === spelling || spelling === "true" || spelling === "false";
-  const isConverted =
+  const isPreservedByYaml = String(Number(spelling)) === spelling || spelling === "true" || spelling === "false";
+  const looksConverted =
     typeof given !== "string" || /^([-+.\de]+|true|false|\d{4}-\d\d-\d\d[T ].*)$/.test(given);
-  return spelling !== read && !isKept && isConverted;
+  return spelling !== read && !isPreservedByYaml && looksConverted;
 }
 
 /** Formats a value of the wrong type for an error message. The items of a list are not shown, as they may be secret. */

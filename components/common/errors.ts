@@ -53,6 +53,7 @@ export function raise(errorPrefix: string, errors: readonly ValidationError[]): 
 /** Returns an error's message as a single line. The error may come from Pulumi's engine, a provider or a subprocess. */
 export function reasonOf(error: unknown): string {
   const { stderr = "", message = String(error) } = error as { stderr?: string; message?: string };
+  // Drop the prefix with which Pulumi wraps the cause.
   return (stderr || message)
     .replace(/^.*(?:returned an error:|\b1 error occurred:\s*\*) /s, "")
     .replaceAll(/\s+/g, " ")

@@ -27,7 +27,8 @@ export function orLastValue<T>(
   if (pulumi.runtime.isDryRun()) return output;
 
   const choose = async (): Promise<unknown> => {
-    if (await known(output.apply(() => true))) return output;
+    const isKnown = await known(output.apply(() => true));
+    if (isKnown) return output;
     const lastValue = await (typeof last === "function" ? last() : last);
     if (lastValue === undefined) return output;
     return (await pulumi.isSecret(output)) ? pulumi.secret(lastValue) : lastValue;

@@ -8,23 +8,23 @@ export const SYNONYMS: ReadonlyMap<string, string> = new Map([["protect", "delet
  */
 export function isTypoOf(key: string, known: string): boolean {
   const plain = (word: string) => word.replaceAll(/[-_]/g, "").toLowerCase();
-  return differsBy(Math.min(2, Math.floor(known.length / 4)), plain(key), plain(known));
+  return differsByAtMost(Math.min(2, Math.floor(known.length / 4)), plain(key), plain(known));
 }
 
 /**
  * Returns whether two words differ by at most `most` missing, added or wrong letters. Two swapped adjacent letters do
  * not count as a difference.
  */
-function differsBy(most: number, word: string, other: string): boolean {
+function differsByAtMost(most: number, word: string, other: string): boolean {
   if (word === other) return true;
   const [a, b] = word;
   const [x, y] = other;
-  if (a === x) return differsBy(most, word.slice(1), other.slice(1));
-  if (a === y && b === x && differsBy(most, word.slice(2), other.slice(2))) return true;
+  if (a === x) return differsByAtMost(most, word.slice(1), other.slice(1));
+  if (a === y && b === x && differsByAtMost(most, word.slice(2), other.slice(2))) return true;
   if (most === 0) return false;
   return (
-    differsBy(most - 1, word.slice(1), other) ||
-    differsBy(most - 1, word, other.slice(1)) ||
-    differsBy(most - 1, word.slice(1), other.slice(1))
+    differsByAtMost(most - 1, word.slice(1), other) ||
+    differsByAtMost(most - 1, word, other.slice(1)) ||
+    differsByAtMost(most - 1, word.slice(1), other.slice(1))
   );
 }

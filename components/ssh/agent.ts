@@ -8,7 +8,7 @@ const TIMEOUT_MS = 30_000;
  * A script that connects to a socket and prints any error. It runs in a child process, because a constructor cannot
  * await the connection.
  */
-const DIAL = `require("node:net").connect(process.argv[1])
+const CONNECT_SCRIPT = `require("node:net").connect(process.argv[1])
   .on("connect", () => process.exit(0))
   .on("error", error => process.stdout.write(String(error.code)));`;
 const errorsBySocket = new Map<string, ValidationError[]>();
@@ -20,7 +20,7 @@ const errorsBySocket = new Map<string, ValidationError[]>();
  *
  * @param socket - Path of the agent's socket.
  */
-export function deadAgent(socket = process.env.SSH_AUTH_SOCK): ValidationError[] {
+export function sshAgentErrors(socket = process.env.SSH_AUTH_SOCK): ValidationError[] {
   if (!socket) return [];
   const errors = errorsBySocket.get(socket) ?? checkAgent(socket);
   errorsBySocket.set(socket, errors);
@@ -29,7 +29,7 @@ export function deadAgent(socket = process.env.SSH_AUTH_SOCK): ValidationError[]
 
 /** Connects to an SSH agent's socket, and returns a validation error if that fails. */
 function checkAgent(socket: string): ValidationError[] {
-  const { stdout, error } = spawnSync(process.execPath, ["-e", DIAL, socket], {
+  const { stdout, error } = spawnSync(process.execPath, ["-e", CONNECT_SCRIPT, socket], {
     encoding: "utf8",
     env: {},
     timeout: TIMEOUT_MS,

@@ -7,7 +7,7 @@ import { raise } from "../common/errors";
 import { isUnitTest } from "../common/run";
 import { ifCreated } from "../common/skipped";
 import type { SshOptions } from "./args";
-import { isFingerprint, keyErrors, type KnownKeys, unknownToAccount } from "./keys";
+import { isFingerprint, keyErrors, type KnownKeys, accountKeyErrors } from "./keys";
 
 /** The private key with which this program logs in, and its fingerprint in the account. */
 export interface LoginKey {
@@ -23,7 +23,7 @@ export interface LoginKey {
 export function loginKey(name: string, ssh: SshOptions = {}, opts: { parent: pulumi.Resource }): LoginKey {
   if (ssh.privateKey === undefined) {
     const pair = new tls.PrivateKey(`${name}-ssh`, { algorithm: "ED25519" }, opts);
-    return upload(
+    return addKeyToAccount(
       name,
       ifCreated(pair, pair.publicKeyOpenssh),
       pulumi.secret(ifCreated(pair, pair.privateKeyOpenssh)),
@@ -41,14 +41,14 @@ export function loginKey(name: string, ssh: SshOptions = {}, opts: { parent: pul
 
   const secret = pulumi.secret(checked.privateKey);
   if (existingKey === undefined)
-    return upload(name, pulumi.unsecret(checked.apply(keys => keys.publicKey ?? "")), secret, opts);
+    return addKeyToAccount(name, pulumi.unsecret(checked.apply(keys => keys.publicKey ?? "")), secret, opts);
 
-  const fingerprint = pulumi.unsecret(checked.apply(keys => lookUp(name, keys, opts)));
+  const fingerprint = pulumi.unsecret(checked.apply(keys => fetchFingerprint(name, keys, opts)));
   return { privateKey: secret, fingerprint };
 }
 
 /** Adds the public key to the DigitalOcean account, and returns its fingerprint with the private key. */
-function upload(
+function addKeyToAccount(
   name: string,
   publicKey: pulumi.Output<string>,
   privateKey: pulumi.Output<string>,
@@ -63,7 +63,7 @@ function upload(
 }
 
 /** Looks up `existingKey` in the DigitalOcean account, and returns the key's fingerprint. */
-async function lookUp(name: string, keys: KnownKeys, opts: pulumi.InvokeOptions): Promise<string> {
+async function fetchFingerprint(name: string, keys: KnownKeys, opts: pulumi.InvokeOptions): Promise<string> {
   const idOrFingerprint = String(keys.existingKey);
   if (isUnitTest()) return idOrFingerprint;
 
@@ -72,6 +72,6 @@ async function lookUp(name: string, keys: KnownKeys, opts: pulumi.InvokeOptions)
     : { key: "id", values: [idOrFingerprint] };
   const { sshKeys } = await requiredQuery(digitalocean.getSshKeys({ filters: [filter] }, opts));
   const [accountKey] = sshKeys;
-  raise(`SwarmCluster "${name}"`, unknownToAccount(keys, accountKey?.publicKey));
+  raise(`SwarmCluster "${name}"`, accountKeyErrors(keys, accountKey?.publicKey));
   return accountKey?.fingerprint ?? "";
 }

@@ -1,6 +1,6 @@
 /** Refuses a machine from which `pulumi up` would create droplets and then fail to set them up. */
 import type { ValidationError } from "../common/errors";
-import { deadAgent } from "./agent";
+import { sshAgentErrors } from "./agent";
 
 /** Uploads from Windows get backslashes in their paths: https://github.com/pulumi/pulumi-command/issues/888 */
 export const WINDOWS = {
@@ -9,6 +9,6 @@ export const WINDOWS = {
 } as const;
 
 export function machineErrors(): ValidationError[] {
-  if (process.platform !== "win32") return deadAgent();
+  if (process.platform !== "win32") return sshAgentErrors();
   return [{ path: "this machine", reason: `${WINDOWS.what}. ${WINDOWS.todo}` }];
 }

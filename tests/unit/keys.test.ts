@@ -1,7 +1,7 @@
 import type * as pulumi from "@pulumi/pulumi";
 import { output } from "@pulumi/pulumi";
 
-import { keyErrors, unknownToAccount } from "../../components/ssh/keys";
+import { keyErrors, accountKeyErrors } from "../../components/ssh/keys";
 import { asText, CLUSTER, faultsOf, makeCluster, ONE_NODE } from "./cluster";
 import { UNUSABLE, USABLE } from "./key-forms";
 import { ECDSA, ED25519, OTHER } from "./key-pairs";
@@ -92,7 +92,7 @@ describe("a key of the account", () => {
 
   test("is an error if it does not exist, or does not match `privateKey`", () => {
     const keys = { existingKey: 512190, privateKey };
-    const reasons = (publicKey?: string) => unknownToAccount(keys, publicKey).map(({ reason }) => reason);
+    const reasons = (publicKey?: string) => accountKeyErrors(keys, publicKey).map(({ reason }) => reason);
     expect(reasons(publicKey)).toEqual([]);
     expect(reasons()).toEqual([
       "512190 is not a key of the account: `doctl compute ssh-key list` lists the account's keys",

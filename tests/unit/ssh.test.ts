@@ -10,7 +10,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { checkMachine } from "../../commands/verbs/doctor/machine";
 import { SwarmCluster } from "../../components";
 import { ALLOW_ACCESS } from "../../components/common/advice";
-import { deadAgent } from "../../components/ssh/agent";
+import { sshAgentErrors } from "../../components/ssh/agent";
 import { adviceOn, dropsPackets, publicAddresses, SilenceWatch } from "../../components/ssh/silence";
 import { CLUSTER } from "./cluster";
 import { quiet, startRecording } from "./mocks";
@@ -33,20 +33,20 @@ const fault = (socket: string, why: string) => [
 
 test.each([undefined, ""])("`SSH_AUTH_SOCK` that is %j is accepted", socket => {
   if (socket !== undefined) process.env.SSH_AUTH_SOCK = socket;
-  expect(deadAgent()).toEqual([]);
+  expect(sshAgentErrors()).toEqual([]);
 });
 
 test("an agent that answers is accepted", async () => {
   const agent = createServer().listen(at("live"));
   await once(agent, "listening");
   process.env.SSH_AUTH_SOCK = at("live");
-  expect(deadAgent()).toEqual([]);
+  expect(sshAgentErrors()).toEqual([]);
   agent.close();
 });
 
 test("an agent whose socket is gone is an error", () => {
   process.env.SSH_AUTH_SOCK = at("gone");
-  expect(deadAgent()).toEqual(fault(at("gone"), "ENOENT"));
+  expect(sshAgentErrors()).toEqual(fault(at("gone"), "ENOENT"));
 });
 
 test("an agent that was killed and has left its socket is an error", async () => {
@@ -57,12 +57,12 @@ test("an agent that was killed and has left its socket is an error", async () =>
   await once(agent.stdout, "data");
   agent.kill("SIGKILL");
   await once(agent, "exit");
-  expect(deadAgent(at("stale"))).toEqual(fault(at("stale"), "ECONNREFUSED"));
+  expect(sshAgentErrors(at("stale"))).toEqual(fault(at("stale"), "ECONNREFUSED"));
 });
 
 test("a path that is not a socket is an error", () => {
   writeFileSync(at("file"), "");
-  expect(deadAgent(at("file"))).toEqual(fault(at("file"), "ECONNREFUSED"));
+  expect(sshAgentErrors(at("file"))).toEqual(fault(at("file"), "ECONNREFUSED"));
 });
 
 test("nothing is made if the agent is gone", async () => {

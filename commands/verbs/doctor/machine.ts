@@ -2,7 +2,7 @@ import { isIP } from "node:net";
 
 import type { Check } from "../../../components/account/checks";
 import { isIn } from "../../../components/network/cidr";
-import { deadAgent } from "../../../components/ssh/agent";
+import { sshAgentErrors } from "../../../components/ssh/agent";
 import { WINDOWS } from "../../../components/ssh/machine";
 import { messageOf, run } from "../../common/process";
 
@@ -24,7 +24,7 @@ export async function checkMachine(): Promise<Check[]> {
     { what: `Node.js is ${node}`, ...(SUPPORTED_NODE.test(node) ? {} : upgradeAdvice) },
     await checkPulumi(),
     await checkProgram("OpenSSH's client", "ssh", "-V"),
-    ...deadAgent().map(({ path, reason }) => ({
+    ...sshAgentErrors().map(({ path, reason }) => ({
       what: `${path} names an SSH agent that does not answer`,
       todo: reason.slice(reason.lastIndexOf(": ") + 2),
     })),

@@ -9,6 +9,7 @@ export function* describeChanges(before: Values, after: Values): Generator<strin
   for (const { name, value, services, sources } of groupsOf(after, changed))
     yield `${name} ${value ? "has a new value" : "is now empty"} for ${services.join(", ") || "no service"} (${sources.join("; ")}).`;
 
+  // An entry without a service is a stack variable, which is removed only if `${NAME}` has no value left.
   const removed = before.entries.filter(
     entry =>
       entry.value !== undefined &&

@@ -55,6 +55,7 @@ export async function get(source: Source, name: string, options: ForServices): P
   const entries = values
     .named(name)
     .filter(entry => !services || values.servicesOf(entry).some(user => services.includes(user)));
+  // A service's value takes precedence over a stack variable of the same name.
   const serviceEntries = entries.filter(({ service }) => service !== undefined);
   const [value, differentValue] = new Set(
     (serviceEntries.length > 0 ? serviceEntries : entries).flatMap(entry => entry.value ?? []),

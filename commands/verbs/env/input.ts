@@ -16,7 +16,7 @@ import { groupsOf } from "./groups";
 export function checkName(name: string): void {
   if (!/^[a-z_][\w.-]*$/i.test(name) || name === "secure")
     throw new CommandFailed(
-      'write only a name, made of letters, digits, "_", "." and "-". `env set` asks for the value or reads it from stdin, so that the value stays out of your shell\'s history',
+      'write only a name, made of letters, digits, "_", "." and "-". The name must start with a letter or "_", and cannot be "secure". `env set` asks for the value or reads it from stdin, so that the value stays out of your shell\'s history',
     );
 }
 

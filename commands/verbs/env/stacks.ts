@@ -66,6 +66,7 @@ export class ConfiguredStack {
     const values = new Values(sources);
     loadSources(sources, errors);
 
+    // A missing env file only causes the warning below.
     const blockingErrors = errors.all.filter(
       ({ kind, file = "" }) => kind !== "missing-file" || !isParsed(file, values),
     );
@@ -109,7 +110,7 @@ export class ConfiguredStack {
     );
     const changes = Object.entries(desired)
       .flatMap(([key, tree]) =>
-        differences(
+        configChanges(
           this.settings[key],
           Object.keys(tree).length > 0 ? tree : undefined,
           `${stackPath}.${key}`,
@@ -117,7 +118,7 @@ export class ConfiguredStack {
       )
       .map(change => {
         const variable = variablesByPath.get(change.path);
-        return { ...change, isPlain: variable !== undefined && this.staysPlain(variable, values) };
+        return { ...change, isPlain: variable !== undefined && this.shouldStoreUnencrypted(variable, values) };
       });
     if (changes.length > 0) await this.config.change(changes);
     return changes;
@@ -131,8 +132,9 @@ export class ConfiguredStack {
    * Returns whether to store a variable unencrypted.
    * @throws CommandFailed if a build argument uses a secret.
    */
-  private staysPlain(name: string, values: Values): boolean {
+  private shouldStoreUnencrypted(name: string, values: Values): boolean {
     const { variables } = values.sources;
+    // A build argument uses the variable if masking the variable changes the arguments.
     const argsOf = ({ compose }: Values) => mapValues(compose.builds, ({ args }) => args);
     const isInBuildArgument = !isDeepStrictEqual(
       argsOf(values),
@@ -175,6 +177,8 @@ export class ConfiguredStack {
 export const errorLines = (errors: readonly ComposeError[]): string =>
   errors.map(({ path, reason }) => `\n  - ${path}: ${reason}`).join("");
 
+const toText = (value: unknown): string => String(value);
+
 const toStringMap = (tree: unknown): Record<string, string> =>
   Object.fromEntries(
     Object.entries(treeOf(tree))
@@ -203,14 +207,18 @@ const encodedBytes = (tree: Tree): number =>
  * Returns the changes that turn `old` into `desired` at the configuration path `at`. A change without a
  * value is a removal.
  */
-function differences(old: unknown, desired: unknown, at: string): ConfigChange[] {
+function configChanges(old: unknown, desired: unknown, at: string): ConfigChange[] {
   const added =
     desired === undefined ? [] : [...leavesOf(desired, at)].map(([path, value]) => ({ path, value }));
   if (old === undefined || old === null) return added;
   if (isTree(old) && isTree(desired))
     return Object.keys({ ...old, ...desired }).flatMap(key =>
-      differences(getOwnProperty(old, key), getOwnProperty(desired, key), pathBelow(at, key)),
+      configChanges(getOwnProperty(old, key), getOwnProperty(desired, key), pathBelow(at, key)),
     );
-  if (isTree(old) || typeof desired !== "string") return [{ path: at }, ...added];
-  return toStringMap({ old }).old === desired ? [] : added;
+  const mustRemoveOld = isTree(old) || typeof desired !== "string";
+  if (mustRemoveOld) return [{ path: at }, ...added];
+
+  // YAML may have read the old value as a number or a boolean.
+  const isUnchanged = toText(old) === desired;
+  return isUnchanged ? [] : added;
 }

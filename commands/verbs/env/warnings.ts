@@ -5,7 +5,7 @@ import type { Entry, Values } from "../../values/values";
 /** A shorter value may occur in another one by chance. */
 const MIN_REPEATED_LENGTH = 12;
 
-const inUrl = (password: string): string => `:${password}@`;
+const asUrlPassword = (password: string): string => `:${password}@`;
 const valueContains = ({ value = "" }: Entry, text: string): boolean => value.includes(text);
 /** Switches and numbers, as in `AUTH_ENABLED=true`, are equal by chance. */
 const isPassword = (name: string, value: string): boolean =>
@@ -26,10 +26,11 @@ export function warningsOf(before: Values, after: Values): string[] {
       const others = after.entries.filter(other => other.name !== name && matches(other));
       return [...new Set(others.map(other => other.name))].join(", ");
     };
-    const isDistinct = oldValue.length >= MIN_REPEATED_LENGTH && !value.includes(oldValue);
+    // A short old value could match by chance, and a part of the new value would match updated variables.
+    const canSearchForOldValue = oldValue.length >= MIN_REPEATED_LENGTH && !value.includes(oldValue);
     const hasOldValue = (other: Entry) =>
-      valueContains(other, isDistinct ? oldValue : inUrl(oldValue)) ||
-      valueContains(other, inUrl(encodeURIComponent(oldValue))) ||
+      valueContains(other, canSearchForOldValue ? oldValue : asUrlPassword(oldValue)) ||
+      valueContains(other, asUrlPassword(encodeURIComponent(oldValue))) ||
       (other.value === oldValue && isPassword(name, oldValue) && isPassword(other.name, oldValue));
 
     const staleNames = oldValue && otherNamesWhere(hasOldValue);
@@ -39,7 +40,7 @@ export function warningsOf(before: Values, after: Values): string[] {
       );
 
     const brokenUrlNames =
-      /[\s/?#@]/.test(value) && otherNamesWhere(other => valueContains(other, inUrl(value)));
+      /[\s/?#@]/.test(value) && otherNamesWhere(other => valueContains(other, asUrlPassword(value)));
     if (brokenUrlNames)
       warnings.add(
         `${name} has characters that break the URL in ${brokenUrlNames}. Choose letters and digits, or set the URL with the value percent-encoded`,

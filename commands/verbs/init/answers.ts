@@ -4,19 +4,19 @@ import type { Api } from "../../common/api";
 import { wantedOf } from "../../pulumi/wanted";
 import { checkAccount } from "../doctor/account";
 import { promptForApplication } from "./application";
-import { type Backend, currentState, promptForBackend } from "./backend";
+import { type Backend, currentBackendUrl, promptForBackend } from "./backend";
 import type { Draft } from "./draft/draft";
 import { type Suggestion, titleOf } from "./draft/suggestion";
 import { apiOf, type Droplet, promptForDroplet, promptForToken } from "./droplet";
 import { type Images, promptForImages } from "./images";
 import { type Backups, promptForAlerts, promptForBackups, promptForDeletionProtection } from "./protection";
 import { type Questions, requirePassed, say } from "./questions";
-import { unkeptData } from "./review/data";
-import { unreadEnvFiles } from "./review/env-files";
+import { dataLossWarnings } from "./review/data";
+import { unreadEnvFileWarnings } from "./review/env-files";
 import { printWarnings, type Review, review } from "./review/review";
 import { unsuitableValues } from "./review/values";
 import { checkSiteFlags, promptForSite, type Site } from "./site/site";
-import { emptyPasswords } from "./values/passwords";
+import { emptyPasswordWarnings } from "./values/passwords";
 import { promptForValues } from "./values/settings";
 
 const DEFAULT_CLUSTER = "swarm";
@@ -38,7 +38,7 @@ export interface Answers extends Review, Cluster {
 
 /** Collects and checks everything that `init` needs to write the project. */
 export async function promptForAnswers(questions: Questions): Promise<Answers> {
-  const state = await currentState(questions.flags);
+  const state = await currentBackendUrl(questions.flags);
   const reviewed = await promptForApplication(questions);
   const { name } = reviewed.draft.application;
   checkSiteFlags(questions.flags, reviewed.draft.view.compose);
@@ -84,20 +84,20 @@ async function reviewValues(
   site: Site,
   earlierWarnings: readonly Suggestion[],
 ): Promise<Review> {
-  const findWarnings = (draft: Draft) => [...unsuitableValues(draft, site), ...unreadEnvFiles(draft)];
+  const findWarnings = (draft: Draft) => [...unsuitableValues(draft, site), ...unreadEnvFileWarnings(draft)];
   const warnings = findWarnings(site.draft);
   printWarnings(warnings);
 
   const hasSample = site.draft.original().storedFiles.size > 0;
-  const isUnconfigured = site.draft.application.newFile !== undefined;
+  const isComposeGenerated = site.draft.application.newFile !== undefined;
   const shouldPrompt =
-    questions.mayChange && (warnings.length + earlierWarnings.length > 0 || hasSample || isUnconfigured);
+    questions.mayChange && (warnings.length + earlierWarnings.length > 0 || hasSample || isComposeGenerated);
   const draft = shouldPrompt ? await promptForValues(questions, site.draft) : site.draft;
   const valueWarnings = draft === site.draft ? warnings : findWarnings(draft);
   if (earlierWarnings.length === 0) return { draft, open: valueWarnings };
 
   // A value that was set meanwhile may have ended an earlier warning.
-  const remaining = [...review(draft, () => false).open, ...unkeptData(draft), ...emptyPasswords(draft)];
+  const remaining = [...review(draft, () => false).open, ...dataLossWarnings(draft), ...emptyPasswordWarnings(draft)];
   const open = earlierWarnings.filter(suggestion => remaining.map(titleOf).includes(titleOf(suggestion)));
   return { draft, open: [...open, ...valueWarnings] };
 }

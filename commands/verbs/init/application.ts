@@ -16,9 +16,9 @@ import { COMPOSE_FOLDER, LOADED_FILES, PRODUCTION } from "./guesses";
 import { displayPath, pathsIn, textOf } from "./local-files";
 import { type Questions, refuse, say, warn } from "./questions";
 import { promptForStages } from "./review/builds";
-import { unkeptData } from "./review/data";
+import { dataLossWarnings } from "./review/data";
 import { printWarnings, promptForChanges, type Review } from "./review/review";
-import { emptyPasswords, promptForPasswords } from "./values/passwords";
+import { emptyPasswordWarnings, promptForPasswords } from "./values/passwords";
 import { promptForSigningKeys } from "./values/signing-keys";
 import { promptForVariables } from "./values/variables";
 import { promptForVolumes } from "./volumes";
@@ -33,7 +33,7 @@ export async function promptForApplication(questions: Questions): Promise<Review
     flags.name !== undefined &&
     (!/^[a-z\d][\w-]{0,39}$/i.test(flags.name) || RESERVED.includes(flags.name))
   )
-    refuse(`--name: use at most 40 letters, digits, "-" and "_", and none of ${RESERVED.join(", ")}`);
+    refuse(`--name: use at most 40 letters, digits, "-" and "_", and none of ${RESERVED.join(", ")}. Start with a letter or a digit`);
 
   for (const file of flags.envFile ?? []) if (!isFile(file)) refuse(`--env-file: ${file} is not a file`);
 
@@ -54,12 +54,12 @@ export async function promptForApplication(questions: Questions): Promise<Review
     requireValid(answered);
     return answered;
   });
-  const dataWarnings = [...unkeptData(complete)];
+  const dataWarnings = [...dataLossWarnings(complete)];
   printWarnings(dataWarnings);
 
   const draft = await promptForSigningKeys(questions, await promptForPasswords(questions, complete));
   printSelection(draft);
-  return { draft, open: [...review.open, ...dataWarnings, ...emptyPasswords(draft)] };
+  return { draft, open: [...review.open, ...dataWarnings, ...emptyPasswordWarnings(draft)] };
 }
 
 /**

@@ -23,13 +23,13 @@ export interface Backend {
 }
 
 export const stackName = (typed: string): string =>
-  /^\w[\w.-]*$/.test(typed) ? typed : refuse('--stack: use only letters, digits, "-", "_" and "."');
+  /^\w[\w.-]*$/.test(typed) ? typed : refuse('--stack: use only letters, digits, "-", "_" and ".". Do not start with "-" or "."');
 
 /**
  * Returns the URL of the backend that Pulumi is logged in to. Returns `undefined` without a login, or with
  * `--state`.
  */
-export async function currentState({ state }: Flags): Promise<string | undefined> {
+export async function currentBackendUrl({ state }: Flags): Promise<string | undefined> {
   if (state !== undefined) return undefined;
   const { code, stdout, stderr } = await run("pulumi", ["whoami", "--json", "--non-interactive"]);
   if (code === 0) return (JSON.parse(stdout) as { url: string }).url;

@@ -59,6 +59,7 @@ function appendIgnoreLines(ignoreFile: string, lines: readonly string[]): void {
   if (index >= 0 && !existingLines.slice(index + 1).some(line => line.startsWith("!"))) return;
 
   const newline = oldText?.includes("\r\n") ? "\r\n" : "\n";
+  // A new file excludes itself. An existing file may lack its last line break.
   const start = oldText === undefined ? ".dockerignore\n" : /[^\n]$/.test(oldText) ? newline : "";
   appendFileSync(ignoreFile, start + lines.join(newline) + newline);
   say(`Added ${lines[0]} to ${path.relative(".", ignoreFile)}.`);

@@ -18,7 +18,7 @@ import { mayBePublic } from "../../values/secrecy";
 import type { Draft } from "./draft/draft";
 import { displayPath, samplesIn } from "./local-files";
 import { refuse } from "./questions";
-import { copyIntoImage, hasProject, mountsWithoutImage } from "./review/mounts";
+import { adviceToCopyIntoImage, hasProject, undeployableCodeMounts } from "./review/mounts";
 
 /**
  * Validates a draft as a preview would.
@@ -28,7 +28,7 @@ import { copyIntoImage, hasProject, mountsWithoutImage } from "./review/mounts";
 export function requireValid(draft: Draft, allowsUnsetVariables = false): void {
   const { compose } = draft.view;
   const mountErrors = projectMountErrors(draft);
-  const secretErrors = unsetBuildSecrets(draft);
+  const secretErrors = secretBuildArgumentErrors(draft);
   const isDuplicate = ({ service, target, variable }: ComposeError) =>
     secretErrors.some(error => error.variable === variable) ||
     mountErrors.some(error => error.service === service && error.target === target);
@@ -41,7 +41,7 @@ export function requireValid(draft: Draft, allowsUnsetVariables = false): void {
   if (errors.length === 0) errors.push(...buildErrors(draft));
 
   const blocking = errors.filter(({ kind }) => !allowsUnsetVariables || kind !== "unset-variable");
-  const lines = blocking.map(error => `\n  - ${error.path}: ${reasonOf(error, draft)}`);
+  const lines = blocking.map(error => `\n  - ${error.path}: ${errorTextWithAdvice(error, draft)}`);
   if (lines.length > 0) refuse(`fix ${draft.application.files.join(", ")}, and try again:${lines.join("")}`);
 }
 
@@ -49,7 +49,7 @@ export function requireValid(draft: Draft, allowsUnsetVariables = false): void {
  * Returns a compose error's text with advice that suits `init`. The parser's advice names arguments of the
  * stack, which does not exist yet.
  */
-function reasonOf({ kind, reason, variable, file = "" }: ComposeError, { view }: Draft): string {
+function errorTextWithAdvice({ kind, reason, variable, file = "" }: ComposeError, { view }: Draft): string {
   switch (kind) {
     case "unset-variable":
       return `the variable ${variable} has no value; add it to .env or to a file for --env-file (exported variables are not read), or write "$$" for a dollar sign`;
@@ -82,7 +82,7 @@ function projectMountErrors(draft: Draft): ComposeError[] {
       .filter(mount => isLocal(mount) && hasProject(within(draft.folder, mount.source ?? ""), draft))
       .map(mount => {
         const removal = service.build ? REMOVE_SOURCE : "Mount only the files that the service needs";
-        const advice = mountsWithoutImage(service, draft).includes(mount) ? copyIntoImage(mount) : removal;
+        const advice = undeployableCodeMounts(service, draft).includes(mount) ? adviceToCopyIntoImage(mount) : removal;
         return {
           path: `${service.keys.join(".")}.volumes`,
           reason: `${displayPathOf(mount)} cannot be mounted on a swarm. ${advice}`,
@@ -97,7 +97,7 @@ function projectMountErrors(draft: Draft): ComposeError[] {
  * Returns an error for each build argument that uses an unset variable with a secret's name. `init` would
  * encrypt that variable, and the build would then refuse it.
  */
-function unsetBuildSecrets(draft: Draft): ComposeError[] {
+function secretBuildArgumentErrors(draft: Draft): ComposeError[] {
   const unset = draft.view.compose.errors.flatMap(({ variable }) => variable ?? []);
   const buildArguments = draft.view.services.flatMap(service =>
     Object.entries(treeOf(treeOf(service.templates.build).args)).map(([name, template]) => ({
@@ -140,7 +140,7 @@ export function previewWarnings(draft: Draft, open: readonly string[]): string[]
   const { compose } = draft.values;
   const { services } = draft.view;
   // The review has named these folders, whose code belongs in an image and not in a volume.
-  const codeFolders = services.flatMap(service => mountsWithoutImage(service, draft)).map(displayPathOf);
+  const codeFolders = services.flatMap(service => undeployableCodeMounts(service, draft)).map(displayPathOf);
   const folders = Object.fromEntries(
     Object.entries(compose.folders).filter(([, folder]) => !codeFolders.includes(folder.path)),
   );

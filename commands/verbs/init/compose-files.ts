@@ -75,12 +75,12 @@ const flagsFor = (files: readonly string[]): string => files.map(file => `--comp
 
 /** Returns the repository's compose files, those nearest to its root and with the shortest names first. */
 function findFiles(): string[] {
-  const isNamed = (name: string) =>
+  const hasComposeName = (name: string) =>
     /compose|stack/.test(name) || PRODUCTION.test(name) || DEVELOPMENT.test(name);
-  const isInProject = (file: string) =>
+  const isGeneratedOverride = (file: string) =>
     file.endsWith("/compose.swarm.yaml") && existsSync(path.join(path.dirname(file), "Pulumi.yaml"));
   return pathsIn(".", 3)
-    .filter(file => /\.ya?ml$/.test(file) && isNamed(file) && !isInProject(file))
+    .filter(file => /\.ya?ml$/.test(file) && hasComposeName(file) && !isGeneratedOverride(file))
     .filter(file => /^(services:(?!\s*-)|include:)/m.test(codeOf(file)) && !file.includes("gitlab"))
     .sort((a, b) => a.split("/").length - b.split("/").length || a.length - b.length);
 }
@@ -105,22 +105,22 @@ function summarizeServices(...files: string[]) {
   const { merged } = inspectCompose({ name: "app", files, variables: {}, profiles: [] });
   const services = Object.values(merged?.written ?? {}).map(treeOf);
   const names = Object.keys(merged?.written ?? {});
-  const isUndeclared = ({ type, source }: Record<string, unknown>) =>
+  const isUndeclaredVolume = ({ type, source }: Record<string, unknown>) =>
     type === "volume" &&
     typeof source === "string" &&
     !source.includes("\0") &&
     !getOwnProperty(merged?.file.volumes, source);
 
-  const isWhole = services.every(
+  const isDeployable = services.every(
     ({ image, build, depends_on, volumes }) =>
       (image ?? build) &&
       Object.keys(treeOf(depends_on)).every(name => names.includes(name)) &&
-      !listOf(volumes).map(treeOf).some(isUndeclared),
+      !listOf(volumes).map(treeOf).some(isUndeclaredVolume),
   );
-  const withPorts = services.filter(
+  const exposedCount = services.filter(
     service => service.ports ?? service["x-ports"] ?? service.expose ?? service.labels,
   );
-  return { names, isWhole, withPorts: withPorts.length };
+  return { names, isDeployable, exposedCount: exposedCount.length };
 }
 
 /**
@@ -144,7 +144,7 @@ function baseOf(file: string, repositoryFiles: readonly string[]): string | unde
   const inBase = summarizeServices(base);
 
   // A file that cannot be deployed alone is an overlay if the candidate completes it.
-  if (!inFile.isWhole) return summarizeServices(base, file).isWhole ? base : undefined;
+  if (!inFile.isDeployable) return summarizeServices(base, file).isDeployable ? base : undefined;
 
   // A file that names the candidate already includes or extends it. Override syntax marks an overlay.
   const text = codeOf(file);
@@ -153,8 +153,8 @@ function baseOf(file: string, repositoryFiles: readonly string[]): string | unde
 
   // Otherwise an overlay adds no service, and either completes the candidate or relies on the candidate's
   // ports.
-  const changesBase = inFile.names.every(name => inBase.names.includes(name));
-  return changesBase && (!inBase.isWhole || (inBase.withPorts && !inFile.withPorts)) ? base : undefined;
+  const addsNoService = inFile.names.every(name => inBase.names.includes(name));
+  return addsNoService && (!inBase.isDeployable || (inBase.exposedCount && !inFile.exposedCount)) ? base : undefined;
 }
 
 const withBase = (file: string, repositoryFiles: readonly string[]): string[] =>
@@ -178,11 +178,11 @@ function warnOfLoneOverlay(
 function defaultFiles(proposed: string, repositoryFiles: readonly string[]): string | undefined {
   const files = withBase(proposed, repositoryFiles);
   const withOverrides = [...files, ...overridesBeside(files)];
-  const { isWhole, withPorts } = summarizeServices(...files);
-  if (!isWhole) return withOverrides.join(", ");
+  const { isDeployable, exposedCount } = summarizeServices(...files);
+  if (!isDeployable) return withOverrides.join(", ");
 
   // An override file that gives a service its only ports may be for development, or a needed part.
-  return summarizeServices(...withOverrides).withPorts > withPorts ? undefined : files.join(", ");
+  return summarizeServices(...withOverrides).exposedCount > exposedCount ? undefined : files.join(", ");
 }
 
 /**
@@ -213,7 +213,7 @@ function promptFromList(
       );
       const [first = refuse("name at least one file")] = typedFiles;
 
-      const chosen = summarizeServices(first).isWhole
+      const chosen = summarizeServices(first).isDeployable
         ? typedFiles
         : [...new Set([...withBase(first, repositoryFiles), ...typedFiles])];
       warnOfLoneOverlay(chosen, repositoryFiles);

@@ -46,10 +46,10 @@ function findBuild(includesSubfolders: boolean): Build | undefined {
   // Its context is the folder that has the files which it copies.
   const dockerfileFolder = path.dirname(dockerfile);
   const { copies = [], inputs = [] } = serviceOf(dockerfileFolder)?.stage ?? {};
-  const isComplete =
+  const hasAllSources =
     hasCode(dockerfileFolder) &&
     [...copies, ...inputs].every(({ from }) => from.includes("*") || existsSync(from));
-  return isComplete ? dockerfileFolder : { context: ".", dockerfile };
+  return hasAllSources ? dockerfileFolder : { context: ".", dockerfile };
 }
 
 /**
@@ -95,7 +95,7 @@ export async function offerComposeFile(
     );
 
   const baseFiles = extendsMainFiles ? mainFiles : [];
-  const newFile = { name, text: await composeText(questions, build, takenVolumesIn(baseFiles)) };
+  const newFile = { name, text: await promptForComposeText(questions, build, takenVolumesIn(baseFiles)) };
   say(`\n# ${name}\n${newFile.text}`);
   return { files: [...baseFiles, name], newFile };
 }
@@ -104,7 +104,7 @@ export async function offerComposeFile(
  * Prompts for the application's port, and returns a compose file with a service `web` and a volume for each
  * `VOLUME`.
  */
-async function composeText(
+async function promptForComposeText(
   questions: Questions,
   build: Build,
   takenVolumes: readonly string[],

@@ -32,7 +32,9 @@ export async function promptForImages(questions: Questions, compose: Compose): P
   const logins: Login[] = [];
   for (const image of new Set([...pushed, ...pulledImages])) {
     const imageRepository = repositoryOf(image);
-    if (imageRepository.server === DOCKER_HUB && imageRepository.path.startsWith("library/")) continue;
+    const isOfficialImage =
+      imageRepository.server === DOCKER_HUB && imageRepository.path.startsWith("library/");
+    if (isOfficialImage) continue;
 
     const existingLogin = logins.find(({ server }) => server === imageRepository.server);
     // A registry may be reachable only from the droplet.
@@ -67,7 +69,7 @@ export async function promptForImages(questions: Questions, compose: Compose): P
  */
 async function promptForRepository(questions: Questions, compose: Compose): Promise<string> {
   let name = CLUSTER_REPOSITORY;
-  if (questions.flags.repository === undefined && errorsInStore(compose).length === 0) return name;
+  if (questions.flags.repository === undefined && imageStoreErrors(compose).length === 0) return name;
 
   await questions.check(async isRepeated => {
     name = await questions.prompt({
@@ -99,13 +101,13 @@ async function promptForRepository(questions: Questions, compose: Compose): Prom
 }
 
 /** Returns the reasons why a stack cannot use the cluster's image store. */
-const errorsInStore = (compose: Compose): ValidationError[] => [
+const imageStoreErrors = (compose: Compose): ValidationError[] => [
   ...storeErrors(compose.builds),
   ...reservedPorts(compose, { store: STORE_PORT }),
 ];
 
 function requireFitForStore(compose: Compose): void {
-  const errors = errorsInStore(compose);
+  const errors = imageStoreErrors(compose);
   if (errors.length > 0) refuse(errors.map(({ path, reason }) => `${path}: ${reason}`).join("\n"));
 }
 

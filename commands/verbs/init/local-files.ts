@@ -50,7 +50,7 @@ const NOT_DEPLOYED =
   /compose|lock|(^|\/)(\.\w|(docs?|specs?|examples?|node_modules|vendor|build|dist)\/)|\.(spec|min)\./;
 
 /** Returns the source and configuration files below a folder that match an extended regular expression, in any case. */
-export function codeWith(folder: string, pattern: string): string[] {
+export function sourceFilesMatching(folder: string, pattern: string): string[] {
   const scope =
     git(folder, "rev-parse") === undefined ? ["--no-index", "--exclude-standard"] : ["--untracked"];
   return (gitFiles(folder, "grep", ...scope, "-lIiE", "-e", pattern) ?? []).filter(file => {

@@ -17,12 +17,12 @@ import {
   codeFolderOf,
   databaseFolderOf,
   dataFoldersIn,
-  hasSamePath,
-  hasShippedFiles,
+  hasSamePathInImage,
+  hasTrackedContent,
   inContainer,
   trackedFilesIn,
-  unkeptFolders,
-  unkeptSqlite,
+  foldersWithoutVolume,
+  sqliteLossWarnings,
 } from "./review/data";
 import { pathInImage } from "./review/mounts";
 import { announce } from "./review/review";
@@ -37,12 +37,12 @@ export async function promptForVolumes(questions: Questions, start: Draft): Prom
   const isGeneratedFile = start.application.newFile !== undefined;
   const unmountedCode = unmountedFolders(start);
   const lacksVolume = (code: CodeFolder) =>
-    unkeptFolders(code.service, start).length > 0 || databaseFolderOf(code, start) !== undefined;
-  const mayAdd = questions.mayChange || Boolean(questions.flags.volumes ?? questions.flags.applyChanges);
+    foldersWithoutVolume(code.service, start).length > 0 || databaseFolderOf(code, start) !== undefined;
+  const mayAddVolumes = questions.mayChange || Boolean(questions.flags.volumes ?? questions.flags.applyChanges);
   const builtCode = start.view.services
     .filter(service => service.keys[0] !== "jobs" && !unmountedCode.some(code => code.service === service))
     .flatMap(service => codeFolderOf(service) ?? [])
-    .filter(code => isGeneratedFile || (mayAdd && lacksVolume(code)));
+    .filter(code => isGeneratedFile || (mayAddVolumes && lacksVolume(code)));
 
   const folders = [...unmountedCode, ...builtCode];
   const [first] = folders;
@@ -59,21 +59,21 @@ export async function promptForVolumes(questions: Questions, start: Draft): Prom
 
   // Propose the data folders without tracked files or code, and the folders of SQLite databases. A path needs
   // the prefix `SERVICE:` unless all services share one code folder.
-  const isShared = new Set(folders.map(({ folder }) => folder)).size === 1;
+  const hasOneCodeFolder = new Set(folders.map(({ folder }) => folder)).size === 1;
   const proposed = folders.flatMap(code =>
     dataFoldersIn(code, draft)
-      .filter(local => unmountedCode.includes(code) || hasSamePath(local, code))
+      .filter(local => unmountedCode.includes(code) || hasSamePathInImage(local, code))
       .filter(
-        local => !hasShippedFiles(local) && !isCode(local) && !/[\s,;"']/.test(inContainer(local, code)),
+        local => !hasTrackedContent(local) && !containsSourceCode(local) && !/[\s,;"']/.test(inContainer(local, code)),
       )
-      .map(local => `${isShared ? "" : `${code.service.name}:`}${inContainer(local, code)}`),
+      .map(local => `${hasOneCodeFolder ? "" : `${code.service.name}:`}${inContainer(local, code)}`),
   );
 
   const databases = folders.flatMap(code => databaseFolderOf(code, draft) ?? []);
 
   // Mention any SQLite database without a volume, and then prompt.
   for (const { service } of questions.isInteractive ? folders : [])
-    for (const suggestion of unkeptSqlite(service, draft)) say(`${titleOf(suggestion)}.`);
+    for (const suggestion of sqliteLossWarnings(service, draft)) say(`${titleOf(suggestion)}.`);
 
   const changed = await questions.prompt({
     text: `Which folders need a volume, such as ${path.join(first.target, "uploads")}`,
@@ -168,7 +168,7 @@ function suggestVolume({ service, folder, target }: CodeFolder, source: string, 
     { kind: "add-mount", keys: service.keys, mount: { type: "volume", source, target } },
     { kind: "set", keys: ["volumes", source], value: {} },
   ];
-  if (hasShippedFiles(folder)) fix.push("The volume gets the repository's files only in the first release");
+  if (hasTrackedContent(folder)) fix.push("The volume gets the repository's files only in the first release");
 
   // Docker fills a new volume from the image.
   const kept = trackedFilesIn(folder);
@@ -209,7 +209,7 @@ function parseDataFolder(typed: string, codeFolders: readonly CodeFolder[]): Cod
       refuse(
         `${target} is a file. Have the application keep it in a folder of its own, and name that folder`,
       );
-    if (isInside(root, target) || isCode(local))
+    if (isInside(root, target) || containsSourceCode(local))
       refuse(
         `${target} has code, which a volume would freeze at the first release. Name a folder that has only data`,
       );
@@ -232,5 +232,5 @@ function parseDataFolder(typed: string, codeFolders: readonly CodeFolder[]): Cod
  * Returns whether a folder contains source code. In a folder such as `storage`, only the top level counts,
  * because frameworks cache generated code below it.
  */
-const isCode = (folder: string): boolean =>
+const containsSourceCode = (folder: string): boolean =>
   DATA_FOLDER.test(path.basename(folder)) ? pathsIn(folder).filter(isFile).some(hasCode) : hasCode(folder);

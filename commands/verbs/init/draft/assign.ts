@@ -2,7 +2,7 @@
 import { isCommitted } from "../../../../components/common/git";
 import { linesIn, quoted, unquoted } from "../../../../components/stack/compose/load/env-lines";
 import type { Draft } from "./draft";
-import { openedFilesOf } from "./env-files";
+import { containerEnvFilesOf } from "./env-files";
 import { labelOf, type Setting, settingsOf } from "./settings";
 import { type Change, combine, type Edit, type NewValue } from "./suggestion";
 import type { ServiceView } from "./view";
@@ -49,12 +49,12 @@ export function variableFor(setting: Setting, draft: Draft): string {
 }
 
 /** Returns the stored files that an application reads itself, and to which no variable applies. */
-export function openedCopies(draft: Draft): string[] {
-  const opened = draft.view.services.flatMap(service => openedFilesOf(service, draft));
+export function storedFilesReadByApp(draft: Draft): string[] {
+  const opened = draft.view.services.flatMap(service => containerEnvFilesOf(service, draft));
   return [...new Set(opened.map(({ file }) => file))].filter(file => draft.isStored(file));
 }
 
-export const isInOpenedCopy = ({ place, line }: Setting, draft: Draft): boolean =>
+export const isInStoredFileReadByApp = ({ place, line }: Setting, draft: Draft): boolean =>
   place === "file" && draft.isStored(line?.file);
 
 /** Returns the edit that gives all of these settings a new value. */
@@ -69,8 +69,8 @@ export function assign(settings: readonly Setting[], value: Value, draft: Draft)
 function assignSetting(setting: Setting, { value, isSecret }: Value, draft: Draft): Edit {
   // First edit the env files that the application reads itself. That suffices if the setting comes from such
   // a file.
-  const changes = editOpenedCopy(setting, () => quoted(value), draft);
-  if (isInOpenedCopy(setting, draft)) return { changes, values: [] };
+  const changes = editFilesReadByApp(setting, () => quoted(value), draft);
+  if (isInStoredFileReadByApp(setting, draft)) return { changes, values: [] };
 
   // An empty variable would select the default of `${NAME:-default}`.
   if (value === "") changes.push(overriding(setting, ""));
@@ -87,15 +87,15 @@ function assignSetting(setting: Setting, { value, isSecret }: Value, draft: Draf
  * itself, so that those files agree with its environment.
  * @param rewrite - Gets the line's value as written, with its quotes and references.
  */
-export function editOpenedCopy(
+export function editFilesReadByApp(
   setting: Setting,
   rewrite: (written: string) => string,
   draft: Draft,
 ): Change[] {
   const { name } = setting.line ?? setting;
-  const serviceFiles = openedFilesOf(setting.service, draft).map(({ file }) => file);
+  const serviceFiles = containerEnvFilesOf(setting.service, draft).map(({ file }) => file);
 
-  return openedCopies(draft).flatMap((file): Change[] => {
+  return storedFilesReadByApp(draft).flatMap((file): Change[] => {
     const written = linesIn(draft.textOf(file)).get(name);
     if (written === undefined) return [];
     const hasValue =
@@ -112,7 +112,8 @@ export function replacePart(setting: Setting, from: string, to: string, draft: D
   const { line, template = "", place, references } = setting;
   const replace = (text: string) => text.replace(from, () => to);
   const value = replace(setting.value);
-  if (value === to) return assignSetting(setting, { value, isSecret: false }, draft);
+  const replacesWholeValue = value === to;
+  if (replacesWholeValue) return assignSetting(setting, { value, isSecret: false }, draft);
 
   const values = place === "file" ? [] : [newValue(setting, value)];
 

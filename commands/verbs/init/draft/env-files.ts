@@ -21,14 +21,14 @@ export interface OpenedFile {
 }
 
 /** Returns the existing files of a service's `env_file`. */
-export const listedFilesOf = ({ declared }: ServiceView, draft: Draft): string[] =>
+export const declaredEnvFilesOf = ({ declared }: ServiceView, draft: Draft): string[] =>
   (declared.env_file ?? []).map(entry => path.resolve(entry.path ?? "")).filter(file => draft.has(file));
 
 /**
  * Returns the env files in a service's container, which the application can open itself. The first file at
  * each path wins.
  */
-export function openedFilesOf(service: ServiceView, draft: Draft): OpenedFile[] {
+export function containerEnvFilesOf(service: ServiceView, draft: Draft): OpenedFile[] {
   const candidates = [
     ...mountedFiles(service, draft),
     ...imageFiles(service, draft),
@@ -43,8 +43,8 @@ export function openedFilesOf(service: ServiceView, draft: Draft): OpenedFile[] 
 /** Returns all env files that the stack uses. */
 export function envFilesOf(draft: Draft): string[] {
   const ofServices = draft.view.services.flatMap(service => [
-    ...listedFilesOf(service, draft),
-    ...openedFilesOf(service, draft).map(({ file }) => file),
+    ...declaredEnvFilesOf(service, draft),
+    ...containerEnvFilesOf(service, draft).map(({ file }) => file),
   ]);
   return [...new Set([...draft.envFiles, ...ofServices])];
 }

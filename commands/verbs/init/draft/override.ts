@@ -44,9 +44,9 @@ const item = (keys: Keys, value: unknown): Entry => ({ keys, yaml: literal(inlin
  */
 export function overrideText(suggestions: readonly Suggestion[], folder: string): string | undefined {
   const entries: Entry[] = [];
-  const secretOf = secretNamer(folder);
+  const secretForFile = secretNamer(folder);
   for (const suggestion of suggestions)
-    for (const entry of (suggestion.changes ?? []).flatMap(change => entriesOf(change, secretOf))) {
+    for (const entry of (suggestion.changes ?? []).flatMap(change => yamlEntriesOf(change, secretForFile))) {
       // The removal of a mount or port that an earlier entry has added only deletes that earlier entry.
       const { keys, yaml } = entry.cancels ?? {};
       const cancelledIndex = entries.findIndex(
@@ -79,7 +79,7 @@ function secretNamer(folder: string): SecretOf {
 }
 
 /** Returns the YAML entries that express a change in compose.swarm.yaml. */
-function entriesOf(change: Change, secretOf: SecretOf): Entry[] {
+function yamlEntriesOf(change: Change, secretForFile: SecretOf): Entry[] {
   switch (change.kind) {
     case "set":
       return [{ keys: change.keys, yaml: inline(change.value) }];
@@ -92,15 +92,15 @@ function entriesOf(change: Change, secretOf: SecretOf): Entry[] {
     case "add-route":
       return [item([...change.keys, "x-ports"], `${change.url}:${change.target}/https`)];
     case "remove-mount": {
-      const [cancels] = entriesOf({ ...change, kind: "add-mount" }, secretOf);
+      const [cancels] = yamlEntriesOf({ ...change, kind: "add-mount" }, secretForFile);
       return [{ ...item([...change.keys, "x-remove", "volumes"], mountText(change.mount)), cancels }];
     }
     case "remove-port": {
-      const [cancels] = entriesOf({ ...change, kind: "add-port" }, secretOf);
+      const [cancels] = yamlEntriesOf({ ...change, kind: "add-port" }, secretForFile);
       return [{ ...item([...change.keys, "x-remove", "ports"], portText(change.port)), cancels }];
     }
     case "mount-file": {
-      const { source, file } = secretOf(change.file);
+      const { source, file } = secretForFile(change.file);
       return [
         item([...change.keys, "secrets"], { source, target: change.target }),
         { keys: ["secrets", source, "file"], yaml: literal(inline(file)) },

@@ -7,7 +7,7 @@ import { onlyVariable, referencedNames } from "../../../../components/stack/comp
 import { getOwnProperty, treeOf } from "../../../../components/stack/compose/tree";
 import { LOADED_FILES } from "../guesses";
 import type { Draft } from "./draft";
-import { listedFilesOf, openedFilesOf } from "./env-files";
+import { declaredEnvFilesOf, containerEnvFilesOf } from "./env-files";
 import type { ServiceView } from "./view";
 
 /** An environment variable or a build argument of one service, with the origin of its value. */
@@ -87,7 +87,7 @@ function linesOf(files: readonly string[], draft: Draft): Lines {
 function* composeSettings(service: ServiceView, draft: Draft): Generator<Setting> {
   const { variables, view } = draft;
   const interpolationLines = linesOf(draft.envFiles, draft);
-  const envFileLines = linesOf(listedFilesOf(service, draft), draft);
+  const envFileLines = linesOf(declaredEnvFilesOf(service, draft), draft);
   const definitions = new Map(
     [...envFileLines, ...interpolationLines].filter(([name]) => !variables.has(name)),
   );
@@ -133,7 +133,8 @@ function* containerSettings(service: ServiceView, draft: Draft): Generator<Setti
     if (!Object.hasOwn(service.environment, name))
       yield { service, name, value, place: "image", references: [] };
 
-  const opened = openedFilesOf(service, draft).filter(
+  // Of the files in the image, only those from the root of the build context count as loaded.
+  const opened = containerEnvFilesOf(service, draft).filter(
     ({ file, via }) => via !== "image" || path.dirname(file) === service.build?.context,
   );
   const loaded = LOADED_FILES.flatMap(name => opened.filter(({ target }) => path.basename(target) === name));

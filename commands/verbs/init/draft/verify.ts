@@ -11,7 +11,7 @@ import { getOwnProperty } from "../../../../components/stack/compose/tree";
 import { displayPath, exactTextOf, textOf } from "../local-files";
 import { refuse } from "../questions";
 import type { Draft } from "./draft";
-import { openedFilesOf } from "./env-files";
+import { containerEnvFilesOf } from "./env-files";
 import { allSettingsOf, argumentLabel, labelOf } from "./settings";
 import { type Change, mountText, type NewValue, type Port, portText, type Suggestion } from "./suggestion";
 import type { ServiceView } from "./view";
@@ -45,7 +45,7 @@ export function tryToApply(draft: Draft, suggestion: Suggestion): Outcome {
     values: [...dependentValues, ...(suggestion.values ?? [])],
   };
 
-  const unlisted = unlistedChanges(draft, changed, [withDependents]);
+  const unlisted = describeSideEffects(draft, changed, [withDependents]);
   if (unlisted.length > 0) return { unlisted };
   return { draft: dependentValues.length > 0 ? draft.with(withDependents) : changed };
 }
@@ -68,10 +68,10 @@ export function apply(draft: Draft, suggestion: Suggestion): Draft {
  */
 export function verify(draft: Draft): void {
   const listed = draft.applied.filter(({ isInput }) => !isInput);
-  const unlisted = unlistedChanges(draft.original(), draft.with(), listed);
+  const unlisted = describeSideEffects(draft.original(), draft.with(), listed);
   if (unlisted.length > 0)
     refuse(
-      `nothing was written, because production would differ from your files in ${unlisted.join(", ")}. If you have edited your files while \`init\` was running, run \`init\` again. Otherwise leave out the changes to these services`,
+      `nothing was written, because production would differ from your files in ${unlisted.join(", ")}. If you have edited your files while \`init\` was running, run \`init\` again. Otherwise run \`init\` again in a terminal, and decline the changes that it suggests for the services named here`,
     );
 }
 
@@ -84,7 +84,7 @@ function dependentValuesOf(
   const variables = changes.flatMap(change => ("name" in change ? change.name : []));
   if (variables.length === 0) return [];
 
-  const actual = effectiveOf(after);
+  const actual = effectiveSettingsOf(after);
 
   return allSettingsOf(before)
     .filter(({ references }) => references.some(name => variables.includes(name)))
@@ -101,16 +101,16 @@ function dependentValuesOf(
  * Returns the side effects of suggested edits, such as "DEBUG of web". Predicts each service's values, mounts
  * and ports from the stack `before` and the suggestions, and compares the prediction with the stack `after`.
  */
-function unlistedChanges(before: Draft, after: Draft, suggestions: readonly Suggestion[]): string[] {
-  const expected = effectiveOf(before);
+function describeSideEffects(before: Draft, after: Draft, suggestions: readonly Suggestion[]): string[] {
+  const expected = effectiveSettingsOf(before);
   for (const { changes = [], values = [] } of suggestions) {
     for (const change of changes) predict(change, expected);
     for (const { service, label, value } of values) expected.get(service)?.items.set(label, value);
   }
 
-  const actual = effectiveOf(after);
+  const actual = effectiveSettingsOf(after);
   return keysOf(expected, actual).flatMap(service =>
-    differences(expected.get(service), actual.get(service)).map(label => `${label} of ${service}`),
+    describeDifferences(expected.get(service), actual.get(service)).map(label => `${label} of ${service}`),
   );
 }
 
@@ -119,13 +119,14 @@ const keysOf = (...maps: ReadonlyMap<string, unknown>[]): string[] => [
 ];
 
 /** Names the values, mounts, ports and env files in which a service differs from what was expected. */
-function differences(expected?: Effective, actual?: Effective): string[] {
+function describeDifferences(expected?: Effective, actual?: Effective): string[] {
   if (!expected || !actual) return ["the presence"];
 
   // A value with an unset variable is not known yet.
   const items = keysOf(expected.items, actual.items)
     .filter(label => expected.items.get(label) !== actual.items.get(label))
     .filter(label => !hasErrorMarker(expected.items.get(label) ?? ""));
+  // A different image may add or drop env files, so only the files on both sides are compared then.
   const files = keysOf(expected.files, actual.files)
     .filter(file => expected.files.get(file) !== actual.files.get(file))
     .filter(file => !expected.isRebuilt || (expected.files.has(file) && actual.files.has(file)));
@@ -155,11 +156,11 @@ function predict(change: Change, services: Map<string, Effective>): void {
 
   if (change.kind === "remove" && !key) services.delete(deployedName(name));
   if (key === "build" && nestedKey !== "args") service.isRebuilt = true;
-  predictItems(change, service.items);
+  predictMountsAndPorts(change, service.items);
 }
 
 /** Updates a service's expected mounts and ports with the effect of a change. */
-function predictItems(change: Change, items: Map<string, string>): void {
+function predictMountsAndPorts(change: Change, items: Map<string, string>): void {
   if (change.kind === "add-mount") items.set(mountLabel(change.mount), mountValue(change.mount));
   if (change.kind === "remove-mount") items.delete(mountLabel(change.mount));
   if (change.kind === "add-port") items.set(portLabel(change.port), "");
@@ -167,17 +168,17 @@ function predictItems(change: Change, items: Map<string, string>): void {
 }
 
 /** Returns the values, mounts, ports and env files that each service gets, by service name. */
-function effectiveOf(draft: Draft): Map<string, Effective> {
+function effectiveSettingsOf(draft: Draft): Map<string, Effective> {
   return new Map(
     draft.view.services.map(service => [
       service.name,
-      { items: new Map(itemsOf(service, draft)), files: new Map(filesOf(service, draft)) },
+      { items: new Map(labeledSettingsOf(service, draft)), files: new Map(envFileTextsOf(service, draft)) },
     ]),
   );
 }
 
 /** Yields a label and a value for a service's image, and for each variable, build argument, mount and port. */
-function* itemsOf(
+function* labeledSettingsOf(
   { name, environment, declared }: ServiceView,
   { view }: Draft,
 ): Generator<[string, string]> {
@@ -190,8 +191,8 @@ function* itemsOf(
 }
 
 /** Yields the local path and the text of each env file with variables in a service's container. */
-function* filesOf(service: ServiceView, draft: Draft): Generator<[string, string]> {
-  for (const { file, via } of openedFilesOf(service, draft)) {
+function* envFileTextsOf(service: ServiceView, draft: Draft): Generator<[string, string]> {
+  for (const { file, via } of containerEnvFilesOf(service, draft)) {
     // An image has the local file, even if the stack has its own copy.
     const text = via === "image" && isFile(file) ? (exactTextOf(file) ?? textOf(file)) : draft.textOf(file);
     if (linesIn(text).size > 0) yield [file, text];

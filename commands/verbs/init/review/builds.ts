@@ -21,7 +21,7 @@ const dockerfileOf = (build?: Build): string =>
   build && "path" in build.dockerfile ? build.dockerfile.path : "";
 
 /** Names a service's stage or Dockerfile, if that is for development. */
-export function developmentBuildOf({ build, stage }: ServiceView): string | undefined {
+export function describeDevelopmentBuild({ build, stage }: ServiceView): string | undefined {
   if (stage && DEVELOPMENT.test(stage.name)) return `the stage ${stage.name}`;
   return DEVELOPMENT.test(dockerfileOf(build)) ? `the file ${dockerfileOf(build)}` : undefined;
 }
@@ -32,7 +32,7 @@ export function developmentBuildOf({ build, stage }: ServiceView): string | unde
  */
 export function* developmentBuilds({ view }: Draft): Generator<Suggestion> {
   for (const service of view.services) {
-    const { file = "", targets = [], needsChoice } = counterpartOf(service) ?? {};
+    const { file = "", targets = [], needsChoice } = productionBuildOf(service) ?? {};
     if (needsChoice)
       yield {
         where: service.name,
@@ -47,7 +47,7 @@ export function* developmentBuilds({ view }: Draft): Generator<Suggestion> {
 export async function promptForStages(questions: Questions, start: Draft): Promise<Draft> {
   let draft = start;
   for (const service of questions.mayChange ? start.view.services : []) {
-    const { file = "", targets = [], needsChoice } = counterpartOf(service) ?? {};
+    const { file = "", targets = [], needsChoice } = productionBuildOf(service) ?? {};
     if (!needsChoice) continue;
 
     const choices = [...targets.map(String), "none"];
@@ -84,15 +84,15 @@ function suggestBuild(service: ServiceView, file: string, target?: string, isCho
       : "";
 
   // A worker would be killed for failing the health check of the image's own command.
-  const gainsCheck = !stage?.hasHealthCheck && newStage?.hasHealthCheck;
+  const gainsHealthCheck = !stage?.hasHealthCheck && newStage?.hasHealthCheck;
   const isWorker = declared.command && !(written.ports ?? written.expose ?? written["x-ports"]);
-  const dropsCheck = gainsCheck && isWorker && !declared.healthcheck && !isChosen;
-  if (dropsCheck) changes.push({ kind: "set", keys: [...keys, "healthcheck", "disable"], value: true });
+  const disablesHealthCheck = gainsHealthCheck && isWorker && !declared.healthcheck && !isChosen;
+  if (disablesHealthCheck) changes.push({ kind: "set", keys: [...keys, "healthcheck", "disable"], value: true });
 
   return {
     where: name,
-    what: `is built from ${developmentBuildOf(service) ?? `the file ${dockerfileOf(build)}`}`,
-    fix: `Build the service from ${buildSettings.map(([, value]) => value).join(", ")}${dropsCheck ? ", without that image's health check" : ""}${commandNote}`,
+    what: `is built from ${describeDevelopmentBuild(service) ?? `the file ${dockerfileOf(build)}`}`,
+    fix: `Build the service from ${buildSettings.map(([, value]) => value).join(", ")}${disablesHealthCheck ? ", without that image's health check" : ""}${commandNote}`,
     changes,
   };
 }
@@ -101,7 +101,7 @@ function suggestBuild(service: ServiceView, file: string, target?: string, isCho
  * Returns the Dockerfile and the candidate stages that production should use instead of a service's current
  * build, if any. An `undefined` target means the last stage.
  */
-export function counterpartOf({ build, stage, declared }: ServiceView): Counterpart | undefined {
+export function productionBuildOf({ build, stage, declared }: ServiceView): Counterpart | undefined {
   if (!build || !stage || !declared.build) return undefined;
 
   // First choice: a matching production stage in the same Dockerfile.
@@ -110,7 +110,7 @@ export function counterpartOf({ build, stage, declared }: ServiceView): Counterp
 
   // Second choice: a file such as Dockerfile.prod. Without that file, offer the stages with similar names.
   const file = productionFile(build);
-  if (!file) return DEVELOPMENT.test(stage.name) ? possibleStages(stage.name, build) : undefined;
+  if (!file) return DEVELOPMENT.test(stage.name) ? similarProductionStages(stage.name, build) : undefined;
   if (build.target) return { file, targets: [build.target] };
 
   // Use that file's last stage, unless other stages could be the final image too.
@@ -137,7 +137,7 @@ const baseStageName = (name: string, pattern: RegExp): string =>
  * Returns the Dockerfile's production stages whose names resemble the development stage `current`, such as
  * `hosted-production`. The user must choose, because such a stage may belong to another service.
  */
-function possibleStages(current: string, build: Build): Counterpart {
+function similarProductionStages(current: string, build: Build): Counterpart {
   const targets = stagesOf(build)
     .map(({ name }) => name)
     .filter(

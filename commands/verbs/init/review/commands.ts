@@ -9,7 +9,7 @@ import type { ServiceView } from "../draft/view";
 import { DELETES_DATA, DEVELOPMENT_SERVER, IDLE_COMMAND } from "../guesses";
 import { codeOf, textOf } from "../local-files";
 import { imagePorts } from "../site/fronts";
-import { counterpartOf, developmentBuildOf } from "./builds";
+import { productionBuildOf, describeDevelopmentBuild } from "./builds";
 
 const lineOf = (command?: string | readonly string[]): string => [command ?? []].flat().join(" ");
 
@@ -77,10 +77,10 @@ export function* developmentCommands(draft: Draft): Generator<Suggestion> {
 
   for (const service of services) {
     const { name, keys, declared, build, stage } = service;
-    const imageLine = `${stage?.entrypoint ?? ""} ${stage?.command ?? ""}`.trim();
+    const imageCommand = `${stage?.entrypoint ?? ""} ${stage?.command ?? ""}`.trim();
     const imageStartsServer = stage?.command
       ? !IDLE_COMMAND.test(stage.command)
-      : stage && !imageLine && imagePorts(service).includes(80);
+      : stage && !imageCommand && imagePorts(service).includes(80);
 
     // A worker that shares the site's image must not become a second site.
     const servicesWithSameBuild = services.filter(
@@ -89,7 +89,7 @@ export function* developmentCommands(draft: Draft): Generator<Suggestion> {
     const site = servicesWithSameBuild.find(
       ({ written }) => written.ports ?? written.expose ?? written["x-ports"],
     );
-    const isMain = servicesWithSameBuild.length === 1 || site === service;
+    const isImagesMainService = servicesWithSameBuild.length === 1 || site === service;
 
     const line = `${lineOf(declared.entrypoint)} ${lineOf(declared.command)}`.trim();
     // The command may be a script that only the image for development has.
@@ -97,7 +97,7 @@ export function* developmentCommands(draft: Draft): Generator<Suggestion> {
     const command = lineOf(declared.command ?? declared.entrypoint);
     const server =
       developmentServerIn(line, service, command) ?? developmentServerIn(line, original, command);
-    if (!server || !imageStartsServer || !isMain || developmentServerIn(imageLine, service, stage?.command))
+    if (!server || !imageStartsServer || !isImagesMainService || developmentServerIn(imageCommand, service, stage?.command))
       continue;
 
     const doesOtherWork = /&&|;|\n/.test(line) || withScripts(line, original).includes("migrat");
@@ -116,22 +116,23 @@ export function* developmentCommands(draft: Draft): Generator<Suggestion> {
  * Suggests publishing the production image's port instead of the development server's port. Applies to each
  * service whose build or command `init` has changed, and that publishes no port on which its image listens.
  */
-export function* movedPorts(draft: Draft): Generator<Suggestion> {
+export function* suggestImagePorts(draft: Draft): Generator<Suggestion> {
   const original = draft.original().view.services;
-  const startOf = (service?: ServiceView) =>
+  const buildAndCommandOf = (service?: ServiceView) =>
     JSON.stringify([service?.build, service?.declared.command, service?.declared.entrypoint]);
 
   for (const service of draft.view.services) {
     const { name, keys } = service;
     const { ports = [], command } = service.declared;
     const exposed = imagePorts(service);
+    // Without an exposed port, use the image's PORT, unless the compose file overrides that variable.
     const listening =
       exposed.length > 0 || service.environment.PORT ? exposed : [Number(service.stage?.environment.PORT)];
     const [port] = ports;
     const [target] = listening;
     if (!port || !target || command || ports.some(other => listening.includes(other.target ?? 0))) continue;
 
-    if (startOf(service) !== startOf(original.find(other => other.name === name)))
+    if (buildAndCommandOf(service) !== buildAndCommandOf(original.find(other => other.name === name)))
       yield {
         where: name,
         what: `port ${port.target} belongs to the development server`,
@@ -151,7 +152,7 @@ export function whyDevelopment(service: ServiceView): string | undefined {
   if (server) return `it runs a development server (${server})`;
   if (service.build && IDLE_COMMAND.test(line)) return "its command starts no application";
 
-  const build = developmentBuildOf(service);
+  const build = describeDevelopmentBuild(service);
   return build && `it is built from ${build}`;
 }
 
@@ -159,7 +160,7 @@ export function whyDevelopment(service: ServiceView): string | undefined {
 export function* developmentMode({ view }: Draft): Generator<Suggestion> {
   for (const service of view.services) {
     const reason = whyDevelopment(service);
-    if (reason && !counterpartOf(service)?.needsChoice)
+    if (reason && !productionBuildOf(service)?.needsChoice)
       yield {
         where: service.name,
         what: `has NO PRODUCTION MODE in these files: ${reason}`,
@@ -169,7 +170,7 @@ export function* developmentMode({ view }: Draft): Generator<Suggestion> {
 }
 
 /** Warns of each service whose start script deletes data, for example by resetting a database. */
-export function* harmfulCommands({ view }: Draft): Generator<Suggestion> {
+export function* dataDeletionWarnings({ view }: Draft): Generator<Suggestion> {
   for (const service of view.services) {
     const deletion = DELETES_DATA.exec(startScriptOf(service))?.[0];
     if (deletion)

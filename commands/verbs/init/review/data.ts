@@ -18,7 +18,7 @@ import { settingsOf } from "../draft/settings";
 import type { Suggestion } from "../draft/suggestion";
 import type { ServiceView } from "../draft/view";
 import { DATA_FOLDER, DATABASE, DEVELOPMENT, PROXY, SETTINGS_FILE } from "../guesses";
-import { codeOf, codeWith, displayPath, pathsIn } from "../local-files";
+import { codeOf, sourceFilesMatching, displayPath, pathsIn } from "../local-files";
 import { isDataStore } from "../site/fronts";
 import { startScriptOf } from "./commands";
 
@@ -67,7 +67,7 @@ export const trackedFilesIn = (folder: string): string[] =>
   pathsIn(folder, 5).filter(file => isFile(file) && !DATABASE_FILE.test(file));
 
 /** Returns whether releases bring files for a folder, which a volume would freeze. */
-export const hasShippedFiles = (folder: string): boolean =>
+export const hasTrackedContent = (folder: string): boolean =>
   trackedFilesIn(folder).some(file => !NO_CONTENT.test(path.basename(file)));
 
 const databasesIn = (folder: string): string[] =>
@@ -88,6 +88,7 @@ export function dataFoldersIn(code: CodeFolder, draft: Draft): string[] {
     .map(line => line.trim().replaceAll(/^\/|\/\**$/g, ""))
     .filter(line => /^\.?[\w/-]+$/.test(line) && line !== "instance")
     .map(line => path.join(folder, line));
+  // The name counts only at the top level, except for `uploads`. A folder with source files is not data.
   const namedLikeData = [...pathsIn(folder, 3), ...ignored].filter(local => {
     const name = path.relative(folder, local).replace(/^.*\/(?=uploads?$)/, "");
     return (
@@ -111,13 +112,13 @@ export function dataFoldersIn(code: CodeFolder, draft: Draft): string[] {
   return candidates
     .filter(
       local =>
-        !candidates.some(outer => outer !== local && isInside(local, outer) && !hasShippedFiles(outer)),
+        !candidates.some(outer => outer !== local && isInside(local, outer) && !hasTrackedContent(outer)),
     )
     .filter(local => !isKept(inContainer(local, code), service));
 }
 
 /** Warns of database servers, SQLite files and data folders that have no volume. */
-export function* unkeptData(draft: Draft): Generator<Suggestion> {
+export function* dataLossWarnings(draft: Draft): Generator<Suggestion> {
   for (const service of draft.view.services.filter(({ keys }) => keys[0] !== "jobs")) {
     const { command = [], entrypoint } = service.declared;
     const isDatabaseServer =
@@ -133,9 +134,9 @@ export function* unkeptData(draft: Draft): Generator<Suggestion> {
         what: "is a database without a volume, so its DATA IS LOST at each restart",
         fix: "Mount a named volume at the database's folder",
       };
-    if (!isDataStore(service) && !PROXY.test(service.software)) yield* unkeptSqlite(service, draft);
+    if (!isDataStore(service) && !PROXY.test(service.software)) yield* sqliteLossWarnings(service, draft);
 
-    const folders = unkeptFolders(service, draft);
+    const folders = foldersWithoutVolume(service, draft);
     if (folders.length > 0)
       yield {
         where: service.name,
@@ -149,10 +150,10 @@ export function* unkeptData(draft: Draft): Generator<Suggestion> {
  * Returns whether a local folder has the same relative path in the image. That is not so if the image has
  * only compiled output.
  */
-export const hasSamePath = (local: string, code: CodeFolder): boolean =>
+export const hasSamePathInImage = (local: string, code: CodeFolder): boolean =>
   (code.service.stage?.copies ?? []).some(
     ({ from, to }) =>
-      from === code.folder || (isFolder(from) && to === inContainer(from, code) && !hasShippedFiles(local)),
+      from === code.folder || (isFolder(from) && to === inContainer(from, code) && !hasTrackedContent(local)),
   );
 
 /**
@@ -160,7 +161,7 @@ export const hasSamePath = (local: string, code: CodeFolder): boolean =>
  * that folder is unknown, overlaps the code's folder, or already has a volume.
  */
 export function databaseFolderOf({ service, target }: CodeFolder, draft: Draft): string | undefined {
-  const folder = path.dirname(sqliteOf(service, draft)?.file ?? "/");
+  const folder = path.dirname(findSqliteUse(service, draft)?.file ?? "/");
   const codeRoots = [target, codeFolderOf(service)?.target ?? target];
   const isOutsideCode =
     codeRoots.every(root => !isInside(folder, root) && !isInside(root, folder)) && /^[\w/.-]+$/.test(folder);
@@ -168,20 +169,20 @@ export function databaseFolderOf({ service, target }: CodeFolder, draft: Draft):
 }
 
 /** Returns the container paths of a service's data folders, such as `uploads`, that have no volume. */
-export function unkeptFolders(service: ServiceView, draft: Draft): string[] {
+export function foldersWithoutVolume(service: ServiceView, draft: Draft): string[] {
   const code = codeFolderOf(service);
   if (!code) return [];
 
   // Keep the folders whose path in the image is known, and that have no volume in a subfolder either.
   return dataFoldersIn(code, draft)
-    .filter(local => DATA_FOLDER.test(path.basename(local)) && hasSamePath(local, code))
+    .filter(local => DATA_FOLDER.test(path.basename(local)) && hasSamePathInImage(local, code))
     .map(local => inContainer(local, code))
     .filter(folder => !writableTargetsOf(service).some(target => isInside(target, folder)));
 }
 
 /** Warns if a service seems to use a SQLite database that is not in a volume. */
-export function* unkeptSqlite(service: ServiceView, draft: Draft): Generator<Suggestion> {
-  const { source, file } = sqliteOf(service, draft) ?? {};
+export function* sqliteLossWarnings(service: ServiceView, draft: Draft): Generator<Suggestion> {
+  const { source, file } = findSqliteUse(service, draft) ?? {};
   if (!source || (file && isKept(file, service))) return;
 
   // A file whose path is unknown may be in a volume. `status` checks the real files.
@@ -198,14 +199,14 @@ export function* unkeptSqlite(service: ServiceView, draft: Draft): Generator<Sug
  * Looks for signs of SQLite in a service's variables, command and code. Returns where the sign was found,
  * and the database's path in the container if that is known.
  */
-function sqliteOf(service: ServiceView, draft: Draft): { source: string; file?: string } | undefined {
+function findSqliteUse(service: ServiceView, draft: Draft): { source: string; file?: string } | undefined {
   // First, look for a variable with a database file or a `sqlite` URL.
   const settings = settingsOf(draft).filter(setting => setting.service === service);
-  const withPath = settings.find(({ value }) => /\.(db|sqlite3?)($|[?;])/.test(value));
-  const setting = withPath ?? settings.find(({ value }) => /^sqlite/i.test(value));
+  const pathSetting = settings.find(({ value }) => /\.(db|sqlite3?)($|[?;])/.test(value));
+  const setting = pathSetting ?? settings.find(({ value }) => /^sqlite/i.test(value));
 
   // In `sqlite:///app.db`, some libraries read a relative path, and others an absolute one.
-  const file = /(?:^|=|:\/\/\/|:)(\/[^/][^?;]*)/.exec(withPath?.value ?? "")?.[1];
+  const file = /(?:^|=|:\/\/\/|:)(\/[^/][^?;]*)/.exec(pathSetting?.value ?? "")?.[1];
   if (setting) return { source: setting.name, file };
 
   // Next, look for a database file in the start command.
@@ -223,11 +224,12 @@ function sqliteOf(service: ServiceView, draft: Draft): { source: string; file?: 
   const database = databases.find(local => !isKept(inContainer(local, code), service)) ?? databases[0];
   if (database) return { source: displayPath(database), file: inContainer(database, code) };
 
+  // With a database server, a settings file that reads the environment probably has SQLite only as a default.
   const settingsFiles = pathsIn(code.folder, 3)
     .filter(local => SETTINGS_FILE.test(local))
     .filter(local => !hasDatabaseServer || !/environ|getenv|env[.(]/.test(codeOf(local)));
   const source =
     settingsFiles.find(local => codeOf(local).includes("sqlite")) ??
-    (hasDatabaseServer ? undefined : codeWith(code.folder, LOADS_SQLITE)[0]);
+    (hasDatabaseServer ? undefined : sourceFilesMatching(code.folder, LOADS_SQLITE)[0]);
   return source ? { source: displayPath(source) } : undefined;
 }

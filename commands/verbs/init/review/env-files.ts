@@ -10,7 +10,7 @@ import { isFile } from "../../../../components/stack/compose/load/files";
 import { isLocal } from "../../../../components/stack/compose/translate/folder-kinds";
 import { sourceMountsOf } from "../../../../components/stack/compose/translate/source-mounts";
 import type { Draft } from "../draft/draft";
-import { envFilesOf, listedFilesOf, openedFilesOf } from "../draft/env-files";
+import { envFilesOf, declaredEnvFilesOf, containerEnvFilesOf } from "../draft/env-files";
 import { isUnset, settingsOf } from "../draft/settings";
 import { type Change, namesOf, type Suggestion } from "../draft/suggestion";
 import type { ServiceView } from "../draft/view";
@@ -32,7 +32,7 @@ export function* missingEnvFiles(draft: Draft): Generator<Suggestion> {
       yield {
         where: displayPath(file),
         what: "does not exist",
-        fix: `Take production's values from ${displayPath(sample)}, and store them encrypted${overriddenDefaults(sample, file, draft)}`,
+        fix: `Take production's values from ${displayPath(sample)}, and store them encrypted${overriddenDefaultsNote(sample, file, draft)}`,
         isInput: true,
         changes: [{ kind: "store-file", file, text: textOf(sample) }],
       };
@@ -43,7 +43,7 @@ export function* missingEnvFiles(draft: Draft): Generator<Suggestion> {
  * Returns a sentence that names the `${NAME:-default}` defaults which a sample of `.env` overrides, or "".
  * A compose file's defaults may be meant for production, and the sample for development.
  */
-function overriddenDefaults(sample: string, file: string, { application, folder }: Draft): string {
+function overriddenDefaultsNote(sample: string, file: string, { application, folder }: Draft): string {
   const values = lenientEntries(file === path.join(folder, ".env") ? textOf(sample) : "");
   const defaults = application.files.flatMap(name => [...textOf(name).matchAll(/\$\{(\w+):?-([^}]+)\}/g)]);
   const names = defaults.flatMap(([, name = "", value]) =>
@@ -158,7 +158,7 @@ export function* uncommittedEnvFiles(draft: Draft): Generator<Suggestion> {
 function mountStoredFile(file: string, draft: Draft): { fix: string; changes: Change[] } {
   const { services } = draft.view;
   const uses = services
-    .flatMap(service => openedFilesOf(service, draft).map(opened => ({ service, ...opened })))
+    .flatMap(service => containerEnvFilesOf(service, draft).map(opened => ({ service, ...opened })))
     .filter(use => use.file === file && use.via !== "secret");
   if (uses.length === 0) return { fix: "", changes: [] };
 
@@ -173,17 +173,17 @@ function mountStoredFile(file: string, draft: Draft): { fix: string; changes: Ch
 
   // Without the file in its image, `docker compose up` must still give the service these values.
   const original = draft.original();
-  const isSupplied = ({ service }: { service: ServiceView }) => {
+  const getsFileOutsideImage = ({ service }: { service: ServiceView }) => {
     const { declared, build } = original.view.services.find(({ name }) => name === service.name) ?? service;
     return (
-      listedFilesOf(service, draft).includes(file) || sourceMountsOf(declared, build, draft.folder).size > 0
+      declaredEnvFilesOf(service, draft).includes(file) || sourceMountsOf(declared, build, draft.folder).size > 0
     );
   };
 
   const inImage = uses.filter(({ via }) => via === "image");
   if (
     inImage.length > 0 &&
-    inImage.every(isSupplied) &&
+    inImage.every(getsFileOutsideImage) &&
     !services.some(({ stage }) => stage && buildMayRead(file, stage))
   ) {
     changes.push({ kind: "exclude", file });
@@ -198,10 +198,10 @@ function mountStoredFile(file: string, draft: Draft): { fix: string; changes: Ch
  */
 function unreadFileOf(service: ServiceView, draft: Draft): string | undefined {
   const { build, declared, stage, environment, software } = service;
-  const hasFile =
-    listedFilesOf(service, draft).length > 0 ||
-    openedFilesOf(service, draft).some(({ target }) => target.endsWith("/.env"));
-  if (!build || hasFile || PROXY.test(software) || isDataStore(service)) return undefined;
+  const getsEnvFile =
+    declaredEnvFilesOf(service, draft).length > 0 ||
+    containerEnvFilesOf(service, draft).some(({ target }) => target.endsWith("/.env"));
+  if (!build || getsEnvFile || PROXY.test(software) || isDataStore(service)) return undefined;
 
   const expectedFile = path.resolve(declared.env_file?.[0]?.path ?? path.join(build.context, ".env"));
   const file = isFile(expectedFile) ? expectedFile : sampleFor(expectedFile, draft);
@@ -215,18 +215,18 @@ function unreadFileOf(service: ServiceView, draft: Draft): string | undefined {
 /** Returns whether the compose file gives an env file to another service, and selects some of its values for this service. */
 function getsSelectedValues(service: ServiceView, file: string, draft: Draft): boolean {
   const names = namesIn(file);
-  const isListed = draft.view.services
-    .flatMap(other => listedFilesOf(other, draft))
+  const isDeclaredEnvFile = draft.view.services
+    .flatMap(other => declaredEnvFilesOf(other, draft))
     .some(listed => (isFile(listed) ? listed : sampleFor(listed, draft)) === file);
   const references = settingsOf(draft)
     .filter(setting => setting.service === service && setting.place === "environment")
     .flatMap(setting => setting.references);
 
-  return isListed && references.some(name => names.includes(name));
+  return isDeclaredEnvFile && references.some(name => names.includes(name));
 }
 
 /** Warns of each service that lacks most variables of the env file or sample beside its code. */
-export function* unreadEnvFiles(draft: Draft): Generator<Suggestion> {
+export function* unreadEnvFileWarnings(draft: Draft): Generator<Suggestion> {
   for (const service of draft.view.services) {
     const file = unreadFileOf(service, draft);
     if (!file || getsSelectedValues(service, file, draft)) continue;

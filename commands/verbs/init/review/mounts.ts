@@ -13,7 +13,7 @@ import {
 import { hasCode, isFolder, isInside } from "../../../../components/stack/compose/translate/folders";
 import { sourceMountsOf } from "../../../../components/stack/compose/translate/source-mounts";
 import type { Draft } from "../draft/draft";
-import { type OpenedFile, openedFilesOf } from "../draft/env-files";
+import { type OpenedFile, containerEnvFilesOf } from "../draft/env-files";
 import { type Change, mountText, type Suggestion } from "../draft/suggestion";
 import type { ServiceView } from "../draft/view";
 import { ASSET_FOLDER, DEPENDENCY_FOLDER, PROXY } from "../guesses";
@@ -35,12 +35,12 @@ export function* sourceMounts(draft: Draft): Generator<Suggestion> {
     .filter(mount => !foldersBySourceMount.has(mount));
 
   // A named volume may be the only way in which another service gets the files.
-  const isShared = ({ type, source }: Mount) =>
+  const isSharedVolume = ({ type, source }: Mount) =>
     type === "volume" && otherMounts.some(other => other.source === source);
 
   for (const service of services) {
     const sources = [...foldersBySourceMount].filter(
-      ([mount]) => service.declared.volumes?.includes(mount) && !isShared(mount),
+      ([mount]) => service.declared.volumes?.includes(mount) && !isSharedVolume(mount),
     );
     if (sources.length > 0) yield suggestUnmount(service, new Map(sources), draft);
   }
@@ -62,7 +62,7 @@ function suggestUnmount(service: ServiceView, sources: SourceMounts, draft: Draf
 
   // Decide which mounts are removed, and which mounts only get a new target.
   const removed = volumes.filter(
-    mount => sources.has(mount) || hasDependencies(mount, sources) || repeatsImage(mount, service, draft),
+    mount => sources.has(mount) || isDependencyVolume(mount, sources) || mountsFileInImage(mount, service, draft),
   );
   const moved = volumes.filter(
     mount =>
@@ -70,10 +70,10 @@ function suggestUnmount(service: ServiceView, sources: SourceMounts, draft: Draf
   );
   const added = moved.map(withImagePath);
 
-  const files = envFilesIn(service, draft).map(withImagePath);
+  const files = envFilesOnlyInSourceMount(service, draft).map(withImagePath);
 
   // The change is required if a deployment could not upload a mounted folder.
-  const isRefused = (folder: string) =>
+  const cannotUpload = (folder: string) =>
     hasProject(folder, draft) || Object.values(folders).some(({ absolutePath }) => absolutePath === folder);
 
   // Describe the changes for the user.
@@ -92,7 +92,7 @@ function suggestUnmount(service: ServiceView, sources: SourceMounts, draft: Draf
     what: `mounts ${[...sources.keys()].map(displayPathOf).join(", ")} over the code in its image`,
     fix: `Remove the mount at ${targets}${instead}. Files that the service writes into the code's folder, such as SQLite or uploads, then need a volume`,
     isRequired:
-      [...sources].some(([mount, folder]) => isLocal(mount) && isRefused(folder)) ||
+      [...sources].some(([mount, folder]) => isLocal(mount) && cannotUpload(folder)) ||
       errors.some(error => error.kind === "local-mount" && error.service === name),
     changes: [
       ...[...removed, ...moved].map((mount): Change => ({ kind: "remove-mount", keys, mount })),
@@ -152,7 +152,7 @@ export function pathInImage(target: string, { build, stage }: ServiceView, sourc
  * code from hiding the image's packages. An anonymous volume always counts. A named volume must be at the
  * root of the mounted code, or beside a package.json in that code.
  */
-function hasDependencies({ type, source, target = "" }: Mount, sources: SourceMounts): boolean {
+function isDependencyVolume({ type, source, target = "" }: Mount, sources: SourceMounts): boolean {
   if (type !== "volume" || !DEPENDENCY_FOLDER.test(target)) return false;
   if (!source) return true;
 
@@ -164,7 +164,7 @@ function hasDependencies({ type, source, target = "" }: Mount, sources: SourceMo
 }
 
 /** Returns whether a mount is of a file that the image has too, such as package.json. */
-function repeatsImage(mount: Mount, { build, stage }: ServiceView, { folder }: Draft): boolean {
+function mountsFileInImage(mount: Mount, { build, stage }: ServiceView, { folder }: Draft): boolean {
   const { source = "", target = "" } = mount;
   const file = within(folder, source);
   const isCodeFile =
@@ -176,13 +176,13 @@ function repeatsImage(mount: Mount, { build, stage }: ServiceView, { folder }: D
 }
 
 /** Returns the env files that the application would lose with its source mount. */
-function envFilesIn(service: ServiceView, draft: Draft): OpenedFile[] {
-  const opened = openedFilesOf(service, draft).filter(({ file }) => draft.textOf(file) !== "");
+function envFilesOnlyInSourceMount(service: ServiceView, draft: Draft): OpenedFile[] {
+  const opened = containerEnvFilesOf(service, draft).filter(({ file }) => draft.textOf(file) !== "");
   return opened.filter(({ file }) => opened.every(other => other.file !== file || other.via === "source"));
 }
 
 /** Returns the mounts of code that is not in the image, and that cannot be uploaded. */
-export function mountsWithoutImage(service: ServiceView, draft: Draft): Mount[] {
+export function undeployableCodeMounts(service: ServiceView, draft: Draft): Mount[] {
   const { declared, build, stage } = service;
   const inImage = sourceMountsOf(declared, build, draft.folder);
   // Code in a further folder of an image that has its own may be the service's output.
@@ -207,13 +207,13 @@ export function mountsWithoutImage(service: ServiceView, draft: Draft): Mount[] 
  * Returns the advice to copy a mounted folder into the image. The mount must stay in the compose file, so
  * that the next run asks which of its folders need a volume.
  */
-export const copyIntoImage = ({ target }: Mount): string =>
+export const adviceToCopyIntoImage = ({ target }: Mount): string =>
   `Give the service a \`build\` whose Dockerfile copies that folder to ${target}, and installs its dependencies. Keep the mount: \`init\` then removes it for production, and asks which folders need a volume`;
 
 /** Warns of each mount of code that is not in the service's image, and cannot be uploaded. */
-export function* missingCode(draft: Draft): Generator<Suggestion> {
+export function* missingCodeWarnings(draft: Draft): Generator<Suggestion> {
   for (const service of draft.view.services)
-    for (const mount of mountsWithoutImage(service, draft))
+    for (const mount of undeployableCodeMounts(service, draft))
       if (hasProject(within(draft.folder, mount.source ?? ""), draft))
         yield {
           where: service.name,
@@ -224,7 +224,7 @@ export function* missingCode(draft: Draft): Generator<Suggestion> {
         yield {
           where: service.name,
           what: `mounts ${displayPathOf(mount)}, whose files cannot be uploaded, so the stack cannot be deployed`,
-          fix: `If the service only writes to ${mount.target}, mount a named volume there, and in any service that reads or serves those files. If the service needs this machine's files: ${copyIntoImage(mount)}`,
+          fix: `If the service only writes to ${mount.target}, mount a named volume there, and in any service that reads or serves those files. If the service needs this machine's files: ${adviceToCopyIntoImage(mount)}`,
         };
 }
 
@@ -232,7 +232,7 @@ export function* missingCode(draft: Draft): Generator<Suggestion> {
  * Warns of volumes with static assets that no service refreshes. Docker copies an image's files only into
  * an empty volume.
  */
-export function* frozenAssets({ view }: Draft): Generator<Suggestion> {
+export function* staleAssetWarnings({ view }: Draft): Generator<Suggestion> {
   const built = view.services.filter(({ build, software }) => build && !PROXY.test(software));
   const copiesAssetsAtStart = (service: ServiceView) =>
     /\b(collectstatic|precompile|cp|rsync)\b/.test(startScriptOf(service));

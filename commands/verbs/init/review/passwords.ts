@@ -3,11 +3,11 @@ import { displayPathOf, isLocal } from "../../../../components/stack/compose/tra
 import { treeOf } from "../../../../components/stack/compose/tree";
 import {
   assign,
-  editOpenedCopy,
-  isInOpenedCopy,
+  editFilesReadByApp,
+  isInStoredFileReadByApp,
   newSetting,
   newValue,
-  openedCopies,
+  storedFilesReadByApp,
   overriding,
   reference,
   variableFor,
@@ -17,10 +17,10 @@ import { servicesOf, type Setting, settingsOf } from "../draft/settings";
 import { type Change, combine, type Edit, namesOf, type Suggestion } from "../draft/suggestion";
 import { contentsOf, namesHost, type ServiceView } from "../draft/view";
 import { DATA_STORE, DATABASE, LOCAL_ADDRESS, NO_PASSWORD, PROXY, SERVER_PASSWORD } from "../guesses";
-import { codeWith } from "../local-files";
+import { sourceFilesMatching } from "../local-files";
 import { isDataStore } from "../site/fronts";
 import { hasPassword, replacePassword, WORD_BREAK } from "./password-text";
-import { knownSecretTest, randomSecret } from "./secrets";
+import { weakSecretPredicate, randomSecret } from "./secrets";
 
 /** MySQL's replication allows no more than 32 characters. */
 const PASSWORD_BYTES = 16;
@@ -39,11 +39,13 @@ export interface Password {
  * Suggests a random replacement for each weak password of a data store whose clients would get the
  * replacement too.
  */
-export function* sharedPasswords(draft: Draft): Generator<Suggestion> {
+export function* suggestNewPasswords(draft: Draft): Generator<Suggestion> {
   for (const password of weakPasswords(draft).filter(({ isVisible }) => isVisible)) {
     const suggestion = replacementOf(password, draft);
     // A sample password may stay, because only the stack's services reach the database.
-    if (suggestion.changes ?? !password.server.value) yield suggestion;
+    const canReplace = suggestion.changes !== undefined;
+    const isEmpty = password.server.value === "";
+    if (canReplace || isEmpty) yield suggestion;
   }
 }
 
@@ -54,17 +56,17 @@ export function* sharedPasswords(draft: Draft): Generator<Suggestion> {
  */
 export function weakPasswords(draft: Draft): Password[] {
   const settings = settingsOf(draft);
-  const isWeak = knownSecretTest(draft);
+  const isWeak = weakSecretPredicate(draft);
   const serverSettings = draft.view.services
     .filter(isDataStore)
     .flatMap(service => serverPasswordsOf(service, settings));
   const passwords = serverSettings.map(server => {
     const uses = settings.filter(setting => usesPassword(setting, server, draft));
-    return { server, uses, isVisible: reachesClients(server, uses, draft) };
+    return { server, uses, isVisible: allClientsGetPassword(server, uses, draft) };
   });
 
   // Clients that have a login of their own do not need root's.
-  const clientsGet = (login: Setting) =>
+  const isSafeToReplace = (login: Setting) =>
     passwords.some(
       ({ server, isVisible }) =>
         isVisible && (server === login || (server.service === login.service && login.name.includes("ROOT"))),
@@ -76,7 +78,7 @@ export function weakPasswords(draft: Draft): Password[] {
     .filter(
       ({ server }) => (server.value === "" || isWeak(server.value)) && withSamePassword(server)[0] === server,
     )
-    .map(password => ({ ...password, isVisible: withSamePassword(password.server).every(clientsGet) }));
+    .map(password => ({ ...password, isVisible: withSamePassword(password.server).every(isSafeToReplace) }));
 }
 
 /**
@@ -138,15 +140,15 @@ function usesPassword({ name, value, variable }: Setting, server: Setting, { vie
  * replacing the password locks no client out.
  * @param server - The data store's setting that defines the password.
  */
-function reachesClients(server: Setting, uses: readonly Setting[], draft: Draft): boolean {
+function allClientsGetPassword(server: Setting, uses: readonly Setting[], draft: Draft): boolean {
   // An application may ignore a line of an env file that it shares with the database.
-  const isRead = ({ service: { build }, name, template }: Setting) =>
-    name !== server.name || template !== undefined || (build && codeWith(build.context, name).length > 0);
+  const isReadByApplication = ({ service: { build }, name, template }: Setting) =>
+    name !== server.name || template !== undefined || (build && sourceFilesMatching(build.context, name).length > 0);
   const connects = ({ declared, environment }: ServiceView) =>
     server.service.name in (declared.depends_on ?? {}) ||
     Object.values(environment).some(value => namesHost(value, server.service));
   const getsPassword = (service: ServiceView) =>
-    uses.some(use => use.service === service && isRead(use)) ||
+    uses.some(use => use.service === service && isReadByApplication(use)) ||
     replaceInCommands(service, server, "").length > 0;
 
   const applications = draft.view.services.filter(
@@ -154,7 +156,7 @@ function reachesClients(server: Setting, uses: readonly Setting[], draft: Draft)
   );
 
   // A proxy or a backup tool need not log in, but it does if it has the password under any name.
-  const hasValue = ({ name, environment }: ServiceView) =>
+  const hasPasswordVariable = ({ name, environment }: ServiceView) =>
     name !== server.service.name &&
     Object.entries(environment).some(
       ([key, value]) => value && value === server.value && /pass|ps?w/i.test(key),
@@ -162,7 +164,7 @@ function reachesClients(server: Setting, uses: readonly Setting[], draft: Draft)
   const clients = draft.view.services.filter(
     service =>
       connects(service) &&
-      (applications.includes(service) || (hasValue(service) && !servicesOf(uses).includes(service))),
+      (applications.includes(service) || (hasPasswordVariable(service) && !servicesOf(uses).includes(service))),
   );
   return applications.some(getsPassword) && clients.every(getsPassword);
 }
@@ -247,21 +249,21 @@ function replaceInSetting(
 
   const value = replace(use.value, password.value);
   const fromVariable = reference(password.variable);
-  const fileChanges = editOpenedCopy(use, written => replace(written, password.value), draft);
+  const fileChanges = editFilesReadByApp(use, written => replace(written, password.value), draft);
   const edit = (...changes: Change[]) => ({
     changes: [...fileChanges, ...changes],
     values: [newValue(use, value)],
   });
 
   // The application reads the value from an env file itself, so only that file changes.
-  if (isInOpenedCopy(use, draft)) return { changes: fileChanges, values: [] };
+  if (isInStoredFileReadByApp(use, draft)) return { changes: fileChanges, values: [] };
 
   // The value already refers to the password's variable.
   if (use.variable === password.variable || references.includes(password.variable)) return edit();
 
   // The value is in an env file in the Pulumi configuration. Single quotes would prevent a reference.
   if (line && draft.isStored(line.file) && hasOldPassword(line.written) && !line.written.startsWith("'")) {
-    if (openedCopies(draft).includes(line.file)) return edit();
+    if (storedFilesReadByApp(draft).includes(line.file)) return edit();
     return edit({
       kind: "edit-line",
       file: line.file,

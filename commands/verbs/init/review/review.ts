@@ -5,12 +5,12 @@ import { type Suggestion, titleOf } from "../draft/suggestion";
 import { tryToApply } from "../draft/verify";
 import { isYes, itemsOf, type Questions, refuse, say, warn } from "../questions";
 import { developmentBuilds } from "./builds";
-import { developmentCommands, developmentMode, harmfulCommands, movedPorts } from "./commands";
+import { developmentCommands, developmentMode, dataDeletionWarnings, suggestImagePorts } from "./commands";
 import { missingEnvFiles, uncommittedEnvFiles } from "./env-files";
-import { frozenAssets, missingCode, sourceMounts } from "./mounts";
-import { sharedPasswords } from "./passwords";
+import { staleAssetWarnings, missingCodeWarnings, sourceMounts } from "./mounts";
+import { suggestNewPasswords } from "./passwords";
 import { signingKeys } from "./secrets";
-import { neverRestarted, privatePorts, profiles, tools, unsupportedKeys } from "./services";
+import { suggestRestartPolicy, privatePorts, profiles, tools, unsupportedKeys } from "./services";
 import { switches } from "./switches";
 
 /**
@@ -22,21 +22,21 @@ const FINDERS: readonly ((draft: Draft) => Iterable<Suggestion>)[] = [
   profiles,
   tools,
   unsupportedKeys,
-  neverRestarted,
+  suggestRestartPolicy,
   developmentBuilds,
   developmentCommands,
-  movedPorts,
+  suggestImagePorts,
   privatePorts,
   sourceMounts,
   uncommittedEnvFiles,
   switches,
-  sharedPasswords,
+  suggestNewPasswords,
   signingKeys,
   // These only warn.
   developmentMode,
-  harmfulCommands,
-  missingCode,
-  frozenAssets,
+  dataDeletionWarnings,
+  missingCodeWarnings,
+  staleAssetWarnings,
 ];
 
 export interface Review {

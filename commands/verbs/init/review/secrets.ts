@@ -18,7 +18,7 @@ export const randomSecret = (bytes = 32): string => randomBytes(bytes).toString(
  * Returns a random key for a variable. Some applications accept only a key of exactly 32 characters, as
  * Laravel does.
  */
-export const randomFor = (name: string, old = ""): string =>
+export const randomKeyFor = (name: string, old = ""): string =>
   randomSecret(name === "APP_KEY" || old.length === 32 ? 16 : 32);
 
 /** A random key may contain a short word by chance. */
@@ -30,7 +30,7 @@ export const NO_SECRET = /^(null|true|false|yes|no|\d?|\/.*|\$\{.*)$/i;
 const saysSample = (value: string): boolean =>
   !GENERATED.test(value) && (SAMPLE_SECRET.test(value) || PLACEHOLDER.test(value));
 
-export const looksMadeUp = (value: string): boolean =>
+export const isShortOrPlaceholder = (value: string): boolean =>
   !NO_SECRET.test(value) && (value.length < MIN_LENGTH || saysSample(value));
 
 function sampleFilesOf(draft: Draft): string[] {
@@ -42,7 +42,7 @@ function sampleFilesOf(draft: Draft): string[] {
  * Returns a predicate for weak secrets: values that look like placeholders, or that occur in a sample, a
  * compose file or a committed env file. A value that was typed or generated during `init` is never weak.
  */
-export function knownSecretTest(draft: Draft): (value: string) => boolean {
+export function weakSecretPredicate(draft: Draft): (value: string) => boolean {
   const files = [
     ...sampleFilesOf(draft),
     ...draft.application.files,
@@ -52,7 +52,7 @@ export function knownSecretTest(draft: Draft): (value: string) => boolean {
   const typed = [...draft.variables.values()].map(({ value }) => value);
 
   return value =>
-    !typed.includes(value) && (looksMadeUp(value) || (!NO_SECRET.test(value) && text.includes(value)));
+    !typed.includes(value) && (isShortOrPlaceholder(value) || (!NO_SECRET.test(value) && text.includes(value)));
 }
 
 /**

@@ -107,7 +107,7 @@ export function* privatePorts(draft: Draft): Generator<Suggestion> {
  * volume. If there is such a server, also warns of the other services with that setting, which may be meant
  * to run only once.
  */
-export function* neverRestarted({ view }: Draft): Generator<Suggestion> {
+export function* suggestRestartPolicy({ view }: Draft): Generator<Suggestion> {
   const withoutRestart = view.services.filter(
     ({ declared }) => declared.restart === "no" && !declared.deploy?.restart_policy,
   );

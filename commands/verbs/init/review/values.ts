@@ -25,7 +25,7 @@ import type { Site } from "../site/site";
 import { startScriptOf } from "./commands";
 import { passwordIn } from "./password-text";
 import { weakPasswords } from "./passwords";
-import { knownSecretTest, looksMadeUp } from "./secrets";
+import { weakSecretPredicate, isShortOrPlaceholder } from "./secrets";
 
 interface Rule {
   readonly what: string;
@@ -89,7 +89,7 @@ const publicServices = ({ view }: Draft, { services, open }: Site): ServiceView[
  * addresses.
  */
 function rulesFor(draft: Draft, site: Site): Rule[] {
-  const isWeak = knownSecretTest(draft);
+  const isWeak = weakSecretPredicate(draft);
   const fronts = publicServices(draft, site);
   const hasProxy = fronts.some(({ name, software }) => PROXY.test(`${name} ${software}`));
 
@@ -114,7 +114,7 @@ function rulesFor(draft: Draft, site: Site): Rule[] {
     .original()
     .view.services.map(({ name }) => name)
     .filter(name => !(name in draft.view.compose.file.services));
-  const namesSite = ({ value }: Setting) => site.hosts.some(host => value.includes(host));
+  const containsSiteHost = ({ value }: Setting) => site.hosts.some(host => value.includes(host));
 
   return [
     {
@@ -131,7 +131,7 @@ function rulesFor(draft: Draft, site: Site): Rule[] {
       what: "local addresses",
       fix: "Replace each local address with your domain, or with the address of a real service. Keep an address on which the service itself listens",
       test: setting =>
-        !namesSite(setting) &&
+        !containsSiteHost(setting) &&
         !isDataStore(setting.service) &&
         (isLocalAddress(setting) ||
           (ADDRESS_VARIABLE.test(setting.name) &&
@@ -152,20 +152,20 @@ export function* unsuitableValues(draft: Draft, site: Site): Generator<Suggestio
   for (const rule of rules) {
     const matches = settings.filter(setting => rules.find(({ test }) => test(setting)) === rule);
     // A database ignores most lines of an env file that it shares.
-    const isShared = ({ name }: Setting) =>
+    const isAlsoInApplication = ({ name }: Setting) =>
       matches.some(other => other.name === name && !isDataStore(other.service));
     const where = namesOf(
-      servicesOf(matches.filter(setting => !isDataStore(setting.service) || !isShared(setting))),
+      servicesOf(matches.filter(setting => !isDataStore(setting.service) || !isAlsoInApplication(setting))),
     );
     if (where) yield { where, what: `${rule.what} in ${namesOf(matches)}`, fix: rule.fix };
   }
 
-  yield* railsSettings(draft, settings);
-  yield* secretFiles(draft);
+  yield* railsWarnings(draft, settings);
+  yield* secretFileWarnings(draft);
 }
 
 /** Warns of Rails services that lack a secret key, or that start in development mode. */
-function* railsSettings({ view }: Draft, settings: readonly Setting[]): Generator<Suggestion> {
+function* railsWarnings({ view }: Draft, settings: readonly Setting[]): Generator<Suggestion> {
   for (const service of view.services) {
     const hasSetting = (pattern: RegExp) =>
       settings.some(
@@ -191,12 +191,12 @@ function* railsSettings({ view }: Draft, settings: readonly Setting[]): Generato
 }
 
 /** Warns of Compose secrets whose file is committed, or has a sample value. */
-function* secretFiles(draft: Draft): Generator<Suggestion> {
+function* secretFileWarnings(draft: Draft): Generator<Suggestion> {
   for (const [name, { file }] of Object.entries(draft.view.file.secrets ?? {})) {
     if (!file || draft.isStored(path.resolve(file))) continue;
     const key = `stacks.${draft.application.name}.storedFiles["${path.relative(draft.flags.dir, file)}"]`;
 
-    if (looksMadeUp(textOf(file).trim()) || isCommitted(file))
+    if (isShortOrPlaceholder(textOf(file).trim()) || isCommitted(file))
       yield {
         where: `secrets.${name}`,
         what: `${displayPath(file)} has a sample or committed secret`,

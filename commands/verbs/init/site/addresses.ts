@@ -42,14 +42,14 @@ export async function promptForAddresses(
   const host = hostOf(mainRoute.url);
 
   const settings = settingsOf(start).filter(({ service }) => !isDataStore(service));
-  const allCandidates = grouped(settings).flatMap(group => candidateOf(group, routes, start) ?? []);
+  const allCandidates = grouped(settings).flatMap(group => proposeReplacement(group, routes, start) ?? []);
 
   // A variable that refers to another candidate changes with that candidate, so it is not listed.
   const isDerived = ({ group: [{ name, references }] }: Candidate) =>
     allCandidates.some(({ group: [other] }) => other.name !== name && references.includes(other.name));
   const candidates = allCandidates
     .filter(candidate => !isDerived(candidate))
-    .flatMap(candidate => checkCandidate(candidate, start) ?? []);
+    .flatMap(candidate => tryReplacement(candidate, start) ?? []);
   if (candidates.length === 0) return start;
 
   say(
@@ -86,7 +86,7 @@ export async function promptForAddresses(
  * Tries out an address replacement. Returns `undefined` if the replacement is impossible, or produces a URL
  * with two schemes. Otherwise returns the candidate, which stays a default only if no other value changes.
  */
-function checkCandidate(candidate: Candidate, draft: Draft): Candidate | undefined {
+function tryReplacement(candidate: Candidate, draft: Draft): Candidate | undefined {
   const suggestion = suggestionOf(candidate, draft);
   const hasSecret = suggestion.changes?.some(change => change.kind === "variable" && change.isSecret);
   const isInBuild = candidate.group.some(({ place }) => place === "argument");
@@ -116,7 +116,7 @@ const addressFor = ({ name, value }: Setting, host: string): string =>
  * `undefined` if the value does not look like the application's address.
  * @param group - The services' variables with the same name and value.
  */
-function candidateOf(group: Group, routes: readonly Route[], draft: Draft): Candidate | undefined {
+function proposeReplacement(group: Group, routes: readonly Route[], draft: Draft): Candidate | undefined {
   const [{ name, value }] = group;
   const hosts = routes.map(({ url }) => hostOf(url));
   const [mainHost = ""] = hosts;
@@ -125,7 +125,7 @@ function candidateOf(group: Group, routes: readonly Route[], draft: Draft): Cand
 
   // In a URL, replace the origin. The URL's port selects the route.
   for (const [from, scheme, host = "", port] of value.matchAll(ORIGIN)) {
-    const route = port ? routes.find(other => portsOf(other, draft).includes(Number(port))) : routes[0];
+    const route = port ? routes.find(other => developmentPortsOf(other, draft).includes(Number(port))) : routes[0];
     const to = `${scheme}s://${hostOf(route?.url ?? mainHost)}`;
     // Any host but a service may be the site's former one.
     if (!draft.view.services.flatMap(hostNamesOf).includes(host))
@@ -140,7 +140,7 @@ function candidateOf(group: Group, routes: readonly Route[], draft: Draft): Cand
 }
 
 /** Returns the ports at which a developer's machine reaches a routed service. */
-function portsOf({ service, target }: Route, draft: Draft): (number | undefined)[] {
+function developmentPortsOf({ service, target }: Route, draft: Draft): (number | undefined)[] {
   const removed = draft.changes("remove-port").filter(({ keys }) => keys.join() === service.keys.join());
   const ports = [...(service.declared.ports ?? []), ...removed.map(({ port }) => port)];
   const published = ports.filter(port => port.target === target).map(port => port.published);

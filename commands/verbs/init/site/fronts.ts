@@ -18,6 +18,7 @@ export const frontText = ({ service, target }: Front): string => `${service.name
 /** Returns the ports that the swarm publishes, which are not those on 127.0.0.1. */
 export function publishedPortsOf({ name, declared }: ServiceView, { compose }: View): Port[] {
   const onSwarm = new Set(portsOf(compose.file.services[name] ?? {}).map(portText));
+  // `delete` returns true only once for each port, which also drops duplicates.
   return (declared.ports ?? []).filter(port => onSwarm.delete(portText(port)));
 }
 
@@ -78,6 +79,7 @@ export function frontsOf({ services }: Pick<View, "services">): Front[] {
     return signs.reduce((sum, sign) => 2 * sum + Number(sign), 0);
   };
 
+  // Port 443 expects TLS, and port 9000 of PHP-FPM expects FastCGI.
   const isHttp = (port: number, { stage, declared }: ServiceView) =>
     mayBeHttp(port) && port !== 443 && !(port === 9000 && `${stage?.base} ${declared.image}`.includes("fpm"));
   return services
@@ -109,6 +111,7 @@ export function isBackingService(service: ServiceView, { services }: View): bool
   const connects = ({ declared, environment }: ServiceView, server: ServiceView) =>
     server.name in (declared.depends_on ?? {}) ||
     Object.values(environment).some(value => namesHost(value, server));
+  // A backing service is not named like a frontend, and has a client to which it does not connect itself.
   return (
     !FRONT.test(service.name) &&
     clients

@@ -100,7 +100,7 @@ export function promptForFront(questions: Questions, view: View, proxy?: Service
     text: "The service and container port behind the domain, as SERVICE:PORT",
     flag: "service",
     byDefault: questions.isInteractive ? proposed && frontText(proposed) : onlyCandidate,
-    parse: typed => readFront(typed, view),
+    parse: typed => parseServiceAndPort(typed, view),
   });
 }
 
@@ -109,7 +109,7 @@ export function promptForFront(questions: Questions, view: View, proxy?: Service
  * service's likeliest HTTP port. A published port is translated to its container port. Warns if the service
  * is a development tool.
  */
-function readFront(typed: string, view: View): Front {
+function parseServiceAndPort(typed: string, view: View): Front {
   const [, serviceName = "", digits] = /^([^:\s]+)(?:[:\s]+([1-9]\d*))?$/.exec(typed) ?? [];
   const service = view.services.find(({ name, keys }) => [name, keys[1]].includes(serviceName));
   const port = Number(digits ?? frontsOf(view).find(front => front.service === service)?.target);

@@ -59,14 +59,14 @@ export function checkSiteFlags({ domain, service, port }: Flags, compose: Compos
  */
 export async function promptForSite(questions: Questions, api: GetApi, start: Draft): Promise<Site> {
   const written = declaredRoutes(start.view);
-  if (written.length > 0) return siteBehindIngress(questions, api, start, { written, added: [] });
+  if (written.length > 0) return promptForIngressSite(questions, api, start, { written, added: [] });
 
   const url = await promptForDomain(questions);
-  if (!url) return siteAtPort(questions, start);
+  if (!url) return promptForSiteAtPort(questions, start);
 
   const proxy = questions.mayChange ? tlsProxyOf(start.view) : undefined;
   const answer = proxy && (await promptForTlsProxy(questions, proxy, start.view));
-  if (proxy && answer === "keep") return siteBehindApplicationProxy(questions, proxy, url, start);
+  if (proxy && answer === "keep") return promptForProxiedSite(questions, proxy, url, start);
 
   const draft =
     proxy && answer === "drop"
@@ -79,7 +79,7 @@ export async function promptForSite(questions: Questions, api: GetApi, start: Dr
   };
   const routed = announce(draft, apply(draft, routeSuggestion(route, draft.view)));
   warnOfPlainHttp(route, draft.view);
-  return siteBehindIngress(questions, api, routed, { written, added: [route] });
+  return promptForIngressSite(questions, api, routed, { written, added: [route] });
 }
 
 /** Returns the routes that the compose files already have in `x-ports`. */
@@ -113,7 +113,7 @@ async function promptForDomain(questions: Questions): Promise<string | undefined
 }
 
 /** Prompts for the ports of a site without a domain, and publishes the main port if necessary. */
-async function siteAtPort(questions: Questions, start: Draft): Promise<Site> {
+async function promptForSiteAtPort(questions: Questions, start: Draft): Promise<Site> {
   if (questions.flags.service ?? questions.flags.loadBalancer)
     refuse("--service and --load-balancer need a domain: add --domain");
 
@@ -150,7 +150,7 @@ async function siteAtPort(questions: Questions, start: Draft): Promise<Site> {
  * Completes a site whose proxy service handles HTTPS: opens the proxy's ports, and prompts for the other
  * ports and the address variables.
  */
-async function siteBehindApplicationProxy(
+async function promptForProxiedSite(
   questions: Questions,
   proxy: ServiceView,
   host: string,
@@ -177,7 +177,7 @@ async function siteBehindApplicationProxy(
  * address variables. The `written` routes are in the compose files, and the `added` routes come from
  * `init`.
  */
-async function siteBehindIngress(
+async function promptForIngressSite(
   questions: Questions,
   api: GetApi,
   start: Draft,
@@ -194,7 +194,7 @@ async function siteBehindIngress(
   const routes = [...written, ...entrances.routes];
   const hosts = [...new Set(routes.map(({ url }) => hostOf(url)))];
   const ingress = await questions.retry(async isRepeated =>
-    ingressOf(await api(isRepeated), hosts, hasBalancer),
+    ingressArgsFor(await api(isRepeated), hosts, hasBalancer),
   );
   const draft = await promptForAddresses(
     questions,
@@ -228,7 +228,7 @@ async function promptForBalancer(questions: Questions, routes: readonly Route[])
  * Returns the ingress's arguments for these host names, depending on whether DigitalOcean hosts their DNS
  * zones.
  */
-async function ingressOf(
+async function ingressArgsFor(
   api: Api,
   hosts: readonly string[],
   loadBalancer: boolean,

@@ -60,7 +60,7 @@ export function warnOfKeptProxy(name: string, host: string, draft: Draft): void 
     ? ""
     : ", and the proxy's configuration does not name that domain yet";
   warn(
-    `${name} needs its own certificate for ${host}${missingHostNote}. Point the domain at the address that the deployment prints, and again after each replacement of the droplet`,
+    `${name} needs its own certificate for ${host}${missingHostNote}. Configure the domain and its certificate in ${name}. Point the domain at the address that the deployment prints. Update that DNS record whenever the droplet is replaced`,
   );
 }
 

@@ -19,7 +19,7 @@ const unresolvedPasswords = (draft: Draft): Password[] =>
   weakPasswords(draft).filter(({ server, isVisible }) => !server.value && !isVisible);
 
 /** Returns a warning for each empty database password that `init` cannot replace without the user's help. */
-export const emptyPasswords = (draft: Draft): Suggestion[] =>
+export const emptyPasswordWarnings = (draft: Draft): Suggestion[] =>
   unresolvedPasswords(draft).map(({ server }) => ({
     where: server.service.name,
     what: `${server.name} is empty, so the database will not start`,
@@ -28,7 +28,7 @@ export const emptyPasswords = (draft: Draft): Suggestion[] =>
 
 /** Warns of empty database passwords, and offers to generate each password. */
 export async function promptForPasswords(questions: Questions, start: Draft): Promise<Draft> {
-  printWarnings(emptyPasswords(start));
+  printWarnings(emptyPasswordWarnings(start));
   let draft = start;
   for (const { server } of questions.mayChange ? unresolvedPasswords(start) : []) {
     const password = unresolvedPasswords(draft).find(other => other.server.name === server.name);

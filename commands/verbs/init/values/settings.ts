@@ -9,7 +9,7 @@ import { apply } from "../draft/verify";
 import { PROXY } from "../guesses";
 import { isNone, itemsOf, type Questions, refuse, say } from "../questions";
 import { announce } from "../review/review";
-import { randomFor } from "../review/secrets";
+import { randomKeyFor } from "../review/secrets";
 import { isDataStore } from "../site/fronts";
 
 /** Prompts for the names of variables that differ in production, and then for each value. */
@@ -41,7 +41,7 @@ export async function promptForValues(questions: Questions, start: Draft): Promi
 function suggestValue(typedName: string, typed: string, draft: Draft): Suggestion {
   const settings = settingsNamed(typedName, draft);
   const [{ name, value: old }] = settings;
-  const value = typed === "random" ? randomFor(name, old) : typed;
+  const value = typed === "random" ? randomKeyFor(name, old) : typed;
   const isInBuild = settings.some(({ place }) => place === "argument");
   if (isInBuild && !mayBePublic(name))
     refuse(
@@ -77,6 +77,7 @@ export function settingsNamed(typed: string, draft: Draft): [Setting, ...Setting
   if (!service && groups.length > 1)
     refuse(`${name} has different values for ${groups.join(" and ")}. Write SERVICE:${name}`);
 
+  // A new variable goes to the applications with a build or an env file, or else to all applications.
   const applications = services.filter(other => !isDataStore(other) && !PROXY.test(other.software));
   const configured = applications.filter(({ build, declared }) => build ?? declared.env_file);
   const likely = configured.length > 0 ? configured : applications;

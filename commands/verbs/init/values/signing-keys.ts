@@ -11,7 +11,7 @@ import { PRODUCTION, SIGNING_KEY } from "../guesses";
 import { codeOf, displayPath } from "../local-files";
 import { type Questions, say, warn } from "../questions";
 import { announce } from "../review/review";
-import { isReplaceableKey, knownSecretTest, NO_SECRET, randomFor } from "../review/secrets";
+import { isReplaceableKey, weakSecretPredicate, NO_SECRET, randomKeyFor } from "../review/secrets";
 
 /** Offers a new value for each signing key that production would share with a file for development. */
 export async function promptForSigningKeys(questions: Questions, start: Draft): Promise<Draft> {
@@ -51,7 +51,7 @@ async function offerNewKey(
     where,
     what: `${name} differs in production`,
     fix: `Generate a random ${name}`,
-    ...assign(group, { value: randomFor(name, value), isSecret: true }, draft),
+    ...assign(group, { value: randomKeyFor(name, value), isSecret: true }, draft),
   });
 
   if (questions.mayChange && isReplaceableKey(group, settings) && "draft" in outcome) {
@@ -61,7 +61,7 @@ async function offerNewKey(
   }
 
   // A sample or committed key gets another warning.
-  if (!knownSecretTest(draft)(value))
+  if (!weakSecretPredicate(draft)(value))
     warn(
       `${notice}. Otherwise replace the key with \`digitalocean-swarm env set ${name}\`, and wherever else it is used`,
     );

@@ -2,13 +2,13 @@
 import { quoted } from "../../../../components/stack/compose/load/env-lines";
 import { isOptional } from "../../../../components/stack/compose/load/variables";
 import { isSecret, mayBePublic } from "../../../values/secrecy";
-import { openedCopies, QUOTE_IN_FILE, type Value } from "../draft/assign";
+import { storedFilesReadByApp, QUOTE_IN_FILE, type Value } from "../draft/assign";
 import type { Draft } from "../draft/draft";
 import { allSettingsOf, servicesOf } from "../draft/settings";
 import { type Change, namesOf } from "../draft/suggestion";
 import { INTERNAL_SECRET, SIGNING_KEY } from "../guesses";
 import { type Questions, refuse, say } from "../questions";
-import { randomFor } from "../review/secrets";
+import { randomKeyFor } from "../review/secrets";
 import { isDataStore } from "../site/fronts";
 
 /**
@@ -49,10 +49,10 @@ export async function promptForVariables(questions: Questions, draft: Draft): Pr
     isSecret: !isOptional(name),
     byDefault: defaultsToRandom ? "random" : otherDefault,
     parse(typed) {
-      if (typed.includes("'") && openedCopies(draft).some(file => draft.envFiles.includes(file)))
+      if (typed.includes("'") && storedFilesReadByApp(draft).some(file => draft.envFiles.includes(file)))
         refuse(QUOTE_IN_FILE);
       if (typed === "empty") return mayBeEmpty ? "" : refuse(`${name} must not be empty`);
-      return typed === "random" ? randomFor(name) : typed;
+      return typed === "random" ? randomKeyFor(name) : typed;
     },
   });
 
