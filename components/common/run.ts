@@ -41,7 +41,7 @@ export function isUnitTest(): boolean {
  * is not the case for an inline program of the Automation API, which has the folder and the environment of its host.
  */
 export function isStartedByCli(): boolean {
-  if (!hasEngine()) return false;
+  if (!hasEngine() || mockMonitor()) return false;
   const { PULUMI_NODEJS_MONITOR: address } = process.env;
   // The host of an inline program may be a Pulumi program itself, which has another resource monitor.
   const monitor = pulumi.runtime.getMonitor() as { getChannel(): { getTarget(): string } } | undefined;

@@ -100,8 +100,8 @@ def test_the_service_is_gone_after_a_failure(engine, status, log, kind, reason):
 
 
 def test_a_node_that_starts_no_task_is_waited_for_only_once(engine):
-    for _ in range(2):
-        with pytest.raises(NodeError, match="not start a task"):
+    for error in ("did not start a task", "is not starting tasks"):
+        with pytest.raises(NodeError, match=error):
             call_worker(start_seconds=0)
     assert (len(engine.created), engine.services) == (1, set())
 
