@@ -9,7 +9,7 @@ import { FORMER_SWARM, type SwarmClusterArgs } from "./released-programs";
 import { savedValues } from "./saved-config";
 import { STACK, type SwarmStackArgs } from "./stack/args";
 import { isTree, mapValues } from "./stack/compose/tree";
-import { fromStoredByName } from "./stack/stored-by-name";
+import { stackArgsFromConfig } from "./stack/stored-by-name";
 import { CLUSTER } from "./table";
 
 const PROJECT_IN_MANUAL = "digitalocean-swarm";
@@ -63,7 +63,7 @@ export function readConfig(): ClusterConfig {
   if (isTree(values.stacks))
     values.stacks = mapValues(values.stacks, (stack, key) =>
       isTree(stack)
-        ? fromStoredByName(stack, (at, reason) => reader.addError(`stacks.${key}.${at}`, reason))
+        ? stackArgsFromConfig(stack, (at, reason) => reader.addError(`stacks.${key}.${at}`, reason))
         : stack,
     );
 

@@ -6,7 +6,7 @@ import type { ExistingCluster } from "../account/existing-cluster";
 import { UserError } from "../common/errors";
 import { known } from "../common/run";
 import type { VolumeOutputs } from "../last-state/cluster";
-import { withoutState } from "../last-state/read";
+import { unreadableStateError } from "../last-state/read";
 import type { MissingVolume } from "../nodes/missing-volumes";
 import type { WantedNode } from "../nodes/node";
 import { namesInDeleteData, volumeNames } from "../nodes/volumes";
@@ -102,7 +102,7 @@ export function refuseUncheckedDataLoss(
   tag: string,
 ): void {
   if (existingCluster.last.isKnown) return;
-  if (!existingCluster.all) throw withoutState("whether it would delete data");
+  if (!existingCluster.all) throw unreadableStateError("whether it would delete data");
 
   // Pulumi appends a hyphen and seven random characters to a droplet's name.
   const desiredNames = new Set(nodes.map(({ name }) => `${existingCluster.cluster}-${name}`));
@@ -110,7 +110,7 @@ export function refuseUncheckedDataLoss(
     .droplets(tag)
     .filter(droplet => droplet.volumeIds.length > 0 || !desiredNames.has(droplet.name.slice(0, -8)));
   if (dropletsAtRisk.length > 0)
-    throw withoutState(`whether it would delete data on ${dropletsAtRisk.map(({ name }) => name).join(", ")}`);
+    throw unreadableStateError(`whether it would delete data on ${dropletsAtRisk.map(({ name }) => name).join(", ")}`);
 }
 
 /**

@@ -17,8 +17,8 @@ import { makeCertificate } from "./certificate";
 import { checkNameServers, makeRecords, zoneOf } from "./dns";
 import { BEHIND_BALANCER, type Form, proxyFile } from "./proxy";
 import { resolveIngress } from "./resolve";
-import { type Site, siteOf } from "./site";
-import { interruptionOf, switchOf, untilProxySwitches } from "./switch";
+import { type Site, checkedSiteOf } from "./site";
+import { switchWarning, switchOf, untilProxySwitches } from "./switch";
 
 /**
  * Serves a cluster's services over HTTPS. To give a service a host name, add `x-ports: [shop.example.com:8000/https]` to it
@@ -53,7 +53,7 @@ export class SwarmIngress extends pulumi.ComponentResource {
     warnOfUnknownKeys(ignored, this);
 
     const owner = { errorPrefix: reader.errorPrefix, ingress: name, parent: this };
-    const site = siteOf(args.cluster, hasBalancer, reader.errorPrefix);
+    const site = checkedSiteOf(args.cluster, hasBalancer, reader.errorPrefix);
 
     // Find each domain's DNS zone, and check the zones' name servers.
     const zones = (hasDns ? domains : []).map(wanted => ({
@@ -88,7 +88,7 @@ export class SwarmIngress extends pulumi.ComponentResource {
     // Create the DNS records. If this update turns the load balancer on or off, they wait for the proxy to switch.
     const recordDependencies = switchOf(name, site.controlAddress, balancerAddress).then(async change => {
       if (!change || (balancer && (await wasSkipped(balancer)))) return [];
-      void log.warn(interruptionOf(change, hasDns, parsedArgs.letsEncrypt?.retrySeconds), this);
+      void log.warn(switchWarning(change, hasDns, parsedArgs.letsEncrypt?.retrySeconds), this);
       const deployment = { ready: Promise.all([known(args.cluster), firewallCreated]), ended: proxyDeployed };
       return hasDns ? untilProxySwitches(change, deployment, this) : [];
     });

@@ -37,7 +37,7 @@ export async function switchOf(
 }
 
 /** Returns the warning that says how long a switch interrupts the sites. The seconds are rounded from docs/benchmarks.md. */
-export function interruptionOf({ turnsOn }: Switch, hasDns: boolean, retrySeconds = RETRY_SECONDS): string {
+export function switchWarning({ turnsOn }: Switch, hasDns: boolean, retrySeconds = RETRY_SECONDS): string {
   const duration = hasDns
     ? `for about ${turnsOn ? 10 : 30} s. The sites' address changes, so visitors whose DNS cache has the old address are cut off for up to ${TTL_SECONDS / 60} minutes more`
     : "until you point their A records to the new address, which `pulumi up` prints, and DNS caches have dropped the old address. Lower the records' TTL beforehand";

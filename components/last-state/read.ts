@@ -69,7 +69,7 @@ const STATE_ADVICE =
  * Returns the error for a preflight check that needs the last state when the state cannot be read.
  * @param risk - The question that the check cannot answer, such as "whether it would delete data".
  */
-export function withoutState(risk: string): UserError {
+export function unreadableStateError(risk: string): UserError {
   return new UserError(
     `could not read the stack's last state, so this \`up\` cannot tell ${risk}. No data was deleted. ${STATE_ADVICE}, then run \`pulumi up\` again`,
   );

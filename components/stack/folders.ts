@@ -5,7 +5,7 @@
  */
 import { quote } from "../common/quote";
 import type { Compose } from "./compose/compose";
-import { exportFirst, REMOVE_SOURCE } from "./compose/translate/source-mounts";
+import { exportAdvice, REMOVE_SOURCE } from "./compose/translate/source-mounts";
 
 /**
  * Returns the preview's messages about the bind mounts of local folders that are replaced by named volumes.
@@ -27,7 +27,7 @@ export function describeFolders(
     if (isSource)
       warnings.push(
         former.includes(key)
-          ? `${line}, so releases do not update the code in that volume. ${REMOVE_SOURCE}. ${exportFirst(`${stack}_${key}`)}`
+          ? `${line}, so releases do not update the code in that volume. ${REMOVE_SOURCE}. ${exportAdvice(`${stack}_${key}`)}`
           : `${at}: \`pulumi up\` refuses the mount of ${path}, unless that mount is already deployed. ${REMOVE_SOURCE}`,
       );
     else if (hasFiles) warnings.push(`${line}, which does not get the folder's local files. ${advice}`);

@@ -9,7 +9,7 @@ import type { SavedMounts, Snapshot, StackHistory } from "../last-state/stacks";
 import { HIDDEN } from "./compose/load/variables";
 import { getOwnProperty, listOf, treeOf } from "./compose/tree";
 import type { StackContext } from "./context";
-import { withAttempt } from "./preview/snapshot";
+import { attemptsToSave } from "./preview/snapshot";
 
 /** A stack's mounts, as input for the deployment script. */
 export interface Mounts {
@@ -75,7 +75,7 @@ export function saveMounts(
         clusterId: id,
         // The saved data changes only together with the stack, so that an unchanged `pulumi up` changes nothing.
         wasDeployed: deployedFor && !deployedFor.includes(next) ? true : savedMounts?.wasDeployed,
-        attempts: deployedFor?.includes(next) ? savedMounts?.attempts : withAttempt(last, planned),
+        attempts: deployedFor?.includes(next) ? savedMounts?.attempts : attemptsToSave(last, planned),
       } satisfies SavedMounts);
     });
 

@@ -5,7 +5,7 @@ import { raise } from "../common/errors";
 import { type Origin, originOf } from "../common/git";
 import { describesChanges, log } from "../common/log";
 import { deferred, known } from "../common/run";
-import { withoutState } from "../last-state/read";
+import { unreadableStateError } from "../last-state/read";
 import { provideImages } from "./build/images";
 import type { Upload } from "./build/upload";
 import { type Compose, inspectCompose, readCompose, type Sources } from "./compose/compose";
@@ -16,9 +16,9 @@ import { mapValues } from "./compose/tree";
 import type { StackContext } from "./context";
 import { editedEnvFileNotes } from "./edited-env-files";
 import { describeFolders } from "./folders";
-import { closedPorts, reservedPorts } from "./ports";
-import { unservedUrls } from "./served-names";
-import { secretNames, unusedVariables, variablesAsText } from "./variables";
+import { closedPortWarnings, reservedPortErrors } from "./ports";
+import { unservedUrlErrors } from "./served-names";
+import { secretNames, unusedVariableWarnings, variablesAsText } from "./variables";
 
 /** The desired state of a stack, as read from its compose files. */
 export interface Plan {
@@ -65,10 +65,10 @@ export function planOf(context: StackContext): Plan {
     const requested = { ...given, builds: repository !== undefined, folders: last.folders, deployed };
     const secrets = secret.flatMap(key => requested.variables[key] ?? []);
     const { compose: real, merged } = inspectCompose({ ...requested, secrets });
-    const unserved = cluster ? await unservedUrls(cluster.resource, name, real.urls) : [];
-    raise(errorPrefix, [...real.errors, ...reservedPorts(real, cluster?.ports ?? {}), ...unserved]);
+    const unserved = cluster ? await unservedUrlErrors(cluster.resource, name, real.urls) : [];
+    raise(errorPrefix, [...real.errors, ...reservedPortErrors(real, cluster?.ports ?? {}), ...unserved]);
     if (!last.isKnown && Object.keys(real.file.volumes).length > 0)
-      throw withoutState(
+      throw unreadableStateError(
         `whether the stack ${name} is an existing stack under a new name, and would start on empty volumes`,
       );
 
@@ -83,7 +83,7 @@ export function planOf(context: StackContext): Plan {
       for (const note of editedEnvFileNotes(context.resourceName, merged, real.warnings))
         void log.info(note, parent);
 
-    const unused = unusedVariables(requested.variables, merged?.used);
+    const unused = unusedVariableWarnings(requested.variables, merged?.used);
     for (const warning of [...real.warnings, ...folders.warnings, ...unused]) void log.warn(warning, parent);
     // `real` masks nothing, and `redacted` masks both secret variables and values from env files. `masked` is in between: it
     // masks only the secret variables.
@@ -135,7 +135,7 @@ export function planOf(context: StackContext): Plan {
   });
 
   pulumi.all([variants.masked, openPorts]).apply(([compose, open]) => {
-    for (const warning of open ? closedPorts(compose, open) : []) void log.warn(warning, parent);
+    for (const warning of open ? closedPortWarnings(compose, open) : []) void log.warn(warning, parent);
   });
 
   // No service may publish the cluster's SSH port. If the cluster is in another project, check this in a separate `apply`:
@@ -143,7 +143,7 @@ export function planOf(context: StackContext): Plan {
   const real = cluster
     ? variants.real
     : pulumi.all([variants.real, args.cluster]).apply(([compose, { port = 22 }]) => {
-        raise(errorPrefix, reservedPorts(compose, { ssh: port }));
+        raise(errorPrefix, reservedPortErrors(compose, { ssh: port }));
         return compose;
       });
 

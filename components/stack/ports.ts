@@ -21,7 +21,7 @@ interface Port {
 export const portsOf = (service: Tree): readonly Port[] => (service.ports ?? []) as Port[];
 
 /** Returns a warning for each service with a published port that the firewall does not open to anyone. */
-export function closedPorts({ file }: Compose, open: OpenPortsOutput): string[] {
+export function closedPortWarnings({ file }: Compose, open: OpenPortsOutput): string[] {
   return Object.entries(file.services).flatMap(([name, service]) => {
     const closed = portsOf(service)
       .filter(
@@ -43,7 +43,7 @@ export function closedPorts({ file }: Compose, open: OpenPortsOutput): string[] 
  * @param ports - The cluster's ports that this program knows. The manager checks the rest, in
  * scripts/deploy/plan/conflicts.py.
  */
-export function reservedPorts({ file }: Compose, ports: Partial<SwarmPorts>): ValidationError[] {
+export function reservedPortErrors({ file }: Compose, ports: Partial<SwarmPorts>): ValidationError[] {
   const { ssh, listen, dataPath, report, store } = ports;
   const purposeByPort = new Map([
     [`${DOCKER_API_PORT}/tcp`, "the Docker API"],

@@ -17,7 +17,7 @@ const owners = oncePerRun(() => new Map<pulumi.Resource, Map<string, string>>())
  * Returns a validation error for each URL that the cluster's ingress cannot serve.
  * @param urls - Maps each URL, without its scheme, to the name of its service.
  */
-export async function unservedUrls(
+export async function unservedUrlErrors(
   cluster: pulumi.Resource,
   stack: string,
   urls: Readonly<Record<string, string>>,

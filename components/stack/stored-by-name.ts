@@ -15,7 +15,7 @@ import { type AddError, isTree, mapValues, type Tree } from "./compose/tree";
  *
  * Values of any other shape are left unchanged.
  */
-export function fromStoredByName(stack: Tree, addError: AddError): Tree {
+export function stackArgsFromConfig(stack: Tree, addError: AddError): Tree {
   const converted = { ...stack };
   if (isTree(stack.storedFiles))
     converted.storedFiles = mapValues(stack.storedFiles, (copy, file) => {

@@ -48,7 +48,7 @@ export function secretNames(variables: SwarmStackArgs["variables"] = {}): pulumi
 }
 
 /** Returns a warning for each variable that is not among the names that the compose files use. */
-export function unusedVariables(variables: Variables, used?: ReadonlySet<string>): string[] {
+export function unusedVariableWarnings(variables: Variables, used?: ReadonlySet<string>): string[] {
   return Object.keys(variables)
     .filter(name => !used?.has(name))
     .map(

@@ -1,5 +1,5 @@
 import { entriesOf } from "../../components/stack/build/context";
-import { likelyPasswordsIn, privateFilesIn, secretsIn } from "../../components/stack/build/leaks";
+import { passwordArgWarnings, privateFileWarnings, secretLeakErrors } from "../../components/stack/build/leaks";
 import { readCompose } from "../../components/stack/compose/compose";
 import { HIDDEN } from "../../components/stack/compose/load/variables";
 import { type Contents, inFolder, read } from "./folder";
@@ -29,11 +29,11 @@ function leaks(keys: string, files: Contents = {}, rest = ""): { errors: string[
     const build = stack.builds.web;
     if (!build || stack.errors.length > 0) throw new Error(JSON.stringify(stack.errors));
     const warnings = [
-      ...likelyPasswordsIn("web", build, stack),
-      ...privateFilesIn("web", build, entriesOf(build), stack),
+      ...passwordArgWarnings("web", build, stack),
+      ...privateFileWarnings("web", build, entriesOf(build), stack),
     ];
     return {
-      errors: secretsIn("web", build, masked.builds.web, stack).map(({ path }) => path),
+      errors: secretLeakErrors("web", build, masked.builds.web, stack).map(({ path }) => path),
       warnings: warnings.map(warning => warning.replaceAll(`${folder}/`, "")),
     };
   });

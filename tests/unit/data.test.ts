@@ -2,7 +2,7 @@ import { type SwarmClusterArgs, SwarmStack, type WorkerPoolOptions } from "../..
 import { runPreflightChecks } from "../../components/guards/guards";
 import { resolve } from "../../components/resolve";
 import { readCompose } from "../../components/stack/compose/compose";
-import { reservedPorts } from "../../components/stack/ports";
+import { reservedPortErrors } from "../../components/stack/ports";
 import { CLUSTER, faultsOf, makeCluster } from "./cluster";
 import { CLUSTER_ID, COMMAND, DROPLET, quiet, startRecording, valueOf } from "./mocks";
 import { sentTo } from "./sent";
@@ -169,7 +169,7 @@ test.each<[unknown, string | undefined]>([
   ["22", undefined],
 ])("the port %j takes %s", (port, taken) => {
   const files = [JSON.stringify({ services: { git: { image: "git", ports: [port] } } })];
-  const faults = reservedPorts(readCompose({ name: "shop", files, variables: {}, profiles: [] }), {
+  const faults = reservedPortErrors(readCompose({ name: "shop", files, variables: {}, profiles: [] }), {
     ssh: 22,
     listen: 2377,
     dataPath: 4789,

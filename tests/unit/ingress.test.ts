@@ -3,7 +3,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { SwarmCluster, SwarmIngress, type SwarmIngressArgs } from "../../components";
 import { zoneOf } from "../../components/ingress/dns";
 import { loginsIn } from "../../components/stack/logins";
-import { unservedUrls } from "../../components/stack/served-names";
+import { unservedUrlErrors } from "../../components/stack/served-names";
 import { FakePrograms } from "../commands/fake-programs";
 import { CLUSTER } from "./cluster";
 import { type MockOptions, quiet, type Recording, startRecording, valueOf } from "./mocks";
@@ -64,7 +64,7 @@ test("a URL is refused in the preview if the ingress cannot serve it", async () 
   await startRecording();
   const cluster = new SwarmCluster("demo", CLUSTER);
   const reasons = async (stack: string, url: string) =>
-    (await unservedUrls(cluster, stack, { [url]: "web" })).map(({ reason }) => reason).join();
+    (await unservedUrlErrors(cluster, stack, { [url]: "web" })).map(({ reason }) => reason).join();
   expect(await reasons("shop", "example.org")).toMatch(/has no ingress/);
   new SwarmIngress("ingress", { cluster: cluster.access, domain: "example.org" });
   for (const url of ["example.org", "a.example.org/b.c", "*.example.org"])

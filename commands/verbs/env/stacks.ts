@@ -6,7 +6,7 @@ import { type ComposeError, ErrorCollector } from "../../../components/stack/com
 import { loadSources, type Sources } from "../../../components/stack/compose/load/sources";
 import { HIDDEN } from "../../../components/stack/compose/load/variables";
 import { getOwnProperty, isTree, mapValues, type Tree, treeOf } from "../../../components/stack/compose/tree";
-import { fromStoredByName } from "../../../components/stack/stored-by-name";
+import { stackArgsFromConfig } from "../../../components/stack/stored-by-name";
 import { report } from "../../common/print";
 import { CommandFailed, messageOf } from "../../common/process";
 import { promptIfPassphraseMissing, type Source } from "../../pulumi/cli";
@@ -154,7 +154,7 @@ export class ConfiguredStack {
   /** Converts the stack's configuration to the input of the compose parser. */
   private sources(): Sources {
     const settingPrefix = `stacks.${this.name}.`;
-    const settings = fromStoredByName(this.settings, (at, reason) => {
+    const settings = stackArgsFromConfig(this.settings, (at, reason) => {
       throw new CommandFailed(`${settingPrefix}${at}: ${reason}`);
     });
     const variables = toStringMap(settings.variables);

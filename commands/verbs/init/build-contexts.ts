@@ -3,7 +3,7 @@ import { appendFileSync, existsSync, readFileSync } from "node:fs";
 import * as path from "node:path";
 
 import { ignoreFileOf } from "../../../components/stack/build/context";
-import { buildNames, type Stage } from "../../../components/stack/build/dockerfile";
+import { isNamedInDockerfile, type Stage } from "../../../components/stack/build/dockerfile";
 import { lineFor } from "../../../components/stack/build/dockerignore";
 import { isInside } from "../../../components/stack/compose/translate/folders";
 import type { Draft } from "./draft/draft";
@@ -47,7 +47,7 @@ function mayBeNamedByBuild(file: string, stage: Stage): boolean {
   // A wildcard pattern may match if the path contains all literal parts between its wildcards.
   const matches = (parts: string[]) => parts.length > 1 && parts.every(part => file.includes(part));
   const sources = [...stage.copies, ...stage.inputs].map(({ from }) => from.split(/[*?]|\[.*?]/));
-  return buildNames(file, stage) || sources.some(matches);
+  return isNamedInDockerfile(file, stage) || sources.some(matches);
 }
 
 /** Appends lines to a `.dockerignore`, unless they are already in effect. Creates the file if necessary. */

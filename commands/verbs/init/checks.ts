@@ -13,7 +13,7 @@ import { displayPathOf, isLocal } from "../../../components/stack/compose/transl
 import { REMOVE_SOURCE } from "../../../components/stack/compose/translate/source-mounts";
 import { listOf, mapValues, treeOf } from "../../../components/stack/compose/tree";
 import { describeFolders } from "../../../components/stack/folders";
-import { closedPorts, reservedPorts } from "../../../components/stack/ports";
+import { closedPortWarnings, reservedPortErrors } from "../../../components/stack/ports";
 import { mayBePublic } from "../../values/secrecy";
 import type { Draft } from "./draft/draft";
 import { displayPath, samplesIn } from "./local-files";
@@ -36,7 +36,7 @@ export function requireValid(draft: Draft, allowsUnsetVariables = false): void {
     ...mountErrors,
     ...secretErrors,
     ...compose.errors.filter(error => !isDuplicate(error)),
-    ...reservedPorts(compose, swarmPorts()),
+    ...reservedPortErrors(compose, swarmPorts()),
   ];
   if (errors.length === 0) errors.push(...buildErrors(draft));
 
@@ -148,7 +148,7 @@ export function previewWarnings(draft: Draft, open: readonly string[]): string[]
   const warnings = [
     ...compose.warnings,
     ...describeFolders(draft.application.name, { folders }, []).warnings,
-    ...closedPorts(compose, { toAll: [...open], toSome: [] }),
+    ...closedPortWarnings(compose, { toAll: [...open], toSome: [] }),
   ];
   checkBuilds({ ...compose, folders }, compose.builds, "", warning => warnings.push(warning));
 

@@ -4,7 +4,7 @@ import { CLUSTER_REPOSITORY, STORE_PORT } from "../../../components/common/image
 import { repositoryErrors } from "../../../components/stack/build/images";
 import { storeErrors } from "../../../components/stack/build/upload";
 import type { Compose } from "../../../components/stack/compose/compose";
-import { reservedPorts } from "../../../components/stack/ports";
+import { reservedPortErrors } from "../../../components/stack/ports";
 import { messageOf, run } from "../../common/process";
 import { type Questions, refuse, say, warn } from "./questions";
 import { DOCKER_HUB, type Login, mayPull, type Repository, repositoryOf } from "./registry";
@@ -103,7 +103,7 @@ async function promptForRepository(questions: Questions, compose: Compose): Prom
 /** Returns the reasons why a stack cannot use the cluster's image store. */
 const imageStoreErrors = (compose: Compose): ValidationError[] => [
   ...storeErrors(compose.builds),
-  ...reservedPorts(compose, { store: STORE_PORT }),
+  ...reservedPortErrors(compose, { store: STORE_PORT }),
 ];
 
 function requireFitForStore(compose: Compose): void {

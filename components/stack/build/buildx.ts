@@ -119,7 +119,7 @@ export class BuildError extends Error {
  * Calls `build` for all images in parallel.
  * @throws UserError that lists the failed builds.
  */
-export async function allBuilt(
+export async function buildAll(
   errorPrefix: string,
   runs: readonly BuildRun[],
   build: (run: BuildRun) => Promise<unknown>,

@@ -160,7 +160,7 @@ export function destinationsOf(local: string, build: Build, copies: readonly Cop
 }
 
 /** Returns whether `COPY` or `RUN` names a local file, so that the build fails without it. */
-export function buildNames(file: string, { copies, inputs, runs }: Stage): boolean {
+export function isNamedInDockerfile(file: string, { copies, inputs, runs }: Stage): boolean {
   const isNamed = (word: string) =>
     word.split(/[\s=;&|<>()]/).some(part => path.basename(part) === path.basename(file));
   return (
@@ -170,7 +170,7 @@ export function buildNames(file: string, { copies, inputs, runs }: Stage): boole
 
 /** Returns whether a build names a local file, or runs a command that could open it. */
 export const buildMayRead = (file: string, stage: Stage): boolean =>
-  buildNames(file, stage) || stage.runs.some(({ copies }) => copies.some(({ from }) => isInside(file, from)));
+  isNamedInDockerfile(file, stage) || stage.runs.some(({ copies }) => copies.some(({ from }) => isInside(file, from)));
 
 /**
  * Returns the platform arguments that BuildKit defines automatically:

@@ -14,13 +14,13 @@ import { HIDDEN } from "../compose/load/variables";
 import type { Build } from "../compose/translate/builds";
 import type { Tree } from "../compose/tree";
 import { requirePreview } from "../preview/confirmation";
-import { allBuilt, type BuildRun, isDockerStopped, isPushed, runBuild, whyNoBuildx } from "./buildx";
+import { buildAll, type BuildRun, isDockerStopped, isPushed, runBuild, whyNoBuildx } from "./buildx";
 import { ignoreFileOf } from "./context";
 import { InvalidPattern } from "./dockerignore";
 import { Hasher } from "./hash";
-import { likelyPasswordsIn, privateFilesIn, secretsIn } from "./leaks";
+import { passwordArgWarnings, privateFileWarnings, secretLeakErrors } from "./leaks";
 import { platformWarnings } from "./platform";
-import { uncommittedFilesIn } from "./uncommitted";
+import { uncommittedFileWarnings } from "./uncommitted";
 import { storeErrors, Upload } from "./upload";
 
 /** Matches an image repository without a tag: https://github.com/distribution/reference/blob/v0.6.0/reference.go */
@@ -86,7 +86,7 @@ export async function provideImages(
   raise(errorPrefix, problem ? [{ path: "build", reason: problem }] : []);
 
   for (const { service, build } of describesChanges() ? changed : [])
-    for (const warning of uncommittedFilesIn(service, build, hasher.contextOf(build).entries))
+    for (const warning of uncommittedFileWarnings(service, build, hasher.contextOf(build).entries))
       void log.warn(warning, parent);
   if (pulumi.runtime.isDryRun()) {
     for (const { service, image } of changed) {
@@ -104,7 +104,7 @@ export async function provideImages(
   }
 
   if (changed.length > 0) await requirePreview("an image must be pushed to a registry");
-  await allBuilt(errorPrefix, changed, run => push(run, parent));
+  await buildAll(errorPrefix, changed, run => push(run, parent));
   return { sources };
 }
 
@@ -148,13 +148,13 @@ export function checkBuilds(
   const hasher = new Hasher(redeploy, real.composeFiles);
   const tags = new Map<string, string>();
   for (const [name, build] of Object.entries(real.builds)) {
-    errors.push(...secretsIn(name, build, masked[name], real));
+    errors.push(...secretLeakErrors(name, build, masked[name], real));
     try {
       tags.set(name, hasher.of(build));
       const { entries } = hasher.contextOf(build);
       for (const warning of [
-        ...likelyPasswordsIn(name, build, real),
-        ...privateFilesIn(name, build, entries, real),
+        ...passwordArgWarnings(name, build, real),
+        ...privateFileWarnings(name, build, entries, real),
         ...platformWarnings(name, build),
       ])
         warn(warning);

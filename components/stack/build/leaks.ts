@@ -11,7 +11,7 @@ import type { Build } from "../compose/translate/builds";
 import { unlessUnreadable } from "../compose/translate/folders";
 import { listOf, treeOf } from "../compose/tree";
 import { type Entry, ignoreFileOf } from "./context";
-import { buildMayRead, buildNames, destinationsOf, imageOf } from "./dockerfile";
+import { buildMayRead, isNamedInDockerfile, destinationsOf, imageOf } from "./dockerfile";
 import { lineFor } from "./dockerignore";
 
 /** Shorter secrets are not searched for, because they could occur in any text by chance. */
@@ -28,7 +28,7 @@ const containsSecret = (text: string, secret: string): boolean =>
  * the stack's `secrets`.
  * @param masked - The same build with each secret variable replaced by `HIDDEN`.
  */
-export function secretsIn(
+export function secretLeakErrors(
   name: string,
   build: Build,
   masked: Build | undefined,
@@ -52,7 +52,7 @@ export function secretsIn(
 }
 
 /** Returns a warning for each build argument that contains the value of a password-like variable from an env file. */
-export function likelyPasswordsIn(name: string, { args }: Build, { passwords }: Compose): string[] {
+export function passwordArgWarnings(name: string, { args }: Build, { passwords }: Compose): string[] {
   return Object.entries(args).flatMap(([key, text]) => {
     // Find a password that is in the argument's value, or has the argument's name. Skip names that are public by design.
     const [variable] =
@@ -68,7 +68,7 @@ export function likelyPasswordsIn(name: string, { args }: Build, { passwords }: 
 }
 
 /** Returns a warning if a build context has files that the stack treats as secret or as data, or the image has an env file. */
-export function privateFilesIn(
+export function privateFileWarnings(
   name: string,
   build: Build,
   entries: readonly Entry[],
@@ -96,7 +96,7 @@ export function privateFilesIn(
     .filter(other => ignoreFileOf(other) === ignoreFileOf(build))
     .map(imageOf);
   const neededByBuild = uncommitted.filter(file =>
-    stages.some(other => buildNames(absolutePathOf(file), other)),
+    stages.some(other => isNamedInDockerfile(absolutePathOf(file), other)),
   );
   const warnings = neededByBuild
     .filter(pathInImage)

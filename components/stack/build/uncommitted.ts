@@ -16,7 +16,7 @@ function patternOf(source: string): RegExp {
 }
 
 /** Returns a warning if a build copies uncommitted or git-ignored files. Without a commit, there is none. */
-export function uncommittedFilesIn(service: string, build: Build, entries: readonly Entry[]): string[] {
+export function uncommittedFileWarnings(service: string, build: Build, entries: readonly Entry[]): string[] {
   const { context, dockerfile } = build;
   const edited = gitFiles(context, "diff", "--name-only", "--relative", "HEAD", "--");
   if (!edited) return [];

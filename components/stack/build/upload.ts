@@ -11,7 +11,7 @@ import { isUnitTest } from "../../common/run";
 import type { ProgramCluster } from "../../ssh/access";
 import { type Login, NO_CONNECTION, RemoteError } from "../../ssh/remote-program";
 import type { Compose } from "../compose/compose";
-import { allBuilt, type BuildRun } from "./buildx";
+import { buildAll, type BuildRun } from "./buildx";
 import { buildAndExport, cacheFolder, type ExportedImage } from "./exported";
 import { Store } from "./store";
 
@@ -56,7 +56,7 @@ export class Upload {
    */
   public startBuilds(): void {
     for (const run of this.runs)
-      allBuilt(this.errorPrefix, [run], () => this.build(run)).catch((error: unknown) => {
+      buildAll(this.errorPrefix, [run], () => this.build(run)).catch((error: unknown) => {
         if (!this.isSending && !this.stopper.signal.aborted)
           void log.warn(
             `${(error as Error).message}\nThe cluster is still being set up. You can fix the build in the meantime`,
@@ -101,7 +101,7 @@ export class Upload {
         if (step) run.onProgress(step);
       }
 
-      await allBuilt(this.errorPrefix, runs, run => this.build(run));
+      await buildAll(this.errorPrefix, runs, run => this.build(run));
       for (const run of runs) await this.sendImage(store, run);
     } catch (error) {
       if (error instanceof UserError) throw error;

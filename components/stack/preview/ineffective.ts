@@ -13,7 +13,7 @@ const DATA_FOLDER = /\/var\/lib\/(postgresql|mysql)|\/data\/db/;
  * Returns a warning for each changed password variable that a database reads only when it initializes an empty
  * volume.
  */
-export function changedPasswords({ file }: Compose, before: Snapshot, after: Snapshot): string[] {
+export function passwordWarnings({ file }: Compose, before: Snapshot, after: Snapshot): string[] {
   const changed = Object.entries(file.services).flatMap(([name, { environment, volumes }]) => {
     const old = getOwnProperty(before.services, name);
     const next = getOwnProperty(after.services, name);
@@ -40,7 +40,7 @@ export function changedPasswords({ file }: Compose, before: Snapshot, after: Sna
  * @param isStackUnchanged - If true, images without a tag are listed too, because the user can only have meant to
  * update an image.
  */
-export function unpulledLatest(
+export function latestTagWarnings(
   { file, release }: Compose,
   before: Snapshot,
   after: Snapshot,

@@ -14,7 +14,7 @@ import { proxyStacks } from "../program-ingress";
 import { VariableSources } from "../variable-sources";
 import { Changes } from "./changes";
 import { checkoutWarnings } from "./checkout";
-import { changedPasswords, unpulledLatest } from "./ineffective";
+import { passwordWarnings, latestTagWarnings } from "./ineffective";
 import { type LiveRelease, liveRelease, type Planner, startPlanner } from "./live";
 import { baselineOf } from "./snapshot";
 
@@ -91,7 +91,7 @@ async function logReleaseChanges(
   const rollback = live && hasHold(live) ? live : undefined;
   const baseline = baselineOf(history);
   if (redacted && baseline && after)
-    unpulledLatest(redacted, baseline.before, after, isStackUnchanged, settingPrefix).forEach(warn);
+    latestTagWarnings(redacted, baseline.before, after, isStackUnchanged, settingPrefix).forEach(warn);
   if (isStackUnchanged) {
     if (rollback) warn(`${name} stays ${describeHold(name, rollback)}`);
     return;
@@ -108,7 +108,7 @@ async function logReleaseChanges(
     const text = [headingOf(baseline.touched.length > 0, rollback), ...lines].join("\n  ");
     logMessage(parent, { kind: "changes", text }, text);
     changes.warnings(settingPrefix).forEach(warn);
-    if (redacted) changedPasswords(redacted, baseline.before, after).forEach(warn);
+    if (redacted) passwordWarnings(redacted, baseline.before, after).forEach(warn);
   }
 
   // A rollback leaves parts of the last deployed commit live, such as its databases.

@@ -45,7 +45,7 @@ export function baselineOf({
  * In the result, `before` is the last successful deployment. `touched` names the services that may differ from
  * `before`, because `next` or an earlier failed deployment changes them.
  */
-export function withAttempt(history: StackHistory, next: Snapshot): Attempts | undefined {
+export function attemptsToSave(history: StackHistory, next: Snapshot): Attempts | undefined {
   const baseline = baselineOf(history);
   if (!baseline) return undefined;
 

@@ -7,7 +7,7 @@ import { toConfigFormat } from "../../../commands/values/layout";
 import { Values } from "../../../commands/values/values";
 import { readCompose, type Sources } from "../../../components/stack/compose/compose";
 import { mapValues } from "../../../components/stack/compose/tree";
-import { fromStoredByName } from "../../../components/stack/stored-by-name";
+import { stackArgsFromConfig } from "../../../components/stack/stored-by-name";
 import { save } from "../../compose/folder";
 
 let folder: string;
@@ -38,7 +38,7 @@ export function stackWith(
 
 /** Returns the services' environments after a round trip through the configuration's format. */
 export function deployedWith(values: Values): Record<string, unknown> {
-  const { storedFiles } = fromStoredByName({ storedFiles: toConfigFormat(values) }, (at, reason) => {
+  const { storedFiles } = stackArgsFromConfig({ storedFiles: toConfigFormat(values) }, (at, reason) => {
     throw new Error(`${at}: ${reason}`);
   });
   const { file, errors } = readCompose({

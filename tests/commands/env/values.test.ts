@@ -11,7 +11,7 @@ import { groupsOf } from "../../../commands/verbs/env/groups";
 import { warningsOf } from "../../../commands/verbs/env/warnings";
 import { readCompose } from "../../../components/stack/compose/compose";
 import { parseEnvFile, valuesOf } from "../../../components/stack/compose/load/env-file";
-import { fromStoredByName } from "../../../components/stack/stored-by-name";
+import { stackArgsFromConfig } from "../../../components/stack/stored-by-name";
 import { deployedWith, inStack, stackWith } from "./stack";
 
 const LISTED = { env_file: "app.env" };
@@ -103,7 +103,7 @@ test("a file whose order matters stays whole", () => {
 
 test("a line that was stored without its name is refused", () => {
   const complain = jest.fn();
-  fromStoredByName({ storedFiles: { ".env": { KEY: "hunter2" } } }, complain);
+  stackArgsFromConfig({ storedFiles: { ".env": { KEY: "hunter2" } } }, complain);
   expect(complain.mock.calls).toEqual([['storedFiles[".env"].KEY', expect.stringContaining("KEY=value")]]);
 });
 

@@ -2,7 +2,7 @@
 import * as path from "node:path";
 
 import { isCommitted } from "../../../../components/common/git";
-import { buildMayRead, buildNames } from "../../../../components/stack/build/dockerfile";
+import { buildMayRead, isNamedInDockerfile } from "../../../../components/stack/build/dockerfile";
 import { within } from "../../../../components/stack/compose/load/disk";
 import { isEnvFile, SAMPLE_NAME } from "../../../../components/stack/compose/load/env-file";
 import { lenientEntries, linesIn } from "../../../../components/stack/compose/load/env-lines";
@@ -100,7 +100,7 @@ function sampleFor(file: string, draft: Draft): string | undefined {
   const unset = draft.view.compose.errors.flatMap(({ variable }) => variable ?? []);
 
   const isNamedByBuild = (sample: string) =>
-    draft.view.services.some(({ stage }) => stage && buildNames(sample, stage));
+    draft.view.services.some(({ stage }) => stage && isNamedInDockerfile(sample, stage));
 
   // In order: a sample for production, a sample with the same name, a sample that a Dockerfile names, a
   // generic sample, and a sample in the current folder that defines a missing variable.

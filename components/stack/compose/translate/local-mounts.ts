@@ -28,7 +28,7 @@ import {
   MAX_FOLDER_BYTES,
   statsOf,
 } from "./folders";
-import { exportFirst, REMOVE_SOURCE } from "./source-mounts";
+import { exportAdvice, REMOVE_SOURCE } from "./source-mounts";
 import type { Upload, Uploads } from "./uploads";
 
 /**
@@ -328,7 +328,7 @@ export class LocalMounts {
       target,
       files: targets,
       volumes: this.volumesFor(bind),
-      ...(bind.isSource && { advice: `${REMOVE_SOURCE}. ${exportFirst(volume)}` }),
+      ...(bind.isSource && { advice: `${REMOVE_SOURCE}. ${exportAdvice(volume)}` }),
     });
     return { mounts: [{ type: "tmpfs", target, read_only: true }], files };
   }

@@ -15,7 +15,7 @@ import { hasCode, isFolder, isInside } from "./folders";
 export const REMOVE_SOURCE =
   "The service's image already contains this code, so remove the mount. Files that the service writes there are then lost at each release, unless their own folder is mounted";
 
-export const exportFirst = (volume: string): string =>
+export const exportAdvice = (volume: string): string =>
   `First save what was written there: \`digitalocean-swarm volumes export ${volume} ${toFile(`${volume}.tar`)}\``;
 
 /** Returns the build of a service's image, which may belong to another service with the same `image`. */
@@ -115,7 +115,7 @@ export function warnOfFrozenCode(
     const volume = declared?.name ?? (declared?.external ? source : `${stack}_${source}`);
     warn(
       `services.${name}.volumes`,
-      `the volume ${source} keeps the code at ${target} unchanged after the first release, so new code never runs. ${REMOVE_SOURCE}. ${exportFirst(volume)}`,
+      `the volume ${source} keeps the code at ${target} unchanged after the first release, so new code never runs. ${REMOVE_SOURCE}. ${exportAdvice(volume)}`,
     );
   }
 }
