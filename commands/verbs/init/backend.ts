@@ -22,7 +22,7 @@ export interface Backend {
   readonly stack: string;
 }
 
-export const stackName = (typed: string): string =>
+export const parseStackName = (typed: string): string =>
   /^\w[\w.-]*$/.test(typed) ? typed : refuse('--stack: use only letters, digits, "-", "_" and ".". Do not start with "-" or "."');
 
 /**
@@ -69,7 +69,7 @@ export async function promptForBackend(
     (questions.isInteractive ? say : refuse)(
       `${withoutPassword(url)} already has the Pulumi stack ${project}/${stack}. Use that stack's project folder, or choose another --name or --stack`,
     );
-    stack = await questions.prompt({ text: "Name of the new Pulumi stack", parse: stackName });
+    stack = await questions.prompt({ text: "Name of the new Pulumi stack", parse: parseStackName });
   }
 
   const hasPassphrase = !url.startsWith("http");

@@ -18,7 +18,7 @@ import { mayBePublic } from "../../values/secrecy";
 import type { Draft } from "./draft/draft";
 import { displayPath, samplesIn } from "./local-files";
 import { refuse } from "./questions";
-import { adviceToCopyIntoImage, hasProject, undeployableCodeMounts } from "./review/mounts";
+import { adviceToCopyIntoImage, willContainProject, undeployableCodeMounts } from "./review/mounts";
 
 /**
  * Validates a draft as a preview would.
@@ -79,7 +79,7 @@ function errorTextWithAdvice({ kind, reason, variable, file = "" }: ComposeError
 function projectMountErrors(draft: Draft): ComposeError[] {
   return draft.view.services.flatMap(service =>
     (service.declared.volumes ?? [])
-      .filter(mount => isLocal(mount) && hasProject(within(draft.folder, mount.source ?? ""), draft))
+      .filter(mount => isLocal(mount) && willContainProject(within(draft.folder, mount.source ?? ""), draft))
       .map(mount => {
         const removal = service.build ? REMOVE_SOURCE : "Mount only the files that the service needs";
         const advice = undeployableCodeMounts(service, draft).includes(mount) ? adviceToCopyIntoImage(mount) : removal;

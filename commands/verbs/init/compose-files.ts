@@ -8,7 +8,7 @@ import { getOwnProperty, listOf, treeOf } from "../../../components/stack/compos
 import { offerComposeFile } from "./dockerfile";
 import type { ComposeFiles } from "./draft/draft";
 import { COMPOSE_FOLDER, DEVELOPMENT, PRODUCTION } from "./guesses";
-import { codeOf, displayPath, pathsIn } from "./local-files";
+import { readWithoutComments, displayPath, pathsIn } from "./local-files";
 import { itemsOf, type Questions, refuse, say, warn } from "./questions";
 
 /** In the order in which Docker Compose looks for them. */
@@ -26,7 +26,7 @@ export async function promptForFiles(questions: Questions): Promise<ComposeFiles
   const chosen = flagFiles.length > 0 ? { files: flagFiles } : await selectFiles(questions, repositoryFiles);
 
   // A file may be used through `include` or `extends`.
-  const text = chosen.files.map(codeOf).join("\n");
+  const text = chosen.files.map(readWithoutComments).join("\n");
   const unused = repositoryFiles.filter(file => !chosen.files.includes(file) && !text.includes(file));
   if (unused.length > 0) say(`Not used: ${unused.join(", ")}.`);
   return chosen;
@@ -81,7 +81,7 @@ function findFiles(): string[] {
     file.endsWith("/compose.swarm.yaml") && existsSync(path.join(path.dirname(file), "Pulumi.yaml"));
   return pathsIn(".", 3)
     .filter(file => /\.ya?ml$/.test(file) && hasComposeName(file) && !isGeneratedOverride(file))
-    .filter(file => /^(services:(?!\s*-)|include:)/m.test(codeOf(file)) && !file.includes("gitlab"))
+    .filter(file => /^(services:(?!\s*-)|include:)/m.test(readWithoutComments(file)) && !file.includes("gitlab"))
     .sort((a, b) => a.split("/").length - b.split("/").length || a.length - b.length);
 }
 
@@ -117,10 +117,10 @@ function summarizeServices(...files: string[]) {
       Object.keys(treeOf(depends_on)).every(name => names.includes(name)) &&
       !listOf(volumes).map(treeOf).some(isUndeclaredVolume),
   );
-  const exposedCount = services.filter(
+  const exposedServices = services.filter(
     service => service.ports ?? service["x-ports"] ?? service.expose ?? service.labels,
   );
-  return { names, isDeployable, exposedCount: exposedCount.length };
+  return { names, isDeployable, exposedCount: exposedServices.length };
 }
 
 /**
@@ -147,7 +147,7 @@ function baseOf(file: string, repositoryFiles: readonly string[]): string | unde
   if (!inFile.isDeployable) return summarizeServices(base, file).isDeployable ? base : undefined;
 
   // A file that names the candidate already includes or extends it. Override syntax marks an overlay.
-  const text = codeOf(file);
+  const text = readWithoutComments(file);
   if (text.includes(path.basename(base))) return undefined;
   if (file.includes(".override.") || /\s!(reset|override)\b/.test(text)) return base;
 

@@ -6,7 +6,7 @@ import type { Source } from "../../pulumi/cli";
 import { leavesOf, toConfigFormat } from "../../values/layout";
 import { checkMachine } from "../doctor/machine";
 import { type Answers, configOf, promptForAnswers } from "./answers";
-import { stackName } from "./backend";
+import { parseStackName } from "./backend";
 import { excludeFromBuilds } from "./build-contexts";
 import { previewWarnings, requireValid } from "./checks";
 import type { Draft } from "./draft/draft";
@@ -20,7 +20,7 @@ export const main = ({ stack }: Source, flags: Flags): Promise<void> => init({ .
 
 /** Prompts for all settings, validates the stack, creates the Pulumi project, and prints a summary. */
 export async function init(flags: Flags): Promise<void> {
-  if (flags.stack !== undefined) stackName(flags.stack);
+  if (flags.stack !== undefined) parseStackName(flags.stack);
   refuseExisting(flags.dir);
   requirePassed(await checkMachine());
 

@@ -20,7 +20,7 @@ export const displayPath = (file: string): string => path.relative(".", file) ||
 export const textOf = (file: string): string => disk().text(file, ignore);
 
 /** Returns a file's text without the lines that are `#` comments. */
-export const codeOf = (file: string): string => textOf(file).replaceAll(/^[ \t]*#.*/gm, "");
+export const readWithoutComments = (file: string): string => textOf(file).replaceAll(/^[ \t]*#.*/gm, "");
 
 /** Returns a file with its byte order mark and its line endings, or `undefined` if it is not UTF-8. */
 export function exactTextOf(file: string): string | undefined {

@@ -25,7 +25,7 @@ import {
   sqliteLossWarnings,
 } from "./review/data";
 import { pathInImage } from "./review/mounts";
-import { announce } from "./review/review";
+import { printNewChanges } from "./review/review";
 
 /**
  * Prompts for the folders in which the application writes data. Returns the planned stack `start` with a
@@ -86,7 +86,7 @@ export async function promptForVolumes(questions: Questions, start: Draft): Prom
       return addVolumes(chosenFolders, draft);
     },
   });
-  return announce(draft, changed);
+  return printNewChanges(draft, changed);
 }
 
 /**

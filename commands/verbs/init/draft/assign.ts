@@ -27,7 +27,7 @@ export function newValue(setting: Setting, value: string): NewValue {
 }
 
 /** Returns the change that sets a value in compose.swarm.yaml, where it overrides all env files. */
-export function overriding({ service, place, name }: Setting, template: string): Change {
+export function overrideChange({ service, place, name }: Setting, template: string): Change {
   const section = place === "argument" ? ["build", "args"] : ["environment"];
   return { kind: "set", keys: [...service.keys, ...section, name], value: template };
 }
@@ -73,11 +73,11 @@ function assignSetting(setting: Setting, { value, isSecret }: Value, draft: Draf
   if (isInStoredFileReadByApp(setting, draft)) return { changes, values: [] };
 
   // An empty variable would select the default of `${NAME:-default}`.
-  if (value === "") changes.push(overriding(setting, ""));
+  if (value === "") changes.push(overrideChange(setting, ""));
   else {
     const variable = variableFor(setting, draft);
     changes.push({ kind: "variable", name: variable, value, isSecret });
-    if (variable !== setting.variable) changes.push(overriding(setting, reference(variable)));
+    if (variable !== setting.variable) changes.push(overrideChange(setting, reference(variable)));
   }
   return { changes, values: [newValue(setting, value)] };
 }
@@ -123,7 +123,7 @@ export function replacePart(setting: Setting, from: string, to: string, draft: D
       changes: [{ kind: "edit-line", file: line.file, name: line.name, text: replace(line.written) }],
       values,
     };
-  if (!line && template.includes(from)) return { changes: [overriding(setting, replace(template))], values };
+  if (!line && template.includes(from)) return { changes: [overrideChange(setting, replace(template))], values };
 
   // Otherwise set the whole value. Encrypt it, unless the repository has the old value as plain text.
   const isPublic = line ? isCommitted(line.file) && !line.written.includes("$") : references.length === 0;

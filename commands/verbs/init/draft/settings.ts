@@ -58,7 +58,7 @@ export const isUnset = ({ value, variable, template }: Setting, { view }: Draft)
   view.lookUp(variable) === undefined;
 
 /** Groups the settings that have the same name and value. */
-export function grouped(settings: readonly Setting[]): [Setting, ...Setting[]][] {
+export function groupByNameAndValue(settings: readonly Setting[]): [Setting, ...Setting[]][] {
   const groups = new Map<string, [Setting, ...Setting[]]>();
   for (const setting of settings) {
     const key = `${setting.name}=${setting.value}`;

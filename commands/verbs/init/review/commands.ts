@@ -7,7 +7,7 @@ import type { Draft } from "../draft/draft";
 import type { Suggestion } from "../draft/suggestion";
 import type { ServiceView } from "../draft/view";
 import { DELETES_DATA, DEVELOPMENT_SERVER, IDLE_COMMAND } from "../guesses";
-import { codeOf, textOf } from "../local-files";
+import { readWithoutComments, textOf } from "../local-files";
 import { imagePorts } from "../site/fronts";
 import { productionBuildOf, describeDevelopmentBuild } from "./builds";
 
@@ -44,7 +44,7 @@ function withScripts(command: string, service: ServiceView, readsFiles = true, d
 
   return [
     command,
-    ...[...scripts, ...files.map(codeOf)].map(text => withScripts(text, service, readsFiles, depth - 1)),
+    ...[...scripts, ...files.map(readWithoutComments)].map(text => withScripts(text, service, readsFiles, depth - 1)),
   ].join("\n");
 }
 

@@ -18,7 +18,7 @@ import { settingsOf } from "../draft/settings";
 import type { Suggestion } from "../draft/suggestion";
 import type { ServiceView } from "../draft/view";
 import { DATA_FOLDER, DATABASE, DEVELOPMENT, PROXY, SETTINGS_FILE } from "../guesses";
-import { codeOf, sourceFilesMatching, displayPath, pathsIn } from "../local-files";
+import { readWithoutComments, sourceFilesMatching, displayPath, pathsIn } from "../local-files";
 import { isDataStore } from "../site/fronts";
 import { startScriptOf } from "./commands";
 
@@ -58,7 +58,7 @@ const writableTargetsOf = ({ declared }: ServiceView): string[] =>
     .map(({ target = "" }) => target);
 
 /** Returns whether a container path is in a writable mount, so that its files survive a release. */
-export const isKept = (target: string, service: ServiceView): boolean =>
+export const isInWritableMount = (target: string, service: ServiceView): boolean =>
   writableTargetsOf(service).some(outer => isInside(target, outer));
 
 /** Returns the files in a folder that belong to the application. Without Git, those are all but its databases. */
@@ -83,7 +83,7 @@ export function dataFoldersIn(code: CodeFolder, draft: Draft): string[] {
   const { folder, service } = code;
 
   // In a fresh clone, some data folders exist only as lines of .gitignore.
-  const ignored = codeOf(path.join(folder, ".gitignore"))
+  const ignored = readWithoutComments(path.join(folder, ".gitignore"))
     .split("\n")
     .map(line => line.trim().replaceAll(/^\/|\/\**$/g, ""))
     .filter(line => /^\.?[\w/-]+$/.test(line) && line !== "instance")
@@ -114,7 +114,7 @@ export function dataFoldersIn(code: CodeFolder, draft: Draft): string[] {
       local =>
         !candidates.some(outer => outer !== local && isInside(local, outer) && !hasTrackedContent(outer)),
     )
-    .filter(local => !isKept(inContainer(local, code), service));
+    .filter(local => !isInWritableMount(inContainer(local, code), service));
 }
 
 /** Warns of database servers, SQLite files and data folders that have no volume. */
@@ -165,7 +165,7 @@ export function databaseFolderOf({ service, target }: CodeFolder, draft: Draft):
   const codeRoots = [target, codeFolderOf(service)?.target ?? target];
   const isOutsideCode =
     codeRoots.every(root => !isInside(folder, root) && !isInside(root, folder)) && /^[\w/.-]+$/.test(folder);
-  return isOutsideCode && !isKept(folder, service) ? `${service.name}:${folder}` : undefined;
+  return isOutsideCode && !isInWritableMount(folder, service) ? `${service.name}:${folder}` : undefined;
 }
 
 /** Returns the container paths of a service's data folders, such as `uploads`, that have no volume. */
@@ -183,7 +183,7 @@ export function foldersWithoutVolume(service: ServiceView, draft: Draft): string
 /** Warns if a service seems to use a SQLite database that is not in a volume. */
 export function* sqliteLossWarnings(service: ServiceView, draft: Draft): Generator<Suggestion> {
   const { source, file } = findSqliteUse(service, draft) ?? {};
-  if (!source || (file && isKept(file, service))) return;
+  if (!source || (file && isInWritableMount(file, service))) return;
 
   // A file whose path is unknown may be in a volume. `status` checks the real files.
   if (!file && writableTargetsOf(service).some(target => !path.extname(target))) return;
@@ -221,15 +221,15 @@ function findSqliteUse(service: ServiceView, draft: Draft): { source: string; fi
 
   const hasDatabaseServer = draft.view.services.some(({ software }) => DATABASE.test(software));
   const databases = hasDatabaseServer ? [] : databasesIn(code.folder);
-  const database = databases.find(local => !isKept(inContainer(local, code), service)) ?? databases[0];
+  const database = databases.find(local => !isInWritableMount(inContainer(local, code), service)) ?? databases[0];
   if (database) return { source: displayPath(database), file: inContainer(database, code) };
 
   // With a database server, a settings file that reads the environment probably has SQLite only as a default.
   const settingsFiles = pathsIn(code.folder, 3)
     .filter(local => SETTINGS_FILE.test(local))
-    .filter(local => !hasDatabaseServer || !/environ|getenv|env[.(]/.test(codeOf(local)));
+    .filter(local => !hasDatabaseServer || !/environ|getenv|env[.(]/.test(readWithoutComments(local)));
   const source =
-    settingsFiles.find(local => codeOf(local).includes("sqlite")) ??
+    settingsFiles.find(local => readWithoutComments(local).includes("sqlite")) ??
     (hasDatabaseServer ? undefined : sourceFilesMatching(code.folder, LOADS_SQLITE)[0]);
   return source ? { source: displayPath(source) } : undefined;
 }

@@ -74,7 +74,7 @@ function suggestUnmount(service: ServiceView, sources: SourceMounts, draft: Draf
 
   // The change is required if a deployment could not upload a mounted folder.
   const cannotUpload = (folder: string) =>
-    hasProject(folder, draft) || Object.values(folders).some(({ absolutePath }) => absolutePath === folder);
+    willContainProject(folder, draft) || Object.values(folders).some(({ absolutePath }) => absolutePath === folder);
 
   // Describe the changes for the user.
   const targets = [...removed, ...moved].map(({ target }) => target).join(", ");
@@ -106,7 +106,7 @@ function suggestUnmount(service: ServiceView, sources: SourceMounts, draft: Draf
  * Returns whether a folder will contain the new Pulumi project, whose node_modules make the folder too
  * large to upload.
  */
-export const hasProject = (folder: string, { flags }: Draft): boolean =>
+export const willContainProject = (folder: string, { flags }: Draft): boolean =>
   isInside(path.resolve(flags.dir), folder);
 
 /**
@@ -121,7 +121,7 @@ function* needlessProjectMounts(draft: Draft): Generator<Suggestion> {
         /^\/(etc|docker-entrypoint)/.test(target) ||
         isNamedLikeData("", target) ||
         [startScriptOf(service), ...Object.values(service.environment)].some(text => text.includes(target));
-      if (hasProject(within(draft.folder, source), draft) && !isUsed)
+      if (willContainProject(within(draft.folder, source), draft) && !isUsed)
         yield {
           where: service.name,
           what: `mounts the repository at ${target}, which a swarm cannot do`,
@@ -191,7 +191,7 @@ export function undeployableCodeMounts(service: ServiceView, draft: Draft): Moun
   return (declared.volumes ?? []).filter(mount => {
     if (!isLocal(mount) || inImage.has(mount) || isDataStore(service)) return false;
     const folder = path.resolve(within(draft.folder, mount.source ?? ""));
-    if (hasProject(folder, draft)) return true;
+    if (willContainProject(folder, draft)) return true;
 
     // `compose.folders` lists the local folders that become volumes instead of being uploaded.
     const volume = Object.values(draft.view.compose.folders).find(
@@ -214,7 +214,7 @@ export const adviceToCopyIntoImage = ({ target }: Mount): string =>
 export function* missingCodeWarnings(draft: Draft): Generator<Suggestion> {
   for (const service of draft.view.services)
     for (const mount of undeployableCodeMounts(service, draft))
-      if (hasProject(within(draft.folder, mount.source ?? ""), draft))
+      if (willContainProject(within(draft.folder, mount.source ?? ""), draft))
         yield {
           where: service.name,
           what: `has NO PRODUCTION MODE in these files: it gets its code only from the mount of ${displayPathOf(mount)}`,

@@ -8,7 +8,7 @@ import {
   newSetting,
   newValue,
   storedFilesReadByApp,
-  overriding,
+  overrideChange,
   reference,
   variableFor,
 } from "../draft/assign";
@@ -32,7 +32,7 @@ export interface Password {
   /** All settings that have it as a password. */
   readonly uses: readonly Setting[];
   /** Whether its clients are seen to get it, and so do not rely on a default of their own. */
-  readonly isVisible: boolean;
+  readonly reachesAllClients: boolean;
 }
 
 /**
@@ -40,7 +40,7 @@ export interface Password {
  * replacement too.
  */
 export function* suggestNewPasswords(draft: Draft): Generator<Suggestion> {
-  for (const password of weakPasswords(draft).filter(({ isVisible }) => isVisible)) {
+  for (const password of weakPasswords(draft).filter(({ reachesAllClients }) => reachesAllClients)) {
     const suggestion = replacementOf(password, draft);
     // A sample password may stay, because only the stack's services reach the database.
     const canReplace = suggestion.changes !== undefined;
@@ -52,7 +52,7 @@ export function* suggestNewPasswords(draft: Draft): Generator<Suggestion> {
 /**
  * Returns the data stores' passwords that are empty, samples or committed. A shared password is returned
  * once. In each result, `server` is the variable that defines the password, `uses` are the variables that
- * contain it, and `isVisible` says whether all clients would get a replacement.
+ * contain it, and `reachesAllClients` says whether all clients would get a replacement.
  */
 export function weakPasswords(draft: Draft): Password[] {
   const settings = settingsOf(draft);
@@ -62,14 +62,14 @@ export function weakPasswords(draft: Draft): Password[] {
     .flatMap(service => serverPasswordsOf(service, settings));
   const passwords = serverSettings.map(server => {
     const uses = settings.filter(setting => usesPassword(setting, server, draft));
-    return { server, uses, isVisible: allClientsGetPassword(server, uses, draft) };
+    return { server, uses, reachesAllClients: allClientsGetPassword(server, uses, draft) };
   });
 
   // Clients that have a login of their own do not need root's.
   const isSafeToReplace = (login: Setting) =>
     passwords.some(
-      ({ server, isVisible }) =>
-        isVisible && (server === login || (server.service === login.service && login.name.includes("ROOT"))),
+      ({ server, reachesAllClients }) =>
+        reachesAllClients && (server === login || (server.service === login.service && login.name.includes("ROOT"))),
     );
   const withSamePassword = ({ value, name }: Setting) =>
     serverSettings.filter(other => other.value === value && (value || other.name === name));
@@ -78,7 +78,7 @@ export function weakPasswords(draft: Draft): Password[] {
     .filter(
       ({ server }) => (server.value === "" || isWeak(server.value)) && withSamePassword(server)[0] === server,
     )
-    .map(password => ({ ...password, isVisible: withSamePassword(password.server).every(isSafeToReplace) }));
+    .map(password => ({ ...password, reachesAllClients: withSamePassword(password.server).every(isSafeToReplace) }));
 }
 
 /**
@@ -274,7 +274,7 @@ function replaceInSetting(
 
   // Otherwise override the value in the compose file, or store the whole value as a secret.
   if (isWholeValue || (place === "environment" && !line && hasOldPassword(template)))
-    return edit(overriding(use, replace(template ?? "", fromVariable)));
+    return edit(overrideChange(use, replace(template ?? "", fromVariable)));
   return assign([use], { value, isSecret: true }, draft);
 }
 

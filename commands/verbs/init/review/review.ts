@@ -158,7 +158,7 @@ export function printWarnings(suggestions: Iterable<Suggestion>): void {
 }
 
 /** Prints what an answer has changed, and returns the changed draft. */
-export function announce(before: Draft, after: Draft): Draft {
+export function printNewChanges(before: Draft, after: Draft): Draft {
   for (const { where, fix } of after.applied.slice(before.applied.length)) say(`  ${where}: ${fix}.`);
   return after;
 }

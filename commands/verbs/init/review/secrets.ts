@@ -7,7 +7,7 @@ import { lenientEntries } from "../../../../components/stack/compose/load/env-li
 import { assign } from "../draft/assign";
 import type { Draft } from "../draft/draft";
 import { envFilesOf } from "../draft/env-files";
-import { grouped, servicesOf, type Setting, settingsOf } from "../draft/settings";
+import { groupByNameAndValue, servicesOf, type Setting, settingsOf } from "../draft/settings";
 import { namesOf, type Suggestion } from "../draft/suggestion";
 import { PLACEHOLDER, SAMPLE_SECRET, SIGNING_KEY } from "../guesses";
 import { samplesIn, textOf } from "../local-files";
@@ -75,7 +75,7 @@ export function* signingKeys(draft: Draft): Generator<Suggestion> {
     !NO_SECRET.test(value) && (saysSample(value) || samples.includes(value));
   const settings = settingsOf(draft);
 
-  for (const group of grouped(settings)) {
+  for (const group of groupByNameAndValue(settings)) {
     const [{ name, value }] = group;
     if (!SIGNING_KEY.test(name) || (value && !isSample(value))) continue;
 

@@ -8,7 +8,7 @@ import type { Draft } from "../draft/draft";
 import { type Change, namesOf, type Suggestion } from "../draft/suggestion";
 import type { ServiceView, View } from "../draft/view";
 import { DEVELOPMENT, DEVELOPMENT_PROFILE, DISPENSABLE_KEY, PRODUCTION, PROXY } from "../guesses";
-import { codeOf, pathsIn } from "../local-files";
+import { readWithoutComments, pathsIn } from "../local-files";
 import { isDataStore, isTool, publishedPortsOf } from "../site/fronts";
 
 /** Without `profiles`, a stack follows this variable, which `.env` may set. */
@@ -167,6 +167,6 @@ export function proxyConfiguration({ declared, stage }: ServiceView, { folder }:
   return [...mounted, ...(stage?.copies ?? []).map(({ from }) => from)]
     .flatMap(file => [file, ...pathsIn(file)])
     .filter(file => file.includes("conf") || PROXY.test(file) || file.endsWith("Caddyfile"))
-    .map(codeOf)
+    .map(readWithoutComments)
     .join("\n");
 }

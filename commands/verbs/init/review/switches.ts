@@ -1,7 +1,7 @@
 /** Turns off the debug switches and development modes whose meaning is known. */
 import { assign } from "../draft/assign";
 import type { Draft } from "../draft/draft";
-import { grouped, servicesOf, type Setting, settingsOf } from "../draft/settings";
+import { groupByNameAndValue, servicesOf, type Setting, settingsOf } from "../draft/settings";
 import { namesOf, type Suggestion } from "../draft/suggestion";
 import { DEBUG_SWITCHES, MODES, ON } from "../guesses";
 import { whyDevelopment } from "./commands";
@@ -11,7 +11,7 @@ const OFF: Readonly<Record<string, string>> = { 1: "0", True: "False", TRUE: "FA
 
 /** Suggests production values for variables such as `DEBUG` and `NODE_ENV`. */
 export function* switches(draft: Draft): Generator<Suggestion> {
-  for (const group of grouped(settingsOf(draft).filter(({ place }) => place !== "argument"))) {
+  for (const group of groupByNameAndValue(settingsOf(draft).filter(({ place }) => place !== "argument"))) {
     const [{ name, value }] = group;
     const replacement = productionValue(group);
     if (replacement === undefined) continue;

@@ -2,13 +2,13 @@
 import { ADDRESS_VARIABLE } from "../../../values/secrecy";
 import { replacePart } from "../draft/assign";
 import type { Draft } from "../draft/draft";
-import { grouped, servicesOf, type Setting, settingsOf } from "../draft/settings";
+import { groupByNameAndValue, servicesOf, type Setting, settingsOf } from "../draft/settings";
 import { combine, namesOf, type Suggestion } from "../draft/suggestion";
 import { apply, tryToApply } from "../draft/verify";
 import { hostNamesOf } from "../draft/view";
 import { DATA_STORE, LOCAL_ADDRESS, PLACEHOLDER, SECRET } from "../guesses";
 import { isNone, itemsOf, type Questions, refuse, say } from "../questions";
-import { announce } from "../review/review";
+import { printNewChanges } from "../review/review";
 import { settingsNamed } from "../values/settings";
 import { isDataStore } from "./fronts";
 import { hostOf, type Route } from "./routes";
@@ -42,7 +42,7 @@ export async function promptForAddresses(
   const host = hostOf(mainRoute.url);
 
   const settings = settingsOf(start).filter(({ service }) => !isDataStore(service));
-  const allCandidates = grouped(settings).flatMap(group => proposeReplacement(group, routes, start) ?? []);
+  const allCandidates = groupByNameAndValue(settings).flatMap(group => proposeReplacement(group, routes, start) ?? []);
 
   // A variable that refers to another candidate changes with that candidate, so it is not listed.
   const isDerived = ({ group: [{ name, references }] }: Candidate) =>
@@ -79,7 +79,7 @@ export async function promptForAddresses(
         ? start
         : itemsOf(/^y(es)?$/i.test(typed) && proposed ? proposed : typed).reduce(choose, start),
   });
-  return announce(start, changed);
+  return printNewChanges(start, changed);
 }
 
 /**
@@ -101,7 +101,7 @@ function tryReplacement(candidate: Candidate, draft: Draft): Candidate | undefin
 /** Applies an address replacement, unless an earlier replacement has already changed the value. */
 function replaceAddress(candidate: Candidate, draft: Draft): Draft {
   const [{ name, value }] = candidate.group;
-  const [group] = grouped(
+  const [group] = groupByNameAndValue(
     settingsOf(draft).filter(setting => setting.name === name && setting.value === value),
   );
   return group ? apply(draft, suggestionOf({ ...candidate, group }, draft)) : draft;

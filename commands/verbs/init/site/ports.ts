@@ -4,7 +4,7 @@ import { type Change, type Port, portText, type Suggestion } from "../draft/sugg
 import { apply } from "../draft/verify";
 import type { ServiceView, View } from "../draft/view";
 import { type Questions, refuse, say } from "../questions";
-import { announce } from "../review/review";
+import { printNewChanges } from "../review/review";
 import { defaultFront, frontsOf, publishedPortsOf } from "./fronts";
 import { type Route, routeSuggestion, routeUrl } from "./routes";
 
@@ -128,7 +128,7 @@ export async function promptForFurtherPorts(
         entrances = await promptForServicePorts(questions, { service, ports: group }, entrances, ingress);
     else if (start.routes.some(route => route.service.name === service.name)) {
       const { draft } = entrances;
-      entrances = { ...entrances, draft: announce(draft, apply(draft, suggestClosingPorts(service, ports))) };
+      entrances = { ...entrances, draft: printNewChanges(draft, apply(draft, suggestClosingPorts(service, ports))) };
     } else if (takesProxyPort) refuseProxyPort(service, ports, start);
   }
   return entrances;
@@ -177,7 +177,7 @@ async function promptForServicePorts(
     (await questions.choose(`Port ${rangeText(ports)} of ${service.name}`, choices, "close"));
   if (answer === "open") return { ...entrances, open: [...open, ...ports.map(firewallRule)] };
   if (answer !== "route" || !ingress)
-    return { ...entrances, draft: announce(draft, apply(draft, suggestClosingPorts(service, ports))) };
+    return { ...entrances, draft: printNewChanges(draft, apply(draft, suggestClosingPorts(service, ports))) };
 
   return questions.prompt({
     text: `Its address: a host name, or a path such as ${ingress.host}/api`,

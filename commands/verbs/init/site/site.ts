@@ -7,7 +7,7 @@ import type { Draft } from "../draft/draft";
 import { apply } from "../draft/verify";
 import type { ServiceView, View } from "../draft/view";
 import { type Flags, isNone, type Questions, refuse, say } from "../questions";
-import { announce } from "../review/review";
+import { printNewChanges } from "../review/review";
 import { promptForAddresses } from "./addresses";
 import { frontText, publishedPortsOf } from "./fronts";
 import { firewallRule, isProxyPort, promptForFurtherPorts, promptForMainPort } from "./ports";
@@ -70,14 +70,14 @@ export async function promptForSite(questions: Questions, api: GetApi, start: Dr
 
   const draft =
     proxy && answer === "drop"
-      ? announce(start, apply(start, suggestDroppingProxy(proxy, start.view)))
+      ? printNewChanges(start, apply(start, suggestDroppingProxy(proxy, start.view)))
       : start;
 
   const route = {
     url,
     ...(await promptForFront(questions, draft.view, answer === "http" ? proxy : undefined)),
   };
-  const routed = announce(draft, apply(draft, routeSuggestion(route, draft.view)));
+  const routed = printNewChanges(draft, apply(draft, routeSuggestion(route, draft.view)));
   warnOfPlainHttp(route, draft.view);
   return promptForIngressSite(questions, api, routed, { written, added: [route] });
 }

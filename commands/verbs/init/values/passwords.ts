@@ -7,7 +7,7 @@ import type { Suggestion } from "../draft/suggestion";
 import { apply } from "../draft/verify";
 import { isNone, itemsOf, type Questions, refuse } from "../questions";
 import { type Password, replacementOf, weakPasswords } from "../review/passwords";
-import { announce, printWarnings } from "../review/review";
+import { printNewChanges, printWarnings } from "../review/review";
 import { isDataStore } from "../site/fronts";
 import { settingsNamed } from "./settings";
 
@@ -16,7 +16,7 @@ import { settingsNamed } from "./settings";
  * password.
  */
 const unresolvedPasswords = (draft: Draft): Password[] =>
-  weakPasswords(draft).filter(({ server, isVisible }) => !server.value && !isVisible);
+  weakPasswords(draft).filter(({ server, reachesAllClients }) => !server.value && !reachesAllClients);
 
 /** Returns a warning for each empty database password that `init` cannot replace without the user's help. */
 export const emptyPasswordWarnings = (draft: Draft): Suggestion[] =>
@@ -32,7 +32,7 @@ export async function promptForPasswords(questions: Questions, start: Draft): Pr
   let draft = start;
   for (const { server } of questions.mayChange ? unresolvedPasswords(start) : []) {
     const password = unresolvedPasswords(draft).find(other => other.server.name === server.name);
-    if (password) draft = announce(draft, await promptForClients(questions, password, draft));
+    if (password) draft = printNewChanges(draft, await promptForClients(questions, password, draft));
   }
   return draft;
 }

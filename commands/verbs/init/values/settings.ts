@@ -3,12 +3,12 @@ import { isOptional } from "../../../../components/stack/compose/load/variables"
 import { isSecret, mayBePublic } from "../../../values/secrecy";
 import { assign, newSetting, QUOTE_IN_FILE } from "../draft/assign";
 import type { Draft } from "../draft/draft";
-import { grouped, servicesOf, type Setting, settingsOf } from "../draft/settings";
+import { groupByNameAndValue, servicesOf, type Setting, settingsOf } from "../draft/settings";
 import { namesOf, type Suggestion } from "../draft/suggestion";
 import { apply } from "../draft/verify";
 import { PROXY } from "../guesses";
 import { isNone, itemsOf, type Questions, refuse, say } from "../questions";
-import { announce } from "../review/review";
+import { printNewChanges } from "../review/review";
 import { randomKeyFor } from "../review/secrets";
 import { isDataStore } from "../site/fronts";
 
@@ -32,7 +32,7 @@ export async function promptForValues(questions: Questions, start: Draft): Promi
       byDefault: "",
       parse: typed => (typed ? apply(before, suggestValue(name, typed, before)) : before),
     });
-    draft = announce(before, changed);
+    draft = printNewChanges(before, changed);
   }
   return draft;
 }
@@ -73,7 +73,7 @@ export function settingsNamed(typed: string, draft: Draft): [Setting, ...Setting
   const existing = settingsOf(draft).filter(
     setting => setting.name === name && (!service || setting.service.name === service),
   );
-  const groups = grouped(existing).map(group => `(${namesOf(servicesOf(group))})`);
+  const groups = groupByNameAndValue(existing).map(group => `(${namesOf(servicesOf(group))})`);
   if (!service && groups.length > 1)
     refuse(`${name} has different values for ${groups.join(" and ")}. Write SERVICE:${name}`);
 

@@ -4,13 +4,13 @@ import * as path from "node:path";
 import { assign } from "../draft/assign";
 import type { Draft } from "../draft/draft";
 import { envFilesOf } from "../draft/env-files";
-import { grouped, servicesOf, type Setting, settingsOf } from "../draft/settings";
+import { groupByNameAndValue, servicesOf, type Setting, settingsOf } from "../draft/settings";
 import { namesOf } from "../draft/suggestion";
 import { tryToApply } from "../draft/verify";
 import { PRODUCTION, SIGNING_KEY } from "../guesses";
-import { codeOf, displayPath } from "../local-files";
+import { readWithoutComments, displayPath } from "../local-files";
 import { type Questions, say, warn } from "../questions";
-import { announce } from "../review/review";
+import { printNewChanges } from "../review/review";
 import { isReplaceableKey, weakSecretPredicate, NO_SECRET, randomKeyFor } from "../review/secrets";
 
 /** Offers a new value for each signing key that production would share with a file for development. */
@@ -23,8 +23,8 @@ export async function promptForSigningKeys(questions: Questions, start: Draft): 
     .filter(file => !PRODUCTION.test(file));
 
   let draft = start;
-  for (const [key] of grouped(keys)) {
-    const file = developmentFiles.find(local => codeOf(local).includes(key.value));
+  for (const [key] of groupByNameAndValue(keys)) {
+    const file = developmentFiles.find(local => readWithoutComments(local).includes(key.value));
     if (file) draft = await offerNewKey(questions, key, file, draft);
   }
   return draft;
@@ -42,7 +42,7 @@ async function offerNewKey(
 ): Promise<Draft> {
   const settings = settingsOf(draft);
   // The key may have changed together with an earlier key.
-  const [group] = grouped(settings.filter(setting => setting.name === name && setting.value === value));
+  const [group] = groupByNameAndValue(settings.filter(setting => setting.name === name && setting.value === value));
   if (!group) return draft;
 
   const where = namesOf(servicesOf(group));
@@ -57,7 +57,7 @@ async function offerNewKey(
   if (questions.mayChange && isReplaceableKey(group, settings) && "draft" in outcome) {
     say(`${notice}.`);
     const isWanted = await questions.confirm(`Generate a new ${name} for production`, false);
-    return isWanted ? announce(draft, outcome.draft) : draft;
+    return isWanted ? printNewChanges(draft, outcome.draft) : draft;
   }
 
   // A sample or committed key gets another warning.
