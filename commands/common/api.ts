@@ -27,9 +27,9 @@ interface Droplet {
 /** The timeout of each request, in ms. */
 const TIMEOUT_MS = 30_000;
 /** The pauses before the retries of a request, in seconds, unless the response asks for another pause. */
-const BACKOFF = [1, 2, 4, 8, 16, 32];
+const BACKOFF_SECONDS = [1, 2, 4, 8, 16, 32];
 /** DigitalOcean's short rate limit lasts a minute. A longer pause is not waited for. */
-const LONGEST_PAUSE = 60;
+const MAX_PAUSE_SECONDS = 60;
 
 type Method = "GET" | "POST" | "DELETE";
 
@@ -48,11 +48,11 @@ export class Api {
    * @throws CommandFailed if the API does not respond.
    */
   public async request(method: Method, path: string, body?: object): Promise<ApiResponse> {
-    for (const backoff of BACKOFF) {
+    for (const backoff of BACKOFF_SECONDS) {
       const response = await this.send(method, path, body);
       const { status, retryAfter: seconds = backoff } = response;
       const mayRetry = status === 429 || (status >= 500 && method !== "POST");
-      if (!mayRetry || seconds > LONGEST_PAUSE) return response;
+      if (!mayRetry || seconds > MAX_PAUSE_SECONDS) return response;
       process.stderr.write(
         `DigitalOcean responded with ${status} to ${method} ${path}; retrying in ${seconds} s\n`,
       );
@@ -98,13 +98,13 @@ export class Api {
 
   /** Gets a resource. @returns the field `key` of the response. @throws CommandFailed on an error response. */
   public async get<T>(path: string, key: string): Promise<T> {
-    return this.fieldOf(await this.request("GET", path), `get ${path}`, key) as T;
+    return this.unwrap(await this.request("GET", path), `get ${path}`, key) as T;
   }
 
   /** Like `get`, but returns `undefined` if the resource does not exist. */
   public async find<T>(path: string, key: string): Promise<T | undefined> {
     const response = await this.request("GET", path);
-    return response.status === 404 ? undefined : (this.fieldOf(response, `get ${path}`, key) as T);
+    return response.status === 404 ? undefined : (this.unwrap(response, `get ${path}`, key) as T);
   }
 
   /** Lists the account's droplets. @throws CommandFailed on an error response. */
@@ -121,13 +121,13 @@ export class Api {
 
   /** Creates a resource. @returns the field `key` of the response. @throws CommandFailed on an error response. */
   public async make<T>(path: string, body: object, key: string): Promise<T> {
-    return this.fieldOf(await this.request("POST", path, body), `create ${path}`, key) as T;
+    return this.unwrap(await this.request("POST", path, body), `create ${path}`, key) as T;
   }
 
   /** Deletes a resource, unless it is already deleted. @throws CommandFailed on an error response. */
   public async remove(path: string): Promise<void> {
     const response = await this.request("DELETE", path);
-    if (response.status !== 404) this.fieldOf(response, `delete ${path}, which still exists`);
+    if (response.status !== 404) this.unwrap(response, `delete ${path}, which still exists`);
   }
 
   /** Gets all pages of a list. `key` is the response field with the items. @throws CommandFailed on an error response. */
@@ -135,7 +135,7 @@ export class Api {
     const allItems: T[] = [];
     for (let page = 1; ; page++) {
       const query = `${path.includes("?") ? "&" : "?"}per_page=200&page=${page}`;
-      const items = this.fieldOf(await this.request("GET", path + query), `list ${path}`, key) as T[];
+      const items = this.unwrap(await this.request("GET", path + query), `list ${path}`, key) as T[];
       allItems.push(...items);
       if (items.length < 200) return allItems;
     }
@@ -145,7 +145,7 @@ export class Api {
    * Returns the field `key` of a response.
    * @throws CommandFailed, which names `action`, on an error response.
    */
-  private fieldOf({ status, body }: ApiResponse, action: string, key = ""): unknown {
+  private unwrap({ status, body }: ApiResponse, action: string, key = ""): unknown {
     if (status >= 300)
       throw new CommandFailed(`DigitalOcean refused to ${action}: ${status} ${String(body.message)}`);
     return body[key];

@@ -33,11 +33,11 @@ export const report = (line: string): void => void process.stderr.write(`${addSt
 
 /** Prints a result as JSON with `--json`, and otherwise as text formatted by `textFor`. */
 export function show<T>({ json }: Json, result: T, textFor: (result: T) => string): void {
-  if (json) process.stdout.write(`${JSON.stringify(result, withStackInAdvice, 2)}\n`);
+  if (json) process.stdout.write(`${JSON.stringify(result, addStackFlagToAdvice, 2)}\n`);
   else print(textFor(result));
 }
 
 /** A replacer for `JSON.stringify` that adds `--stack` to the commands in each problem's fix. */
-function withStackInAdvice(key: string, value: unknown): unknown {
+function addStackFlagToAdvice(key: string, value: unknown): unknown {
   return key === "todo" && typeof value === "string" ? addStackFlag(value, announced) : value;
 }

@@ -100,7 +100,7 @@ export function run(
 
     child.on("error", error => {
       clearTimeout(timer);
-      reject(notStarted(program, error));
+      reject(spawnError(program, error));
     });
 
     child.on("close", code => {
@@ -118,7 +118,7 @@ export function runInTerminal(
 ): Promise<number> {
   return new Promise((resolve, reject) => {
     const child = start(program, args, { stdio: "inherit", env: { ...process.env, ...env } });
-    child.on("error", error => reject(notStarted(program, error)));
+    child.on("error", error => reject(spawnError(program, error)));
     child.on("close", code => resolve(code ?? 1));
   });
 }
@@ -143,7 +143,7 @@ export function waitForExit(child: ChildProcessWithoutNullStreams): Promise<Exit
   let stderr = "";
   child.stderr.on("data", (chunk: Buffer) => (stderr = (stderr + chunk.toString()).slice(0, 4000)));
   return new Promise(resolve => {
-    child.on("error", error => resolve({ code: null, stderr: notStarted(child.spawnfile, error).message }));
+    child.on("error", error => resolve({ code: null, stderr: spawnError(child.spawnfile, error).message }));
     child.on("close", code => resolve({ code, stderr: stderr.trim() }));
   });
 }
@@ -174,7 +174,7 @@ function start(program: string, args: readonly string[], options: SpawnOptions):
 }
 
 /** Converts an error of `spawn` into advice to install the program, if the program is missing. */
-export function notStarted(program: string, error: NodeJS.ErrnoException): Error {
+export function spawnError(program: string, error: NodeJS.ErrnoException): Error {
   return error.code === "ENOENT"
     ? new CommandFailed(`there is no \`${program}\` on PATH: install it, then run this command again`)
     : error;

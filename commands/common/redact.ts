@@ -3,13 +3,13 @@
 /** The text that replaces a secret. */
 export const REDACTED = "[secret]";
 /** The minimum length of a secret that is masked. Shorter values occur in too many ordinary words. */
-const SHORTEST = 6;
+const MIN_SECRET_LENGTH = 6;
 
 /**
  * Regular expressions for strings that are always masked, such as tokens. The first capture group of each pattern is a
  * prefix that stays visible.
  */
-const SHAPES = [
+const PATTERNS = [
   // Join tokens and unlock keys of a swarm.
   /()SWM(?:TKN|KEY)-[\w+/=-]+/g,
   // PEM private keys, including truncated keys without an END line.
@@ -25,16 +25,16 @@ const SHAPES = [
 ];
 
 /**
- * Returns a function that masks the given secrets, and any text that matches one of `SHAPES`. A secret is also found if it
+ * Returns a function that masks the given secrets, and any text that matches one of `PATTERNS`. A secret is also found if it
  * is quoted for JSON or a shell, URL-encoded, base64-encoded, or split into lines.
  */
 export function redactor(secrets: readonly string[]): (text: string) => string {
-  const forms = new Set(secrets.flatMap(formsOf).filter(form => form.length >= SHORTEST));
+  const forms = new Set(secrets.flatMap(encodingsOf).filter(form => form.length >= MIN_SECRET_LENGTH));
   // Replace the longest secrets first, because one secret may contain another.
   const sorted = [...forms].sort((first, second) => second.length - first.length);
   return text => {
     const withoutKnownSecrets = sorted.reduce((result, form) => result.replaceAll(form, REDACTED), text);
-    return SHAPES.reduce((result, shape) => result.replaceAll(shape, `$1${REDACTED}`), withoutKnownSecrets);
+    return PATTERNS.reduce((result, shape) => result.replaceAll(shape, `$1${REDACTED}`), withoutKnownSecrets);
   };
 }
 
@@ -46,7 +46,7 @@ export function textsIn(value: unknown): string[] {
 }
 
 /** Returns the ways in which a secret or one of its lines may appear in a log: plain, quoted or encoded. */
-function formsOf(secret: string): string[] {
+function encodingsOf(secret: string): string[] {
   const trimmed = secret.trim();
   const lines = trimmed.split(/\r?\n/).filter(line => !line.startsWith("-----"));
   return [trimmed, ...lines].flatMap(text => [

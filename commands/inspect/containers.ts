@@ -9,13 +9,13 @@ import { type Inspected, inspected, type SwarmProblem, type SwarmView } from "./
 const AT_A_TIME = 24;
 /** The time limit for one node, including its login. */
 const SECONDS = 30;
-const LONGEST_REPORT = 2 ** 20;
+const MAX_REPORT_LENGTH = 2 ** 20;
 
 /**
  * Has the other nodes scan their containers, and adds the problems with their ports and files to a manager's
  * view.
  */
-export async function withOtherNodes(session: Session, swarm: SwarmView): Promise<SwarmView> {
+export async function addContainerChecks(session: Session, swarm: SwarmView): Promise<SwarmView> {
   const { otherNodes = [] } = swarm;
   if (otherNodes.length === 0) return swarm;
 
@@ -51,8 +51,8 @@ async function fetchContainerReport(session: Session, { id, subjects, probes }: 
     { action: "containers", subjects, probes },
     node.name,
   );
-  if ("error" in result) return JSON.stringify({ error: result.error.slice(0, LONGEST_REPORT) });
-  return typeof result.view.report === "string" ? result.view.report.slice(0, LONGEST_REPORT) : "";
+  if ("error" in result) return JSON.stringify({ error: result.error.slice(0, MAX_REPORT_LENGTH) });
+  return typeof result.view.report === "string" ? result.view.report.slice(0, MAX_REPORT_LENGTH) : "";
 }
 
 /** Sends a request to a host, and returns its response or the reason for its failure. */

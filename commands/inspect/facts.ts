@@ -27,7 +27,7 @@ export function stackOf({ Spec }: EngineService): string | undefined {
 }
 
 /** Returns the time of the last swarm backup, or of the last snapshots of all volumes, if a node label records that time. */
-export function backupOf({ nodes }: SwarmView, kind: "backup" | "snapshots"): Date | undefined {
+export function lastBackupTime({ nodes }: SwarmView, kind: "backup" | "snapshots"): Date | undefined {
   const times = nodes
     .map(({ Spec }) => Date.parse(Spec.Labels?.[`digitalocean-swarm.${kind}`] ?? ""))
     .filter(time => !Number.isNaN(time));
@@ -40,7 +40,7 @@ export function hostnameOf({ ID, Description }: EngineNode): string {
 }
 
 /** Returns whether the free fraction of a resource is below `least`. */
-export function isShort({ total, free }: Share, least: number): boolean {
+export function hasLessFreeThan({ total, free }: Share, least: number): boolean {
   return free < least * total;
 }
 

@@ -4,11 +4,11 @@ import { readFileSync } from "node:fs";
 import * as path from "node:path";
 
 import type { Problem } from "../../components/common/problem";
-import { type Inventory, inventoryIn } from "../remote/inventory";
+import { type Inventory, parseInventory } from "../remote/inventory";
 import type { Ssh } from "../remote/ssh";
 import type { EngineInfo } from "./engine-objects";
-import { tasksIn, type TaskView } from "./listeners";
-import { type Usage, usageIn } from "./usage";
+import { parseTaskSockets, type TaskView } from "./listeners";
+import { type Usage, parseUsage } from "./usage";
 
 const SCRIPT = [
   "../../components/scripts/shared/whole.sh",
@@ -66,8 +66,8 @@ export async function inspectHost(ssh: Ssh, name: string): Promise<HostView> {
   if (code !== 0) throw new Error(stderr.trim());
 
   // Each line is `KEY<tab>VALUE`. A value is either `TOTAL FREE` in KiB, rows separated by `;`, or text.
-  const fields = fieldsIn(printed);
-  const share = (key: string): Share => shareOf((fields.get(key) ?? "").trim().split(/\s+/));
+  const fields = parseFields(printed);
+  const share = (key: string): Share => fromKib((fields.get(key) ?? "").trim().split(/\s+/));
   const rows = (key: string) =>
     (fields.get(key) ?? "")
       .split(";")
@@ -81,7 +81,7 @@ export async function inspectHost(ssh: Ssh, name: string): Promise<HostView> {
     volumesDisk: share("volumes-disk"),
     mounts: rows("mounts").map(([folder = "", ...kib]) => ({
       folder,
-      ...(kib.length > 0 ? { share: shareOf(kib) } : {}),
+      ...(kib.length > 0 ? { share: fromKib(kib) } : {}),
     })),
     // The last two fields of a `problem` line are the description and the fix.
     problems: [...printed.matchAll(/^problem\t.*\t(.*)\t(.*)/gm)].map(([, what = "", todo = ""]) => ({
@@ -91,21 +91,21 @@ export async function inspectHost(ssh: Ssh, name: string): Promise<HostView> {
     })),
     outOfMemory: rows("out-of-memory").flat(),
     memory: share("memory"),
-    tasks: tasksIn(fields.get("tasks") ?? ""),
-    usage: usageIn(printed),
-    inventory: inventoryIn(printed),
+    tasks: parseTaskSockets(fields.get("tasks") ?? ""),
+    usage: parseUsage(printed),
+    inventory: parseInventory(printed),
     lacking: fields.get("lacking") ?? "",
-    ...(pem === "" ? {} : { certificate: lifetimeOf(new X509Certificate(pem)) }),
+    ...(pem === "" ? {} : { certificate: validityPeriod(new X509Certificate(pem)) }),
   };
 }
 
 /** Converts a total and a free amount from KiB to bytes. */
-function shareOf([total = "0", free = "0"]: readonly string[]): Share {
+function fromKib([total = "0", free = "0"]: readonly string[]): Share {
   return { total: Number(total) * 1024, free: Number(free) * 1024 };
 }
 
 /** Parses lines that consist of a name, a tab and a value. */
-function fieldsIn(printed: string): ReadonlyMap<string, string> {
+function parseFields(printed: string): ReadonlyMap<string, string> {
   const lines = printed.split("\n");
   return new Map(lines.map(line => [line.split("\t", 1)[0] ?? "", line.slice(line.indexOf("\t") + 1)]));
 }
@@ -115,6 +115,6 @@ function json(fields: ReadonlyMap<string, string>, name: string): unknown {
   return text ? JSON.parse(text) : undefined;
 }
 
-function lifetimeOf({ validFrom, validTo }: X509Certificate): { from: Date; to: Date } {
+function validityPeriod({ validFrom, validTo }: X509Certificate): { from: Date; to: Date } {
   return { from: new Date(validFrom), to: new Date(validTo) };
 }

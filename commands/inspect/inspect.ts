@@ -5,7 +5,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { eachOf } from "../common/process";
 import type { Cluster } from "../pulumi/cluster";
 import { type Ssh, TOO_SLOW } from "../remote/ssh";
-import { withOtherNodes } from "./containers";
+import { addContainerChecks } from "./containers";
 import { type HostView, inspectHost } from "./host";
 import { type Inspected, inspected, querySwarm, type SwarmView } from "./swarm";
 
@@ -57,11 +57,11 @@ export async function inspectCluster(
   );
   const session = { cluster, ssh, report: () => undefined };
   const completeSwarm = firstResponse.then(async result =>
-    "view" in result ? { view: await withOtherNodes(session, result.view) } : result,
+    "view" in result ? { view: await addContainerChecks(session, result.view) } : result,
   );
   // The timeout for slow hosts grows with the time that the fastest host needed.
-  let onHost: (ms: number) => void;
-  const firstHostMs = new Promise<number>(resolve => (onHost = resolve));
+  let resolveFirstHostMs: (ms: number) => void;
+  const firstHostMs = new Promise<number>(resolve => (resolveFirstHostMs = resolve));
   const errorAfterTimeout = async (attemptStartedAt: number, error: string) => {
     const [ms] = await Promise.all([firstHostMs, swarmResponded]);
     const remainingMs = attemptStartedAt + Math.max(SLOW_HOST_TIMEOUT_MS, SLOWER * ms) - Date.now();
@@ -76,7 +76,7 @@ export async function inspectCluster(
         inspected(inspectHost(ssh, name)),
         errorAfterTimeout(Date.now(), TOO_SLOW),
       ]);
-      if ("view" in host) onHost(Date.now() - startedAt);
+      if ("view" in host) resolveFirstHostMs(Date.now() - startedAt);
       return [name, host] as const;
     });
     const failed = hosts.flatMap(([, host]) => ("error" in host ? host : []));

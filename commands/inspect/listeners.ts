@@ -23,7 +23,7 @@ const LOOPBACK = /^((0{16}FFFF0000)?.{6}7F|0{24}01000000)$/;
  * Parses the service ID and the listening sockets of each container.
  * @param text - One `SERVICE tcp:ADDRESS:PORT ...;` entry per container. Addresses and ports are hexadecimal.
  */
-export function tasksIn(text: string): TaskView[] {
+export function parseTaskSockets(text: string): TaskView[] {
   return text
     .split(";")
     .filter(Boolean)

@@ -23,14 +23,14 @@ export interface Release extends Summary, Rollback {
   readonly pages?: Readonly<Record<string, boolean>>;
 }
 
-const timeOf = ({ time }: Summary): string => `${time.slice(0, 16).replace("T", " ")} UTC`;
+const formatTime = ({ time }: Summary): string => `${time.slice(0, 16).replace("T", " ")} UTC`;
 const commitOf = ({ commit, dirty }: Summary): string => commit.slice(0, 8) + (dirty ? "+uncommitted" : "");
 
 /** Formats a release's number, time, author and commit as one line. */
 export function describeRelease(release: Summary): string {
   const commit = `${commitOf(release)} ${release.subject}`.trim();
   return printable(
-    [`release ${release.number}`, timeOf(release), release.who, commit].filter(Boolean).join(", "),
+    [`release ${release.number}`, formatTime(release), release.who, commit].filter(Boolean).join(", "),
   );
 }
 
@@ -46,7 +46,7 @@ export function releaseLines(releases: readonly Release[] = []): string[] {
       release.stack,
       `${release.number}${release.live ? (release.partial?.length ? " (live, partial)" : " (live)") : ""}`,
       String(release.restores ?? ""),
-      timeOf(release),
+      formatTime(release),
       release.who,
       commitOf(release),
       release.subject,
@@ -56,12 +56,12 @@ export function releaseLines(releases: readonly Release[] = []): string[] {
     table(["STACK", "RELEASE", "RESTORES", "TIME", "BY", "COMMIT", "SUBJECT"], rows),
     "",
     ...releases.flatMap(release =>
-      release.live && hasHold(release) ? [holdSentence(release.stack, release), ""] : [],
+      release.live && hasHold(release) ? [rollbackNotice(release.stack, release), ""] : [],
     ),
   ];
 }
 
-export const holdSentence = (stack: string, rollback: Rollback): string =>
+export const rollbackNotice = (stack: string, rollback: Rollback): string =>
   `${stack} is ${describeHold(stack, rollback)}.`;
 
 /**

@@ -23,7 +23,7 @@ export function isNamed(service: EngineService, name: string): boolean {
 }
 
 /** Returns the service with this name. @throws CommandFailed if no service or several services match. */
-export function serviceIn({ services }: ServiceList, name: string): EngineService {
+export function findService({ services }: ServiceList, name: string): EngineService {
   const namesOf = (listed: readonly EngineService[]) =>
     listed
       .map(({ Spec }) => Spec.Name)
@@ -41,34 +41,35 @@ export function serviceIn({ services }: ServiceList, name: string): EngineServic
   );
 }
 
-/** Returns the node and container of a running task: the first replica, or the first replica on the node `on`. */
-export function containerOf(
+/** Returns the node and container of a running task: the first replica, or the first replica on `onNode`. */
+export function findContainer(
   cluster: Cluster,
   swarm: ServiceList,
   service: EngineService,
-  on?: string,
+  onNode?: string,
 ): { node: string; id: string } {
   const [container] = liveTasks(service, swarm)
     .sort((first, second) => (first.Slot ?? 0) - (second.Slot ?? 0))
     .flatMap(({ NodeID, Status }) => {
       const node = cluster.nodes.find(({ nodeId }) => nodeId === NodeID)?.name;
       const id = Status.ContainerStatus?.ContainerID;
-      return node && id && (on ?? node) === node ? { node, id } : [];
+      const isOnWantedNode = (onNode ?? node) === node;
+      return node && id && isOnWantedNode ? { node, id } : [];
     });
   if (container) return container;
 
   const { Name } = service.Spec;
   throw new CommandFailed(
-    `${Name} runs no task${on ? ` on ${on}` : ""}; \`digitalocean-swarm status\` and \`digitalocean-swarm logs ${Name}\` say why`,
+    `${Name} runs no task${onNode ? ` on ${onNode}` : ""}; \`digitalocean-swarm status\` and \`digitalocean-swarm logs ${Name}\` say why`,
   );
 }
 
 /** Resolves names to services. A name that matches a stack and no service selects all services of that stack. */
-export function servicesIn(swarm: ServiceList, names: readonly string[]): EngineService[] {
+export function resolveServices(swarm: ServiceList, names: readonly string[]): EngineService[] {
   const selected = names.flatMap(name => {
     const isService = swarm.services.some(service => isNamed(service, name));
     const stackServices = swarm.services.filter(service => stackOf(service) === name);
-    return !isService && stackServices.length > 0 ? stackServices : serviceIn(swarm, name);
+    return !isService && stackServices.length > 0 ? stackServices : findService(swarm, name);
   });
   return [...new Set(selected)].sort((a, b) => a.Spec.Name.localeCompare(b.Spec.Name));
 }

@@ -15,7 +15,7 @@ const SAMPLE = /^sample\t(\w+) (\S+) (\d+) (\d*)$/gm;
  * container ID.
  * @param printed - Lines of the form `sample<tab>ID TIME CPU_NANOSECONDS MEMORY_BYTES`.
  */
-export function usageIn(printed: string): ReadonlyMap<string, Usage> {
+export function parseUsage(printed: string): ReadonlyMap<string, Usage> {
   const earlier = new Map<string, { ms: number; cpuMs: number }>();
   const usage = new Map<string, Usage>();
   for (const [, id = "", time = "", nanoseconds, bytes] of printed.matchAll(SAMPLE)) {

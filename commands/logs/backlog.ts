@@ -29,7 +29,7 @@ export class Backlog {
   public add(entry: Entry): void {
     this.entries.push(entry);
     this.bytes += ENTRY_BYTES + entry.text.length;
-    if (this.bytes > this.runBytes) this.spill();
+    if (this.bytes > this.runBytes) this.moveToFile();
   }
 
   /**
@@ -62,7 +62,7 @@ export class Backlog {
   }
 
   /** Moves the entries from memory to the temporary file, as one sorted run. */
-  private spill(): void {
+  private moveToFile(): void {
     const text = this.takeSorted()
       .map(entry => `${JSON.stringify(entry)}\n`)
       .join("");

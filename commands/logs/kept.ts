@@ -42,7 +42,7 @@ export interface Selection {
  * Reads the logs that each node has kept for `logRetention`, and passes them to `onEntries`.
  * @returns A summary from each node that responded, and a warning for each other node.
  */
-export async function readKept(
+export async function readLogArchives(
   session: Session,
   swarm: ServiceList,
   { names, tail, since, until, sent }: Selection & History,
@@ -66,7 +66,7 @@ export async function readKept(
       if (swarm.nodes.some(({ ID, Status }) => ID === nodeId && Status.State === "down"))
         throw new CommandFailed("the node is down");
       const ssh = session.ssh.until(silence.signal);
-      kept.push(validated(await Manager.with({ ...untrusted(session, node), ssh }, request, read, name)));
+      kept.push(checkSummary(await Manager.with({ ...untrusted(session, node), ssh }, request, read, name)));
     } catch (error) {
       const reason = silence.signal.aborted
         ? `the node sent nothing for ${SILENT_SECONDS} s`
@@ -83,7 +83,7 @@ export async function readKept(
  * Returns a node's summary if it is well-formed, and throws otherwise, so that only this node's logs are
  * affected.
  */
-function validated(kept: Kept): Kept {
+function checkSummary(kept: Kept): Kept {
   const times = [kept.began, ...Object.values(kept.first), ...Object.values(kept.trimmed)];
   if (Array.isArray(kept.known) && times.every(time => new Date(time * 1000).getTime() >= 0)) return kept;
   throw new CommandFailed("the node's response is invalid");
@@ -91,35 +91,38 @@ function validated(kept: Kept): Kept {
 
 /**
  * Returns a note for each service whose logs may not reach back to `--since`, with the reason. All times are
- * Unix times. `isKept` says whether `logRetention` is on, with which the nodes archive logs.
- * @param kept - A summary of each node's log archive.
+ * Unix times. With `logRetention`, the nodes archive the logs that Docker would delete.
+ * @param archives - For each node: when it `began` to archive, and by service, when the `first` archived
+ * container was created and up to when lines were `trimmed`.
  * @param jobs - When each job was created. Docker knows only of a job's current run.
  */
 export function missingLogNotes(
-  { since, isKept, services }: History,
-  kept: readonly Kept[],
+  { since, isKept: isRetentionOn, services }: History,
+  archives: readonly Kept[],
   jobs: Readonly<Record<string, number>> = {},
 ): string[] {
-  const names = [services, ...kept.flatMap(({ first, trimmed }) => [first, trimmed])].flatMap(Object.keys);
+  const archivedNames = archives.flatMap(({ first, trimmed }) => [first, trimmed]).flatMap(Object.keys);
+  const names = [...Object.keys(services), ...archivedNames];
   return [...new Set(names)].sort().flatMap(name => {
-    const nodes = kept.filter(({ first, trimmed }) => name in first || name in trimmed);
+    const nodes = archives.filter(({ first, trimmed }) => name in first || name in trimmed);
     const archivingStartedAt = Math.min(...nodes.map(node => node.began));
     const oldestContainerAt = Math.min(...nodes.flatMap(node => node.first[name] ?? []));
-    const trimmedUntil = Math.max(0, ...nodes.flatMap(node => node.trimmed[name] ?? []));
+    // The first possible gap: an archive has dropped lines to stay within its limits.
+    const trimmedGapEnd = Math.max(0, ...nodes.flatMap(node => node.trimmed[name] ?? []));
 
-    // Lines are also missing if Docker deleted them before the nodes began to archive logs.
+    // The second possible gap: Docker deleted lines before the nodes began to archive logs.
     const service = name in jobs ? undefined : services[name];
     const created = service?.created ?? jobs[name] ?? oldestContainerAt;
-    const lostUntil = service?.lostUntil ?? services[name]?.created ?? archivingStartedAt;
+    const dockerLogStart = service?.lostUntil ?? services[name]?.created ?? archivingStartedAt;
     const wasAlwaysArchived = archivingStartedAt < created + HEAD_START_SECONDS;
-    const missingUntil = wasAlwaysArchived ? 0 : Math.min(lostUntil, archivingStartedAt);
-    const incompleteUntil = Math.max(trimmedUntil, missingUntil);
-    if (incompleteUntil <= since) return [];
+    const unarchivedGapEnd = wasAlwaysArchived ? 0 : Math.min(dockerLogStart, archivingStartedAt);
+    const completeFrom = Math.max(trimmedGapEnd, unarchivedGapEnd);
+    if (completeFrom <= since) return [];
 
-    const note = `${name} may lack lines before ${new Date(incompleteUntil * 1000).toISOString().replace(/\..*/, "Z")}, because`;
-    if (!isKept)
+    const note = `${name} may lack lines before ${new Date(completeFrom * 1000).toISOString().replace(/\..*/, "Z")}, because`;
+    if (!isRetentionOn)
       return `${note} Docker deletes old logs. To keep them from now on, set \`logRetention.days\``;
-    if (trimmedUntil > missingUntil)
+    if (trimmedGapEnd > unarchivedGapEnd)
       return `${note} older lines have exceeded \`logRetention.days\` or the size limit on disk`;
     if (nodes.length > 0) return `${note} its nodes kept no logs until then`;
     return `${note} no node has kept any of its logs. Only the logs of stacks with the driver json-file are kept`;

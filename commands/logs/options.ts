@@ -8,7 +8,7 @@ export interface LogOptions {
   readonly timestamps?: boolean;
 }
 
-const SECONDS: Readonly<Record<string, number>> = {
+const UNIT_SECONDS: Readonly<Record<string, number>> = {
   ns: 1e-9,
   us: 1e-6,
   ms: 1e-3,
@@ -22,7 +22,7 @@ const DURATION = /(\d*\.?\d+)([num]?s|[mhdw])/g;
 const TIME = /^(\d{4}-\d\d-\d\d)(?:[T ](\d\d)(:\d\d(?::\d\d(?:\.\d+)?)?)?)?(Z|[+-]\d\d:\d\d)?$/;
 
 /** Validates `--tail`, and returns a number of lines or `all`. */
-export function tailOf({ since, tail = since === undefined ? "100" : "all" }: LogOptions): string {
+export function parseTail({ since, tail = since === undefined ? "100" : "all" }: LogOptions): string {
   // A negative number, or a number of ten digits or more, also means all lines.
   if (/^(all|-\d+|[1-9]\d{9,})$/.test(tail)) return "all";
   if (/^\d+$/.test(tail)) return tail;
@@ -33,13 +33,13 @@ export function tailOf({ since, tail = since === undefined ? "100" : "all" }: Lo
  * Parses `--since`. A time becomes a Unix time. A duration becomes negative seconds, which the manager adds
  * to its clock.
  */
-export function sinceOf({ since }: LogOptions): number | null {
+export function parseSince({ since }: LogOptions): number | null {
   const text = since?.trim();
   if (!text) return null;
   // A duration, such as `1h30m`.
   if (text.replaceAll(DURATION, "") === "")
     return -[...text.matchAll(DURATION)].reduce(
-      (sum, [, count, unit = ""]) => sum + Number(count) * (SECONDS[unit] ?? 0),
+      (sum, [, count, unit = ""]) => sum + Number(count) * (UNIT_SECONDS[unit] ?? 0),
       0,
     );
   // A Unix time.

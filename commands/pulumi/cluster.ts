@@ -49,7 +49,7 @@ export interface DockerApi {
 type Values = Readonly<Record<string, unknown>>;
 
 /** The text that Pulumi prints in place of a secret. */
-const HIDDEN = "[secret]";
+const MASKED_SECRET = "[secret]";
 
 /**
  * Finds a cluster in a stack's outputs. A program may rename or nest the outputs, so each value is found either by its
@@ -58,9 +58,9 @@ const HIDDEN = "[secret]";
  * @throws CommandFailed if outputs are missing (the message lists them), or if the outputs describe several clusters.
  */
 export function readCluster(outputs: Values): Cluster {
-  const objects: readonly object[] = objectsIn(outputs);
+  const objects: readonly object[] = nestedObjects(outputs);
   const dockerApi = objects.find(isDockerApi);
-  const plain = objects.filter(object => object !== dockerApi && !isLogin(object)) as Values[];
+  const plain = objects.filter(object => object !== dockerApi && !isSshLogin(object)) as Values[];
   // Finds a string output by its name, or else by a pattern that its value matches.
   const findOutput = (name: string, shape?: RegExp): string | undefined => {
     const named = plain.map(object => object[name]).find(isText);
@@ -84,9 +84,9 @@ export function readCluster(outputs: Values): Cluster {
   // Find the address and the key for SSH.
   const sshTarget = parseDockerHost(findOutput("dockerHost", /^ssh:\/\//));
   const controlEndpoint = findOutput("controlEndpoint") ?? sshTarget?.host;
-  const access = objects.filter(isLogin).find(({ host }) => host === controlEndpoint);
+  const access = objects.filter(isSshLogin).find(({ host }) => host === controlEndpoint);
   const privateKey = findOutput("sshPrivateKey", /^-----BEGIN [A-Z ]*PRIVATE KEY-----/) ?? access?.privateKey;
-  if (privateKey === HIDDEN)
+  if (privateKey === MASKED_SECRET)
     throw new CommandFailed(
       "the secrets in these outputs are masked: create the file with `pulumi stack output --json --show-secrets`",
     );
@@ -108,7 +108,7 @@ export function readCluster(outputs: Values): Cluster {
     privateKey,
     user: findOutput("sshUser") ?? sshTarget?.user ?? "root",
     port: port ?? sshTarget?.port ?? 22,
-    bastion: bastionIn(objects, controlEndpoint),
+    bastion: findBastion(objects, controlEndpoint),
     dockerApi,
     openPorts: objects.find(isOpenPorts),
     clusterId: findOutput("clusterId"),
@@ -120,11 +120,11 @@ export function readCluster(outputs: Values): Cluster {
  * Finds the bastion in the stack's outputs. Looks for its output name first, and then for any object with the fields of an
  * SSH login. The cluster's `access` output is such an object too, so objects whose host is the control endpoint are skipped.
  */
-function bastionIn(objects: readonly object[], controlEndpoint: string): Bastion | undefined {
-  const named: readonly object[] = objectsIn(
+function findBastion(objects: readonly object[], controlEndpoint: string): Bastion | undefined {
+  const named: readonly object[] = nestedObjects(
     (objects as Values[]).map(object => object.sshProxy ?? object.proxy),
   );
-  return named.find(isLogin) ?? objects.filter(isLogin).find(({ host }) => host !== controlEndpoint);
+  return named.find(isSshLogin) ?? objects.filter(isSshLogin).find(({ host }) => host !== controlEndpoint);
 }
 
 /** Returns the cluster's nodes, plus its droplets that are only in the Pulumi state. SSH can connect to both kinds. */
@@ -155,7 +155,7 @@ const PUBLIC_OUTPUTS =
  * are included, because they may be secret too.
  */
 export function secretsIn(outputs: Values): string[] {
-  return objectsIn(outputs)
+  return nestedObjects(outputs)
     .filter(object => !isNode(object))
     .flatMap(object => Object.entries(object))
     .filter(([key]) => !PUBLIC_OUTPUTS.test(key))
@@ -167,9 +167,9 @@ export function secretsIn(outputs: Values): string[] {
  * Returns all objects nested in a value, outer objects first. Converts keys to camel case, because Python programs export
  * names such as `node_id`.
  */
-function objectsIn(value: unknown): Values[] {
+function nestedObjects(value: unknown): Values[] {
   if (typeof value !== "object" || value === null) return [];
-  if (Array.isArray(value)) return value.flatMap(objectsIn);
+  if (Array.isArray(value)) return value.flatMap(nestedObjects);
 
   const camelCased = Object.fromEntries(
     Object.entries(value).map(([key, child]) => [
@@ -177,11 +177,11 @@ function objectsIn(value: unknown): Values[] {
       child as unknown,
     ]),
   );
-  return [camelCased, ...Object.values(camelCased).flatMap(objectsIn)];
+  return [camelCased, ...Object.values(camelCased).flatMap(nestedObjects)];
 }
 
 /** Returns whether an object has a non-empty string under each of these keys. */
-function has(object: object, ...keys: readonly string[]): boolean {
+function hasStrings(object: object, ...keys: readonly string[]): boolean {
   return keys.every(key => isText((object as Values)[key]));
 }
 
@@ -190,15 +190,15 @@ function isText(value: unknown): value is string {
 }
 
 function isNode(object: object): object is NodeOutput {
-  return has(object, "nodeId", "name", "hostname", "role", "pool") && "publicAddress" in object;
+  return hasStrings(object, "nodeId", "name", "hostname", "role", "pool") && "publicAddress" in object;
 }
 
 function isDockerApi(object: object): object is DockerApi {
-  return has(object, "host", "ca", "certificate", "key");
+  return hasStrings(object, "host", "ca", "certificate", "key");
 }
 
-function isLogin(object: object): object is Bastion {
-  return has(object, "host", "user", "privateKey") && "port" in object;
+function isSshLogin(object: object): object is Bastion {
+  return hasStrings(object, "host", "user", "privateKey") && "port" in object;
 }
 
 /** Splits `ssh://USER@ADDRESS[:PORT]` into its parts. */

@@ -32,7 +32,7 @@ const plainFlag = (value: string): string =>
 
 const QUICK_CHANGES = 5;
 /** `encryptTogether` itself runs Pulumi twice. */
-const MIN_TOGETHER = 3;
+const MIN_BATCH_SIZE = 3;
 /** Linux limits an environment variable to 128 KiB. */
 const MAX_VARIABLE_BYTES = 127 * 1024;
 
@@ -135,7 +135,7 @@ export async function encryptTogether(
 ): Promise<ConfigChange[]> {
   const secrets = changes.filter(({ value, isPlain }) => value && !isPlain && !value.includes("\r"));
   const fields = secrets.map(({ path: key, value }) => `"${`${key}=${value}`.replaceAll('"', '""')}"`).join();
-  if (secrets.length < MIN_TOGETHER || Buffer.byteLength(fields) > MAX_VARIABLE_BYTES) return [];
+  if (secrets.length < MIN_BATCH_SIZE || Buffer.byteLength(fields) > MAX_VARIABLE_BYTES) return [];
 
   const before = readFileSync(file);
   const options = ["--config-file", file, "--stack", stack, "--non-interactive"];

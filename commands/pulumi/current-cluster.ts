@@ -48,7 +48,7 @@ export function clusterOf({ outputs, state }: Stack): Cluster {
     throw new CommandFailed(
       'this Pulumi stack has no cluster yet: deploy to create the cluster. If the cluster exists already, check `pulumi stack ls` and `pulumi whoami --verbose` first, or see "The state is lost" in docs/recovery.md',
     );
-  return withUnlisted(
+  return withUnlistedDroplets(
     withCurrentNodes(readCluster(hasOutputs ? outputs : { componentOutputs }), state),
     state,
   );
@@ -74,7 +74,7 @@ export function componentOf(
  * Returns the cluster with `unlisted` set to the droplets that are in the state but not in the outputs. Such a droplet is
  * named after its node, or after its hostname if another droplet has taken that name.
  */
-export function withUnlisted(cluster: Cluster, state: readonly StateResource[]): Cluster {
+export function withUnlistedDroplets(cluster: Cluster, state: readonly StateResource[]): Cluster {
   const parents = new Map(state.map(({ urn, parent }) => [urn, parent]));
   const droplets = state.filter(({ type }) => type === DROPLET);
   const isListed = ({ id }: StateResource) => cluster.nodes.some(({ dropletId }) => dropletId === id);

@@ -4,11 +4,11 @@ import * as path from "node:path";
 
 import { MANIFEST } from "../common/package";
 
-const FOLDER = "deploy";
+const DEPLOY_FOLDER = "deploy";
 /** The folder in which the user has typed the command, and to which their paths are relative. */
-let typedIn: string | undefined;
+let startFolder: string | undefined;
 
-export const userPath = (file: string): string => (typedIn ? path.resolve(typedIn, file) : file);
+export const userPath = (file: string): string => (startFolder ? path.resolve(startFolder, file) : file);
 
 const isProject = (folder: string): boolean =>
   ["Pulumi.yaml", "Pulumi.yml"].some(name => existsSync(path.join(folder, name)));
@@ -18,15 +18,15 @@ const isProject = (folder: string): boolean =>
  * folder has a project.
  */
 export function enterProject(): void {
-  const manifest = path.join(FOLDER, "package.json");
-  if (isProject(".") || !isProject(FOLDER) || !existsSync(manifest)) return;
+  const manifest = path.join(DEPLOY_FOLDER, "package.json");
+  if (isProject(".") || !isProject(DEPLOY_FOLDER) || !existsSync(manifest)) return;
   if (!readFileSync(manifest, "utf8").includes(`"${MANIFEST.name}"`)) return;
 
-  typedIn = process.cwd();
+  startFolder = process.cwd();
   const { env } = process;
   if (env.PULUMI_CONFIG_PASSPHRASE_FILE)
     env.PULUMI_CONFIG_PASSPHRASE_FILE = userPath(env.PULUMI_CONFIG_PASSPHRASE_FILE);
-  process.chdir(FOLDER);
+  process.chdir(DEPLOY_FOLDER);
 }
 
 /** Enters the nearest project, starting at the current folder. */

@@ -24,7 +24,7 @@ const TAG = "digitalocean:index/tag:Tag";
 
 /** Reads all resources of a stack. Their secrets stay encrypted. */
 export async function readState(source: Source): Promise<readonly StateResource[]> {
-  return resourcesOf(await pulumi(source, ["stack", "export"]));
+  return parseAndAnnounceState(await pulumi(source, ["stack", "export"]));
 }
 
 /** A stack's outputs and resources, with secrets in clear text. */
@@ -39,7 +39,7 @@ export async function readStack(source: Source): Promise<Stack> {
   const { outputs: file } = source;
   if (file !== undefined)
     return { outputs: parse(await readFileOrStdin(file), file === "-" ? "stdin" : file), state: [] };
-  const state = resourcesOf(await pulumi(source, ["stack", "export", "--show-secrets"]));
+  const state = parseAndAnnounceState(await pulumi(source, ["stack", "export", "--show-secrets"]));
   return { outputs: state.find(({ type }) => type === STACK)?.outputs ?? {}, state };
 }
 
@@ -53,7 +53,7 @@ export interface Deployment {
  * Parses the resources from the output of `pulumi stack export`, and tells the user which Pulumi stack they
  * belong to.
  */
-export function resourcesOf(state: string): readonly StateResource[] {
+export function parseAndAnnounceState(state: string): readonly StateResource[] {
   const { deployment } = parse(state, "`pulumi stack export`", "pulumi stack export", revealSecrets) as {
     deployment?: Deployment;
   };
@@ -72,7 +72,7 @@ export function announceStackOf({ resources = [], secrets_providers: provider }:
  * Returns the tag of each cluster in the stack. Other tags in the stack are left out, because they may also be on droplets
  * that belong to no cluster.
  */
-export function tagsIn(resources: readonly StateResource[]): string[] {
+export function clusterTags(resources: readonly StateResource[]): string[] {
   return resources
     .filter(({ type, urn }) => type === TAG && urn.includes("digitalocean-swarm:index:Network$"))
     .map(({ outputs }) => String(outputs?.name));

@@ -47,7 +47,7 @@ interface Pool extends Machine {
  * Reads the cluster's settings from the stack's configuration. Recognises the keys used by this package's own Pulumi program
  * and by the template of earlier releases, whatever project name they are prefixed with.
  */
-export function wantedOf(config: Config, env: NodeJS.ProcessEnv = process.env): Wanted {
+export function parseSettings(config: Config, env: NodeJS.ProcessEnv = process.env): Wanted {
   const settings: Readonly<Record<string, unknown>> = Object.fromEntries(
     Object.entries(config)
       .filter(([key]) => !key.startsWith("digitalocean:"))
@@ -69,8 +69,8 @@ export function wantedOf(config: Config, env: NodeJS.ProcessEnv = process.env): 
     endpoint: text(config["digitalocean:apiEndpoint"]?.value) ?? env.DIGITALOCEAN_API_URL,
     region: text(settings.region)?.trim().toLowerCase(),
     name: text(settings.name)?.trim() ?? "swarm",
-    sizes: slugsIn(pools, "size", DEFAULT_SIZE),
-    images: slugsIn(pools, "image", DEFAULT_IMAGE),
+    sizes: distinctSlugs(pools, "size", DEFAULT_SIZE),
+    images: distinctSlugs(pools, "image", DEFAULT_IMAGE),
     droplets: countNodes(pools),
     managers: countNodes(pools.filter(pool => pool === settings.managers)),
     extras: {
@@ -80,7 +80,7 @@ export function wantedOf(config: Config, env: NodeJS.ProcessEnv = process.env): 
     reservedIps:
       countNodes(pools.filter(pool => pool.reservedIps)) +
       (settings.reservedIp || settings.controlEndpoint === "firstManager" ? 0 : 1),
-    sshFrom: sshFrom === undefined ? undefined : [sshFrom].flat().flatMap(rangesOf),
+    sshFrom: sshFrom === undefined ? undefined : [sshFrom].flat().flatMap(parseCidrRanges),
     ssh: settings.ssh ?? {},
   };
 }
@@ -97,7 +97,7 @@ function ingressScopes(ingress: Partial<SwarmIngressArgs>): Wanted["extras"] {
 }
 
 /** Returns the distinct size or image slugs of all nodes, normalised as the Pulumi program normalises them. */
-function slugsIn(pools: readonly Pool[], key: keyof Machine, byDefault: string): string[] {
+function distinctSlugs(pools: readonly Pool[], key: keyof Machine, byDefault: string): string[] {
   const slugs = pools.flatMap(pool => [
     pool[key] ?? byDefault,
     ...Object.values(pool.nodes ?? {}).flatMap(node => node[key] ?? []),
@@ -112,7 +112,7 @@ function countNodes(pools: readonly Pool[]): number {
 }
 
 /** Normalises CIDR ranges as the Pulumi program does: a single address becomes a range with only that address. */
-function rangesOf(written: unknown): string[] {
+function parseCidrRanges(written: unknown): string[] {
   const normalize = CLUSTER.firewall.keys?.sshFrom?.each?.normalize ?? String;
   return String(written)
     .split(",")

@@ -6,14 +6,14 @@ import { text } from "node:stream/consumers";
 
 import { CommandFailed, waitForExit } from "../common/process";
 import { nodeOf } from "../pulumi/cluster";
-import { type Inventory, inventoryIn } from "./inventory";
+import { type Inventory, parseInventory } from "./inventory";
 import type { Session } from "./session";
 
 const SCRIPT = ["scripts/inventory.sh", "scripts/disk.sh"]
   .map(file => readFileSync(path.join(__dirname, file), "utf8"))
   .join("");
 /** The script's exit status if a file has changed while tar read it. */
-const CHANGED = 75;
+const EXIT_CHANGED = 75;
 /** The timeout for measuring the size of one volume. After a timeout, the move continues without knowing the size. */
 const MEASURE_SECONDS = 120;
 
@@ -57,7 +57,8 @@ export class Disk {
   public start(...args: readonly string[]): Running {
     const child = this.session.ssh.start(this.name, ["bash", "--norc", "-c", SCRIPT, "disk", ...args]);
     const done = waitForExit(child).then(({ code, stderr }) => {
-      if (code === CHANGED) throw new FilesChanged(`${this.name}: files have changed while they were read`);
+      if (code === EXIT_CHANGED)
+        throw new FilesChanged(`${this.name}: files have changed while they were read`);
       if (code !== 0) throw new CommandFailed(`${this.name}: ${stderr || "the connection was lost"}`);
     });
     return { stdin: child.stdin, stdout: child.stdout, done, kill: () => void child.kill() };
@@ -72,7 +73,7 @@ export class Disk {
   }
 
   public async inventory(): Promise<Inventory> {
-    return inventoryIn(await this.run("volume_inventory"));
+    return parseInventory(await this.run("volume_inventory"));
   }
 
   /**

@@ -34,7 +34,7 @@ export type Inventories = ReadonlyMap<string, Inventory>;
  * Parses a host's volumes from the tab-separated lines `volume NAME` and `anonymous NAME CONTAINER STATE
  * SERVICE PATH`, which scripts/inventory.sh prints. Other lines are ignored.
  */
-export function inventoryIn(printed: string): Inventory {
+export function parseInventory(printed: string): Inventory {
   const rows = printed.split("\n").map(line => line.split("\t"));
   return {
     volumes: rows.flatMap(([kind, name]) => (kind === "volume" && name ? [name] : [])),
@@ -55,6 +55,7 @@ export function anonymousVolumes(
   { services, copies }: DataView,
   inventories: Inventories,
 ): AnonymousVolume[] {
+  // Skip disposable services and paths, and the volumes that a node label already tracks by name.
   const isWorthKeeping = ({ name, service, path }: AnonymousVolume) => {
     const checked = services.find(candidate => candidate.name === service);
     const isNamed = copies.some(copy => copy.name === name);
@@ -73,7 +74,7 @@ export function anonymousVolumes(
  * Replaces each volume name that is a template, such as `data-{{.Task.Slot}}`, with the names of the matching volumes on its
  * host. A template that matches no volume is returned unchanged.
  */
-export function withRealNames(copies: readonly Copy[], inventories: Inventories): Copy[] {
+export function expandNameTemplates(copies: readonly Copy[], inventories: Inventories): Copy[] {
   return copies.flatMap(({ patterns = {}, ...copy }) => {
     // A volume that `copies` already lists under its own name cannot belong to a template.
     const labelledNames = copies.filter(({ hostname }) => hostname === copy.hostname).map(({ name }) => name);

@@ -5,7 +5,7 @@ import { createInterface } from "node:readline";
 import { CommandFailed, type ExitStatus, waitForExit } from "../common/process";
 import { Disk } from "./disk";
 import { IMPORTER, packModules } from "./python";
-import { callOf, type Request } from "./requests";
+import { toPythonCall, type Request } from "./requests";
 import type { Session } from "./session";
 import { CONTROL } from "./ssh-files";
 
@@ -59,7 +59,7 @@ export class Manager {
     // How long the script waits for the managers to elect a leader.
     const seconds = ["status", "services", "releases"].includes(request.action) ? "15" : "60";
     const manager = new Manager(session, session.ssh.start(host, ["python3", "-BIS", "-c", LOADER, seconds]));
-    const call = callOf(request);
+    const call = toPythonCall(request);
     manager.sendLine(packModules("cli.main", call.module));
     manager.sendLine(JSON.stringify(call));
     const heartbeat = setInterval(() => manager.sendLine(""), HEARTBEAT_MS);

@@ -29,7 +29,7 @@ export function packModules(...names: readonly string[]): string {
   // A Set also iterates over the entries that are added meanwhile.
   const modules = new Set(names);
   for (const name of modules) {
-    const source = sourceOf(name);
+    const source = readModuleSource(name);
     if (source === undefined) continue;
     sources[name] = source;
     // Add the parent package, and everything that an `import X` or a `from X import Y` names.
@@ -47,7 +47,7 @@ export function packModules(...names: readonly string[]): string {
  * Returns the source of a module in components/scripts, or `undefined` if the name belongs to a function or
  * to the standard library.
  */
-function sourceOf(module: string): string | undefined {
+function readModuleSource(module: string): string | undefined {
   const base = path.join(SCRIPTS, ...module.split("."));
   const file = [`${base}.py`, path.join(base, "__init__.py")].find(candidate => existsSync(candidate));
   if (file) return readFileSync(file, "utf8");

@@ -109,7 +109,7 @@ export const HANDLERS: Readonly<Record<Request["action"], readonly [string, stri
 export const ACTIONS = Object.keys(HANDLERS) as Request["action"][];
 
 /** Converts a request into the Python module, function and keyword arguments that handle it on the host. */
-export function callOf({ action, ...values }: Request): {
+export function toPythonCall({ action, ...values }: Request): {
   module: string;
   function: string;
   arguments: object;

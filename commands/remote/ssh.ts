@@ -58,7 +58,7 @@ export class Ssh {
 
     try {
       const ssh = new Ssh(writeSshFiles(dir, cluster), cluster, new Logins());
-      return await act(ssh).finally(() => ssh.adviseIfShutOut());
+      return await act(ssh).finally(() => ssh.printAdviceIfBlocked());
     } finally {
       for (const [name, exit] of handlers) process.off(name, exit);
       remove();
@@ -91,7 +91,7 @@ export class Ssh {
     options: RunOptions = {},
   ): Promise<Result> {
     const attempt = (...flags: readonly string[]) =>
-      run("ssh", [...flags, ...this.asRoot(host, ["bash", "--norc", "-s", "--", ...args])], {
+      run("ssh", [...flags, ...this.rootArgs(host, ["bash", "--norc", "-s", "--", ...args])], {
         ...options,
         signal: this.signal,
         stdin: script + (options.stdin ?? ""),
@@ -108,7 +108,7 @@ export class Ssh {
 
   /** Starts a program on a host, as root. */
   public start(host: string, words: readonly string[]): ChildProcessWithoutNullStreams {
-    const child = startPiped("ssh", [...LONG_TIMEOUT, ...this.asRoot(host, words)], this.signal);
+    const child = startPiped("ssh", [...LONG_TIMEOUT, ...this.rootArgs(host, words)], this.signal);
     void waitForExit(child).then(status => this.logins.addResult(status));
     return child;
   }
@@ -123,11 +123,11 @@ export class Ssh {
 
   /** Runs a program on a host, as root, with this process's stdin and output. @returns the exit status. */
   public attach(host: string, words: readonly string[], hasTerminal: boolean): Promise<number> {
-    return runInTerminal("ssh", [...LONG_TIMEOUT, hasTerminal ? "-t" : "-T", ...this.asRoot(host, words)]);
+    return runInTerminal("ssh", [...LONG_TIMEOUT, hasTerminal ? "-t" : "-T", ...this.rootArgs(host, words)]);
   }
 
   /** Suggests `access allow` if SSH connections have timed out and none has succeeded. */
-  private adviseIfShutOut(): void {
+  private printAdviceIfBlocked(): void {
     // `access allow` does not change a bastion's firewall.
     if (this.advisesAccess && this.logins.areBlocked && !this.cluster.bastion)
       report(
@@ -141,7 +141,7 @@ export class Ssh {
   }
 
   /** Returns the `ssh` arguments that run a program on a host as root. */
-  private asRoot(host: string, words: readonly string[]): string[] {
+  private rootArgs(host: string, words: readonly string[]): string[] {
     const sudo = this.cluster.user === "root" ? [] : ["sudo", "-n"];
     return ["-F", this.config, host, [...sudo, ...words].map(quote).join(" ")];
   }

@@ -14,8 +14,8 @@ import { CommandFailed } from "../common/process";
 import type { Source } from "../pulumi/cli";
 import { readConfig } from "../pulumi/config";
 import { clusterOf } from "../pulumi/current-cluster";
-import { readStack, readState, tagsIn } from "../pulumi/state";
-import { wantedOf } from "../pulumi/wanted";
+import { readStack, readState, clusterTags } from "../pulumi/state";
+import { parseSettings } from "../pulumi/wanted";
 
 /** The longest wait for DigitalOcean to apply a firewall, in seconds. */
 const MAX_WAIT_SECONDS = 120;
@@ -33,11 +33,12 @@ interface Firewall {
 }
 
 /** The start of each owner's firewall name. Up to version 0.7.0, everybody shared one firewall with this name. */
-const prefixOf = (tag: string): string => `${tag}-access`;
+const namePrefix = (tag: string): string => `${tag}-access`;
 
 /** Returns the name of the current user's temporary firewall for a cluster's tag. All CI runs share one name. */
-function firewallOf(tag: string): string {
-  if (!["", "false", "0"].includes(process.env.CI ?? "")) return `${prefixOf(tag)}-ci`;
+function userFirewallName(tag: string): string {
+  const isCi = !["", "false", "0"].includes(process.env.CI ?? "");
+  if (isCi) return `${namePrefix(tag)}-ci`;
 
   // A firewall's name allows few characters, so a hash keeps similar names apart.
   const person = currentUser(process.cwd());
@@ -47,7 +48,7 @@ function firewallOf(tag: string): string {
       .toLowerCase()
       .match(/[a-z\d]+/g) ?? [];
   const hash = createHash("sha256").update(person).digest("hex").slice(0, 8);
-  return [prefixOf(tag), ...words, hash].join("-");
+  return [namePrefix(tag), ...words, hash].join("-");
 }
 
 /** `access allow`: opens SSH to an address, in place of the address that this user allowed before. */
@@ -55,27 +56,27 @@ export async function allowAccess(source: Source, typedAddress: string): Promise
   const address = typedAddress.trim();
   if (!isIP(address)) throw new CommandFailed(`"${typedAddress}" is not an IP address such as 203.0.113.7`);
 
-  const api = await apiOf(source);
+  const api = await createApiClient(source);
   const stack = await readStack({ stack: source.stack });
-  const tags = tagsIn(stack.state);
+  const tags = clusterTags(stack.state);
   if (tags.length === 0)
     throw new CommandFailed(
       "the stack has no cluster yet: create the cluster from an address in `firewall.sshFrom`",
     );
 
   const { port } = clusterOf(source.outputs === undefined ? stack : await readStack(source));
-  await revoke(api, tags, { own: true });
-  for (const tag of tags) await allow(api, tag, address, port);
+  await deleteFirewalls(api, tags, { own: true });
+  for (const tag of tags) await createFirewall(api, tag, address, port);
   print(`SSH is open to ${address} until \`digitalocean-swarm access revoke --own\`.\n`);
 }
 
 /** `access revoke`: deletes everybody's temporary firewalls, or only this user's with `--own`. */
 export async function revokeAccess(source: Source, options: RevokeOptions): Promise<void> {
-  const api = await apiOf(source);
-  const tags = tagsIn(await readState(source));
-  if (tags.length === 0) return removeLeftovers(api, wantedOf(await readConfig(source)).name);
+  const api = await createApiClient(source);
+  const tags = clusterTags(await readState(source));
+  if (tags.length === 0) return deleteUnusedFirewalls(api, parseSettings(await readConfig(source)).name);
 
-  const remaining = await revoke(api, tags, options);
+  const remaining = await deleteFirewalls(api, tags, options);
   print(
     options.own
       ? "Your temporary SSH access is revoked.\n"
@@ -89,7 +90,7 @@ export async function revokeAccess(source: Source, options: RevokeOptions): Prom
  * Deletes the unused temporary firewalls of a destroyed cluster. They are found by name, because the state no
  * longer has the cluster's tag, which was the cluster's name with a random suffix.
  */
-async function removeLeftovers(api: Api, cluster: string): Promise<void> {
+async function deleteUnusedFirewalls(api: Api, cluster: string): Promise<void> {
   const tags = (await api.list<{ name: string }>("tags", "tags")).map(({ name }) => name);
   const leftovers = (await api.list<Firewall>("firewalls", "firewalls")).filter(firewall => {
     // The name is `TAG-access` or `TAG-access-OWNER`, where TAG is the cluster's name and seven hex digits.
@@ -109,8 +110,8 @@ async function removeLeftovers(api: Api, cluster: string): Promise<void> {
 }
 
 /** Returns a client of DigitalOcean's API with the Pulumi stack's token. */
-async function apiOf(source: Source): Promise<Api> {
-  const { token, endpoint } = wantedOf(await readConfig(source));
+async function createApiClient(source: Source): Promise<Api> {
+  const { token, endpoint } = parseSettings(await readConfig(source));
   if (!token)
     throw new CommandFailed("there is no API token: set `digitalocean:token`, or DIGITALOCEAN_TOKEN");
   return new Api(token, endpoint);
@@ -120,9 +121,9 @@ async function apiOf(source: Source): Promise<Api> {
  * Creates a firewall that opens a port of the tagged droplets to one address, and waits until DigitalOcean
  * has applied it.
  */
-async function allow(api: Api, tag: string, address: string, port: number): Promise<void> {
+async function createFirewall(api: Api, tag: string, address: string, port: number): Promise<void> {
   const rule = { protocol: "tcp", ports: String(port), sources: { addresses: [address] } };
-  const desired = { name: firewallOf(tag), tags: [tag], inbound_rules: [rule] };
+  const desired = { name: userFirewallName(tag), tags: [tag], inbound_rules: [rule] };
   let firewall = await api.make<Firewall>("firewalls", desired, "firewall");
   for (const end = Date.now() + MAX_WAIT_SECONDS * 1000; firewall.status === "waiting" && Date.now() < end;) {
     await sleep(1000);
@@ -141,15 +142,15 @@ async function allow(api: Api, tag: string, address: string, port: number): Prom
  * Deletes the temporary firewalls of these tags, or only this user's with `own`. Returns the names of the
  * firewalls that remain.
  */
-async function revoke(api: Api, tags: readonly string[], { own }: RevokeOptions): Promise<string[]> {
+async function deleteFirewalls(api: Api, tags: readonly string[], { own }: RevokeOptions): Promise<string[]> {
   const isTemporary = (firewall: Firewall): boolean =>
     tags.some(
       tag =>
-        firewall.name === prefixOf(tag) ||
-        (firewall.name.startsWith(`${prefixOf(tag)}-`) && firewall.tags?.includes(tag)),
+        firewall.name === namePrefix(tag) ||
+        (firewall.name.startsWith(`${namePrefix(tag)}-`) && firewall.tags?.includes(tag)),
     );
   const temporary = (await api.list<Firewall>("firewalls", "firewalls")).filter(isTemporary);
-  const revoked = own ? temporary.filter(({ name }) => tags.map(firewallOf).includes(name)) : temporary;
+  const revoked = own ? temporary.filter(({ name }) => tags.map(userFirewallName).includes(name)) : temporary;
 
   for (const { id } of revoked) await api.remove(`firewalls/${id}`);
   return temporary.filter(firewall => !revoked.includes(firewall)).map(({ name }) => name);

@@ -134,6 +134,6 @@ async function docker(...args: readonly string[]): Promise<void> {
 function checkName(name: string): void {
   if (!/^[a-z0-9][a-z0-9_.-]+$/i.test(name))
     throw new CommandFailed(
-      `"${name}" cannot be a context's name: use only letters, digits, "-", "_" and "."`,
+      `"${name}" cannot be a context's name: use only letters, digits, "-", "_" and ".". The name needs at least two characters, and must begin with a letter or a digit`,
     );
 }

@@ -2,7 +2,7 @@
 import { Command } from "commander";
 
 import { withoutSecrets } from "../common/usage-errors";
-import { containerOf, serviceIn, withServices } from "../inspect/services";
+import { findContainer, findService, withServices } from "../inspect/services";
 import type { Source } from "../pulumi/cli";
 import { currentCluster } from "../pulumi/current-cluster";
 import { NODE_FLAG, refuseTrailingStack, STACK_FLAG, USER_FLAG, withStack } from "../usage/options";
@@ -41,7 +41,7 @@ export async function main(
   const isTerminal = process.stdin.isTTY && process.stdout.isTTY;
   const flags = [isTerminal ? "-it" : "-i", ...(user === undefined ? [] : [`--user=${user}`])];
   await withServices(cluster, ({ ssh }, swarm) => {
-    const { node, id } = containerOf(cluster, swarm, serviceIn(swarm, name), chosenNode);
+    const { node, id } = findContainer(cluster, swarm, findService(swarm, name), chosenNode);
     return ssh.attach(
       node,
       ["docker", "exec", ...flags, id, ...(command.length > 0 ? command : SHELL)],

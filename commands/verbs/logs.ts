@@ -4,12 +4,12 @@ import { JOB_LABEL } from "../../components/stack/compose/translate/lifecycle";
 import { EXIT_PROBLEM, report } from "../common/print";
 import { CommandFailed } from "../common/process";
 import { stackOf } from "../inspect/facts";
-import { isNamed, servicesIn, withServices } from "../inspect/services";
+import { isNamed, resolveServices, withServices } from "../inspect/services";
 import type { JobList, JobStatus, ServiceList } from "../inspect/swarm";
 import { Backlog } from "../logs/backlog";
 import { type Entry, Printer, receive } from "../logs/entries";
-import { type History, missingLogNotes, readKept, type Selection } from "../logs/kept";
-import { type LogOptions, sinceOf, tailOf } from "../logs/options";
+import { type History, missingLogNotes, readLogArchives, type Selection } from "../logs/kept";
+import { type LogOptions, parseSince, parseTail } from "../logs/options";
 import type { Source } from "../pulumi/cli";
 import { currentCluster } from "../pulumi/current-cluster";
 import { Manager } from "../remote/manager";
@@ -38,8 +38,8 @@ interface LogSelection extends Selection {
 /** `logs`: prints the existing lines in order of time, and then new lines with `--follow`. */
 export async function main(source: Source, names: readonly string[], options: LogOptions): Promise<void> {
   const { follow = false, timestamps = false } = options;
-  const tail = tailOf(options);
-  const since = sinceOf(options);
+  const tail = parseTail(options);
+  const since = parseSince(options);
 
   await withServices(await currentCluster(source), async (session, swarm) => {
     const selection = { ...(await resolveNames(session, swarm, names)), tail };
@@ -81,7 +81,7 @@ async function resolveNames(
   const unknown = nonServiceNames.filter(name => !stacks.includes(name));
 
   // For a job, `service` is the ID of the service of its newest run, or empty if that service is gone.
-  const deployed = servicesIn(
+  const deployed = resolveServices(
     swarm,
     otherNames.filter(name => !unknown.includes(name)),
   ).map(
@@ -118,36 +118,36 @@ async function printBacklog(
   // Collect Docker's logs, and then the logs that the nodes have archived for `logRetention`.
   const { history, down, warnings: taskWarnings } = await receive<Summary>(script, add);
   const { kept, warnings: nodeWarnings } = history?.isKept
-    ? await readKept(session, swarm, { ...selection, ...history }, add)
+    ? await readLogArchives(session, swarm, { ...selection, ...history }, add)
     : { kept: [], warnings: down.map(node => `the logs on ${node} are missing: the node is down`) };
   clearTimeout(slowNotice);
 
-  const isKept = (name: string) => kept.some(({ known }) => known.includes(name));
+  const hasArchive = (name: string) => kept.some(({ known }) => known.includes(name));
   // A node that has not responded may have any log.
-  const isCertain = nodeWarnings.length === 0 || !history?.isKept;
-  // `servicesIn` throws for an unknown name, so pass it the names for which no node has kept a log.
-  if (isCertain)
-    servicesIn(
+  const hasAllArchives = nodeWarnings.length === 0 || !history?.isKept;
+  // `resolveServices` throws for an unknown name, so pass it the names for which no node has kept a log.
+  if (hasAllArchives)
+    resolveServices(
       swarm,
-      selection.names.unknown.filter(name => !isKept(name)),
+      selection.names.unknown.filter(name => !hasArchive(name)),
     );
   // A job that is not running and has no archived log still has the log of its last run.
-  for (const job of selection.idleJobs.filter(({ name }) => !isKept(name))) {
+  for (const job of selection.idleJobs.filter(({ name }) => !hasArchive(name))) {
     await printLastRun(session.ssh, swarm.from, job, selection.tail);
-    if (history && isCertain && job.lastRun !== "")
+    if (history && hasAllArchives && job.lastRun !== "")
       report(`note: ${job.name} has only its last run's log: see \`logRetention\``);
   }
   await printer.print(backlog.drain());
 
   const warnings = [...taskWarnings, ...nodeWarnings];
-  const notes = history && isCertain ? missingLogNotes(history, kept, jobsCreated(swarm)) : [];
+  const notes = history && hasAllArchives ? missingLogNotes(history, kept, jobCreationTimes(swarm)) : [];
   for (const note of notes) report(`note: ${printable(note)}`);
   for (const warning of warnings) report(`warning: ${printable(warning)}`);
   return warnings.length > 0 ? EXIT_PROBLEM : 0;
 }
 
 /** Returns the Unix time at which each job was created, by the job's name. */
-function jobsCreated({ services }: ServiceList): Record<string, number> {
+function jobCreationTimes({ services }: ServiceList): Record<string, number> {
   const jobs = services.filter(({ Spec }) => Spec.Labels?.[JOB_LABEL] !== undefined);
   return Object.fromEntries(
     jobs.map(({ Spec, CreatedAt = "" }) => [Spec.Name, Date.parse(CreatedAt) / 1000]),

@@ -7,8 +7,8 @@ import { EXIT_PROBLEM, type Json, show } from "../common/print";
 import { CommandFailed } from "../common/process";
 import type { Source } from "../pulumi/cli";
 import { readConfig } from "../pulumi/config";
-import { DROPLET, readState, type StateResource, tagsIn } from "../pulumi/state";
-import { wantedOf } from "../pulumi/wanted";
+import { DROPLET, readState, type StateResource, clusterTags } from "../pulumi/state";
+import { parseSettings } from "../pulumi/wanted";
 
 /** A droplet that is not in the stack's state. */
 export interface Orphan {
@@ -20,7 +20,7 @@ export interface Orphan {
 
 /** `orphans`: lists the cluster's droplets that Pulumi's state lacks, and fails if there are any. */
 export async function main(source: Source, options: Json): Promise<void> {
-  const { token = "", endpoint } = wantedOf(await readConfig(source));
+  const { token = "", endpoint } = parseSettings(await readConfig(source));
   const api = new Api(token, endpoint);
   const droplets = await findOrphans(api, await readState(source));
   show(options, droplets, orphans => orphansText(orphans, api));
@@ -33,7 +33,7 @@ export async function main(source: Source, options: Json): Promise<void> {
  * @throws CommandFailed if the state has no cluster.
  */
 export async function findOrphans(api: Api, resources: readonly StateResource[]): Promise<Orphan[]> {
-  const tags = tagsIn(resources);
+  const tags = clusterTags(resources);
   if (tags.length === 0)
     throw new CommandFailed("the stack has no cluster: choose another Pulumi stack with --stack");
 

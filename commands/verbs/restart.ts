@@ -1,7 +1,7 @@
 /** `restart`: replaces the tasks of a service. See components/scripts/cli/restart.py. */
 import { httpRanges } from "../../components/network/ports";
 import { EXIT_PROBLEM, print, report } from "../common/print";
-import { serviceIn } from "../inspect/services";
+import { findService } from "../inspect/services";
 import { type ServiceList, withView } from "../inspect/swarm";
 import type { Source } from "../pulumi/cli";
 import type { Cluster } from "../pulumi/cluster";
@@ -22,7 +22,7 @@ export async function main(
   const cluster = await clusterToChange(source);
   const { controlEndpoint: address, openPorts } = cluster;
   process.exitCode = await withView(cluster, "services", async (session, swarm, control) => {
-    const name = serviceIn(swarm, service).Spec.Name;
+    const name = findService(swarm, service).Spec.Name;
     const { error, hasHealthCheck } = await Manager.with(
       session,
       { action: "restart", name, force, address, http_ranges: openPorts ? httpRanges(openPorts) : [] },

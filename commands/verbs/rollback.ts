@@ -6,7 +6,7 @@ import { CommandFailed } from "../common/process";
 import { confirm, prompt } from "../common/prompt";
 import {
   describeRelease,
-  holdSentence,
+  rollbackNotice,
   partialRollbackProblems,
   type Release,
   type Summary,
@@ -47,7 +47,7 @@ interface Outcome {
 export async function main(source: Source, stackName: string | undefined, options: Options): Promise<void> {
   const cluster = await clusterToChange(source);
   process.exitCode = await withView(cluster, "releases", (session, { releases }, control) => {
-    const stack = stackIn(releases, stackName);
+    const stack = chooseStack(releases, stackName);
     return Manager.with(
       session,
       {
@@ -69,7 +69,7 @@ export async function main(source: Source, stackName: string | undefined, option
  * Returns the stack to roll back: the named stack, or else the only stack that has releases.
  * @throws CommandFailed if that stack has no releases, or if there are several stacks and none is named.
  */
-export function stackIn(releases: readonly Release[], stackName?: string): string {
+export function chooseStack(releases: readonly Release[], stackName?: string): string {
   const stacks = [...new Set(releases.map(({ stack }) => stack))];
   const [match, second] = stacks.filter(stack => (stackName ?? stack) === stack);
   if (match && !second) return match;
@@ -132,7 +132,7 @@ function reportOutcome(stack: string, { hasPassed, isLive, release }: Outcome): 
   }
 
   print(
-    hasHold(release) ? `${holdSentence(stack, release)}\n` : `${stack} runs release ${restores} again.\n`,
+    hasHold(release) ? `${rollbackNotice(stack, release)}\n` : `${stack} runs release ${restores} again.\n`,
   );
   return 0;
 }

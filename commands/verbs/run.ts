@@ -1,6 +1,6 @@
 /** `run`: runs a job or a one-off now. See components/scripts/cli/run.py. */
 import { report } from "../common/print";
-import { serviceIn, withServices } from "../inspect/services";
+import { findService, withServices } from "../inspect/services";
 import type { Source } from "../pulumi/cli";
 import { clusterToChange } from "../pulumi/current-cluster";
 import { Manager } from "../remote/manager";
@@ -20,7 +20,7 @@ export async function main(
   options: { readonly dismiss?: boolean; readonly force?: boolean },
 ): Promise<void> {
   await withServices(await clusterToChange(source), (session, swarm) => {
-    const name = serviceIn(swarm, job).Spec.Name;
+    const name = findService(swarm, job).Spec.Name;
     if (options.dismiss)
       return Manager.with(
         session,
@@ -32,7 +32,7 @@ export async function main(
     return Manager.with(
       session,
       { action: "run", name, force: options.force },
-      manager => follow(manager, name),
+      manager => streamRunOutput(manager, name),
       swarm.from,
     );
   });
@@ -50,7 +50,7 @@ async function reportDismissal(manager: Manager, name: string): Promise<number> 
 }
 
 /** Prints the run's output, and returns its exit status. */
-async function follow(manager: Manager, name: string): Promise<number> {
+async function streamRunOutput(manager: Manager, name: string): Promise<number> {
   for (;;) {
     const { stdout = "", stderr = "", status, error } = await manager.response<Message>();
     process.stdout.write(stdout);

@@ -17,10 +17,11 @@ export async function main(source: Source): Promise<void> {
  * old and the new resource in `resources`, in place, so that Pulumi deletes the new resource instead.
  * @returns A message for each resource that is kept.
  */
-export function swapBack(resources: readonly StateResource[]): string[] {
+export function cancelReplacements(resources: readonly StateResource[]): string[] {
   const present = resources.filter(resource => !resource.delete);
   const managers = present.filter(({ type, urn }) => type === DROPLET && /-manager-\d[^:]*$/.test(urn));
-  const inUse = new Set([
+  // A reserved IP is in use if it is assigned, and a VPC is in use if a manager is in it.
+  const idsInUse = new Set([
     ...present
       .filter(({ type }) => type.endsWith(":ReservedIpAssignment"))
       .map(({ outputs }) => outputs?.ipAddress),
@@ -29,8 +30,10 @@ export function swapBack(resources: readonly StateResource[]): string[] {
 
   return resources.flatMap(old => {
     const successor = present.find(({ urn }) => urn === old.urn);
-    const isOurs = old.urn.includes("digitalocean-swarm:index:");
-    if (!old.delete || !successor || !isOurs || !inUse.has(old.id) || inUse.has(successor.id)) return [];
+    const isFromThisPackage = old.urn.includes("digitalocean-swarm:index:");
+    if (!old.delete || !successor || !isFromThisPackage) return [];
+    const isOnlyOldInUse = idsInUse.has(old.id) && !idsInUse.has(successor.id);
+    if (!isOnlyOldInUse) return [];
 
     const [kept, dropped] = [old, successor].map(({ id, inputs, outputs, external }) => ({
       id,
@@ -56,7 +59,7 @@ export async function takeBack(source: Source): Promise<string> {
 
   const resources = state.deployment?.resources ?? [];
   refuseNewerFormat({ outputs: {}, state: resources });
-  const kept = swapBack(resources);
+  const kept = cancelReplacements(resources);
   if (kept.length === 0) return "No replacement of a reserved IP or a VPC is pending. Nothing was changed.\n";
   await pulumi(source, ["stack", "import"], JSON.stringify(state));
   return `${kept.join("\n")}\n`;

@@ -1,9 +1,9 @@
 import type { CheckedService, Copy } from "../../commands/inspect/data";
-import { withUnlisted } from "../../commands/pulumi/current-cluster";
+import { withUnlistedDroplets } from "../../commands/pulumi/current-cluster";
 import type { StateResource } from "../../commands/pulumi/state";
-import { inventoryIn } from "../../commands/remote/inventory";
+import { parseInventory } from "../../commands/remote/inventory";
 import { diagnose } from "../../commands/verbs/status/diagnose";
-import { reportOn, textOf } from "../../commands/verbs/status/report";
+import { buildReport, formatReport } from "../../commands/verbs/status/report";
 import { checked, CLUSTER, counted, engineNode, found, HOST, NOW, service } from "./fixtures";
 
 const NODES = CLUSTER.nodes.map(({ name }) => engineNode(name));
@@ -26,11 +26,11 @@ const mounted = (free?: number) => ({
 });
 
 test("the report says where data is, how full that is, and whether it outlives its node", () => {
-  expect(textOf(reportOn(CLUSTER, found(having()), NOW), NOW)).toMatch(
+  expect(formatReport(buildReport(CLUSTER, found(having()), NOW), NOW)).toMatch(
     /^shop_rows +web-0 +40 % +shop_db +no\n\nNothing is wrong/m,
   );
   const onBlock = found(having({ name: "/mnt/data/pg", outlivesNode: true }), mounted(30));
-  expect(textOf(reportOn(CLUSTER, onBlock, NOW), NOW)).toMatch(
+  expect(formatReport(buildReport(CLUSTER, onBlock, NOW), NOW)).toMatch(
     /^\/mnt\/data\/pg +web-0 +70 % +shop_db +yes$/m,
   );
 });
@@ -56,7 +56,7 @@ test("a node that is down is not to be replaced if it has data", () => {
   const nodes = NODES.map(node =>
     node.ID === "id-of-web-0" ? engineNode("web-0", { Status: { State: "down" } }) : node,
   );
-  const { findings } = reportOn(CLUSTER, found({ nodes, ...having() }, { "web-0": "timeout" }), NOW);
+  const { findings } = buildReport(CLUSTER, found({ nodes, ...having() }, { "web-0": "timeout" }), NOW);
   expect(findings[0]?.todo).toBe("Power on its droplet, because this node has data that no other node has");
 });
 
@@ -72,16 +72,16 @@ function withAnonymous(states: readonly string[], changes: Partial<CheckedServic
     services: [{ ...db, Spec: { ...db.Spec, Labels: { "com.docker.stack.namespace": "shop" } } }],
     data: checked({ services: [{ ...counted("shop_db", 1), ...changes }] }),
   };
-  return reportOn(
+  return buildReport(
     CLUSTER,
-    found(swarm, { "web-0": { ...HOST, inventory: inventoryIn(lines.join("\n")) } }),
+    found(swarm, { "web-0": { ...HOST, inventory: parseInventory(lines.join("\n")) } }),
     NOW,
   );
 }
 
 test("anonymous volumes with files are listed, and the one problem of their path has the line to add", () => {
   const report = withAnonymous(["exited", "running", "created"]);
-  expect(textOf(report, NOW)).toMatch(
+  expect(formatReport(report, NOW)).toMatch(
     /TASK\na{12} +web-0 +shop_db +\/state +current\nb{12} +web-0 +shop_db +\/state +earlier\n\n/,
   );
   expect(report.findings.map(({ todo }) => todo)).toEqual([
@@ -108,7 +108,7 @@ test("a volume with a template is listed under the names that its host has", () 
     patterns: { shop_db: "^shop_db-\\d+$" },
   });
   const names = (volumes: string[]) =>
-    reportOn(
+    buildReport(
       CLUSTER,
       found(template, { "web-0": { ...HOST, inventory: { volumes, anonymous: [] } } }),
       NOW,
@@ -141,7 +141,7 @@ test("droplets that only the state has are found with their host keys, by hostna
       droplet("web-8", "c", "urn::other-web"),
     ],
   ];
-  expect(withUnlisted(CLUSTER, state).unlisted).toMatchObject([
+  expect(withUnlistedDroplets(CLUSTER, state).unlisted).toMatchObject([
     { name: "shop-web-0-old", sshHostKey: "KEY", pool: "web" },
     { name: "web-7", hostname: "shop-web-7-old" },
   ]);

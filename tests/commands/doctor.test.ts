@@ -1,7 +1,7 @@
 import type { AddressInfo } from "node:net";
 
 import { Api } from "../../commands/common/api";
-import { type Wanted, wantedOf } from "../../commands/pulumi/wanted";
+import { type Wanted, parseSettings } from "../../commands/pulumi/wanted";
 import { checkAccount } from "../../commands/verbs/doctor/account";
 import { checkAddress } from "../../commands/verbs/doctor/machine";
 import { Lab } from "../../lab/tests/api/helpers";
@@ -64,7 +64,7 @@ test.each([
   [{ dns: "elsewhere", certificate: "own" }, "load_balancer:create"],
 ])("the ingress %j needs %s", async (ingress, scopes) => {
   const lab = await startLab();
-  const { extras } = wantedOf({
+  const { extras } = parseSettings({
     "a:ingress": { value: { domain: "example.com", ...ingress }, secret: false },
   });
   expect(await account(lab, { extras })).toEqual([]);
@@ -109,7 +109,7 @@ test("the configuration is read in the form of this package's program, and in th
     "digitalocean-swarm:workers": plain({ web: { count: "2", nodes: { "1": { size: "c-2" } } } }),
     "digitalocean-swarm:firewall": plain({ sshFrom: ["192.0.2.0/24"] }),
   };
-  expect(wantedOf(config, {})).toEqual({
+  expect(parseSettings(config, {})).toEqual({
     reservedIps: 1,
     managers: 3,
     extras: {},
@@ -124,14 +124,14 @@ test("the configuration is read in the form of this package's program, and in th
     ssh: {},
   });
   const template = { "my-swarm:region": plain("AMS3"), "my-swarm:sshFrom": plain("192.0.2.7") };
-  expect(wantedOf(template, { DIGITALOCEAN_TOKEN: "of-env" })).toMatchObject({
+  expect(parseSettings(template, { DIGITALOCEAN_TOKEN: "of-env" })).toMatchObject({
     token: "of-env",
     region: "ams3",
     sshFrom: ["192.0.2.7/32"],
   });
   // `sshFrom` is in the program, or is not set yet.
-  expect(wantedOf({ "my-swarm:region": plain("ams3") }, {}).sshFrom).toBeUndefined();
-  expect(wantedOf({ "digitalocean-swarm:managers": plain({ count: 1 }) }, {}).sshFrom).toEqual([]);
+  expect(parseSettings({ "my-swarm:region": plain("ams3") }, {}).sshFrom).toBeUndefined();
+  expect(parseSettings({ "digitalocean-swarm:managers": plain({ count: 1 }) }, {}).sshFrom).toEqual([]);
 });
 
 test.each([

@@ -2,8 +2,8 @@ import { startPiped } from "../../commands/common/process";
 import type { ServiceList } from "../../commands/inspect/swarm";
 import { Backlog } from "../../commands/logs/backlog";
 import { type Entry, Printer, type Stream } from "../../commands/logs/entries";
-import { type History, type Kept, missingLogNotes, readKept } from "../../commands/logs/kept";
-import { sinceOf, tailOf } from "../../commands/logs/options";
+import { type History, type Kept, missingLogNotes, readLogArchives } from "../../commands/logs/kept";
+import { parseSince, parseTail } from "../../commands/logs/options";
 import type { Session } from "../../commands/remote/session";
 
 const timeOf = (tick: number) => `2027-01-01T06:00:00.${String(tick).padStart(9, "0")}Z`;
@@ -51,17 +51,17 @@ test.each([
   ["1970-01-01T01", 3600],
   ["1970-01-01T02:00:01.500000000+01:00", 3601.5],
   ["", null],
-])("--since %s", (since, seconds) => expect(sinceOf({ since })).toBe(seconds));
+])("--since %s", (since, seconds) => expect(parseSince({ since })).toBe(seconds));
 
 test.each(["never", "7 days", "2026-02-30", "2026-13-01", "2026-01-01T25", "1798783200000"])(
   "--since %s is refused",
-  since => expect(() => sinceOf({ since })).toThrow(/--since: .* such as/),
+  since => expect(() => parseSince({ since })).toThrow(/--since: .* such as/),
 );
 
 test("--since lifts only the default of --tail", () => {
   const options = [{}, { since: "1h" }, { since: "1h", tail: "0" }, { tail: "all" }];
-  expect(options.map(tailOf)).toEqual(["100", "all", "0", "all"]);
-  expect(() => tailOf({ tail: "some" })).toThrow("--tail");
+  expect(options.map(parseTail)).toEqual(["100", "all", "0", "all"]);
+  expect(() => parseTail({ tail: "some" })).toThrow("--tail");
 });
 
 describe("the note on how far logs reach", () => {
@@ -105,7 +105,7 @@ test("a node that is down, fails or sends nonsense costs only its own logs", asy
   const request = { ...HISTORY, tail: "all", names: { services: [], stacks: [], unknown: [] } };
   const take = jest.fn();
 
-  const { kept, warnings } = await readKept(session, swarm, request, take);
+  const { kept, warnings } = await readLogArchives(session, swarm, request, take);
   expect([kept, take.mock.calls]).toEqual([[KEPT], [[[entry(1, "a", "x", "stderr")]]]]);
   expect(warnings.map(text => text.split(" ")[3]).sort()).toEqual(["cut", "down", "failing", "odd"]);
 });

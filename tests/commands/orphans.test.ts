@@ -1,5 +1,5 @@
 import type { Api } from "../../commands/common/api";
-import { resourcesOf } from "../../commands/pulumi/state";
+import { parseAndAnnounceState } from "../../commands/pulumi/state";
 import { findOrphans, orphansText } from "../../commands/verbs/orphans";
 
 const STATE = JSON.stringify({
@@ -32,7 +32,7 @@ const api = {
 } as unknown as Api;
 
 test("a droplet with the cluster's tag is an orphan if it is not in the state, but not if its deletion is pending", async () => {
-  const found = await findOrphans(api, resourcesOf(STATE));
+  const found = await findOrphans(api, parseAndAnnounceState(STATE));
   expect(found).toEqual([{ id: 13, name: "droplet-13", tag: "swarm-1" }]);
   expect(orphansText(found, api)).toMatch(
     /^droplet-13 \(13\) .*\n {2}curl -X DELETE .*\/v2\/droplets\/13\nDo not remove a droplet .*\nA droplet that a running `pulumi up` is creating/,
@@ -40,7 +40,7 @@ test("a droplet with the cluster's tag is an orphan if it is not in the state, b
 });
 
 test("a stack without a cluster is an error", async () => {
-  await expect(findOrphans(api, resourcesOf('{"version":3,"deployment":{}}'))).rejects.toThrow(
+  await expect(findOrphans(api, parseAndAnnounceState('{"version":3,"deployment":{}}'))).rejects.toThrow(
     "has no cluster",
   );
 });

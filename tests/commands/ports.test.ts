@@ -2,9 +2,9 @@ import { once } from "node:events";
 import { type AddressInfo, createServer } from "node:net";
 
 import type { EnginePort } from "../../commands/inspect/engine-objects";
-import { tasksIn } from "../../commands/inspect/listeners";
+import { parseTaskSockets } from "../../commands/inspect/listeners";
 import { checkPorts } from "../../commands/verbs/status/ports";
-import { reportOn, textOf } from "../../commands/verbs/status/report";
+import { buildReport, formatReport } from "../../commands/verbs/status/report";
 import { checked, CLUSTER, counted, engineNode, found, HOST, NOW, service, task } from "./fixtures";
 
 const OPEN = { toAll: ["80/tcp", "5000-5001/udp"], toSome: ["81/tcp"] };
@@ -23,10 +23,10 @@ async function status(answers: boolean, port: Partial<EnginePort> = {}, more: Re
       services: [{ ...service("web"), Endpoint: { Ports } }],
       tasks: running ? [task("web", "running", { NodeID: "id-of-web-0" })] : [],
     },
-    { "web-0": { ...HOST, tasks: running ? tasksIn(`service-web ${String(sockets)};`) : [] } },
+    { "web-0": { ...HOST, tasks: running ? parseTaskSockets(`service-web ${String(sockets)};`) : [] } },
   );
   const cluster = { ...CLUSTER, openPorts: OPEN, ...outputs };
-  return reportOn(
+  return buildReport(
     cluster,
     look,
     NOW,
@@ -82,7 +82,7 @@ test.each<[string, boolean, Partial<EnginePort>, Record<string, unknown>, RegExp
   ["is on Docker 29.1", true, {}, { engine: "29.1.3" }, /loses open connections/, true],
 ])("status of a port that %s", async (_, answers, port, more, said, healthy) => {
   const report = await status(answers, port, more);
-  expect(textOf(report, NOW)).toMatch(said);
+  expect(formatReport(report, NOW)).toMatch(said);
   expect(report.healthy).toBe(healthy);
 });
 

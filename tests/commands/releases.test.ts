@@ -1,5 +1,5 @@
 import { describeRelease, type Release, releaseLines } from "../../commands/inspect/releases";
-import { stackIn } from "../../commands/verbs/rollback";
+import { chooseStack } from "../../commands/verbs/rollback";
 
 const release = (fields: Partial<Release> = {}): Release => ({
   stack: "shop",
@@ -35,8 +35,8 @@ test("a rollback holds while it is live, unless it restores the last deployment"
 
 test("the stack must be named only if there are several", () => {
   const both = [release(), release({ stack: "blog" })];
-  expect([stackIn([release(), release()]), stackIn(both, "blog")]).toEqual(["shop", "blog"]);
-  expect(() => stackIn(both)).toThrow("name one of shop, blog");
-  expect(() => stackIn([release()], "prod")).toThrow("prod has no releases");
-  expect(() => stackIn([])).toThrow("git revert");
+  expect([chooseStack([release(), release()]), chooseStack(both, "blog")]).toEqual(["shop", "blog"]);
+  expect(() => chooseStack(both)).toThrow("name one of shop, blog");
+  expect(() => chooseStack([release()], "prod")).toThrow("prod has no releases");
+  expect(() => chooseStack([])).toThrow("git revert");
 });

@@ -1,7 +1,7 @@
 import { existsSync, rmSync } from "node:fs";
 
 import { readState } from "../../commands/pulumi/state";
-import { batchesOf, PLAN_FILE, planOf, replace } from "../../commands/verbs/replace/plan";
+import { batchesOf, PLAN_FILE, resumeOrCreatePlan, replace } from "../../commands/verbs/replace/plan";
 import { FakePrograms } from "./fake-programs";
 import { CLUSTER } from "./fixtures";
 
@@ -42,7 +42,7 @@ afterEach(() => fake.remove());
 /** Replaces a node or a pool, and returns the `pulumi up` commands that ran. */
 async function run(target: string, parallel = 1, moveData = () => Promise.resolve(false)): Promise<string[]> {
   await replace(
-    planOf(CLUSTER, await readState({ stack: "dev" }), target),
+    resumeOrCreatePlan(CLUSTER, await readState({ stack: "dev" }), target),
     { stack: "dev" },
     parallel,
     moveData,

@@ -2,10 +2,10 @@ import { parseTime } from "../../commands/usage/time";
 import { type Backup, backupsText } from "../../commands/verbs/volumes/backups";
 import {
   chooseBackup,
-  commonTime,
+  restoreCutoffTime,
   reasonToSkip,
   type RestoreOptions,
-  warningsOn,
+  backupWarnings,
 } from "../../commands/verbs/volumes/choose-backup";
 
 test.each([
@@ -66,7 +66,7 @@ test("the advised time selects the backups of one night, though they are seconds
   });
   const rows = backup("rows", "2026-12-02T00:00:03Z");
   const list = listOf([rows, ...[1, 2, 3].map(day => backup("uploads", `2026-12-0${day}T00:00:40Z`))]);
-  expect(commonTime(list, rows, ["rows", "uploads"])).toBe("2026-12-02T00:00:40Z");
+  expect(restoreCutoffTime(list, rows, ["rows", "uploads"])).toBe("2026-12-02T00:00:40Z");
 });
 
 const daily = (...changes: Partial<Backup>[]) =>
@@ -85,7 +85,7 @@ const daily = (...changes: Partial<Backup>[]) =>
 test("the list and the restore say that a backup may be incomplete, and the restore names the last complete backup", () => {
   const list = daily({}, {}, { doubts: ["dump"] }, { doubts: ["dump"] });
   expect(backupsText(list).match(/possibly incomplete: dump had failed/g)).toHaveLength(2);
-  expect(warningsOn(list, chooseBackup(list, "rows", {}), {})).toEqual([
+  expect(backupWarnings(list, chooseBackup(list, "rows", {}), {})).toEqual([
     expect.stringMatching(/may be incomplete: dump had failed.* --at 2026-12-02T00:00:00Z/),
   ]);
 });

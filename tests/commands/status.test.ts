@@ -1,6 +1,6 @@
-import { usageIn } from "../../commands/inspect/usage";
+import { parseUsage } from "../../commands/inspect/usage";
 import { diagnose } from "../../commands/verbs/status/diagnose";
-import { reportOn, textOf } from "../../commands/verbs/status/report";
+import { buildReport, formatReport } from "../../commands/verbs/status/report";
 import { topologyOf } from "../../commands/verbs/topology/model";
 import { checked, CLUSTER, counted, engineNode, found, HOST, NOW, service, task } from "./fixtures";
 
@@ -168,7 +168,7 @@ test.each([
 test("the table and the picture count tasks as the checks do", () => {
   const look = found({ services: [service("web")], data: checked({ services: [counted("web", 2, 3)] }) });
   const drawn = "view" in look.swarm ? topologyOf(CLUSTER, look.swarm.view).services : [];
-  expect([...drawn, ...reportOn(CLUSTER, look, NOW).services]).toMatchObject(
+  expect([...drawn, ...buildReport(CLUSTER, look, NOW).services]).toMatchObject(
     Array(2).fill({ running: 2, desired: 3 }),
   );
 });
@@ -177,11 +177,11 @@ test("a swarm without a leader is reported with the managers that are down; if n
   const swarm = { error: "the swarm has no leader" };
   const names = CLUSTER.nodes.map(({ name }) => name);
   const two = { "manager-1": "No route to host", "manager-2": "No route to host" };
-  const report = reportOn(CLUSTER, { ...found({}, two), swarm }, NOW);
+  const report = buildReport(CLUSTER, { ...found({}, two), swarm }, NOW);
   expect(report.findings.map(({ about }) => about)).toEqual(["swarm", "manager-1", "manager-2"]);
   expect([report.healthy, report.looked]).toEqual([false, true]);
   const none = Object.fromEntries(names.map(name => [name, "Connection timed out"]));
-  expect(reportOn(CLUSTER, { ...found({}, none), swarm }, NOW).looked).toBe(false);
+  expect(buildReport(CLUSTER, { ...found({}, none), swarm }, NOW).looked).toBe(false);
 });
 
 test("after a power cut the advice is to unlock the managers, not to give them up", () => {
@@ -204,7 +204,7 @@ test("the report shows the quorum, the backup, a line for each node, and sentenc
     },
     { "web-1": "No route to host" },
   );
-  expect(textOf(reportOn(CLUSTER, look, NOW), NOW)).toBe(
+  expect(formatReport(buildReport(CLUSTER, look, NOW), NOW)).toBe(
     `3 managers and 2 workers. 3 of 3 managers are reachable; the swarm tolerates the loss of 1. The swarm's state was backed up 3 hours ago.
 
 NODE       ROLE     STATE  AVAILABILITY  ENGINE  DISK  MEMORY  CERTIFICATE
@@ -230,7 +230,7 @@ test("the report says if nodes with the same engine version have different build
     engine: { ServerVersion: "28.5.2", ContainerdCommit: { ID } },
   });
   const text = (first: string, second: string) =>
-    textOf(reportOn(CLUSTER, found({}, { "web-0": built(first), "web-1": built(second) }), NOW), NOW);
+    formatReport(buildReport(CLUSTER, found({}, { "web-0": built(first), "web-1": built(second) }), NOW), NOW);
   expect(text("05044ec", "ed07455")).toMatch(
     /different builds of containerd\. To update all nodes to the newest build, change the value of `maintenance`/,
   );
@@ -256,7 +256,7 @@ test("a service's usage is the sum of its tasks, and unknown if one of them was 
   const sampled = (id: string, end: string) =>
     `sample\t${id} 2027-01-01T00:00:00Z 1000000000 1\nsample\t${id} ${end} 1300000000 ${2 ** 20}\n`;
   const later = "2027-01-01T00:00:00.500000001Z";
-  const usage = usageIn(sampled("a", later) + sampled("b", later) + sampled("gone", "0001-01-01T00:00:00Z"));
+  const usage = parseUsage(sampled("a", later) + sampled("b", later) + sampled("gone", "0001-01-01T00:00:00Z"));
   const running = (name: string, ContainerID: string) =>
     task(name, "running", {
       NodeID: "id-of-web-0",
@@ -264,15 +264,15 @@ test("a service's usage is the sum of its tasks, and unknown if one of them was 
     });
   const tasks = [running("api", "a"), running("api", "b"), running("db", "a"), running("db", "gone")];
   const view = found({ services: [service("api"), service("db")], tasks }, { "web-0": { ...HOST, usage } });
-  expect(textOf(reportOn(CLUSTER, view, NOW))).toMatch(/^api .* 120 % +2.0 MiB\ndb .* unknown +unknown$/m);
+  expect(formatReport(buildReport(CLUSTER, view, NOW))).toMatch(/^api .* 120 % +2.0 MiB\ndb .* unknown +unknown$/m);
 });
 
 test("replicas on one node are a warning, which does not fail `status`", () => {
   const placement = [{ about: "shop_web", what: "all 2 replicas run on web-0", todo: "Restart them" }];
-  const report = reportOn(CLUSTER, found({ placement }), NOW);
+  const report = buildReport(CLUSTER, found({ placement }), NOW);
 
   expect(report).toMatchObject({ healthy: true, placement });
-  expect(textOf(report, NOW)).toMatch(
+  expect(formatReport(report, NOW)).toMatch(
     /Warning: replicas share a node[^]*Restart them[^]*Nothing else is wrong/,
   );
 });

@@ -1,4 +1,4 @@
-import { swapBack } from "../../commands/verbs/take-back";
+import { cancelReplacements } from "../../commands/verbs/take-back";
 
 const resource = (kind: string, name: string, id: string, outputs: object = {}, more: object = {}) => {
   const type = `digitalocean:index/${kind[0]?.toLowerCase() ?? ""}${kind.slice(1)}:${kind}`;
@@ -18,7 +18,7 @@ test("the address and the VPC that are in use stay, and those that were to repla
     resource("ReservedIp", "swarm-control", "192.0.2.1", {}, TO_DELETE),
     resource("Vpc", "swarm", "old", {}, TO_DELETE),
   ];
-  expect(swapBack(state)).toEqual([
+  expect(cancelReplacements(state)).toEqual([
     "The reserved IP 192.0.2.1 stays, and the next `pulumi up` deletes 192.0.2.3.",
     "The VPC old stays, and the next `pulumi up` deletes new.",
   ]);
@@ -32,5 +32,5 @@ test("the address and the VPC that are in use stay, and those that were to repla
     "192.0.2.3",
     "new",
   ]);
-  expect(swapBack(state)).toEqual([]);
+  expect(cancelReplacements(state)).toEqual([]);
 });

@@ -1,4 +1,4 @@
-import { containerOf, serviceIn, servicesIn } from "../../commands/inspect/services";
+import { findContainer, findService, resolveServices } from "../../commands/inspect/services";
 import type { SwarmView } from "../../commands/inspect/swarm";
 import { splitCommand } from "../../commands/verbs/exec";
 import { CLUSTER, engineNode, found, service, task } from "./fixtures";
@@ -20,20 +20,20 @@ const { view } = found({
 }).swarm as { view: SwarmView };
 
 test("a service is found by its short name, unless several stacks have it", () => {
-  expect(serviceIn(view, "db").Spec.Name).toBe("shop_db");
-  expect(() => serviceIn(view, "web")).toThrow("name one of blog_web, shop_web");
-  expect(() => serviceIn(view, "wbe")).toThrow("the swarm has blog_web, shop_db, shop_web");
+  expect(findService(view, "db").Spec.Name).toBe("shop_db");
+  expect(() => findService(view, "web")).toThrow("name one of blog_web, shop_web");
+  expect(() => findService(view, "wbe")).toThrow("the swarm has blog_web, shop_db, shop_web");
 });
 
 test("`exec` takes the first replica whose node is up, or that of a certain node", () => {
-  const web = serviceIn(view, "shop_web");
-  expect(containerOf(CLUSTER, view, web)).toEqual({ node: "web-1", id: "c2" });
-  expect(containerOf(CLUSTER, view, web, "web-0")).toEqual({ node: "web-0", id: "c3" });
-  expect(() => containerOf(CLUSTER, view, serviceIn(view, "db"))).toThrow("shop_db runs no task");
+  const web = findService(view, "shop_web");
+  expect(findContainer(CLUSTER, view, web)).toEqual({ node: "web-1", id: "c2" });
+  expect(findContainer(CLUSTER, view, web, "web-0")).toEqual({ node: "web-0", id: "c3" });
+  expect(() => findContainer(CLUSTER, view, findService(view, "db"))).toThrow("shop_db runs no task");
 });
 
 test("`logs` takes a stack, or several services", () => {
-  const names = (...given: string[]) => servicesIn(view, given).map(({ Spec }) => Spec.Name);
+  const names = (...given: string[]) => resolveServices(view, given).map(({ Spec }) => Spec.Name);
   expect(names("shop")).toEqual(["shop_db", "shop_web"]);
   expect(names("db", "blog", "shop_db")).toEqual(["blog_web", "shop_db"]);
   expect(() => names("shop", "wbe")).toThrow("the swarm has");

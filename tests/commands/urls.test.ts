@@ -7,7 +7,7 @@ import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import * as path from "node:path";
 
-import { causesOfUrls, urlTable, withAssetProblem } from "../../commands/verbs/status/urls";
+import { urlProblems, urlTable, withAssetProblem } from "../../commands/verbs/status/urls";
 import { lookUp } from "../../components/network/name-lookup";
 import { httpRanges } from "../../components/network/ports";
 import { checkPort, checkUrl } from "../../components/network/url-check";
@@ -110,7 +110,7 @@ test("a certificate must be trusted, for the name, and renewed in time", async (
 
 test("status lists a URL, and fails only for what nobody can have meant", async () => {
   const wrong = async (url: string) =>
-    causesOfUrls([await checkUrl({ ...ROUTE, url }, address())]).filter(({ mayBeMeant }) => !mayBeMeant);
+    urlProblems([await checkUrl({ ...ROUTE, url }, address())]).filter(({ mayBeMeant }) => !mayBeMeant);
   expect(await wrong("https://*.example.org")).toEqual([]);
   expect(await wrong("https://example.net")).toHaveLength(1);
   pointsTo([]);
@@ -130,7 +130,7 @@ test.each([
     { url: ROUTE.url, mostlyFail, what: "this page", todo: "" },
   ];
   const page = withAssetProblem({ ...ROUTE, status, problems: [] }, assets);
-  expect(causesOfUrls([page]).map(cause => cause.mayBeMeant)).toEqual(mayBeMeant);
+  expect(urlProblems([page]).map(cause => cause.mayBeMeant)).toEqual(mayBeMeant);
 });
 
 test("a host's problems are reported once, and the problems of each path separately", async () => {
@@ -139,7 +139,7 @@ test("a host's problems are reported once, and the problems of each path separat
   const urls = await Promise.all(
     ["a", "b"].map(page => checkUrl({ ...ROUTE, url: `https://example.net/${page}` }, address())),
   );
-  expect(causesOfUrls(urls).map(({ what }) => what)).toEqual([
+  expect(urlProblems(urls).map(({ what }) => what)).toEqual([
     "https://example.net/a responds with 500",
     "example.net has no DNS record yet",
     "example.net has no certificate yet",
@@ -180,7 +180,7 @@ test.each(CASES)(
     const { port } = plain.address() as AddressInfo;
     const status = await (isPort ? checkPort({ ...route, port }, "127.0.0.1") : checkUrl(route, address()));
     plain.close();
-    const causes = causesOfUrls(status ? [status] : []).filter(
+    const causes = urlProblems(status ? [status] : []).filter(
       ({ what }) => !what.includes("does not trust"),
     );
     const error = causes.find(({ mayBeMeant }) => !mayBeMeant);

@@ -6,7 +6,7 @@ import { createSelfSignedCertificate, generatePrivateKey, identityForHost } from
 import { inspectCluster } from "../../commands/inspect/inspect";
 import type { Cluster } from "../../commands/pulumi/cluster";
 import { Ssh } from "../../commands/remote/ssh";
-import { reportOn, type StatusReport } from "../../commands/verbs/status/report";
+import { buildReport, type StatusReport } from "../../commands/verbs/status/report";
 import { unlock } from "../../commands/verbs/unlock";
 import { FakePrograms } from "../commands/fake-programs";
 import { CLUSTER, found, OUTPUTS } from "../commands/fixtures";
@@ -75,7 +75,7 @@ const { swarm: healthy } = found();
 const SWARM = { status: "view" in healthy && healthy.view };
 
 const status = (of = CLUSTER): Promise<StatusReport> =>
-  Ssh.within(of, async ssh => reportOn(of, await inspectCluster(of, ssh)));
+  Ssh.within(of, async ssh => buildReport(of, await inspectCluster(of, ssh)));
 
 /** Makes the sshd of these hosts respond late. */
 function busy(seconds: number, hosts = ["control-endpoint", ...CLUSTER.nodes.map(({ name }) => name)]): void {

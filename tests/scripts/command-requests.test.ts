@@ -1,10 +1,10 @@
 import { spawnSync } from "node:child_process";
 
 import { IMPORTER, packModules } from "../../commands/remote/python";
-import { ACTIONS, callOf, type Request } from "../../commands/remote/requests";
+import { ACTIONS, toPythonCall, type Request } from "../../commands/remote/requests";
 
 test.each(ACTIONS)("the request %s uploads exactly the modules that Python imports for it", action => {
-  const call = callOf({ action } as Request);
+  const call = toPythonCall({ action } as Request);
   // nodes.code is imported once another node is asked.
   const script = `${IMPORTER}
 import cli.main
@@ -18,5 +18,5 @@ print(sorted(sources.keys() - sys.modules.keys() - {"nodes.code"}))`;
 });
 
 test("the request of `logs` and `exec` stays small", () => {
-  expect(packModules("cli.main", callOf({ action: "services" }).module).length).toBeLessThan(10_000);
+  expect(packModules("cli.main", toPythonCall({ action: "services" }).module).length).toBeLessThan(10_000);
 });

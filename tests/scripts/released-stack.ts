@@ -2,7 +2,7 @@
 import { createHash } from "node:crypto";
 
 import type { Release } from "../../commands/inspect/releases";
-import { callOf, type Request } from "../../commands/remote/requests";
+import { toPythonCall, type Request } from "../../commands/remote/requests";
 import type { Services } from "../layouts";
 import { stackInput } from "../stack-input";
 import { swarmWith } from "./data-host";
@@ -41,7 +41,7 @@ export class Shop {
   public async command(request: Request, ...answers: string[]): Promise<string> {
     // A takeover waits for another process, so the test's clock must not use up its time.
     this.host.write("main.py", "from cli import main, stack\nstack.COPY_SECONDS = 10**7\nmain.main()");
-    const lines = [JSON.stringify(callOf(request)), ...answers, ""].join("\n");
+    const lines = [JSON.stringify(toPythonCall(request)), ...answers, ""].join("\n");
     const { stdout, stderr } = await this.host.bash(["-c", "python3 -ES main.py"], lines, {
       PYTHONPATH: SCRIPTS,
     });

@@ -1,7 +1,7 @@
 /** The manager's part of the command `volumes`. Each run gets all that the command would say, at once. */
 import type { SwarmView } from "../../commands/inspect/swarm";
 import type { OnDisk } from "../../commands/remote/disk";
-import { callOf, type Request } from "../../commands/remote/requests";
+import { toPythonCall, type Request } from "../../commands/remote/requests";
 import { DATA, PIN, records, ROWS, swarmWith } from "./data-host";
 import type { NodeState } from "./engine-objects";
 import { type FakeHost, SCRIPTS } from "./fake-host";
@@ -75,7 +75,7 @@ async function talk(host: FakeHost, request: object, ...words: string[]) {
   host.write("main.py", MAIN);
   const { code, stdout, stderr } = await host.bash(
     ["-c", "python3 -ES main.py"],
-    [JSON.stringify(callOf(request as Request)), ...words, ""].join("\n"),
+    [JSON.stringify(toPythonCall(request as Request)), ...words, ""].join("\n"),
     { PYTHONPATH: SCRIPTS },
   );
   return {

@@ -12,7 +12,7 @@ import { Api } from "../../commands/common/api";
 import { CommandFailed, interruptible, messageOf, run } from "../../commands/common/process";
 import { confirm } from "../../commands/common/prompt";
 import { redactor } from "../../commands/common/redact";
-import { wantedOf } from "../../commands/pulumi/wanted";
+import { parseSettings } from "../../commands/pulumi/wanted";
 import { checkMachine, fetchPublicAddress } from "../../commands/verbs/doctor/machine";
 import { checkLeftovers, destroy, inventory } from "./cleanup";
 import { Project, ROOT } from "./project";
@@ -33,7 +33,7 @@ type Options = Omit<Settings, "address"> & {
 const say = (line: string): void => void process.stderr.write(`${line}\n`);
 
 async function main(options: Options): Promise<boolean> {
-  const { token, endpoint } = wantedOf({});
+  const { token, endpoint } = parseSettings({});
   if (!token)
     throw new CommandFailed(
       "there is no API token. Run `read -rs DIGITALOCEAN_TOKEN && export DIGITALOCEAN_TOKEN`, and paste it",

@@ -10,7 +10,7 @@ import { type Config, readConfig } from "../../pulumi/config";
 import { clusterOf, componentOf } from "../../pulumi/current-cluster";
 import { readStack, type Stack } from "../../pulumi/state";
 import { Ssh } from "../../remote/ssh";
-import { reportOn, textOf } from "../status/report";
+import { buildReport, formatReport } from "../status/report";
 
 const SCRIPT = readFileSync(path.join(__dirname, "scripts", "collect.sh"), "utf8");
 const AT_A_TIME = 12;
@@ -33,7 +33,7 @@ async function bundle(stack: Stack, config: Config, lines: number): Promise<stri
   const cluster = clusterOf(stack);
   const entries = Object.entries(config);
   const redactedEntries = entries.map(([key, { value, secret }]) => [key, secret ? REDACTED : value]);
-  const sections = await Ssh.within(cluster, ssh => sectionsOf(cluster, ssh, lines));
+  const sections = await Ssh.within(cluster, ssh => collectSections(cluster, ssh, lines));
   const text = [...sections, ["configuration", JSON.stringify(Object.fromEntries(redactedEntries), null, 2)]]
     .map(([title = "", content = ""]) => `==== ${title} ====\n\n${content.trim()}\n`)
     .join("\n");
@@ -45,17 +45,17 @@ async function bundle(stack: Stack, config: Config, lines: number): Promise<stri
 }
 
 /** Returns the title and text of each section of the bundle: the cluster's status, and each host's logs. */
-async function sectionsOf(cluster: Cluster, ssh: Ssh, lines: number): Promise<string[][]> {
-  const report = reportOn(cluster, await inspectCluster(cluster, ssh));
+async function collectSections(cluster: Cluster, ssh: Ssh, lines: number): Promise<string[][]> {
+  const report = buildReport(cluster, await inspectCluster(cluster, ssh));
   const hosts = await eachOf(hostsOf(cluster), AT_A_TIME, async ({ name }) => [
     name,
-    await collect(ssh, name, lines),
+    await collectHostLogs(ssh, name, lines),
   ]);
-  return [["status", textOf(report)], ["status, in JSON", JSON.stringify(report, null, 2)], ...hosts];
+  return [["status", formatReport(report)], ["status, in JSON", JSON.stringify(report, null, 2)], ...hosts];
 }
 
 /** Returns a host's logs and state, or the reason why they could not be read. */
-async function collect(ssh: Ssh, name: string, lines: number): Promise<string> {
+async function collectHostLogs(ssh: Ssh, name: string, lines: number): Promise<string> {
   try {
     const { stdout, stderr } = await ssh.bash(name, SCRIPT, [String(lines)], { seconds: SECONDS });
     return stdout + stderr;

@@ -15,12 +15,12 @@ import { pulumi, type Source } from "../../pulumi/cli";
 const fileOf = ({ stack = "" }: Source): string => cachePath("updates", process.cwd(), stack);
 
 /** Returns the hash of the state that these settings have produced, if the cache has that hash. */
-export function readBaseline(source: Source, settings: string): string | undefined {
+export function readCachedHash(source: Source, settings: string): string | undefined {
   const [saved, state] = existsSync(fileOf(source)) ? readFileSync(fileOf(source), "utf8").split(" ") : [];
   return saved === settings ? state : undefined;
 }
 
-export function discardBaseline(source: Source): void {
+export function discardHashes(source: Source): void {
   if (existsSync(fileOf(source))) rmSync(fileOf(source), { force: true });
 }
 
@@ -29,11 +29,11 @@ export function discardBaseline(source: Source): void {
  * Call it after a successful update without targets.
  * @param settings - The hash of the settings.
  */
-export async function saveBaseline(source: Source, settings: string): Promise<void> {
-  if (readBaseline(source, settings)) return;
+export async function cacheHashes(source: Source, settings: string): Promise<void> {
+  if (readCachedHash(source, settings)) return;
 
   try {
-    discardBaseline(source);
+    discardHashes(source);
     const exported = await pulumi(source, ["stack", "export"]);
     const { deployment } = JSON.parse(exported) as { deployment: ExportedState };
     const stateHash = clusterHash(deployment);

@@ -7,7 +7,7 @@ import { CommandFailed } from "../../common/process";
 import { confirm } from "../../common/prompt";
 import { promptIfPassphraseMissing, type Source } from "../../pulumi/cli";
 import { adviceForLogin } from "../../pulumi/login";
-import { discardBaseline, readBaseline, saveBaseline } from "./baseline";
+import { discardHashes, readCachedHash, cacheHashes } from "./baseline";
 import { runEngine } from "./engine";
 import { Narrator } from "./narrator";
 import { PromptingNarrator } from "./question";
@@ -29,7 +29,7 @@ export async function main(source: Source, { yes }: { readonly yes?: boolean }):
 
   const screen = new Screen();
   const settings = settingsHash();
-  const cachedStateHash = settings && !yes && readBaseline(source, settings);
+  const cachedStateHash = settings && !yes && readCachedHash(source, settings);
   const status = cachedStateHash ? await releaseInOneRun(source, screen, cachedStateHash) : undefined;
   process.exitCode = status ?? (await updateEverything(source, screen, settings, yes));
 }
@@ -59,7 +59,7 @@ async function releaseInOneRun(
   const { phase } = narrator;
   if (phase === "declined") return reportDeclined();
   // Discard the cached hashes if they are outdated or the update has failed, so that the next run has a preview.
-  if (phase === "needs-preview" || (!narrator.isPreview && status !== 0)) discardBaseline(source);
+  if (phase === "needs-preview" || (!narrator.isPreview && status !== 0)) discardHashes(source);
   return phase === "needs-preview" ? undefined : status;
 }
 
@@ -82,8 +82,8 @@ async function updateEverything(
 
   const status = await runPulumi(source, new Narrator(screen, false), UP, yes ? DESCRIBE : {});
   // The baseline is the cache that lets the next run skip its preview. It is valid only for unchanged settings.
-  if (status === 0 && settings && settings === settingsHash()) await saveBaseline(source, settings);
-  else discardBaseline(source);
+  if (status === 0 && settings && settings === settingsHash()) await cacheHashes(source, settings);
+  else discardHashes(source);
   return status;
 }
 

@@ -6,7 +6,7 @@ import { createInterface } from "node:readline";
 import type { EngineEvent } from "@pulumi/pulumi/automation";
 
 import { MESSAGES_VARIABLE } from "../../../components/common/messages";
-import { notStarted, TERMINATION_SIGNALS } from "../../common/process";
+import { spawnError, TERMINATION_SIGNALS } from "../../common/process";
 
 /** `npx` repeats the terminal's Ctrl-C, and a second one would make Pulumi exit without saving its state. */
 const REPEATED_MS = 200;
@@ -55,7 +55,8 @@ export async function runEngine(
   // A second signal makes Pulumi exit without saving its state, so forward only a deliberate second Ctrl-C.
   let interruptedAt = 0;
   const interrupt = (signal: NodeJS.Signals) => {
-    if (interruptedAt > 0 && (signal !== "SIGINT" || Date.now() - interruptedAt < REPEATED_MS)) return;
+    const isDeliberateCtrlC = signal === "SIGINT" && Date.now() - interruptedAt >= REPEATED_MS;
+    if (interruptedAt > 0 && !isDeliberateCtrlC) return;
     interruptedAt = Date.now();
     child.kill("SIGINT");
     listener.onInterrupt();
@@ -63,7 +64,7 @@ export async function runEngine(
   for (const signal of TERMINATION_SIGNALS) process.on(signal, interrupt);
   try {
     return await new Promise((resolve, reject) => {
-      child.on("error", error => reject(notStarted("pulumi", error)));
+      child.on("error", error => reject(spawnError("pulumi", error)));
       child.on("close", (code, signal) =>
         resolve({ status: code ?? 128 + constants.signals[signal ?? "SIGKILL"], errors }),
       );

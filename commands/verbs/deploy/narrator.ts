@@ -35,7 +35,7 @@ interface ProgressEvent {
   readonly done: boolean;
 }
 
-const PLANNED: Readonly<Record<string, string>> = {
+const PREVIEW_VERBS: Readonly<Record<string, string>> = {
   create: "creates",
   update: "changes",
   replace: "REPLACES",
@@ -44,7 +44,7 @@ const PLANNED: Readonly<Record<string, string>> = {
   import: "imports",
   "import-replacement": "imports",
 };
-const RUNNING: Readonly<Record<string, string>> = {
+const PROGRESS_VERBS: Readonly<Record<string, string>> = {
   create: "creating",
   "create-replacement": "creating a new",
   update: "changing",
@@ -53,13 +53,13 @@ const RUNNING: Readonly<Record<string, string>> = {
   import: "importing",
   "import-replacement": "importing",
 };
-const MOST_STEPS = 8;
+const MAX_LISTED_STEPS = 8;
 /** Pulumi's warning has no code by which to recognize it. */
 const PENDING_OPERATIONS = /^Attempting to deploy or update resources with \d+ pending operations/;
 
 const withStackFlag = (text: string): string => addStackFlag(text, announcedStack());
 /** Whether a step only runs a script or makes a new key. */
-const isInternal = ({ op, urn, type }: StepEventMetadata): boolean =>
+const isScriptOrNewKey = ({ op, urn, type }: StepEventMetadata): boolean =>
   isInPackage(urn) && (type.startsWith("command:") || (type.startsWith("tls:") && op === "create"));
 const titleOf = ({ urn, type }: StepEventMetadata): string =>
   `${type.slice(type.lastIndexOf(":") + 1)} ${nameOf(urn)}`;
@@ -131,7 +131,8 @@ export class Narrator implements Listener {
 
   /** Tells the user what Ctrl-C leaves behind, and how to continue. */
   public onInterrupt(): void {
-    const advice = [...this.running.keys()].some(urn => isDeployment(urn) && this.messages.has(urn))
+    const isDeploying = [...this.running.keys()].some(urn => isDeployment(urn) && this.messages.has(urn));
+    const advice = isDeploying
       ? "The deployment continues on the manager. `digitalocean-swarm rollback` stops that deployment, and the next `digitalocean-swarm deploy` takes it over."
       : this.isPreview
         ? "Nothing was changed."
@@ -165,7 +166,7 @@ export class Narrator implements Listener {
   /** Prints the closing remarks of a successful run, such as the scripts that an update would run. */
   private summarizeChanges(): void {
     if (this.isPreview && this.scripts.size > 0 && !this.isNewCluster)
-      this.screen.line(`runs these steps: ${briefly([...this.scripts], MOST_STEPS)}`);
+      this.screen.line(`runs these steps: ${briefly([...this.scripts], MAX_LISTED_STEPS)}`);
     if (!this.hasChanges) this.screen.once("No resource changes.");
     if (!this.isPreview && this.isNewCluster)
       this.screen.line(withStackFlag("`pulumi stack output` prints the outputs."));
@@ -185,7 +186,7 @@ export class Narrator implements Listener {
   private onStep(step: StepEventMetadata): void {
     const { op, urn, type } = step;
     announceStack(urn.split(":")[2] ?? "");
-    const verb = (this.isPreview ? PLANNED : RUNNING)[op];
+    const verb = (this.isPreview ? PREVIEW_VERBS : PROGRESS_VERBS)[op];
     if (!verb) return;
 
     this.hasChanges = true;
@@ -193,7 +194,7 @@ export class Narrator implements Listener {
     // Components and providers are not cloud resources, so they are not printed.
     if (!(step.new ?? step.old)?.custom || type.startsWith("pulumi:providers:")) return;
 
-    if (isInternal(step)) {
+    if (isScriptOrNewKey(step)) {
       // The step runs a script or creates a key. Print only a stack's removal and the proxy's deployment.
       const stackCommand = STACK_COMMAND.exec(urn);
       this.setActivity(urn, stackCommand ? "waiting for the manager" : `running ${nameOf(urn)}`);
@@ -243,7 +244,8 @@ export class Narrator implements Listener {
    * output.
    */
   private onError(urn: string, text: string): void {
-    if (this.runSummary.hasError && /^(update|preview) failed$/.test(text)) return;
+    const isGenericFailure = /^(update|preview) failed$/.test(text);
+    if (this.runSummary.hasError && isGenericFailure) return;
 
     // The provider's error has the script's command line and all of its output.
     const errors = isScript(urn)

@@ -17,7 +17,7 @@ const RELEASE_KEY = /^(compose|overrides|envFiles|profiles|variables|storedFiles
 /** With these keys, Pulumi reads settings from elsewhere, or refreshes the state. */
 const UNSUPPORTED_KEYS = ["environment", "stackConfigDir", "options"];
 /** A build for a registry pushes its image at once, so that build must not start before the confirmation. */
-const REGISTRY = /"repository":(?!"cluster")/;
+const EXTERNAL_REGISTRY = /"repository":(?!"cluster")/;
 const PROVIDER_VARIABLE = /^(DIGITALOCEAN_|SPACES_|PULUMI_(CONFIG|STACK|BACKEND_URL)$)/;
 const LOCK_FILES = ["package-lock.json", "node_modules/.package-lock.json", "yarn.lock", "pnpm-lock.yaml"];
 
@@ -35,11 +35,11 @@ export function settingsHash(): string | undefined {
     const settings = files.map(readWithoutReleases);
     const manifest = readTree("package.json");
     const program = readText((readTree("Pulumi.yaml").main ?? manifest.main) as string);
-    const installed = packageFiles();
+    const installed = packageFileStamps();
     // A custom program, a build that pushes to a registry, and settings from elsewhere all need a preview.
     const needsPreview =
       !STANDARD_PROGRAM.test(program.replaceAll(/\/\/.*|[\s;]/g, "")) ||
-      REGISTRY.test(JSON.stringify(settings)) ||
+      EXTERNAL_REGISTRY.test(JSON.stringify(settings)) ||
       settings.some(file => UNSUPPORTED_KEYS.some(key => key in file)) ||
       Object.keys(process.env).some(name => name.startsWith("PULUMI_OPTION_"));
     // If Pulumi.yaml is the only file, the configuration is stored elsewhere.
@@ -72,7 +72,7 @@ function readWithoutReleases(file: string): Tree {
  * Lists the source files of the project's copy of this package, with their change times. Returns `undefined`
  * if that copy is a different version, which might deploy without confirmation.
  */
-function packageFiles(): string[] | undefined {
+function packageFileStamps(): string[] | undefined {
   const manifest = createRequire(path.resolve("package.json")).resolve(`${MANIFEST.name}/package.json`);
   const folder = path.join(path.dirname(manifest), "components");
   if (readTree(manifest).version !== MANIFEST.version || !existsSync(path.join(folder, "common/question.ts")))

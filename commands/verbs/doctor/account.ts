@@ -119,7 +119,7 @@ async function checkLimits(
     checkNewClusterFits({ managers, droplets }, machines.length, account.droplet_limit),
     ...(account.reserved_ip_limit === undefined
       ? []
-      : [checkRoom("reserved IPs", reservedIps, totalOf(addresses), account.reserved_ip_limit)]),
+      : [checkRoom("reserved IPs", reservedIps, totalCount(addresses), account.reserved_ip_limit)]),
     ...checkSameName(name, machines, tag),
   ];
 }
@@ -147,9 +147,9 @@ async function checkKeys(api: Api, { ssh, droplets }: Wanted): Promise<Check[]> 
   );
 
   // A public key is `TYPE DATA COMMENT`. Only the data identifies the key.
-  const isSame = (first: string, second: string) => first.split(/\s+/)[1] === second.split(/\s+/)[1];
+  const isSameKey = (first: string, second: string) => first.split(/\s+/)[1] === second.split(/\s+/)[1];
   if (publicKey !== undefined) {
-    const duplicate = keys.find(key => isSame(key.public_key, publicKey.trim()));
+    const duplicate = keys.find(key => isSameKey(key.public_key, publicKey.trim()));
     return duplicate
       ? [
           {
@@ -171,6 +171,6 @@ async function checkKeys(api: Api, { ssh, droplets }: Wanted): Promise<Check[]> 
       ];
 }
 
-function totalOf({ body }: ApiResponse): number {
+function totalCount({ body }: ApiResponse): number {
   return (body.meta as { total?: number } | undefined)?.total ?? 0;
 }

@@ -6,10 +6,10 @@ import { inspectCluster } from "../../inspect/inspect";
 import type { Source } from "../../pulumi/cli";
 import type { Cluster } from "../../pulumi/cluster";
 import { readConfig } from "../../pulumi/config";
-import { readStack, tagsIn } from "../../pulumi/state";
-import { wantedOf } from "../../pulumi/wanted";
+import { readStack, clusterTags } from "../../pulumi/state";
+import { parseSettings } from "../../pulumi/wanted";
 import { Ssh } from "../../remote/ssh";
-import { accountOf, type AccountView } from "../status/account";
+import { accountChecker, type AccountView } from "../status/account";
 import { diagnose } from "../status/diagnose";
 import { clusterWithStacks } from "../status/services";
 import { checkAccount } from "./account";
@@ -48,7 +48,7 @@ async function doctor(source: Source, options: DoctorOptions): Promise<Check[]> 
 /** Checks a Pulumi stack's DigitalOcean account, this machine's SSH access, and the cluster if it exists. */
 async function checkStack(source: Source, { config, address }: DoctorOptions): Promise<Check[]> {
   const values = await readConfig(source, config);
-  const wanted = wantedOf(values);
+  const wanted = parseSettings(values);
   // With only a configuration file, there is no Pulumi stack to read.
   const stack =
     config !== undefined && source.outputs === undefined
@@ -62,7 +62,7 @@ async function checkStack(source: Source, { config, address }: DoctorOptions): P
     ? await checkAccount(
         new Api(wanted.token, wanted.endpoint),
         cluster ? { ...wanted, droplets: 0 } : wanted,
-        cluster ? undefined : tagsIn(stack.state)[0],
+        cluster ? undefined : clusterTags(stack.state)[0],
       )
     : [
         {
@@ -76,7 +76,7 @@ async function checkStack(source: Source, { config, address }: DoctorOptions): P
     // With a bastion, the nodes see the bastion's address, so this machine's address is not checked.
     ...(wanted.ssh.proxy || !wanted.sshFrom ? [] : await checkAddress(wanted.sshFrom, address)),
     ...(cluster
-      ? await checkCluster(cluster, await accountOf(cluster, stack.state, () => Promise.resolve(values))())
+      ? await checkCluster(cluster, await accountChecker(cluster, stack.state, () => Promise.resolve(values))())
       : []),
   ];
 }

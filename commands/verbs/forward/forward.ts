@@ -4,7 +4,7 @@ import { createServer, type Socket } from "node:net";
 
 import { print, report } from "../../common/print";
 import { messageOf } from "../../common/process";
-import { containerOf, serviceIn } from "../../inspect/services";
+import { findContainer, findService } from "../../inspect/services";
 import { withView } from "../../inspect/swarm";
 import type { Source } from "../../pulumi/cli";
 import { currentCluster } from "../../pulumi/current-cluster";
@@ -18,8 +18,8 @@ const MAX_CONNECTIONS = 50;
 export async function main(source: Source, name: string, port: number): Promise<void> {
   const cluster = await currentCluster(source);
   await withView(cluster, "services", async (session, swarm) => {
-    const service = serviceIn(swarm, name);
-    const target = new Target(session, service.Spec.Name, port, containerOf(cluster, swarm, service));
+    const service = findService(swarm, name);
+    const target = new Target(session, service.Spec.Name, port, findContainer(cluster, swarm, service));
     // Report a wrong port now, because a client would only see a closed connection.
     (await target.connect()).close();
 

@@ -6,12 +6,12 @@ import { MAX_PORT } from "../../usage/options";
 
 export const LOOPBACK = "127.0.0.1";
 /** The second choice is predictable, such as 15432, so that a client's saved settings keep working. */
-const OFFSET = 10_000;
+const FALLBACK_PORT_OFFSET = 10_000;
 const PROBE_MS = 3000;
 
 /** Listens on the preferred port of the loopback address, or else on another. Returns the port. */
 export async function listen(server: Server, preferred: number): Promise<number> {
-  for (const port of [preferred, preferred + OFFSET]) {
+  for (const port of [preferred, preferred + FALLBACK_PORT_OFFSET]) {
     if (port > MAX_PORT || (await isServed(LOOPBACK, port)) || (await isServed("::1", port))) continue;
     try {
       return await bind(server, port);

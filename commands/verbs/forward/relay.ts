@@ -40,7 +40,7 @@ export class Relay {
     clearTimeout(timer);
     if (!failure) return relay;
     throw new CommandFailed(
-      child.killed ? `${node} did not respond within ${CONNECT_SECONDS} s` : reasonOf(failure),
+      child.killed ? `${node} did not respond within ${CONNECT_SECONDS} s` : sshErrorText(failure),
     );
   }
 
@@ -55,7 +55,7 @@ export class Relay {
     this.child.stdout.pipe(client);
 
     const status = await this.exit;
-    if (status.code !== 0 && !this.child.killed) throw new CommandFailed(reasonOf(status));
+    if (status.code !== 0 && !this.child.killed) throw new CommandFailed(sshErrorText(status));
   }
 
   /** Ends the SSH process of this connection, and closes its pipes. */
@@ -87,7 +87,7 @@ function skipGreeting(output: Readable): Promise<undefined> {
 }
 
 /** Returns the last line of ssh's stderr, ignoring the harmless messages about a full multiplexed connection. */
-function reasonOf({ stderr }: ExitStatus): string {
+function sshErrorText({ stderr }: ExitStatus): string {
   const reason = stderr
     .split(/[\r\n]+/)
     .findLast(line => line !== "" && !/^(mux_client|ControlSocket)/.test(line));

@@ -1,7 +1,7 @@
 import type { ChildProcess } from "node:child_process";
 
 import { CommandFailed, messageOf } from "../../common/process";
-import { containerOf, serviceIn } from "../../inspect/services";
+import { findContainer, findService } from "../../inspect/services";
 import { inspectSwarm } from "../../inspect/swarm";
 import type { Session } from "../../remote/session";
 import { type Container, Relay } from "./relay";
@@ -40,7 +40,7 @@ export class Target {
     try {
       return await this.open();
     } catch (error) {
-      this.lookup ??= this.findTask().finally(() => (this.lookup = undefined));
+      this.lookup ??= this.switchToCurrentTask().finally(() => (this.lookup = undefined));
       await this.lookup.catch((reason: unknown) => {
         throw new CommandFailed(`${messageOf(error)}\n${messageOf(reason)}`);
       });
@@ -58,10 +58,10 @@ export class Target {
   }
 
   /** Looks up the service's running task, and switches to its container if the task has changed. */
-  private async findTask(): Promise<void> {
+  private async switchToCurrentTask(): Promise<void> {
     const { cluster, ssh, report } = this.session;
     const swarm = await inspectSwarm(cluster, ssh, "services");
-    const container = containerOf(cluster, swarm, serviceIn(swarm, this.service));
+    const container = findContainer(cluster, swarm, findService(swarm, this.service));
     if (container.id === this.container.id) return;
 
     this.container = container;

@@ -13,7 +13,7 @@ import { CommandFailed, interruptible, messageOf } from "../../common/process";
 import type { Source } from "../../pulumi/cli";
 import type { Cluster } from "../../pulumi/cluster";
 import { readConfig } from "../../pulumi/config";
-import { wantedOf } from "../../pulumi/wanted";
+import { parseSettings } from "../../pulumi/wanted";
 import { Ssh } from "../../remote/ssh";
 import { Droplets } from "./droplets";
 
@@ -41,7 +41,7 @@ export interface MadeImage {
 
 type Say = (line: string) => void;
 
-const CLEAN = readFileSync(path.join(__dirname, "scripts", "clean.sh"), "utf8");
+const CLEAN_SCRIPT = readFileSync(path.join(__dirname, "scripts", "clean.sh"), "utf8");
 /** A shell command that prints the result of provisioning the host, or the current step if provisioning is still running. */
 const PROVISIONING_STATUS =
   "cd /var/lib/digitalocean-swarm && { cat prepared || cat preparing; } 2>/dev/null";
@@ -68,9 +68,9 @@ export function makeImage(api: Api, options: ImageOptions, say: Say): Promise<Ma
 
     try {
       say(`creating the droplet ${name}: ${options.from}, ${options.size} in ${options.region}`);
-      const id = await droplets.make({ ...requestFor(options, hostKey), name, ssh_keys: [key.id] });
+      const id = await droplets.make({ ...dropletRequest(options, hostKey), name, ssh_keys: [key.id] });
       try {
-        const cluster = clusterOf(await droplets.address(id), hostKey, loginKey);
+        const cluster = singleNodeCluster(await droplets.address(id), hostKey, loginKey);
         const version = await Ssh.within(cluster, ssh => prepare(ssh, droplets, say), signal);
         say("taking the snapshot, which needs several minutes");
         const snapshot = await droplets.snapshot(id, `docker-${version}-${options.from}`);
@@ -86,7 +86,7 @@ export function makeImage(api: Api, options: ImageOptions, say: Say): Promise<Ma
 }
 
 /** Returns the body of the API request for a droplet that installs Docker at its first boot. */
-function requestFor({ region, size, from, ...engine }: ImageOptions, hostKey: PrivateKey): object {
+function dropletRequest({ region, size, from, ...engine }: ImageOptions, hostKey: PrivateKey): object {
   const user_data = userData({
     ...engine,
     securityUpdates: "image",
@@ -101,7 +101,7 @@ function requestFor({ region, size, from, ...engine }: ImageOptions, hostKey: Pr
 }
 
 /** Wraps the droplet in a one-node `Cluster` object, because the `Ssh` class accepts only a cluster. */
-function clusterOf(address: string, hostKey: PrivateKey, loginKey: PrivateKey): Cluster {
+function singleNodeCluster(address: string, hostKey: PrivateKey, loginKey: PrivateKey): Cluster {
   const addresses = { hostname: HOST, publicAddress: address, privateAddress: address };
   const sshHostKey = hostKey.toPublic().toString("ssh");
   return {
@@ -140,7 +140,7 @@ async function prepare(ssh: Ssh, droplets: Droplets, say: Say): Promise<string> 
     return undefined;
   });
 
-  const { code, stdout, stderr } = await ssh.bash(HOST, CLEAN, [], { seconds: 120 });
+  const { code, stdout, stderr } = await ssh.bash(HOST, CLEAN_SCRIPT, [], { seconds: 120 });
   if (code !== 0) throw new CommandFailed(`the droplet could not be cleaned: ${stderr.trim()}`);
   return stdout.trim();
 }
@@ -152,7 +152,7 @@ interface ImageFlags extends Omit<ImageOptions, "region"> {
 
 /** `image`: creates a droplet image, and prints its ID. */
 export async function main(source: Source, { region, config, ...options }: Json & ImageFlags): Promise<void> {
-  const wanted = wantedOf(await readConfig(source, config));
+  const wanted = parseSettings(await readConfig(source, config));
   const imageRegion = region ?? wanted.region;
   if (imageRegion === undefined) throw new CommandFailed("the configuration has no region: add `--region`");
   const api = new Api(wanted.token ?? "", wanted.endpoint);

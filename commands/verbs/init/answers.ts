@@ -1,7 +1,7 @@
 /** Asks all questions of `init`, in order. */
 import { type AccountDroplet, checkSameName } from "../../../components/account/checks";
 import type { Api } from "../../common/api";
-import { wantedOf } from "../../pulumi/wanted";
+import { parseSettings } from "../../pulumi/wanted";
 import { checkAccount } from "../doctor/account";
 import { promptForApplication } from "./application";
 import { type Backend, currentBackendUrl, promptForBackend } from "./backend";
@@ -65,7 +65,7 @@ export async function promptForAnswers(questions: Questions): Promise<Answers> {
     ([key, value]) => [key, { value, secret: false }] as const,
   );
   await questions.check(async isRepeated =>
-    requirePassed(await checkAccount(await getApi(isRepeated), wantedOf(Object.fromEntries(config)))),
+    requirePassed(await checkAccount(await getApi(isRepeated), parseSettings(Object.fromEntries(config)))),
   );
 
   const images = await promptForImages(questions, draft.view.compose);

@@ -49,6 +49,7 @@ export async function moveToSuccessors(
 ): Promise<boolean> {
   let hasMoved = false;
   for (const node of nodes) {
+    // The new droplet has the old droplet's URN but another ID, and is not pending deletion.
     const successor = state.find(
       resource => resource.urn === node.urn && !resource.delete && resource.id !== node.dropletId,
     );

@@ -35,7 +35,7 @@ export interface Plan {
  * then lists only the nodes that remain to be replaced, and `all` lists every node of the plan.
  * @throws CommandFailed if a plan for another target or stack is not finished.
  */
-export function planOf(
+export function resumeOrCreatePlan(
   cluster: Cluster,
   resources: readonly StateResource[],
   target: string,
@@ -47,7 +47,7 @@ export function planOf(
     );
 
   if (savedPlan) {
-    const [stack, currentStack] = [savedPlan.nodes[0], resources[0]].map(stackOf);
+    const [stack, currentStack] = [savedPlan.nodes[0], resources[0]].map(pulumiStackName);
     if (stack !== currentStack)
       throw new CommandFailed(
         `the replacement of ${target} in the stack ${stack} is unfinished: run \`digitalocean-swarm --stack ${stack} replace ${target}\` first, or remove ${PLAN_FILE}`,
@@ -55,19 +55,19 @@ export function planOf(
     return { target, nodes: remainingNodes(savedPlan.nodes, resources), all: savedPlan.nodes, begun: true };
   }
 
-  const nodes = newPlan(cluster, resources, target);
+  const nodes = nodesToReplace(cluster, resources, target);
   return { target, nodes, all: nodes, begun: false };
 }
 
 /** Returns the stack's name in a URN: `dev` in `urn:pulumi:dev::PROJECT::TYPE::NAME`. */
-const stackOf = (resource?: { readonly urn: string }) => resource?.urn.split(":")[2] ?? "";
+const pulumiStackName = (resource?: { readonly urn: string }) => resource?.urn.split(":")[2] ?? "";
 
 /**
  * Returns the nodes of the pool `target`, or the node `target`, each with its droplet's ID and URN.
  * @throws CommandFailed if no pool and no node has this name, or if a node's droplet is not in the Pulumi
  * state.
  */
-export function newPlan(
+export function nodesToReplace(
   { nodes }: Cluster,
   resources: readonly StateResource[],
   target: string,
@@ -125,7 +125,7 @@ export function batchesOf(nodes: readonly Replacement[], parallel: number): Repl
  * @throws CommandFailed at the first `pulumi up` that fails. The message says how to resume.
  */
 export async function replace(
-  { target, nodes, all, begun }: ReturnType<typeof planOf>,
+  { target, nodes, all, begun }: ReturnType<typeof resumeOrCreatePlan>,
   { stack }: Source,
   parallel: number,
   moveData: (nodes: readonly Replacement[]) => Promise<boolean>,

@@ -7,7 +7,7 @@ import type { Cluster } from "../../pulumi/cluster";
 import { clusterOf, refuseNewerFormat } from "../../pulumi/current-cluster";
 import { readStack, readState, type StateResource } from "../../pulumi/state";
 import { describeMove, moveToSuccessors, pendingMoves } from "./moves";
-import { batchesOf, planOf, replace } from "./plan";
+import { batchesOf, resumeOrCreatePlan, replace } from "./plan";
 
 /** `replace`: prints the planned batches and data moves, prompts for confirmation, and replaces the nodes. */
 export async function main(
@@ -16,7 +16,7 @@ export async function main(
   { parallel, yes }: { readonly parallel: number; readonly yes?: boolean },
 ): Promise<void> {
   const { cluster, state } = await clusterAndState(source);
-  const plan = planOf(cluster, state, target);
+  const plan = resumeOrCreatePlan(cluster, state, target);
   if (plan.begun) print("First, `pulumi up` finishes the interrupted replacement.\n");
   batchesOf(plan.nodes, parallel).forEach((batch, i) => {
     print(`${i + 1}. replace ${batch.map(({ name }) => name).join(", ")}\n`);

@@ -10,7 +10,7 @@ import { CommandFailed } from "../../common/process";
 import type { Cluster } from "../../pulumi/cluster";
 import type { Config } from "../../pulumi/config";
 import type { StateResource } from "../../pulumi/state";
-import { type Wanted, wantedOf } from "../../pulumi/wanted";
+import { type Wanted, parseSettings } from "../../pulumi/wanted";
 
 /** The problems found in the account, or the reason why the account was not checked. */
 export interface AccountView {
@@ -21,19 +21,19 @@ export interface AccountView {
 }
 
 const REFRESH = "Run `pulumi up --refresh`";
-const NEW_ADDRESS =
+const NEW_IP_ADVICE =
   "Run `pulumi refresh --target '**:ReservedIp::*'`, then `pulumi up`, which creates a new reserved IP. Point your DNS records to the new address";
 
 /**
  * Returns an API client with the token of the DigitalOcean provider in Pulumi's state, if the state has
  * exactly one such provider.
  */
-function apiIn(state: readonly StateResource[]): Api | undefined {
+function apiWithStoredToken(state: readonly StateResource[]): Api | undefined {
   const [provider, second] = state.filter(({ type }) => type === "pulumi:providers:digitalocean");
   const config = Object.entries(provider?.inputs ?? {}).map(
     ([key, value]) => [`digitalocean:${key}`, { value, secret: true }] as const,
   );
-  const { token, endpoint } = wantedOf(Object.fromEntries(config));
+  const { token, endpoint } = parseSettings(Object.fromEntries(config));
   return token && provider && !second ? new Api(token, endpoint) : undefined;
 }
 
@@ -42,7 +42,7 @@ function apiIn(state: readonly StateResource[]): Api | undefined {
  * token in the state first, and then the token in the configuration. If neither works, `unasked` in its
  * result says why. Without a state, the function reports no problems.
  */
-export function accountOf(
+export function accountChecker(
   cluster: Cluster,
   state: readonly StateResource[],
   readConfig: () => Promise<Config>,
@@ -51,7 +51,7 @@ export function accountOf(
   return async () => {
     if (state.length === 0) return { findings: [] };
     // The configuration would have to be decrypted too, so it is read only if the last update's token does not work.
-    const apiFromState = settings ? undefined : apiIn(state);
+    const apiFromState = settings ? undefined : apiWithStoredToken(state);
     try {
       if (apiFromState) return await compareAccount(cluster, state, apiFromState);
     } catch (error) {
@@ -59,7 +59,7 @@ export function accountOf(
     }
 
     try {
-      const { token, endpoint } = await (settings ??= readConfig().then(wantedOf));
+      const { token, endpoint } = await (settings ??= readConfig().then(parseSettings));
       if (!token)
         return { findings: [], unasked: "there is no API token in the configuration or the environment" };
       return await compareAccount(cluster, state, new Api(token, endpoint));
@@ -169,8 +169,10 @@ async function reservedIpProblems(
       "reserved_ip",
     );
     if (!reservedIp)
-      return [{ about: ip, what: `the reserved IP ${ip} of ${node} was deleted`, todo: NEW_ADDRESS }];
-    if (String(reservedIp.droplet?.id) === dropletId || !droplets.has(dropletId)) return [];
+      return [{ about: ip, what: `the reserved IP ${ip} of ${node} was deleted`, todo: NEW_IP_ADVICE }];
+    const isStillAssigned = String(reservedIp.droplet?.id) === dropletId;
+    // A deleted droplet is reported separately.
+    if (isStillAssigned || !droplets.has(dropletId)) return [];
 
     const what = `the reserved IP ${ip} of ${node} leads to ${reservedIp.droplet?.name ?? "no droplet"}`;
     return [{ about: ip, what, todo: `${REFRESH} to assign the address back to ${node}` }];

@@ -21,7 +21,7 @@ export function inventoriesOf({ nodes }: Cluster, { hosts }: ClusterView): Inven
 }
 
 /** Returns the anonymous volumes that contain files, or an empty list if the manager could not report on the services. */
-export function anonymousOf(cluster: Cluster, inspection: ClusterView): AnonymousVolume[] {
+export function findAnonymousVolumes(cluster: Cluster, inspection: ClusterView): AnonymousVolume[] {
   const { swarm } = inspection;
   return "view" in swarm ? anonymousVolumes(swarm.view.data, inventoriesOf(cluster, inspection)) : [];
 }
@@ -32,7 +32,7 @@ export function anonymousVolumeProblems(cluster: Cluster, inspection: ClusterVie
 
   const { services } = inspection.swarm.view;
   const checkedServices = inspection.swarm.view.data.services;
-  const volumes = anonymousOf(cluster, inspection);
+  const volumes = findAnonymousVolumes(cluster, inspection);
 
   return volumes.flatMap(volume => {
     const { name, service, path, container } = volume;
@@ -43,10 +43,9 @@ export function anonymousVolumeProblems(cluster: Cluster, inspection: ClusterVie
     const nodes = [...new Set(atSamePath.map(({ hostname }) => nodeName(cluster.nodes, hostname)))];
     const id = name.slice(0, 12);
     const exportCommand = `\`digitalocean-swarm volumes export ${id} ${toFile(`${id}.tar`)}\``;
-    if (
-      !volume.isCurrent &&
-      checkedServices.find(candidate => candidate.name === service)?.namedPaths.includes(path)
-    )
+    const checkedService = checkedServices.find(candidate => candidate.name === service);
+    const isReplacedByNamedVolume = !volume.isCurrent && checkedService?.namedPaths.includes(path);
+    if (isReplacedByNamedVolume)
       return {
         about: service,
         what: `an earlier task of the service ${service} has left files at ${path} in an anonymous volume on ${nodes.join(", ")}, which the swarm deletes with that task`,

@@ -2,7 +2,7 @@
 import { ALLOW_ACCESS } from "../../../components/common/advice";
 import type { Problem } from "../../../components/common/problem";
 import type { NodeOutput } from "../../../components/nodes/node";
-import { hostnameOf, isShort, percentUsed } from "../../inspect/facts";
+import { hostnameOf, hasLessFreeThan, percentUsed } from "../../inspect/facts";
 import type { HostView } from "../../inspect/host";
 import type { ClusterView } from "../../inspect/inspect";
 import { partialRollbackProblems } from "../../inspect/releases";
@@ -60,8 +60,8 @@ export function diagnose(
     }),
     ...(swarm
       ? [
-          ...mixedUpManagers(cluster, swarm),
-          ...undeclaredNodes(cluster, swarm),
+          ...wrongHostnameProblems(cluster, swarm),
+          ...undeclaredNodeProblems(cluster, swarm),
           ...failedCheckProblems(swarm, inspection),
           ...killedProcessProblems(swarm, inspection),
           ...anonymousVolumeProblems(cluster, inspection),
@@ -206,7 +206,7 @@ function hostProblems(
       "Set `swarm.reconcile` to another value and deploy, which completes the node's setup or reports why it cannot",
     );
 
-  if (isShort(memory, MIN_FRACTION.memory))
+  if (hasLessFreeThan(memory, MIN_FRACTION.memory))
     addProblem(
       `the memory of ${nodeName} is ${percentUsed(memory)} full`,
       `Set memory limits on the services, or raise the pool's \`size\` and run \`digitalocean-swarm replace ${nodeName}\``,
@@ -226,7 +226,7 @@ function hostProblems(
 }
 
 /** Finds managers that the swarm lists with another node's hostname: https://github.com/moby/moby/issues/46167. */
-function mixedUpManagers({ nodes }: Cluster, swarm: SwarmView): Problem[] {
+function wrongHostnameProblems({ nodes }: Cluster, swarm: SwarmView): Problem[] {
   return nodes.flatMap(({ name, role, nodeId, hostname }) => {
     const listedHostname = swarm.nodes.find(({ ID }) => ID === nodeId)?.Description.Hostname;
     const other = nodes.find(node => node.hostname === listedHostname);
@@ -241,12 +241,13 @@ function mixedUpManagers({ nodes }: Cluster, swarm: SwarmView): Problem[] {
 }
 
 /** Finds swarm nodes that the Pulumi program does not declare. */
-function undeclaredNodes({ nodes }: Cluster, swarm: SwarmView): Problem[] {
+function undeclaredNodeProblems({ nodes }: Cluster, swarm: SwarmView): Problem[] {
   const declaredIds = new Set(nodes.map(({ nodeId }) => nodeId));
   return swarm.nodes
     .filter(({ ID }) => !declaredIds.has(ID))
     .map(node => {
       const about = hostnameOf(node);
+      // `holdsNode` marks the data that would be lost with the node.
       const dataNames = swarm.data.copies
         .filter(copy => copy.nodeId === node.ID && copy.holdsNode)
         .map(({ name }) => name);
@@ -256,7 +257,8 @@ function undeclaredNodes({ nodes }: Cluster, swarm: SwarmView): Problem[] {
           what: `${about} is no longer in the program, and has data: ${dataNames.join(", ")}`,
           todo: `Move the data, as in \`digitalocean-swarm volumes move ${dataNames[0]} NODE\`, then deploy`,
         };
-      if (node.Spec.Labels?.["digitalocean-swarm.node"] !== undefined)
+      const wasAddedByDeployment = node.Spec.Labels?.["digitalocean-swarm.node"] !== undefined;
+      if (wasAddedByDeployment)
         return {
           about,
           what: `${about} is in the swarm (${node.Status.State}), but not in the stack's outputs: a deployment has not finished`,

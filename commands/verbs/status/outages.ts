@@ -22,8 +22,10 @@ export function sshOutageProblems(
   );
   // Quote one host's error, preferably from a droplet that DigitalOcean reports as running.
   const first = errors.find(({ name }) => running?.includes(name)) ?? errors[0];
-  if (!first || errors.length < hosts.size) return undefined;
-  if (running?.length === 0 && findings.length > 0) return [];
+  const isAnyHostReachable = errors.length < hosts.size;
+  if (!first || isAnyHostReachable) return undefined;
+  const isExplainedByAccount = running?.length === 0 && findings.length > 0;
+  if (isExplainedByAccount) return [];
 
   const what = `this machine cannot connect to any node over SSH (${first.name}: ${first.error})`;
   return [
@@ -46,6 +48,7 @@ export function damagedStateProblems({ swarm, hosts }: ClusterView): Problem[] {
   return [...hosts].flatMap(([about, host]) => {
     const { LocalNodeState: state, Error: error = "" } =
       ("view" in host ? host.view.engine?.Swarm : undefined) ?? {};
+    // A full disk causes similar errors, and is reported separately.
     if (state !== "error" || !DAMAGED.test(error) || error.includes("no space left")) return [];
 
     return {

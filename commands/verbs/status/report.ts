@@ -4,19 +4,19 @@ import type { UrlStatus } from "../../../components/network/url-check";
 import type { NodeOutput } from "../../../components/nodes/node";
 import { bytesText, table } from "../../common/table";
 import type { Copy, FilesView } from "../../inspect/data";
-import { backupOf, liveTasks, percentUsed, span, stackOf, taskCounts } from "../../inspect/facts";
+import { lastBackupTime, liveTasks, percentUsed, span, stackOf, taskCounts } from "../../inspect/facts";
 import type { ClusterView } from "../../inspect/inspect";
 import { type Release, releaseLines } from "../../inspect/releases";
 import type { JobStatus, Raft, SwarmView } from "../../inspect/swarm";
 import { totalUsage, type Usage } from "../../inspect/usage";
 import type { Cluster } from "../../pulumi/cluster";
-import { type AnonymousVolume, withRealNames } from "../../remote/inventory";
+import { type AnonymousVolume, expandNameTemplates } from "../../remote/inventory";
 import { anonymousTable, dataTable } from "../volumes/list";
 import type { AccountView } from "./account";
-import { anonymousOf, diskUsageOf, inventoriesOf } from "./data";
+import { findAnonymousVolumes, diskUsageOf, inventoriesOf } from "./data";
 import { diagnose } from "./diagnose";
 import type { PortStatus, ReachabilityProblem } from "./ports";
-import { causesOfUrls, urlTable } from "./urls";
+import { urlProblems, urlTable } from "./urls";
 
 /** A node of the stack, with its observed state. A field is missing if its value could not be determined. */
 export interface NodeStatus extends Pick<NodeOutput, "name" | "role" | "pool" | "hostname" | "nodeId"> {
@@ -80,7 +80,7 @@ export interface StatusReport {
 }
 
 /** Combines the results of all inspections and probes into the report of `status`. */
-export function reportOn(
+export function buildReport(
   cluster: Cluster,
   inspection: ClusterView,
   now = new Date(),
@@ -92,22 +92,22 @@ export function reportOn(
   const nodes = cluster.nodes.map(node => nodeStatus(node, swarm, inspection));
   const findings = [
     ...diagnose(cluster, inspection, now, account),
-    ...causesOf({ ports, urls }).filter(({ mayBeMeant }) => !mayBeMeant),
+    ...reachabilityProblems({ ports, urls }).filter(({ mayBeMeant }) => !mayBeMeant),
   ];
 
   return {
     healthy: findings.length === 0,
     looked: swarm !== undefined || nodes.some(({ answers }) => answers),
     nodes,
-    services: swarm ? servicesOf(swarm, inspection) : [],
+    services: swarm ? serviceStatuses(swarm, inspection) : [],
     jobs: swarm?.jobs ?? [],
     ports,
     urls,
-    data: withRealNames(swarm?.data.copies ?? [], inventoriesOf(cluster, inspection)).map(copy => ({
+    data: expandNameTemplates(swarm?.data.copies ?? [], inventoriesOf(cluster, inspection)).map(copy => ({
       ...copy,
       disk: diskUsageOf(copy, nodes.find(({ nodeId }) => nodeId === copy.nodeId)?.name, inspection),
     })),
-    anonymous: anonymousOf(cluster, inspection),
+    anonymous: findAnonymousVolumes(cluster, inspection),
     files: swarm?.files ?? { warnings: [], unchecked: [] },
     placement: swarm?.placement ?? [],
     ...(swarm
@@ -115,8 +115,8 @@ export function reportOn(
           releases: swarm.releases,
           raft: swarm.raft,
           backsUp: swarm.backsUp,
-          backup: backupOf(swarm, "backup")?.toISOString(),
-          snapshots: backupOf(swarm, "snapshots")?.toISOString(),
+          backup: lastBackupTime(swarm, "backup")?.toISOString(),
+          snapshots: lastBackupTime(swarm, "snapshots")?.toISOString(),
         }
       : {}),
     findings,
@@ -124,12 +124,12 @@ export function reportOn(
   };
 }
 
-function causesOf({ ports, urls }: Pick<StatusReport, "ports" | "urls">): ReachabilityProblem[] {
-  return [...ports.flatMap(({ causes }) => causes), ...causesOfUrls(urls)];
+function reachabilityProblems({ ports, urls }: Pick<StatusReport, "ports" | "urls">): ReachabilityProblem[] {
+  return [...ports.flatMap(({ causes }) => causes), ...urlProblems(urls)];
 }
 
 /** Returns the task counts and the CPU and memory usage of each service that is not a job. */
-function servicesOf(swarm: SwarmView, { hosts }: ClusterView): ServiceStatus[] {
+function serviceStatuses(swarm: SwarmView, { hosts }: ClusterView): ServiceStatus[] {
   const usage = new Map([...hosts.values()].flatMap(host => ("view" in host ? [...host.view.usage] : [])));
   return swarm.services
     .filter(({ Spec }) => !swarm.jobs.some(({ name }) => name === Spec.Name))
@@ -175,7 +175,7 @@ function nodeStatus(
 }
 
 /** Formats the report as text: a summary, tables of the nodes and the services, and each problem with its fix. */
-export function textOf(report: StatusReport, now = new Date()): string {
+export function formatReport(report: StatusReport, now = new Date()): string {
   const { nodes, findings, files, placement } = report;
   const engines = [...new Set(nodes.flatMap(({ engine }) => engine ?? []))].sort();
   const runtimes = new Set(nodes.flatMap(({ containerd }) => (containerd ? [containerd] : [])));
@@ -190,7 +190,7 @@ export function textOf(report: StatusReport, now = new Date()): string {
     node.certificateEnds ? span(Date.parse(node.certificateEnds) - now.getTime()) : "",
   ]);
 
-  const notes = causesOf(report).filter(({ mayBeMeant }) => mayBeMeant);
+  const notes = reachabilityProblems(report).filter(({ mayBeMeant }) => mayBeMeant);
   const head = ["NODE", "ROLE", "STATE", "AVAILABILITY", "ENGINE", "DISK", "MEMORY", "CERTIFICATE"];
   return [
     summaryLine(report, now),

@@ -9,7 +9,7 @@ import type { Cluster } from "../../pulumi/cluster";
 import { clusterOf, componentOf } from "../../pulumi/current-cluster";
 import type { Stack } from "../../pulumi/state";
 
-const MORE_MEMORY = "Raise the service's memory limit or the node's `size`, or look for a leak";
+const MEMORY_ADVICE = "Raise the service's memory limit or the node's `size`, or look for a leak";
 
 /**
  * Returns the problems that the manager has found, except unavailable nodes. If a failed container ran out of
@@ -28,7 +28,7 @@ export function failedCheckProblems({ violations }: SwarmView, { hosts }: Cluste
       return {
         about,
         what: `${what}. A container ran out of memory on ${node}`,
-        todo: `${MORE_MEMORY}. ${todo}`,
+        todo: `${MEMORY_ADVICE}. ${todo}`,
       };
     });
 }
@@ -46,7 +46,7 @@ export function killedProcessProblems({ services, tasks }: SwarmView, { hosts }:
       .map(({ Spec: { Name } }) => ({
         about: Name,
         what: `the service ${Name} runs, but one of its processes ran out of memory on ${node} and was killed`,
-        todo: `${MORE_MEMORY}. \`digitalocean-swarm restart ${Name}\` replaces its tasks, which clears this problem`,
+        todo: `${MEMORY_ADVICE}. \`digitalocean-swarm restart ${Name}\` replaces its tasks, which clears this problem`,
       }));
   });
 }
@@ -67,9 +67,11 @@ export function missingStackProblems(
   { stacks = [] }: Cluster,
   { services, violations }: SwarmView,
 ): Problem[] {
+  const isAlreadyReported = (stack: string) => violations.some(({ about }) => about === stack);
+  const hasService = (stack: string) => services.some(service => stackOf(service) === stack);
+
   return stacks
-    .filter(stack => !violations.some(({ about }) => about === stack))
-    .filter(stack => !services.some(service => stackOf(service) === stack))
+    .filter(stack => !isAlreadyReported(stack) && !hasService(stack))
     .map(stack => ({
       about: stack,
       what: `the stack ${stack} is in Pulumi's state, but has no service in the swarm`,

@@ -7,9 +7,9 @@ import type { Source } from "../../pulumi/cli";
 import { readConfig } from "../../pulumi/config";
 import { readStack } from "../../pulumi/state";
 import { Ssh } from "../../remote/ssh";
-import { accountOf } from "./account";
+import { accountChecker } from "./account";
 import { checkPorts } from "./ports";
-import { reportOn, textOf } from "./report";
+import { buildReport, formatReport } from "./report";
 import { clusterWithStacks } from "./services";
 import { checkUrls } from "./urls";
 
@@ -20,7 +20,7 @@ const REDRAW_MS = 5000;
 export async function main(source: Source, options: Json & { readonly watch?: boolean }): Promise<void> {
   const stack = await readStack(source);
   const cluster = clusterWithStacks(stack);
-  const inspectAccount = accountOf(cluster, stack.state, () => readConfig(source));
+  const inspectAccount = accountChecker(cluster, stack.state, () => readConfig(source));
   await Ssh.within(cluster, async ssh => {
     ssh.advisesAccess = false;
     do {
@@ -35,10 +35,10 @@ export async function main(source: Source, options: Json & { readonly watch?: bo
         inspectAccount(),
       ]);
       const ports = await checkPorts(cluster, inspection);
-      const report = reportOn(cluster, inspection, new Date(), account, ports, await urls);
+      const report = buildReport(cluster, inspection, new Date(), account, ports, await urls);
       // Clear the screen only once the new report is ready, so that the previous report stays visible until then.
       if (options.watch && !options.json) print("\u001b[2J\u001b[H");
-      show(options, report, textOf);
+      show(options, report, formatReport);
       process.exitCode = report.healthy ? 0 : report.looked ? EXIT_PROBLEM : EXIT_ERROR;
       if (options.watch) await sleep(REDRAW_MS);
     } while (options.watch);

@@ -54,7 +54,7 @@ export function withAssetProblem(page: UrlStatus, assets: readonly AssetProblem[
  * Returns the problems found by the URL checks. Some are marked as possibly intentional: a DNS name may point to a CDN, or a
  * certificate may come from a private CA.
  */
-export function causesOfUrls(urls: readonly UrlStatus[]): ReachabilityProblem[] {
+export function urlProblems(urls: readonly UrlStatus[]): ReachabilityProblem[] {
   const reported = new Set<string>();
   return urls.flatMap(({ service, problems, certificateExpires }) => {
     const resolvesToCluster = problems.every(({ kind }) => kind !== "dns");

@@ -60,12 +60,12 @@ export function topologyOf({ nodes: declared }: Cluster, swarm: SwarmView): Topo
     const running = swarm.tasks.filter(
       ({ NodeID, Status }) => NodeID === node.ID && Status.State === "running",
     );
-    pools.set(pool, [...(pools.get(pool) ?? []), pictureOf(node, name, running, serviceNames)]);
+    pools.set(pool, [...(pools.get(pool) ?? []), nodePicture(node, name, running, serviceNames)]);
   }
 
   return {
     services: swarm.services
-      .map(service => serviceOf(service, swarm))
+      .map(service => servicePicture(service, swarm))
       .sort(
         (first, second) => second.ports.length - first.ports.length || (first.name < second.name ? -1 : 1),
       ),
@@ -77,7 +77,7 @@ export function topologyOf({ nodes: declared }: Cluster, swarm: SwarmView): Topo
  * Returns what the diagram shows of a node.
  * @param names - The services' names, by ID.
  */
-function pictureOf(
+function nodePicture(
   { Spec, Status, ManagerStatus, Description: { Resources } }: EngineNode,
   name: string,
   running: readonly EngineTask[],
@@ -105,18 +105,18 @@ function sizeOf(cpus: number, gib: number): string {
 }
 
 /** Returns what the diagram shows of a service. */
-function serviceOf(service: EngineService, swarm: SwarmView): ServicePicture {
+function servicePicture(service: EngineService, swarm: SwarmView): ServicePicture {
   const { Spec, Endpoint } = service;
   return {
     name: Spec.Name,
     stack: stackOf(service),
     image: imageName(Spec.TaskTemplate?.ContainerSpec?.Image ?? ""),
     ...taskCounts(service, swarm),
-    ports: (Endpoint?.Ports ?? []).map(portOf),
+    ports: (Endpoint?.Ports ?? []).map(formatPort),
   };
 }
 
-function portOf({ PublishedPort, TargetPort, Protocol }: EnginePort): string {
+function formatPort({ PublishedPort, TargetPort, Protocol }: EnginePort): string {
   return `${PublishedPort ?? TargetPort}/${Protocol}`;
 }
 

@@ -17,7 +17,7 @@ const TILE = 18;
 /** The colours of services, which are distinct on both white and black backgrounds. Red is reserved for problems. */
 const COLOURS = ["#2f81f7", "#1a9c8b", "#a371f7", "#d9822b", "#db61a2", "#8a9a1f", "#5b6ee1", "#a0745a"];
 const STATES: Readonly<Record<string, string>> = { ready: "#2da44e", drained: "#9a8a2a", paused: "#9a8a2a" };
-const WRONG = "#e5484d";
+const RED = "#e5484d";
 
 /** The CSS for light and dark mode. The browser picks one from the user's colour scheme preference. */
 const STYLE = `
@@ -48,7 +48,7 @@ export function svg(topology: Topology): string {
       ),
       ...section(
         "Nodes",
-        summaryOf(topology),
+        nodeCountText(topology),
         topology.pools.map(pool => panel(pool, columnWidth, colourOf)),
       ),
     ],
@@ -58,7 +58,7 @@ export function svg(topology: Topology): string {
   const height = content.height + 2 * MARGIN;
   return [
     `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 ${WIDTH} ${Math.ceil(height)}" width="${WIDTH}" role="img">`,
-    `<title>A Docker Swarm: ${escape(summaryOf(topology))}</title>`,
+    `<title>A Docker Swarm: ${escape(nodeCountText(topology))}</title>`,
     `<style>${STYLE}\n</style>`,
     rect([0, 0, WIDTH, height], 12, 'class="page"'),
     at(MARGIN, MARGIN, content.draw(content.height)),
@@ -67,7 +67,7 @@ export function svg(topology: Topology): string {
 }
 
 /** Counts the nodes, as in `3 managers, 1 worker`. */
-function summaryOf({ pools }: Topology): string {
+function nodeCountText({ pools }: Topology): string {
   const nodes = pools.flatMap(pool => pool.nodes);
   const managers = nodes.filter(({ role }) => role !== "").length;
   const plural = (count: number, what: string) => `${count} ${what}${count === 1 ? "" : "s"}`;
@@ -113,7 +113,7 @@ function serviceCard(
         ...pills,
         text([24, 46], name, { size: 14, width: right - 60, attributes: 'class="strong"' }),
         text([right, 46], count, {
-          attributes: `text-anchor="end" class="strong"${running < desired ? ` style="fill: ${WRONG}"` : ""}`,
+          attributes: `text-anchor="end" class="strong"${running < desired ? ` style="fill: ${RED}"` : ""}`,
         }),
         text([24, 63], stack ? `stack ${stack} · ${image}` : image, {
           size: 12,
@@ -160,7 +160,7 @@ function panel(
 
 /** Draws a node as a small square in the colour of its state. */
 function tile({ name, state }: NodePicture): Block {
-  const colour = STATES[state] ?? WRONG;
+  const colour = STATES[state] ?? RED;
   return {
     width: TILE,
     height: TILE,
@@ -201,7 +201,7 @@ function nodeCard(
         tasks.length === 0 ? "no tasks" : hiddenCount > 0 ? `and ${hiddenCount} more services` : "";
       return [
         rect([0, 0, width, height], 8, 'class="card"'),
-        `<circle cx="17" cy="19" r="5" fill="${STATES[state] ?? WRONG}"/>`,
+        `<circle cx="17" cy="19" r="5" fill="${STATES[state] ?? RED}"/>`,
         text([29, 23.5], name, { width: width - 41 - badgeWidth, attributes: 'class="strong"' }),
         ...(badgeWidth
           ? [

@@ -66,9 +66,9 @@ export async function exportData(
   };
 
   // No manager can stop the services of a node outside a working swarm, so pause its containers instead.
-  if (source && !(await isReady(session, source))) {
+  if (source && !(await isReadyInSwarm(session, source))) {
     const origin = new Disk(session, source);
-    const writers = await writersOn(origin, name);
+    const writers = await writingContainers(origin, name);
     report(
       `${origin.name} is not a ready node of the swarm, so ${requested} is read directly from that host's disk`,
     );
@@ -87,7 +87,7 @@ export async function exportData(
 }
 
 /** Returns whether the control endpoint leads to a working swarm in which a host is ready. */
-async function isReady({ ssh, report }: Session, hostname: string): Promise<boolean> {
+async function isReadyInSwarm({ ssh, report }: Session, hostname: string): Promise<boolean> {
   try {
     const { stdout } = await ssh.bash(
       CONTROL,
@@ -103,7 +103,7 @@ async function isReady({ ssh, report }: Session, hostname: string): Promise<bool
 }
 
 /** Returns the containers that write to a volume or path. @throws CommandFailed if the host has no such data to export. */
-async function writersOn(origin: Disk, name: string): Promise<string[]> {
+async function writingContainers(origin: Disk, name: string): Promise<string[]> {
   const { content, containers = [] } = (await origin.inspect([name], false))[name] ?? {};
   if (content === "missing")
     throw new CommandFailed(
@@ -142,7 +142,7 @@ export async function importData(
     const plan = await manager.response<{ to: string }>();
     const target = new Disk(session, plan.to);
     reportCompleted(session, (await manager.response<Pick<VolumeLock, "completed">>("go")).completed);
-    const stdout = Readable.from(completeTar(input), { objectMode: false });
+    const stdout = Readable.from(readCompleteTar(input), { objectMode: false });
     const from = { stdout, done: finished(stdout), kill: () => void input.destroy() };
     await transfer(from, target.start("receive", name), bytes =>
       report(`importing ${name} to ${target.name}: ${bytes}`),
@@ -158,7 +158,7 @@ export async function importData(
 }
 
 /** Yields the bytes of a tar archive, decompressed if it is gzipped. @throws CommandFailed if the archive is truncated. */
-async function* completeTar(input: Readable): AsyncGenerator<Buffer> {
+async function* readCompleteTar(input: Readable): AsyncGenerator<Buffer> {
   const chunks = input[Symbol.asyncIterator]() as NodeJS.AsyncIterator<Buffer, undefined>;
   const { value: first = Buffer.alloc(0) } = await chunks.next();
   const plain = first.subarray(0, GZIP.length).equals(GZIP) ? createGunzip() : new PassThrough();

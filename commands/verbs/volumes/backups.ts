@@ -103,7 +103,7 @@ export function listBackups(session: Session, names: readonly string[], prefix =
   return Manager.request(session, { action: "backups", names, prefix });
 }
 
-export const sizeOf = ({ size }: Backup): string => (size === 0 ? "empty" : bytesText(size));
+export const formatSize = ({ size }: Backup): string => (size === 0 ? "empty" : bytesText(size));
 
 /** Returns why a backup may have only a part of a job's output, or an empty text. */
 export function describeIncompleteJobs({ doubts = [] }: Backup): string {
@@ -112,7 +112,7 @@ export function describeIncompleteJobs({ doubts = [] }: Backup): string {
 }
 
 /** Returns the text of the column NOTE in the table of backups. */
-function noteOn(backup: Backup): string {
+function backupNote(backup: Backup): string {
   const incompleteJobs = describeIncompleteJobs(backup);
   const notes = [
     incompleteJobs && `${backup.isIncomplete ? "incomplete" : "possibly incomplete"}: ${incompleteJobs}`,
@@ -129,10 +129,10 @@ export function backupsText({ prefix, backups }: BackupList): string {
   const rows = backups.map(backup => [
     backup.name,
     backup.time,
-    sizeOf(backup),
+    formatSize(backup),
     backup.node,
     `${prefix}/${backup.repository}`,
-    noteOn(backup),
+    backupNote(backup),
   ]);
   return `${table(["DATA", "TIME", "SIZE", "NODE", "REPOSITORY", "NOTE"], rows)}\n`;
 }

@@ -1,7 +1,7 @@
 /** Decides which backup `volumes restore` uses, and what the user should know about that choice. */
 import { quote } from "../../../components/common/quote";
 import { CommandFailed } from "../../common/process";
-import { type Backup, type BackupList, describeIncompleteJobs, sizeOf } from "./backups";
+import { type Backup, type BackupList, describeIncompleteJobs, formatSize } from "./backups";
 
 const DAY_MS = 86_400_000;
 const DUMP_RECIPE = 'see "A large database" in docs/backups.md';
@@ -78,10 +78,15 @@ export function restoreCommand(
 }
 
 /**
- * Returns a value for `--at` that includes the given backup and, for each of `names`, the complete backup
- * that is closest in time.
+ * Returns the ISO time to pass to `volumes restore --at`, so that several volumes return to about the same
+ * moment. Finds each named volume's complete backup that is closest to the given backup. `--at` is an upper
+ * limit, so the result is the latest time among those backups and the given backup.
  */
-export function commonTime({ backups }: BackupList, { time }: Backup, names: readonly string[]): string {
+export function restoreCutoffTime(
+  { backups }: BackupList,
+  { time }: Backup,
+  names: readonly string[],
+): string {
   const distance = (backup: Backup) => Math.abs(Date.parse(backup.time) - Date.parse(time));
   const closest = names.flatMap(name =>
     backups
@@ -97,7 +102,11 @@ export function commonTime({ backups }: BackupList, { time }: Backup, names: rea
  * off later, the chosen backup may be incomplete, a newer but incomplete backup exists, or the data shrank by
  * more than half after an earlier backup.
  */
-export function warningsOn({ backups, off }: BackupList, chosen: Backup, options: RestoreOptions): string[] {
+export function backupWarnings(
+  { backups, off }: BackupList,
+  chosen: Backup,
+  options: RestoreOptions,
+): string[] {
   const { name, time, repository } = chosen;
   const history = backups.filter(backup => backup.repository === repository);
   const command = (backup: Backup) => restoreCommand([name], backup.time, options);
@@ -131,7 +140,7 @@ export function warningsOn({ backups, off }: BackupList, chosen: Backup, options
       .filter(backup => backup.isBeforeShrinking && backup.time < time)
       .map(
         backup =>
-          `${name} shrank by more than half after its backup of ${backup.time} (${sizeOf(backup)}). ${command(backup)} restores that backup`,
+          `${name} shrank by more than half after its backup of ${backup.time} (${formatSize(backup)}). ${command(backup)} restores that backup`,
       ),
   ];
 }
@@ -159,8 +168,9 @@ export function reasonToSkip(
   if (isSpare(name))
     return "it is a spare copy that an earlier restore has left. To restore this data, name the volume or path in the command";
 
-  const expected = missing.filter(other => !deleted.includes(other) && !isSpare(other));
-  const wasUnusedEarlier = lastBackupTime([name]) < lastBackupTime(expected) - DAY_MS;
+  // Data whose backups stopped over a day before the other data's backups was probably no longer in use.
+  const wantedData = missing.filter(other => !deleted.includes(other) && !isSpare(other));
+  const wasUnusedEarlier = lastBackupTime([name]) < lastBackupTime(wantedData) - DAY_MS;
   if (wasUnusedEarlier)
     return "its backups ended earlier than the backups of the other data. To restore this data, name the volume or path in the command";
   return undefined;

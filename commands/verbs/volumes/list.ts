@@ -8,7 +8,7 @@ import {
   type AnonymousVolume,
   anonymousVolumes,
   type Inventory,
-  withRealNames,
+  expandNameTemplates,
 } from "../../remote/inventory";
 import { Manager } from "../../remote/manager";
 import type { Session } from "../../remote/session";
@@ -36,8 +36,8 @@ export function inspectData(session: Session): Promise<DataView> {
  * Lists the volumes and paths that are recorded in node labels. Also queries the hosts for sizes and for anonymous volumes.
  */
 export async function listData(session: Session): Promise<DataList> {
-  const [view, inventories] = await Promise.all([inspectData(session), inventoriesOf(session)]);
-  const copies = withRealNames(view.copies, inventories);
+  const [view, inventories] = await Promise.all([inspectData(session), fetchInventories(session)]);
+  const copies = expandNameTemplates(view.copies, inventories);
   const anonymous = anonymousVolumes(view, inventories);
   const sizes = new Map<Copy | AnonymousVolume, number | string>();
   await eachOf([...inventories.keys()], AT_A_TIME, async hostname => {
@@ -63,7 +63,7 @@ export async function listData(session: Session): Promise<DataList> {
 }
 
 /** Returns the list of Docker volumes on each host that responds, keyed by hostname. */
-async function inventoriesOf(
+async function fetchInventories(
   session: Session,
   hostnames = hostsOf(session.cluster).map(({ hostname }) => hostname),
 ): Promise<Map<string, Inventory>> {
@@ -89,7 +89,7 @@ export async function findAnonymous(
 ): Promise<{ name: string; hostname: string } | undefined> {
   if (!ANONYMOUS.test(start)) return undefined;
 
-  const matches = [...(await inventoriesOf(session, from ? [from] : undefined))].flatMap(
+  const matches = [...(await fetchInventories(session, from ? [from] : undefined))].flatMap(
     ([hostname, { volumes }]) =>
       volumes
         .filter(name => /^[\da-f]{64}$/.test(name) && name.startsWith(start))
@@ -109,7 +109,7 @@ export function nodeName(nodes: Nodes, hostname: string): string {
   return nodes.find(node => node.hostname === hostname)?.name ?? hostname;
 }
 
-const STATES = { current: "", held: "being copied", old: "old copy", incomplete: "incomplete copy" };
+const STATE_NOTES = { current: "", held: "being copied", old: "old copy", incomplete: "incomplete copy" };
 
 /**
  * Formats volumes and paths as a table. The last argument defines the size column: its heading, and a function that returns
@@ -131,7 +131,7 @@ export function dataTable<Listed extends Copy>(
     copy.services.join(", "),
     copy.outlivesNode ? "yes" : "no",
     backupText(copy),
-    STATES[copy.state] || (copy.isPinned ? (copy.spare ?? copy.backup?.warning ?? "") : "not pinned"),
+    STATE_NOTES[copy.state] || (copy.isPinned ? (copy.spare ?? copy.backup?.warning ?? "") : "not pinned"),
   ]);
 
   const gone = missed.map(({ name, services }) => [

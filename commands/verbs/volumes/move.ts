@@ -61,7 +61,7 @@ export async function move(session: Session, name: string, to: string, from?: st
             );
           report(`${absent} was never created on ${origin.name}, so only its node label moves`);
         }
-        for (const copied of names) await copy(session, copied, origin, target);
+        for (const copied of names) await copyAndVerify(session, copied, origin, target);
       } catch (error) {
         throw new CommandFailed(
           `${messageOf(error)}\n${name} stays on ${origin.name}, and the stopped services start again on that node`,
@@ -69,15 +69,16 @@ export async function move(session: Session, name: string, to: string, from?: st
       }
 
       if (stopped.length > 0) report(`starting ${stopped.join(", ")}`);
-      const isDone = reportOutcome(session, await manager.response<Outcome>("done"), name, origin, target);
-      return isDone ? names.map(copied => ({ name: copied, disk: origin })) : [];
+      const outcome = await manager.response<Outcome>("done");
+      const mayRemoveOld = reportOutcome(session, outcome, name, origin, target);
+      return mayRemoveOld ? names.map(copied => ({ name: copied, disk: origin })) : [];
     },
   );
-  for (const copy of oldCopies) await removeCopy(session, copy.name, copy.disk);
+  for (const copy of oldCopies) await removeOldCopy(session, copy.name, copy.disk);
 }
 
 /** Copies a volume with its labels, or a path, to another node, and compares the checksums of both copies. */
-async function copy({ report }: Session, name: string, origin: Disk, target: Disk): Promise<void> {
+async function copyAndVerify({ report }: Session, name: string, origin: Disk, target: Disk): Promise<void> {
   const labels = Object.entries(
     (JSON.parse(await origin.run("labels", name)) ?? {}) as Record<string, string>,
   );
@@ -127,7 +128,7 @@ function reportOutcome(
  * After a move, removes the volume from the old node. A host path is not removed, because other programs on the host may use
  * it. Data that remains on the old node after a move does not prevent `pulumi up` from removing that node.
  */
-async function removeCopy(session: Session, name: string, disk: Disk): Promise<void> {
+async function removeOldCopy(session: Session, name: string, disk: Disk): Promise<void> {
   const { report } = session;
   if (name.startsWith("/")) {
     report(`the old ${name} stays on ${disk.name}: delete that folder when you no longer need it`);

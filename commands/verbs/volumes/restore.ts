@@ -6,18 +6,18 @@ import { hostsOf, nodeOf } from "../../pulumi/cluster";
 import { Disk } from "../../remote/disk";
 import { Manager } from "../../remote/manager";
 import type { Session } from "../../remote/session";
-import { type Backup, type BackupList, listBackups, sizeOf } from "./backups";
+import { type Backup, type BackupList, listBackups, formatSize } from "./backups";
 import {
   chooseBackup,
-  commonTime,
+  restoreCutoffTime,
   reasonToSkip,
   restoreCommand,
   type RestoreOptions,
-  warningsOn,
+  backupWarnings,
 } from "./choose-backup";
 import { type Contents, reportingContents } from "./contents";
 import { inspectData } from "./list";
-import { download, isInside, placesOf, planSwap, replaceData, type Swap, titleOf } from "./swap";
+import { download, isInside, namesByHostname, planSwap, replaceData, type Swap, backupTitle } from "./swap";
 
 /** A backup, the name that it is restored as, and the hostname of its node, if the user has chosen one. */
 interface Item {
@@ -34,7 +34,7 @@ interface Effects {
   readonly withPreStart: readonly string[];
 }
 
-const isCopyOf = (name: string) => (copy: Copy) =>
+const isLiveCopyOf = (name: string) => (copy: Copy) =>
   ["current", "held"].includes(copy.state) &&
   (copy.name === name || Object.values(copy.patterns ?? {}).some(pattern => new RegExp(pattern).test(name)));
 
@@ -79,7 +79,7 @@ export async function restoreMissing(session: Session, options: RestoreOptions):
   // Consider the data that a service is waiting for, that has a backup, or whose backups are turned off.
   const awaited = missed.map(({ name }) => name);
   const names = [...new Set([...awaited, ...list.backups.map(({ name }) => name), ...list.off])];
-  const missing = names.filter(name => awaited.includes(name) || !copies.some(isCopyOf(name)));
+  const missing = names.filter(name => awaited.includes(name) || !copies.some(isLiveCopyOf(name)));
   const errors = [...list.errors];
   const items: Item[] = [];
   if (list.backups.length === 0)
@@ -126,7 +126,7 @@ class Restore {
       // A service may wait for its own copy, while another node has data of the same name.
       const isAwaited = !item.to && missed.some(({ name }) => name === item.name);
       swaps.push(
-        ...(await this.swapFor(
+        ...(await this.planSwapFor(
           item,
           copies.filter(({ name }) => !isAwaited || name !== item.name),
         )),
@@ -137,16 +137,16 @@ class Restore {
     const effects = await Manager.request<Effects>(session, {
       action: "check-restore",
       names,
-      places: placesOf(swaps),
+      places: namesByHostname(swaps),
     });
     const warnings = [
-      ...items.flatMap(({ backup }) => warningsOn(list, backup, options)),
+      ...items.flatMap(({ backup }) => backupWarnings(list, backup, options)),
       ...(await this.mixedTimeWarnings(items, effects)),
     ];
     for (const warning of warnings) session.report(`warning: ${warning}`);
     for (const { name, disk, backup, kept } of swaps)
       session.report(
-        `This replaces ${name} on ${disk.name} with the backup of ${backup.time} (${sizeOf(backup)}), and restarts the services that use the data. The replaced files are kept as ${kept}.`,
+        `This replaces ${name} on ${disk.name} with the backup of ${backup.time} (${formatSize(backup)}), and restarts the services that use the data. The replaced files are kept as ${kept}.`,
       );
     if (swaps.length > 0 && !options.yes && !(await confirm()))
       throw new CommandFailed("nothing was restored");
@@ -157,7 +157,7 @@ class Restore {
       for (const { name } of swaps) contents.set(name, "is unchanged");
       for (const { name } of missing) contents.set(name, "is not restored");
       if (swaps.length > 0) await replaceData(session, swaps, options, contents);
-      await this.addMissing(
+      await this.restoreAbsentData(
         missing,
         missed.map(({ name }) => name),
         contents,
@@ -170,14 +170,14 @@ class Restore {
    * Plans the replacement of existing files, if a node has this volume or path, or a parent or child of the
    * path. Returns an empty list if there are no files to replace.
    */
-  private async swapFor({ backup, name, to }: Item, allCopies: readonly Copy[]): Promise<Swap[]> {
+  private async planSwapFor({ backup, name, to }: Item, allCopies: readonly Copy[]): Promise<Swap[]> {
     // Consider only the nodes that the Pulumi program declares, and only the node `to` if the user chose one.
     const hostnames = this.session.cluster.nodes.map(({ hostname }) => hostname);
     const copies = allCopies.filter(
       ({ hostname }) => hostnames.includes(hostname) && [hostname, ""].includes(to),
     );
     const hostsWithData = new Set<string>();
-    for (const { hostname } of copies.filter(isCopyOf(name)))
+    for (const { hostname } of copies.filter(isLiveCopyOf(name)))
       if ((await new Disk(this.session, hostname).inspect([name], false))[name]?.content !== "missing")
         hostsWithData.add(hostname);
     if (hostsWithData.size > 1)
@@ -207,7 +207,7 @@ class Restore {
     const newest = items.map(({ backup }) => backup).reduce((a, b) => (b.time > a.time ? b : a));
     // If all volumes of the services are restored, warn only if other backups are closer to each other in time.
     if (notRestored.length === 0) {
-      const time = commonTime(this.list, newest, names);
+      const time = restoreCutoffTime(this.list, newest, names);
       return time === newest.time || options.as !== undefined || newest.isIncomplete
         ? []
         : [`${restoreCommand(names, time, options)} selects backups that are closer in time`];
@@ -221,7 +221,7 @@ class Restore {
     const allNames = [...names, ...restorable];
     const advice =
       restorable.length > 0 && options.as === undefined
-        ? `. If all this data belongs together, run this instead: ${restoreCommand(allNames, commonTime(list, newest, allNames), options)}`
+        ? `. If all this data belongs together, run this instead: ${restoreCommand(allNames, restoreCutoffTime(list, newest, allNames), options)}`
         : "";
 
     return [
@@ -234,7 +234,7 @@ class Restore {
    * restored before its parent, so that no service sees the parent without it.
    * @param awaited - The data that a service waits for. The manager chooses the node for that data.
    */
-  private async addMissing(
+  private async restoreAbsentData(
     items: readonly Item[],
     awaited: readonly string[],
     contents: Contents,
@@ -245,6 +245,7 @@ class Restore {
     const depth = ({ name }: Item) => name.split("/").length;
     for (const item of [...items].sort((a, b) => depth(b) - depth(a))) {
       const { backup, name } = item;
+      // Prefer the user's node, then the node that got the former node's other data, then its namesake.
       const sameNamedHost = options.as
         ? undefined
         : session.cluster.nodes.find(node => node.name === backup.node)?.hostname;
@@ -253,14 +254,14 @@ class Restore {
       try {
         // Restoring a nested path has already created its parent, whose files must then be replaced.
         const hasNestedPath = items.some(other => isInside(other.name, name));
-        const swaps = hasNestedPath ? await this.swapFor(item, (await inspectData(session)).copies) : [];
+        const swaps = hasNestedPath ? await this.planSwapFor(item, (await inspectData(session)).copies) : [];
         if (swaps.length > 0) await replaceData(session, swaps, options, contents);
         else {
-          const partial = `may hold a part of ${titleOf(backup)}, which no service will use. Run the restore again`;
+          const partial = `may hold a part of ${backupTitle(backup)}, which no service will use. Run the restore again`;
           const hostname = await download(session, backup, name, to, options, () =>
             contents.set(name, partial),
           );
-          contents.set(name, `holds ${titleOf(backup)}`);
+          contents.set(name, `holds ${backupTitle(backup)}`);
           hostByFormerNode.set(backup.node, hostname);
           session.report(`${name} is on ${nodeOf(session.cluster, hostname).name}`);
         }

@@ -7,7 +7,7 @@ import type { Disk } from "../../remote/disk";
 import { Manager } from "../../remote/manager";
 import type { Origin, Places } from "../../remote/requests";
 import type { Session } from "../../remote/session";
-import { type Backup, sizeOf } from "./backups";
+import { type Backup, formatSize } from "./backups";
 import type { RestoreOptions } from "./choose-backup";
 import type { Contents } from "./contents";
 import { awaitStop, reportCompleted, type VolumeLock } from "./lock";
@@ -29,7 +29,7 @@ export interface Swap {
 export const isInside = (name: string, folder: string): boolean => name.startsWith(`${folder}/`);
 
 /** Groups the names of the volumes and paths to replace by hostname. */
-export function placesOf(swaps: readonly Swap[]): Places {
+export function namesByHostname(swaps: readonly Swap[]): Places {
   const places: Record<string, string[]> = {};
   for (const { disk, name } of swaps) (places[disk.hostname] ??= []).push(name);
   return places;
@@ -67,10 +67,10 @@ export async function planSwap(
   };
 }
 
-export const titleOf = ({ name, time }: Backup): string => `the backup of ${name} of ${time}`;
+export const backupTitle = ({ name, time }: Backup): string => `the backup of ${name} of ${time}`;
 
 function originOf(backup: Backup, name: string): Origin {
-  return { name, doubts: backup.doubts, spare: name === backup.name ? undefined : titleOf(backup) };
+  return { name, doubts: backup.doubts, spare: name === backup.name ? undefined : backupTitle(backup) };
 }
 
 /**
@@ -101,7 +101,7 @@ export function download(
     const node = nodeOf(session.cluster, (await manager.response<{ to: string }>()).to);
     onStart();
     reportCompleted(session, (await manager.response<Pick<VolumeLock, "completed">>("go")).completed);
-    session.report(`restoring ${backup.name} of ${backup.time} (${sizeOf(backup)})`);
+    session.report(`restoring ${backup.name} of ${backup.time} (${formatSize(backup)})`);
     await Manager.request(session, { action: "fetch", backup, name, prefix, without }, node.name).catch(
       (error: unknown) => {
         throw new CommandFailed(
@@ -135,14 +135,14 @@ export async function replaceData(
       swap.kept,
       swap.disk.hostname,
       { ...options, without: swap.inner },
-      () => setStage(contents, [swap], "downloading"),
+      () => describeStage(contents, [swap], "downloading"),
     );
-    setStage(contents, [swap], "downloaded");
+    describeStage(contents, [swap], "downloaded");
   }
 
-  await Manager.with(session, { action: "stop-for-swap", places: placesOf(swaps) }, async manager => {
+  await Manager.with(session, { action: "stop-for-swap", places: namesByHostname(swaps) }, async manager => {
     const locks = await manager.response<Record<string, VolumeLock>>();
-    for (const [disk, nodeSwaps] of byDisk(swaps)) {
+    for (const [disk, nodeSwaps] of groupByDisk(swaps)) {
       const lock = locks[disk.hostname];
       const names = nodeSwaps.flatMap(({ name, outer }) => [name, ...outer]);
       if (lock) await awaitStop(session, disk, names, lock);
@@ -161,7 +161,7 @@ export async function replaceData(
 }
 
 /** Groups the planned replacements of files by the node on whose disk they happen. */
-function byDisk(swaps: readonly Swap[]): [Disk, Swap[]][] {
+function groupByDisk(swaps: readonly Swap[]): [Disk, Swap[]][] {
   const disks = new Map(swaps.map(({ disk }) => [disk.hostname, disk]));
   return [...disks].map(([hostname, disk]) => [disk, swaps.filter(swap => swap.disk.hostname === hostname)]);
 }
@@ -172,14 +172,14 @@ function byDisk(swaps: readonly Swap[]): [Disk, Swap[]][] {
  */
 async function swapAll(session: Session, swaps: readonly Swap[], contents: Contents): Promise<void> {
   const exchange = async ([disk, nodeSwaps]: [Disk, Swap[]], result: Stage) => {
-    setStage(contents, nodeSwaps, "swapping");
+    describeStage(contents, nodeSwaps, "swapping");
     const pairs = nodeSwaps.map(({ name, kept, inner }) => ({ name, kept, inner }));
     await Manager.request(session, { action: "swap", swaps: pairs }, disk.name).catch((error: unknown) => {
       throw new CommandFailed(
         `the files on ${disk.name} may not have been swapped: ${messageOf(error)}\nRun the command again`,
       );
     });
-    setStage(contents, nodeSwaps, result);
+    describeStage(contents, nodeSwaps, result);
   };
 
   // First store descriptions of the volumes that stay true even if the exchange is interrupted.
@@ -187,12 +187,12 @@ async function swapAll(session: Session, swaps: readonly Swap[], contents: Conte
   const { formerDoubts } = await saveOrigins(
     session,
     swaps.flatMap(({ backup, name, kept }) => [
-      { ...originOf(backup, kept), spare: `either the former files of ${name}, or ${titleOf(backup)}` },
+      { ...originOf(backup, kept), spare: `either the former files of ${name}, or ${backupTitle(backup)}` },
       { ...originOf(backup, name), isPending: true },
     ]),
   );
 
-  const nodes = byDisk(swaps);
+  const nodes = groupByDisk(swaps);
   for (const [i, node] of nodes.entries())
     await exchange(node, "swapped").catch(async (error: unknown) => {
       for (const done of nodes.slice(0, i)) await exchange(done, "downloaded");
@@ -214,9 +214,9 @@ type Stage = "downloading" | "downloaded" | "swapping" | "swapped";
  * Updates the descriptions of each volume and its spare copy, which the user sees if the restore stops at
  * this stage.
  */
-function setStage(contents: Contents, swaps: readonly Swap[], stage: Stage): void {
+function describeStage(contents: Contents, swaps: readonly Swap[], stage: Stage): void {
   for (const swap of swaps) {
-    const backup = titleOf(swap.backup);
+    const backup = backupTitle(swap.backup);
     const deletion = `To delete it: ${removalCommand(swap)}`;
     const texts: Record<Stage, [string, string]> = {
       downloading: ["is unchanged", `may hold a part of ${backup}. ${deletion}`],
