@@ -40,7 +40,7 @@ test.each<[string, object, string]>([
   [
     "a restart policy",
     { deploy: { restart_policy: { condition: "none" } } },
-    "has failed, and is not started again",
+    "has failed, and will not be restarted",
   ],
 ])("a server that exits with 0 fails the deployment, whatever %s says", async (_, more, reason) => {
   const services = { web: { image: "web:1", command: "true", ports: ["80:80"], ...more } };

@@ -9,7 +9,7 @@ from urllib.parse import urlsplit
 from urllib.request import Request, urlopen
 
 from alerts import URL_FILE, URLS_CONFIG
-from alerts.problems import Problems, advance, alerted, at_once, failing_urls
+from alerts.problems import Problems, advance, alerted, failing_urls, immediate_alerts
 from alerts.stacks import (
     EMPTY_TAKEOVER,
     awaited_stacks,
@@ -74,7 +74,7 @@ def report(node: str, fetched_problems: Optional[Sequence[Violation]] = None) ->
     ]
 
     # Merge the findings with the stored problems. A problem causes an alert once it has lasted long enough.
-    awaited = at_once(swarm, awaited_stacks(swarm, stacks))
+    awaited = immediate_alerts(swarm, awaited_stacks(swarm, stacks))
     problems = {
         **advance(state.value, swarm, violations),
         **unverifiable_alerts(state.value, swarm, violations),
@@ -85,7 +85,8 @@ def report(node: str, fetched_problems: Optional[Sequence[Violation]] = None) ->
     is_empty = is_empty_takeover(swarm, stacks)
     old_alerts = alerted(state.value)
     alerts = alerted(problems)
-    if old_alerts and alerts.keys() - old_alerts.keys() - awaited.keys() and not is_empty:
+    new_alerts = alerts.keys() - old_alerts.keys() - awaited.keys()
+    if old_alerts and new_alerts and not is_empty:
         # The receiver notifies only when the state changes. `pulumi up` has reported an awaited stack.
         post(node, url, "This is not a recovery: another problem follows.")
     if alerts:
@@ -99,7 +100,7 @@ def report(node: str, fetched_problems: Optional[Sequence[Violation]] = None) ->
         url_state.write({**settings, "http_ports": sorted(urls.http_ports)})
     if not alerts and not is_empty:
         verdict = "No problem has lasted for three minutes yet." if problems else "Nothing is wrong."
-        post(node, url, f"{verdict}\n{coverage(swarm, urls.checked, starting, backups)}")
+        post(node, url, f"{verdict}\n{describe_coverage(swarm, urls.checked, starting, backups)}")
 
 
 def unverifiable_alerts(previous: Problems, swarm: Swarm, violations: Sequence[Violation]) -> Problems:
@@ -110,6 +111,7 @@ def unverifiable_alerts(previous: Problems, swarm: Swarm, violations: Sequence[V
         key: previous[key]
         for name, service in swarm.services.items()
         if (key := f"{Rule.LISTENING.value} {name}") in alerted(previous)
+        # The problem was not found again, but only because a task that needs the check was not observed.
         and name not in reported
         and may_listen(service)
         and not service.spec.has_health_check
@@ -117,14 +119,16 @@ def unverifiable_alerts(previous: Problems, swarm: Swarm, violations: Sequence[V
     }
 
 
-def coverage(swarm: Swarm, urls: Sequence[str], starting: set[str], backups: Sequence[BackupState]) -> str:
+def describe_coverage(
+    swarm: Swarm, urls: Sequence[str], starting: set[str], backups: Sequence[BackupState]
+) -> str:
     """Returns the sentences of a success report that list the checked URLs, services and backups."""
     services = [
         service.name for service in serving(swarm) if service.name not in starting and not service.spec.is_run
     ]
     times = [parse_time(backup.last) for backup in backups if backup.last]
     without_backup = [backup.target.name for backup in backups if not backup.last]
-    parts = [f"Checked {listed(urls, 'URL')} and {listed(services, 'service')}"]
+    parts = [f"Checked {count_and_list(urls, 'URL')} and {count_and_list(services, 'service')}"]
     parts += [f"Still being deployed: {', '.join(sorted(starting))}"] if starting else []
     if times:
         parts.append(f"The oldest volume backup is {(swarm.now - min(times)) / 3600:.1f} hours old")
@@ -133,7 +137,7 @@ def coverage(swarm: Swarm, urls: Sequence[str], starting: set[str], backups: Seq
     return f"{'. '.join(parts)}."
 
 
-def listed(names: Sequence[str], noun: str) -> str:
+def count_and_list(names: Sequence[str], noun: str) -> str:
     """Counts and lists the names, as in "2 services (api, web)"."""
     return (
         f"{len(names)} {noun}{'s' * (len(names) > 1)} ({', '.join(sorted(names))})" if names else f"no {noun}"

@@ -43,7 +43,7 @@ def advance(previous: Problems, swarm: Swarm, violations: Sequence[Violation]) -
     return problems
 
 
-def at_once(swarm: Swarm, violations: Sequence[Violation]) -> dict[str, TrackedProblem]:
+def immediate_alerts(swarm: Swarm, violations: Sequence[Violation]) -> dict[str, TrackedProblem]:
     """Returns the violations as problems that cause an alert without the usual delay."""
     return {
         key: TrackedProblem(text=problem["text"], wait=0, absent=0)

@@ -8,7 +8,7 @@ from collections.abc import Sequence
 
 from alerts import URLS_CONFIG
 from alerts.heartbeat import STATE, post, send_problems
-from alerts.problems import alerted, at_once
+from alerts.problems import alerted, immediate_alerts
 from alerts.stacks import EMPTY_TAKEOVER, expect_stack, expected_stacks, is_empty_takeover, missing_stacks
 from checks.swarm import lost_data
 from client.state import State, find_config
@@ -29,7 +29,7 @@ def main(
     is this manager's name, and `url` receives the reports. `declared` lists all stacks of the program, and
     `stacks` lists the deployed stacks. Published ports within `ranges` are checked as URLs of `address`."""
 
-    def add(name: str, values: Json) -> Json:
+    def merge_into_config(name: str, values: Json) -> Json:
         """Merges `values` into the state in the config `name`, and returns the new state."""
         state = State(name, find_config(name))
         state.write({**state.value, **values})
@@ -43,9 +43,11 @@ def main(
         expect_stack(node, swarm, stack)
 
     # A new swarm must not announce a recovery in the minutes that a problem usually has to last.
-    initial_problems = at_once(swarm, [*missing_stacks(swarm, expected_stacks(node)), *lost_data(swarm)])
-    problems = alerted(retry(node, lambda: add(STATE, initial_problems)))
-    retry(node, lambda: add(URLS_CONFIG, {"address": address, "ranges": ranges}))
+    initial_problems = immediate_alerts(
+        swarm, [*missing_stacks(swarm, expected_stacks(node)), *lost_data(swarm)]
+    )
+    problems = alerted(retry(node, lambda: merge_into_config(STATE, initial_problems)))
+    retry(node, lambda: merge_into_config(URLS_CONFIG, {"address": address, "ranges": ranges}))
     if problems:
         send_problems(node, url, problems.values())
     elif is_takeover:

@@ -38,7 +38,7 @@ class ExpectedStack:
     until: float = 0
 
 
-def name_of(stack: str) -> str:
+def config_name_of(stack: str) -> str:
     return f"expected-{stack}-stack"
 
 
@@ -54,7 +54,9 @@ def change_expected_stack(who: str, stack: str, change: Callable[[ExpectedStack]
     """Applies `change` to the config that says whether a stack should be running."""
 
     def attempt() -> None:
-        state = State(name_of(stack), find_config(name_of(stack)), {EXPECTED_STACK_LABEL: stack})
+        state = State(
+            config_name_of(stack), find_config(config_name_of(stack)), {EXPECTED_STACK_LABEL: stack}
+        )
         state.write(asdict(change(ExpectedStack(**state.value))))
 
     retry(who, attempt)
@@ -121,5 +123,5 @@ def missing_stacks(swarm: Swarm, stacks: Mapping[str, ExpectedStack]) -> Iterato
                 f"the stack {stack} is missing, or waits for its data",
                 "Run `pulumi up`, which deploys the stack or lists the missing data. If that changes"
                 f" nothing, change `{redeploy_setting(stack)}`. If no program declares the stack any more,"
-                f" run `docker config rm {name_of(stack)}` on a manager",
+                f" run `docker config rm {config_name_of(stack)}` on a manager",
             )

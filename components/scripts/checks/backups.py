@@ -67,7 +67,13 @@ def volume_backups(swarm: Swarm, may_cache: bool = False) -> list[BackupState]:
         owner, plan = cache.read(bucket, ["owner", "plan"])
         results = cache.read(bucket, [f"results/{target.key}" for target in targets])
         # Alerts save this request, and learn of a single lost repository from the next backup.
-        gone = targets if not owner else [] if may_cache else without_repository(bucket, targets, results)
+        gone = (
+            targets
+            if not owner
+            else []
+            if may_cache
+            else targets_with_lost_repository(bucket, targets, results)
+        )
     except BackupError as failure:
         return states + [BackupState(target, "unknown", error=str(failure)) for target in targets]
 
@@ -105,7 +111,9 @@ def volume_backups(swarm: Swarm, may_cache: bool = False) -> list[BackupState]:
     return states
 
 
-def without_repository(bucket: Bucket, targets: Sequence[Target], results: Sequence[Json]) -> list[Target]:
+def targets_with_lost_repository(
+    bucket: Bucket, targets: Sequence[Target], results: Sequence[Json]
+) -> list[Target]:
     """Returns the volumes that have had a good backup, but whose restic repository is no longer in the
     bucket. A volume name with a template has no repository, and is skipped."""
     saved = [

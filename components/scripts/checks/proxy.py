@@ -93,10 +93,11 @@ class Proxy:
         test token, the first response has bypassed the middlewares."""
         first = responses[0]
         last = responses[-1]
-        if "traefik" not in last.headers.get("Via", "") or (
-            route.token and CHECK_HEADER not in first.headers
-        ):
+        is_routed = "traefik" in last.headers.get("Via", "")
+        lacks_test_route = route.token and CHECK_HEADER not in first.headers
+        if not is_routed or lacks_test_route:
             return RouteProblem.NO_ROUTE
+        # This header identifies the service that has responded, or the fallback for an unavailable service.
         if last.headers.get(ID_HEADER) == UNAVAILABLE_ID:
             return RouteProblem.NO_ROUTE
         if last.headers.get(ID_HEADER, "") not in (route.ids or ("",)):

@@ -33,7 +33,7 @@ def violations(swarm: Swarm, services: Sequence[Service]) -> list[Violation]:
     checks = (
         scaled_to_zero,
         missing_tasks,
-        restart_policy,
+        unsafe_restart_policy,
         skipped_pre_start,
         misplaced_tasks,
         several_owners,
@@ -56,6 +56,7 @@ def scaled_to_zero(swarm: Swarm, service: Service) -> Iterator[Violation]:
     scale = service.spec.label(SCALE_LABEL)
     if spec.replicas:
         return
+    # STOPPED means that a deployment has scaled the service to 0 in order to release its volumes.
     if scale == Scale.STOPPED.value and swarm.active_tasks(service):
         yield Violation(
             Rule.HANDED_OVER,
@@ -69,7 +70,7 @@ def scaled_to_zero(swarm: Swarm, service: Service) -> Iterator[Violation]:
             Rule.HANDED_OVER,
             spec.name,
             f"{title_of(service)} has no task, as a deployment has passed its data to another service",
-            f"If {spec.name} is still needed, {redeploy(spec.stack)}. Otherwise remove it:"
+            f"If {spec.name} is still needed, {how_to_redeploy(spec.stack)}. Otherwise remove it:"
             f" `docker service rm {spec.name}`",
         )
     elif not scale and spec.label(OWNER_LABEL) and service.lifecycle is Lifecycle.SERVER:
@@ -103,7 +104,7 @@ def missing_tasks(swarm: Swarm, service: Service) -> Iterator[Violation]:
     failures = crash_loop(swarm, service)
     if not lacks_tasks(swarm, service):
         if failures:
-            yield repeated_exits(swarm, service, failures)
+            yield crash_loop_violation(swarm, service, failures)
         return
 
     running, desired = task_counts(swarm, service)
@@ -113,17 +114,17 @@ def missing_tasks(swarm: Swarm, service: Service) -> Iterator[Violation]:
 
     fix = f"`docker service ps --no-trunc {spec.name}` on a manager shows the details"
     if service.stopped_replicas and spec.label(OWNER_LABEL):
-        fix = f"The swarm does not start it again. To start it, {redeploy(spec.stack)}"
+        fix = f"The swarm does not start it again. To start it, {how_to_redeploy(spec.stack)}"
 
     what = f"{title_of(service)} runs {running} of {desired} tasks"
     if failures and failures[-1].has_container:
-        yield replace(repeated_exits(swarm, service, failures), rule=Rule.RUNNING)
+        yield replace(crash_loop_violation(swarm, service, failures), rule=Rule.RUNNING)
     else:
         failed = [task.container_id for task in service.tasks if task.error][-1:]
         yield Violation(Rule.RUNNING, spec.name, f"{what}: {why}" if why else what, fix, containers=failed)
 
 
-def repeated_exits(swarm: Swarm, service: Service, failures: Sequence[Task]) -> Violation:
+def crash_loop_violation(swarm: Swarm, service: Service, failures: Sequence[Task]) -> Violation:
     """Describes a service's crash loop. `failures` are the failed tasks, oldest first."""
     running, desired = task_counts(swarm, service)
     clean_exit = "it is a server, and exits with status 0"
@@ -153,17 +154,18 @@ def removed_services(swarm: Swarm) -> Iterator[Violation]:
     for stack, names in sorted(expected.items()):
         for name in sorted(names - swarm.services.keys()):
             fix = (
-                f"To create it again, {redeploy(stack)}. If the service is a one-off that failed, a rollback"
-                " has removed it. In that case, fix the one-off first, because it will run again"
+                f"To create it again, {how_to_redeploy(stack)}. If the service is a one-off that failed,"
+                " a rollback has removed it. In that case, fix the one-off first, because"
+                " it will run again"
             )
             yield Violation(Rule.REMOVED, name, f"the service {name} of the stack {stack} is gone", fix)
 
 
-def restart_policy(_: Swarm, service: Service) -> Iterator[Violation]:
+def unsafe_restart_policy(_: Swarm, service: Service) -> Iterator[Violation]:
     """Reports a server whose restart policy can leave it stopped, unless the user chose that policy."""
     spec = service.spec
-    is_chosen = spec.label(EXPLICIT_RESTART_LABEL) or not spec.label(OWNER_LABEL)
-    if service.lifecycle is not Lifecycle.SERVER or spec.template.always_restarts or is_chosen:
+    is_chosen_by_user = spec.label(EXPLICIT_RESTART_LABEL) or not spec.label(OWNER_LABEL)
+    if service.lifecycle is not Lifecycle.SERVER or spec.template.always_restarts or is_chosen_by_user:
         return
     if spec.replicas and not service.stopped_replicas:
         yield Violation(
@@ -192,26 +194,31 @@ def misplaced_tasks(swarm: Swarm, service: Service) -> Iterator[Violation]:
     if spec.mode.is_global or not task_nodes:
         return
 
-    for name in sorted((spec.mounted if spec.may_have_data else frozenset()) | spec.in_memory):
+    # If the service is labelled as disposable, only its tmpfs volumes are checked.
+    persistent_volumes = spec.mounted if spec.may_have_data else frozenset()
+    for name in sorted(persistent_volumes | spec.in_memory):
         # A name with a template, such as `{{.Task.Slot}}`, stands for several volumes.
         if "{{" in name:
             continue
-        sources = sources_of(swarm, service, name)
-        elsewhere = [node for node in task_nodes if node not in sources]
-        if name in spec.data and (len(task_nodes) > 1 or (len(sources) > 1 and not is_path(name))):
-            yield several_copies(service, name, list(dict.fromkeys([*task_nodes, *sources])))
-        elif sources and elsewhere:
+        volume_nodes = nodes_with_volume(swarm, service, name)
+        wrong_nodes = [node for node in task_nodes if node not in volume_nodes]
+        is_written_by_service = name in spec.data
+        # The same host path may exist on several nodes without being a copy.
+        has_several_copies = len(task_nodes) > 1 or (len(volume_nodes) > 1 and not is_path(name))
+        if is_written_by_service and has_several_copies:
+            yield several_copies_violation(service, name, list(dict.fromkeys([*task_nodes, *volume_nodes])))
+        elif volume_nodes and wrong_nodes:
             yield Violation(
                 Rule.CO_LOCATION,
                 spec.name,
-                f"{title_of(service)} runs on {titles(elsewhere)}, but {name} is on {titles(sources)}."
+                f"{title_of(service)} runs on {titles(wrong_nodes)}, but {name} is on {titles(volume_nodes)}."
                 " The service sees another copy, which may be empty",
-                how_to_co_locate(swarm, service, name, sources[0]),
+                how_to_co_locate(swarm, service, name, volume_nodes[0]),
                 name,
             )
 
 
-def sources_of(swarm: Swarm, service: Service, name: str) -> Sequence[Node]:
+def nodes_with_volume(swarm: Swarm, service: Service, name: str) -> Sequence[Node]:
     """Returns the nodes on which the service should find the volume `name`. For a volume on disk, those are
     the nodes where it was written. For a volume in memory, they are the nodes that are labelled with it, or
     else the node of the first of several services that share it."""
@@ -221,7 +228,7 @@ def sources_of(swarm: Swarm, service: Service, name: str) -> Sequence[Node]:
     return swarm.nodes_written(name)
 
 
-def several_copies(service: Service, name: str, nodes: Sequence[Node]) -> Violation:
+def several_copies_violation(service: Service, name: str, nodes: Sequence[Node]) -> Violation:
     """Describes the problem that each of `nodes` has a separate copy of the volume `name`."""
     return Violation(
         Rule.ONE_COPY,
@@ -235,12 +242,13 @@ def several_copies(service: Service, name: str, nodes: Sequence[Node]) -> Violat
 def how_to_co_locate(swarm: Swarm, service: Service, name: str, node: Node) -> str:
     """Returns advice on moving a service to `node`, which has the service's volume `name`."""
     spec = service.spec
+    # These volumes of the service have been written on a node other than `node`.
     others = [other for other in sorted(spec.mounted) if swarm.nodes_written(other) not in ([], [node])]
     if others and others != [name]:
         return (
             f"Move the service's volumes to one node:"
             f" `digitalocean-swarm volumes move {shlex.quote(others[0])}"
-            f" {node.hostname}`, then {redeploy(spec.stack)}"
+            f" {node.hostname}`, then {how_to_redeploy(spec.stack)}"
         )
     if not node.meets(spec.user_constraints) or spec.should_be_spread:
         return (
@@ -248,7 +256,7 @@ def how_to_co_locate(swarm: Swarm, service: Service, name: str, node: Node) -> s
             f" {IF_A_CACHE}"
         )
     if spec.label(OWNER_LABEL) and not is_path(name):
-        return f"A deployment moves the service to that node: {redeploy(spec.stack)}"
+        return f"A deployment moves the service to that node: {how_to_redeploy(spec.stack)}"
     return f"Give the service the constraint `node.hostname=={node.hostname}`. {IF_A_CACHE}"
 
 
@@ -272,5 +280,5 @@ def title_of(service: Service) -> str:
     return f"the service {service.name}{f' of the stack {stack}' if stack else ''}"
 
 
-def redeploy(stack: str) -> str:
+def how_to_redeploy(stack: str) -> str:
     return f"give `{redeploy_setting(stack)}` another value, and run `pulumi up`"

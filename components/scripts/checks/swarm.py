@@ -19,7 +19,7 @@ from model.swarm import Swarm, titles
 from shared.service_labels import COPYING_LABEL
 
 # The ingress network is reported if more than this fraction of its addresses is in use.
-MOST_ADDRESSES = 0.8
+MAX_USED_FRACTION = 0.8
 
 
 def check_swarm(swarm: Swarm, quorum: Quorum, backups: Sequence[BackupState] = ()) -> list[Violation]:
@@ -29,10 +29,10 @@ def check_swarm(swarm: Swarm, quorum: Quorum, backups: Sequence[BackupState] = (
         *(Violation(Rule.QUORUM, "swarm", what, REMOVE_VOTER) for what in quorum.removed_voters),
         *overdue_backups(swarm),
         *failed_volume_backups(backups),
-        *ingress_addresses(swarm),
+        *ingress_address_shortage(swarm),
         *lost_data(swarm),
         *lost_images(swarm),
-        *data_in_use(swarm),
+        *temporary_volume_states(swarm),
         *violations(
             swarm, [service for _, service in sorted(swarm.services.items()) if not service.spec.is_run]
         ),
@@ -58,7 +58,7 @@ def unavailable_nodes(swarm: Swarm) -> Iterator[Violation]:
             yield Violation(Rule.NODE, name, what, fix, node_id=node.id)
 
 
-def ingress_addresses(swarm: Swarm) -> Iterator[Violation]:
+def ingress_address_shortage(swarm: Swarm) -> Iterator[Violation]:
     """Reports an ingress network that is running out of addresses, for which Docker shows no error. Each node
     uses an address, and so does each service with a port in the routing mesh, and each of its tasks."""
     ingress = swarm.networks.get("ingress")
@@ -71,7 +71,7 @@ def ingress_addresses(swarm: Swarm) -> Iterator[Violation]:
     used = len(swarm.nodes) + sum(1 + task_counts(swarm, service)[1] for service in published)
     # The network address, the gateway and the broadcast address cannot be used.
     fraction = used / (ipaddress.ip_network(ingress.subnets[0], strict=False).num_addresses - 3)
-    if fraction > MOST_ADDRESSES:
+    if fraction > MAX_USED_FRACTION:
         yield Violation(
             Rule.ADDRESSES,
             "swarm",
@@ -105,7 +105,7 @@ def lost_data(swarm: Swarm) -> Iterator[Violation]:
         yield Violation(Rule.DATA, name, what, fix)
 
 
-def data_in_use(swarm: Swarm) -> Iterator[Violation]:
+def temporary_volume_states(swarm: Swarm) -> Iterator[Violation]:
     """Reports two states of a volume that should be temporary: its services are stopped while it is copied,
     or it is listed in `deleteData` while a service writes to it."""
     for node in swarm.nodes:

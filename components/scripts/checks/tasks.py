@@ -47,7 +47,7 @@ def silent_servers(swarm: Swarm, services: Iterable[Service]) -> Iterator[Violat
             if task.id in listening[service.id] or swarm.now - task.state_since > WARM_UP_SECONDS
         )
         if task := next((task for task in warmed_up if task.is_running and is_silent(task)), None):
-            what = f"{title_of(service)} no longer listens on any port, in {name_of(service, task)}"
+            what = f"{title_of(service)} no longer listens on any port, in {task_title(service, task)}"
             fix = f"{logs_or_restart(service.name)}. {IF_ON_PURPOSE}"
             yield Violation(Rule.LISTENING, service.name, what, fix)
 
@@ -65,13 +65,13 @@ def probes_on(swarm: Swarm, node_id: str) -> list[Probe]:
     return [
         probe_for(service, route, task)
         for service in swarm.services.values()
-        for route in compared_routes(service)
+        for route in comparable_routes(service)
         for task in service.tasks
         if task.is_running and task.node_id == node_id
     ]
 
 
-def compared_routes(service: Service) -> list[Route]:
+def comparable_routes(service: Service) -> list[Route]:
     """Returns the routes on which the responses of a service's replicas can be compared."""
     routes = routes_of(service.spec) if len(service.live_tasks) > 1 else []
     return [route for route in routes if not route.allows_5xx and port_of(service.spec, route.url) > 0]
@@ -85,17 +85,18 @@ def broken_tasks(service: Service, statuses: Statuses) -> list[Violation]:
     """Reports a service if some of its tasks, but not all, respond to a route with a server error. `statuses`
     has the HTTP status of each test request, by node ID and request key."""
     running = [task for task in service.tasks if task.is_running]
-    for route in compared_routes(service):
+    for route in comparable_routes(service):
         codes = [statuses.get(task.node_id, {}).get(probe_for(service, route, task).key) for task in running]
         broken = [task for task, status in zip(running, codes) if status and status >= 500]
         # If all fail, the check of the URL says enough, or they need a middleware of the proxy.
-        if 0 < len(broken) < len(codes) - codes.count(None):
-            tasks = " and ".join(name_of(service, task) for task in broken)
+        tested_count = len(codes) - codes.count(None)
+        if 0 < len(broken) < tested_count:
+            tasks = " and ".join(task_title(service, task) for task in broken)
             what = f"https://{route.url} gets a server error from {tasks}, out of {len(running)} tasks"
             return [Violation(Rule.REPLICA, service.name, what, logs_or_restart(service.name))]
     return []
 
 
-def name_of(service: Service, task: Task) -> str:
+def task_title(service: Service, task: Task) -> str:
     """Returns the name that `docker service ps` and `logs` show."""
     return f"the task {service.name}.{task.replica}"

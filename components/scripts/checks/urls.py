@@ -83,7 +83,7 @@ class UrlCheck:
             if page.first.status:
                 self.http_ports.add(route.key)
             fails = route.key in self.http_ports and page.fails(route.allows_5xx, url in self.pages)
-            return failure(url, page.symptom, route.service) if fails else None
+            return url_violation(url, page.symptom, route.service) if fails else None
 
         if route.key not in self.http_ports:
             attempt()
@@ -99,8 +99,9 @@ class UrlCheck:
         count = 0
         for count, result in enumerate(samples(attempt, MORE_SAMPLES), 1):
             failures += filter(None, [result])
-            is_certain = len(failures) >= (1 if self.failing.get(url) else 2)
-            if is_certain or (count == SAMPLES and not failures and url not in self.failing):
+            has_enough_failures = len(failures) >= (1 if self.failing.get(url) else 2)
+            is_working = count == SAMPLES and not failures and url not in self.failing
+            if has_enough_failures or is_working:
                 break
 
         # A slow URL has no time for a second failure.
@@ -144,7 +145,7 @@ def visitor_at(host: str, port: int, seconds: int, headers: Mapping[str, str]) -
     return Visitor(connect, headers)
 
 
-def failure(url: str, what: str, service: str) -> Violation:
+def url_violation(url: str, what: str, service: str) -> Violation:
     return Violation(Rule.URL, url, f"{url} {what}", logs_or_restart(service))
 
 
@@ -157,15 +158,15 @@ def route_failure(proxy: Proxy, route: Route, had_page: bool) -> Optional[Violat
     problem = proxy.problem_in(route, [page.first]) if page.first.status else None
     what = f"responds with {page.first.status}"
     if problem is RouteProblem.BAD_GATEWAY:
-        return failure(
+        return url_violation(
             url, f"{what}, which usually means that {service} does not reach its backend", "BACKEND"
         )
     if problem:
-        return failure(url, f"{what}, and does not reach {service}", service)
+        return url_violation(url, f"{what}, and does not reach {service}", service)
     if is_proxy_error(page.last) and not route.allows_5xx:
         fix = f"{PROXY_ERROR}: `digitalocean-swarm logs {proxy.spec.name}` may show why"
         return Violation(Rule.URL, url, f"{url} {page.symptom}", fix)
-    return failure(url, page.symptom, service) if page.fails(route.allows_5xx, had_page) else None
+    return url_violation(url, page.symptom, service) if page.fails(route.allows_5xx, had_page) else None
 
 
 def certificate_problems(proxy: Proxy, host: str, now: float, responds: bool) -> Iterator[Violation]:

@@ -136,9 +136,8 @@ def on_same_host(url: str, reference: str) -> Optional[str]:
         origins = [
             (part.scheme, part.port or (443 if part.scheme == "https" else 80)) for part in (base, target)
         ]
-        if target.hostname == base.hostname and (
-            origins[0] == origins[1] or origins == [("https", 443), ("http", 80)]
-        ):
+        is_http_link_on_https = origins == [("https", 443), ("http", 80)]
+        if target.hostname == base.hostname and (origins[0] == origins[1] or is_http_link_on_https):
             return target._replace(scheme=base.scheme, netloc=base.netloc).geturl()
     return None
 

@@ -21,7 +21,7 @@ from deploy.apply.aliases import remove_aliases
 from deploy.apply.client import StackClient
 from deploy.apply.data_labels import pin_running_services, save_data_labels
 from deploy.apply.extra_replica import remove_extra_replicas
-from deploy.apply.jobs import job_refusals, with_logins
+from deploy.apply.jobs import job_refusals, store_job_logins
 from deploy.apply.locks import DeploymentLock, SwarmLock, claim, claims_of_others, placement_lock
 from deploy.apply.readiness import add_readiness_checks
 from deploy.apply.recovery import find_templated, track_mounts
@@ -88,8 +88,8 @@ def main() -> None:
         plan = with_health_checks(plan, swarm, images)
         fallback = lock.inherited or specs_of(swarm.services_of(request.name))
         plan = add_readiness_checks(client, swarm, plan, lambda: lock.hand_over_if_requested(fallback))
-        show(client, swarm, facts, plan, images)
-        plan = with_logins(client, plan, swarm.created_at)
+        print_plan(client, swarm, facts, plan, images)
+        plan = store_job_logins(client, plan, swarm.created_at)
         # The services may take that long, and then their URLs.
         seconds = 2 * request.seconds + plan.extra_seconds
         with deploying(console.who, swarm, request.name, plan.services, seconds):
@@ -214,7 +214,7 @@ class Preparation:
         save_data_labels(inventory, plan.data_labels)
 
 
-def without_backup(plan: Plan) -> list[str]:
+def new_volumes_without_backup(plan: Plan) -> list[str]:
     """Returns the names of the new volumes and host paths that neither backups nor snapshots cover. Volumes
     in memory are left out."""
     if has_volume_backups():
@@ -226,7 +226,7 @@ def without_backup(plan: Plan) -> list[str]:
     )
 
 
-def show(
+def print_plan(
     client: StackClient, swarm: Swarm, facts: Facts, plan: Plan, images: Mapping[str, ImageConfig]
 ) -> None:
     """Prints the plan, with its notes and warnings."""
@@ -234,7 +234,7 @@ def show(
     for line in summarize(plan, swarm):
         console.say(f"plan: {line}")
 
-    if names := without_backup(plan):
+    if names := new_volumes_without_backup(plan):
         console.say(
             f"note: no backup is set up for {', '.join(names)}: see `volumeBackups` in docs/backups.md"
         )

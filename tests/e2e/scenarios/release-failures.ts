@@ -44,7 +44,7 @@ async function namesEachReason(stack: DirectStack): Promise<void> {
   );
   await fails(
     script("exit 3", { restart: "no" }),
-    /has failed, and is not started again: task: non-zero exit \(3\)/,
+    /has failed, and will not be restarted: task: non-zero exit \(3\)/,
   );
   await fails(
     script("exit 3", { deploy: { ...QUICKLY, mode: "replicated-job" } }),

@@ -100,5 +100,5 @@ async function waitsForMonitor(stack: DirectStack): Promise<void> {
     restart: "no",
     deploy: { update_config: { monitor: "30s" } },
   });
-  assert.match(await stack.fails({ services: { late } }), /_late has failed, and is not started again/);
+  assert.match(await stack.fails({ services: { late } }), /_late has failed, and will not be restarted/);
 }

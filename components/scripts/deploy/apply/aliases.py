@@ -33,7 +33,7 @@ def remove_aliases(client: StackClient, swarm: Swarm, removals: Sequence[AliasRe
             f"plan: restart {name} without the alias {aliases}, because two stacks use that alias"
         )
         service = swarm.services[name]
-        errors = update(client, swarm, service, service_removals)
+        errors = restart_without_aliases(client, swarm, service, service_removals)
         if not errors:
             continue
         restore_service(client.who, service.spec)
@@ -43,7 +43,7 @@ def remove_aliases(client: StackClient, swarm: Swarm, removals: Sequence[AliasRe
         client.console.warn(f"{text}: {errors[0]}")
 
 
-def update(
+def restart_without_aliases(
     client: StackClient, swarm: Swarm, service: Service, removals: Sequence[AliasRemoval]
 ) -> list[str]:
     """Updates a service to remove its aliases, and returns the errors. If the service was already failing,
@@ -59,13 +59,13 @@ def update(
     monitor.watch([plan])
     timeout = seconds + extra_seconds(swarm, {name: plan}, [])
 
-    def has_lost_old_tasks() -> bool:
+    def have_old_tasks_stopped() -> bool:
         latest = monitor.services.get(name)
         return not latest or old_tasks.isdisjoint(task.id for task in monitor.swarm.active_tasks(latest))
 
     def poll() -> bool:
         monitor.pause_and_poll()
-        return has_lost_old_tasks()
+        return have_old_tasks_stopped()
 
     if was_failing:
         is_done = wait_until(client.who, timeout, f"the tasks of {name} to stop", poll)

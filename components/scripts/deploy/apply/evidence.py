@@ -109,10 +109,12 @@ def how_to_investigate(console: Console, swarm: Swarm, log: TaskLog) -> str:
     otherwise look at the container's files."""
     name = log.spec.name
     service = swarm.services.get(name)
-    may_explain = log.has_error or (bool(log.lines) and (log.task.has_exited or not console.knows_secrets))
-    if may_explain and service:
+    log_may_explain_failure = log.has_error or (
+        bool(log.lines) and (log.task.has_exited or not console.knows_secrets)
+    )
+    if log_may_explain_failure and service:
         return with_command("For the whole log, run:", f"digitalocean-swarm logs {name} --tail all")
-    if may_explain:
+    if log_may_explain_failure:
         return "Fix the error that this log shows, and deploy again."
 
     if not service:

@@ -98,7 +98,7 @@ class ExtraReplica:
 
         # The extra task is not running, so make sure that the swarm removes that task and not a healthy task.
         if 0 < running <= replicas < service.spec.replicas:
-            self.unschedule(swarm, service)
+            self.evict_extra_task(swarm, service)
         update_service(self.who, self.name, without_extra_replica)
 
         def has_stopped() -> bool:
@@ -115,7 +115,7 @@ class ExtraReplica:
         if not wait_until(self.who, seconds, f"the surplus task of {self.name} to stop", has_stopped):
             raise SpreadError("the surplus task has not stopped in time")
 
-    def unschedule(self, swarm: Swarm, service: Service) -> None:
+    def evict_extra_task(self, swarm: Swarm, service: Service) -> None:
         """Restricts the service's placement, so that an unhealthy extra task loses its node. When the swarm
         scales down, it first removes a task without a node. It would otherwise keep the extra task, which is
         alone on its node, and remove a healthy task. The healthy tasks keep running, because their nodes
@@ -143,7 +143,7 @@ def remove_extra_replicas(console: Console, swarm: Swarm) -> None:
             continue
         console.say(f"removes the extra replica of {name} that an interrupted deployment has left")
         try:
-            save_files(console, swarm, service)
+            archive_container_files(console, swarm, service)
             ExtraReplica(console, name).remove()
         except (EngineError, SpreadError) as error:
             console.warn(
@@ -152,7 +152,7 @@ def remove_extra_replicas(console: Console, swarm: Swarm) -> None:
             )
 
 
-def save_files(console: Console, swarm: Swarm, service: Service) -> None:
+def archive_container_files(console: Console, swarm: Swarm, service: Service) -> None:
     """Archives what the containers have written since the interruption, as scaling down deletes some."""
     scans = scan_nodes(scan_targets_of(swarm, [service]), scan_and_save, ARCHIVE_SECONDS)
     warnings, errors = describe_archives(scans)

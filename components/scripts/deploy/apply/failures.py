@@ -103,13 +103,13 @@ class FailureDetector:
             # if every pending service is in `early`.
             is_late = self.is_late and (name not in early or len(early) == len(pending))
             # The replacement of a crashed task gets its time once, because its own exit would end the wait.
-            is_late = is_late and not self.monitor.outliving_seconds(name)
-            reason = self.reason(name) or (self.timeout(name) if is_late else None)
+            is_late = is_late and not self.monitor.replacement_stable_seconds(name)
+            reason = self.permanent_failure_reason(name) or (self.timeout_reason(name) if is_late else None)
             if reason:
                 failures.append(ServiceFailure(name, reason))
         return failures
 
-    def timeout(self, name: str) -> Reason:
+    def timeout_reason(self, name: str) -> Reason:
         is_one_off = self.monitor.watched[name].lifecycle is Lifecycle.ONE_OFF
         return Reason.STILL_RUNNING if is_one_off and self.monitor.is_active(name) else Reason.TIMEOUT
 
@@ -128,7 +128,7 @@ class FailureDetector:
                 if self.monitor.is_clean_exit_of_worker(name, task):
                     # Its next task may find more to do.
                     self.blame.setdefault(task.id, Blame.UNCERTAIN)
-                elif task.id not in self.blame and self.is_certain(name, task, pending, early):
+                elif task.id not in self.blame and self.is_certainly_at_fault(name, task, pending, early):
                     self.blame[task.id] = Blame.CERTAIN
             if Blame.CERTAIN in map(self.blame.get, watched[name].exits):
                 continue
@@ -144,7 +144,9 @@ class FailureDetector:
             for task_id in watched[name].exits:
                 self.blame.setdefault(task_id, blame)
 
-    def is_certain(self, name: str, task: Task, pending: Sequence[str], early: Collection[str]) -> bool:
+    def is_certainly_at_fault(
+        self, name: str, task: Task, pending: Sequence[str], early: Collection[str]
+    ) -> bool:
         """Returns whether an updated service is certainly at fault for a task's crash, because every service
         that the task may need was ready. `name` is the task's service. `pending` names the services that are
         not healthy yet, and `early` names the pending services that may need a service that is not deployed
@@ -155,6 +157,7 @@ class FailureDetector:
         is_update = plan.action is Action.RESTART and watched.lifecycle is not Lifecycle.ONE_OFF
         if not (has_crashed and is_update) or plan.may_need is None:
             return False
+        # A possible dependency has not been deployed yet.
         if name in early and not plan.may_need <= self.monitor.watched.keys():
             return False
         return not plan.may_need & self.services_not_ready_yet(name, pending)
@@ -163,6 +166,7 @@ class FailureDetector:
         """Returns whether the public service `name` has been crashing for too long to keep waiting for its
         possible dependencies. `starting` names the services that are still starting."""
         watched = self.monitor.watched[name]
+        # Visitors see no outage if the service is not public, or if its old task keeps serving.
         if name not in self.monitor.sites or watched.spec.starts_first:
             return False
         # nginx exits while the name of its backend does not resolve, and the site is down anyway.
@@ -170,14 +174,13 @@ class FailureDetector:
             return False
 
         times = [task.state_since for task in watched.exits.values()]
+        crashing_seconds = max(times) - min(times)
         if watched.plan.has_changing_dependency:
-            return max(times) - min(times) >= DEPENDENCY_SECONDS
+            return crashing_seconds >= DEPENDENCY_SECONDS
 
         # After the swarm's own rollback, another attempt would be a second outage.
         is_rolled_back = watched.spec.update_config.get("FailureAction") == "rollback"
-        return watched.plan.action.changes_tasks and (
-            is_rolled_back or max(times) - min(times) >= OUTAGE_SECONDS
-        )
+        return watched.plan.action.changes_tasks and (is_rolled_back or crashing_seconds >= OUTAGE_SECONDS)
 
     def is_stopped_backend(self, name: str, front: ServicePlan) -> bool:
         """Returns whether `front` may forward requests to the service `name`, and that service's update stops
@@ -226,7 +229,7 @@ class FailureDetector:
 
         for service in services:
             for task in stuck[service.name]:
-                node_may_return = any(not node.is_ready for node in self.nodes_for(service))
+                node_may_return = any(not node.is_ready for node in self.eligible_nodes(service))
                 if (
                     may_free_room
                     or node_may_return
@@ -235,11 +238,11 @@ class FailureDetector:
                 ):
                     self.stuck_since[task.id] = time.monotonic()
 
-    def nodes_for(self, service: Service) -> Sequence[Node]:
+    def eligible_nodes(self, service: Service) -> Sequence[Node]:
         fitting = self.monitor.swarm.fitting(service.spec.template.constraints)
         return [node for node in fitting if node.availability is Availability.ACTIVE]
 
-    def reason(self, name: str) -> Optional[Reason]:
+    def permanent_failure_reason(self, name: str) -> Optional[Reason]:
         """Returns why a service has failed permanently; None if it may still become healthy."""
         service = self.monitor.services[name]
         watched = self.monitor.watched[name]
@@ -256,25 +259,28 @@ class FailureDetector:
             return Reason.UPDATE_FAILED
         if self.is_rejected(service, exits):
             return Reason.REJECTED
-        if most_of_one_replica([task for task in exits if self.counts(task)]) >= MOST_EXITS:
+        if (
+            most_of_one_replica([task for task in exits if self.counts_towards_crash_loop(task)])
+            >= MOST_EXITS
+        ):
             return Reason.CRASH_LOOP
-        if self.is_given_up(service, exits):
+        if self.has_stopped_restarting(service, exits):
             return Reason.NOT_RESTARTED
         if (problem := self.monitor.port_problem(name)) and problem.is_permanent:
             return Reason.WRONG_ADDRESS
-        return Reason.NO_NODE if any(map(self.is_stuck, service.replicas)) else None
+        return Reason.NO_NODE if any(map(self.has_waited_too_long_for_node, service.replicas)) else None
 
-    def counts(self, task: Task) -> bool:
+    def counts_towards_crash_loop(self, task: Task) -> bool:
         """Returns whether a task's exit counts towards a crash loop."""
         return self.blame[task.id] is not Blame.EXCUSED and not task.lacks_a_path
 
-    def is_given_up(self, service: Service, exits: Sequence[Task]) -> bool:
+    def has_stopped_restarting(self, service: Service, exits: Sequence[Task]) -> bool:
         """Returns whether the swarm has stopped restarting a replica. This includes tasks that a drain has
         shut down, which are not in `exits`."""
         stopped = [task for task in service.stopped_replicas if service.is_current(task)]
         return any(task in exits or task.state is State.SHUTDOWN for task in stopped)
 
-    def is_stuck(self, task: Task) -> bool:
+    def has_waited_too_long_for_node(self, task: Task) -> bool:
         return task.has_no_node and time.monotonic() - self.stuck_since[task.id] >= NO_NODE_SECONDS
 
     def is_rejected(self, service: Service, exits: Sequence[Task]) -> bool:
@@ -284,7 +290,7 @@ class FailureDetector:
         rejected = [task for task in exits if task.state is State.REJECTED]
         if most_of_one_replica(rejected) < MOST_REJECTIONS:
             return False
-        untried = {node.id for node in self.nodes_for(service)} - {task.node_id for task in rejected}
+        untried = {node.id for node in self.eligible_nodes(service)} - {task.node_id for task in rejected}
         return not (untried and all(task.lacks_a_path for task in rejected))
 
     def may_resume(self, name: str, pending: Sequence[str], early: Collection[str]) -> bool:

@@ -14,7 +14,7 @@ from shared.engine import EngineError
 from shared.progress import wait_until
 
 
-def release_for(
+def free_volumes_and_ports(
     client: StackClient,
     monitor: Monitor,
     takers: Sequence[ServiceSpec],
@@ -32,22 +32,24 @@ def release_for(
 
     for name, service in monitor.services.items():
         final_spec = final.get(name)
-        lost_ports = (ports & port_names(service.spec)) - port_names(final_spec)
+        ports_to_free = (ports & port_names(service.spec)) - port_names(final_spec)
         # Mounts that are labelled as disposable may be shared, so the service is not stopped to release them.
         data_to_release[name] = (
             data - (final_spec.mounted if final_spec else frozenset()) - service.spec.disposable
         )
         if name in replaced and may_overlap_new_task(service.spec, replaced[name]):
             data_to_release[name] |= service.spec.data & replaced[name].data
-        lost_data = service.spec.data & written_by(monitor, name) & data_to_release[name]
-        if service.lifecycle is not Lifecycle.ONE_OFF and (lost_ports or lost_data):
-            client.console.say(f"takes {', '.join(sorted(lost_ports | lost_data))} from {name}")
+        volumes_to_free = service.spec.data & volumes_written_by(monitor, name) & data_to_release[name]
+        if service.lifecycle is not Lifecycle.ONE_OFF and (ports_to_free or volumes_to_free):
+            client.console.say(f"takes {', '.join(sorted(ports_to_free | volumes_to_free))} from {name}")
             update_service(
                 client.who,
                 name,
-                lambda spec: (spec.stopped(Scale.STOPPED) if lost_data else spec).without_ports(lost_ports),
+                lambda spec: (spec.stopped(Scale.STOPPED) if volumes_to_free else spec).without_ports(
+                    ports_to_free
+                ),
             )
-            unpublished[name] = lost_ports
+            unpublished[name] = ports_to_free
 
     def wait(what: str, is_released: Callable[[], bool]) -> bool:
         """Polls until `is_released` is true. Returns False after a timeout."""
@@ -59,7 +61,7 @@ def release_for(
         return is_released() or bool(wait_until(client.who, seconds, what, poll))
 
     def are_volumes_released() -> bool:
-        return not any(written_by(monitor, name) & names for name, names in data_to_release.items())
+        return not any(volumes_written_by(monitor, name) & names for name, names in data_to_release.items())
 
     def are_ports_released() -> bool:
         return not any(allocated_ports(monitor, name) & names for name, names in unpublished.items())
@@ -78,7 +80,7 @@ def release_for(
         )
 
 
-def written_by(monitor: Monitor, name: str) -> frozenset[str]:
+def volumes_written_by(monitor: Monitor, name: str) -> frozenset[str]:
     """Returns the volumes and paths that a service's running containers write to. Those containers may have
     an older spec than the service."""
     tasks = monitor.swarm.active_tasks(monitor.services[name]) if name in monitor.services else []

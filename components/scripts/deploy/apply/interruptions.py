@@ -13,7 +13,7 @@ from model.service import Lifecycle, Service
 NO_COMMAND = ["/dev/null/pull"]
 
 
-def starting_after_a_stop(plan: Plan, services: Mapping[str, Service]) -> Iterator[str]:
+def services_with_downtime(plan: Plan, services: Mapping[str, Service]) -> Iterator[str]:
     """Yields the names of the services whose new tasks start only after a running task has stopped serving.
     In any other update, the old task keeps serving if the pull fails."""
     yield from (source.service for source in plan.copies)
@@ -40,12 +40,12 @@ def starting_after_a_stop(plan: Plan, services: Mapping[str, Service]) -> Iterat
                 yield from changing.keys() & {name, successor.name}
 
 
-def require_images(
+def pull_before_stopping(
     client: StackClient, monitor: Monitor, plan: Plan, before_poll: Callable[[], None]
 ) -> list[str]:
     """Pulls the images of the services whose old tasks stop first, and returns an error for each failed pull.
     An unchanged image is pulled too, because the new task may start on another node."""
-    specs = [plan.services[name].spec for name in sorted(set(starting_after_a_stop(plan, monitor.services)))]
+    specs = [plan.services[name].spec for name in sorted(set(services_with_downtime(plan, monitor.services)))]
     running = {(task.template.image, task.node_id): task for task in monitor.tasks() if task.is_running}
     earlier_pulls = {**plan.pulls, **running}
     unchecked = [

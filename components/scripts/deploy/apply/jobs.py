@@ -37,7 +37,7 @@ def job_refusals(plan: Plan) -> list[str]:
     return refusals
 
 
-def with_logins(client: StackClient, plan: Plan, salt: str) -> Plan:
+def store_job_logins(client: StackClient, plan: Plan, salt: str) -> Plan:
     """Stores each job's registry login in a config, and names that config in a label of the job. Returns the
     plan with those labels. `salt` goes into the hash in the config's name."""
     stack = client.request.name

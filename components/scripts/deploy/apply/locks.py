@@ -23,9 +23,9 @@ from shared.progress import wait_until
 
 # The file in which a deployment lists the volumes, network aliases and Traefik names that it has reserved.
 # The list is valid only while the stack's deployment holds a lock on the file.
-CLAIMS = "claims"
+CLAIMS_FILE = "claims"
 # The file in which a deployment finds why it is asked to hand over.
-REASON = Path("takeover-reason")
+TAKEOVER_REASON_FILE = Path("takeover-reason")
 TAKEN_OVER = "a later deployment of this stack has taken over"
 
 Specs = Mapping[str, ServiceSpec]
@@ -52,28 +52,33 @@ class DeploymentLock:
         # can take over. That is safe: Pulumi runs one `up` per stack at a time, so the earlier `up` must have
         # been interrupted. Unlike a file, a pipe keeps the secrets in the specs off the disk.
         # If the deployment's script was killed, `rollback` has only the release records.
-        self.pipe = Path(f"takeover-{hashlib.sha256(repr(owner.split('::')[:2]).encode()).hexdigest()[:12]}")
+        self.takeover_pipe = Path(
+            f"takeover-{hashlib.sha256(repr(owner.split('::')[:2]).encode()).hexdigest()[:12]}"
+        )
         # After a takeover: the specs that the earlier deployment would have restored in a rollback.
         self.inherited: Optional[Specs] = None
         folder = os.open(".", os.O_RDONLY)
         if not try_lock(folder):
-            self.take_over(folder, seconds)
+            self.take_lock_from_running_deployment(folder, seconds)
 
-    def take_over(self, folder: int, seconds: int) -> None:
+    def take_lock_from_running_deployment(self, folder: int, seconds: int) -> None:
         """Tells the running deployment to exit, and waits for its lock on the file descriptor `folder`.
         Stores the specs that the deployment sends for a rollback in `inherited`."""
+        # A timeout of 0 means that the caller must not interrupt a running deployment.
         if not seconds:
             self.console.fail("the stack is being changed. Try again when that has finished")
 
         self.console.say("takes over from an earlier deployment")
-        self.pipe.unlink(missing_ok=True)
-        REASON.write_text(self.reason, encoding="utf-8")
-        os.mkfifo(self.pipe, 0o600)
-        return_to_user(self.pipe, REASON)
-        reader = os.open(self.pipe, os.O_RDONLY | os.O_NONBLOCK)
+        # The running deployment polls for this named pipe. Once the pipe has a reader, that deployment
+        # writes its specs to the pipe, and exits with the text of the reason file as its error.
+        self.takeover_pipe.unlink(missing_ok=True)
+        TAKEOVER_REASON_FILE.write_text(self.reason, encoding="utf-8")
+        os.mkfifo(self.takeover_pipe, 0o600)
+        return_to_user(self.takeover_pipe, TAKEOVER_REASON_FILE)
+        reader = os.open(self.takeover_pipe, os.O_RDONLY | os.O_NONBLOCK)
         received = bytearray()
 
-        def is_free() -> bool:
+        def try_lock_and_receive() -> bool:
             """Tries to take the lock, and reads what the earlier deployment has sent so far."""
             has_lock = try_lock(folder)
             with suppress(BlockingIOError):
@@ -81,13 +86,17 @@ class DeploymentLock:
                     received.extend(part)
             return has_lock
 
-        has_lock = wait_until(self.console.who, seconds, "the earlier deployment to hand over", is_free)
-        self.pipe.unlink(missing_ok=True)
-        REASON.unlink(missing_ok=True)
+        has_lock = wait_until(
+            self.console.who, seconds, "the earlier deployment to hand over", try_lock_and_receive
+        )
+        self.takeover_pipe.unlink(missing_ok=True)
+        TAKEOVER_REASON_FILE.unlink(missing_ok=True)
         os.close(reader)
         if not has_lock:
             self.console.fail("another deployment of this stack has not ended; try again later")
-        if received.endswith(b"\n"):
+        # The specs are one line of JSON, which is cut short if the sender was killed.
+        is_complete = received.endswith(b"\n")
+        if is_complete:
             self.inherited = {
                 name: ServiceSpec(service["Spec"]) for name, service in json.loads(received).items()
             }
@@ -96,7 +105,7 @@ class DeploymentLock:
         """If a later deployment is waiting to take over, sends it the specs to restore in a rollback, and
         exits."""
         try:
-            writer = os.open(self.pipe, os.O_WRONLY | os.O_NONBLOCK)
+            writer = os.open(self.takeover_pipe, os.O_WRONLY | os.O_NONBLOCK)
         except OSError:
             # No deployment is waiting: the pipe does not exist, or its reader was killed.
             return
@@ -104,7 +113,9 @@ class DeploymentLock:
         os.set_blocking(writer, True)
         with open(writer, "w", encoding="utf-8") as pipe:
             print(json.dumps({name: {"Spec": spec.body} for name, spec in fallback.items()}), file=pipe)
-        self.console.fail(REASON.read_text(encoding="utf-8") if REASON.exists() else TAKEN_OVER)
+        self.console.fail(
+            TAKEOVER_REASON_FILE.read_text(encoding="utf-8") if TAKEOVER_REASON_FILE.exists() else TAKEN_OVER
+        )
 
 
 @contextmanager
@@ -128,16 +139,16 @@ class SwarmLock:
         self.console = console
         self.seconds = seconds
         self.file = os.open("../.deploying", os.O_RDONLY | os.O_CREAT, 0o600)
-        self.take(fcntl.LOCK_SH)
+        self.acquire(fcntl.LOCK_SH)
 
     @contextmanager
     def alone(self) -> Iterator[None]:
         """Holds the lock exclusively, so that no other deployment runs."""
-        self.take(fcntl.LOCK_EX)
+        self.acquire(fcntl.LOCK_EX)
         yield
-        self.take(fcntl.LOCK_SH)
+        self.acquire(fcntl.LOCK_SH)
 
-    def take(self, kind: int) -> None:
+    def acquire(self, kind: int) -> None:
         """Waits for the lock in the mode `kind`, which is LOCK_SH or LOCK_EX."""
         # Release the shared lock first. Otherwise two deployments that both want the exclusive lock would
         # deadlock.
@@ -153,7 +164,7 @@ def claim(volumes: Iterable[str], visible_names: Iterable[VisibleNames]) -> None
     """Reserves this stack's volumes, network aliases and Traefik names by writing them to a file that
     concurrent deployments read. The swarm's service specs do not show these names while the stack's services
     have not been created yet or are still stopping."""
-    file = os.open(CLAIMS, os.O_WRONLY | os.O_CREAT | os.O_TRUNC, 0o600)
+    file = os.open(CLAIMS_FILE, os.O_WRONLY | os.O_CREAT | os.O_TRUNC, 0o600)
     fcntl.flock(file, fcntl.LOCK_EX)
     with open(file, "w", encoding="utf-8", closefd=False) as stream:
         json.dump({"volumes": list(volumes), "exposures": list(map(asdict, visible_names))}, stream)
@@ -164,10 +175,11 @@ def claims_of_others() -> tuple[Mapping[str, str], Sequence[VisibleNames]]:
     reserved aliases and Traefik names. The caller must hold the placement lock, as for `claim`."""
     volumes: dict[str, str] = {}
     visible_names: list[VisibleNames] = []
-    for path in Path("..").glob(f"*/{CLAIMS}"):
+    for path in Path("..").glob(f"*/{CLAIMS_FILE}"):
         # The file disappears if its stack is being removed at the same time.
         with suppress(FileNotFoundError), path.open(encoding="utf-8") as file:
-            if not try_lock(file.fileno()):
+            is_deployment_running = not try_lock(file.fileno())
+            if is_deployment_running:
                 claimed = json.load(file)
                 volumes.update(dict.fromkeys(claimed["volumes"], path.parent.name))
                 visible_names += [VisibleNames(**fields) for fields in claimed["exposures"]]

@@ -241,10 +241,15 @@ class Monitor:
             spec = new.spec if new else plan.spec
 
             # If the container settings are unchanged, old tasks look like new tasks until the update begins.
-            is_same = old is not None and old.spec.template.container == spec.template.container
-            delay = BEGIN_SECONDS if plan.action.changes_tasks and is_same and not plan.is_forced else 0
+            has_same_container = old is not None and old.spec.template.container == spec.template.container
+            delay = (
+                BEGIN_SECONDS
+                if plan.action.changes_tasks and has_same_container and not plan.is_forced
+                else 0
+            )
             lifecycle = Lifecycle.SERVER if plan.must_listen else plan.lifecycle
             self.watched[plan.name] = Watched(plan, spec, lifecycle, time.monotonic() + delay)
+            # The result of a run that an earlier deployment started counts for this deployment.
             if new and plan.action is Action.AWAIT_EARLIER_RUN:
                 self.earlier_exits -= {task.id for task in new.stopped_replicas}
         self.observe()
@@ -263,7 +268,7 @@ class Monitor:
         if is_updated and self.only_restarts_itself(name):
             return Health.HEALTHY
         if not service.is_started(lifecycle) or (
-            watched and (watched.is_initializing or self.has_old_tasks(service, watched))
+            watched and (watched.is_initializing or self.may_still_replace_tasks(service, watched))
         ):
             return Health.STARTING
         if self.stopping(service.tasks) or self.port_problem(name):
@@ -279,7 +284,7 @@ class Monitor:
         has_changed = name in self.watched and self.watched[name].plan.has_changed
         return self.ports.problem_of(name) if has_changed else None
 
-    def has_old_tasks(self, service: Service, watched: Watched) -> bool:
+    def may_still_replace_tasks(self, service: Service, watched: Watched) -> bool:
         """Returns whether the swarm may still replace some of the service's tasks, although they appear to be
         up to date. That is the case if the update may not have begun, the spec is not the deployed spec, a
         task is on the wrong node, or the update has not reached a task from before the deployment."""
@@ -314,7 +319,7 @@ class Monitor:
         lifetime = last.state_since - last.created_at
         return min(OUTLIVE_FACTOR * lifetime, RECOVERY_SECONDS) if watched.plan.is_unverified else 0
 
-    def outliving_seconds(self, name: str) -> float:
+    def replacement_stable_seconds(self, name: str) -> float:
         """Returns how long the replacement of a service's crashed task must run to count as stable. Returns 0
         if there is no such replacement, or if it is stable already."""
         service = self.services[name]

@@ -10,14 +10,14 @@ from model.spec import Restart
 from nodes.observed import ports_of, why_unobserved
 from shared.service_labels import INGRESS_LABEL, LIFECYCLE_LABEL
 
-AFTER_EXIT = {
+OUTCOME_BY_RESTART_POLICY = {
     Restart.ANY: "it runs again, even after status 0",
     Restart.ON_FAILURE: "it runs again only after a failure, which does not fail this deployment",
     Restart.NONE: "it stays stopped, and a failure does not fail this deployment",
 }
 
 
-def half_initialized(monitor: Monitor, plan: Plan) -> Iterator[str]:
+def half_initialized_warnings(monitor: Monitor, plan: Plan) -> Iterator[str]:
     """Warns of each database that has exited on a new volume. Its next task skips the initialization."""
     new_volumes = {label.name for label in plan.data_labels if label.is_new}
     new_volumes -= {source.volume for source in plan.copies}
@@ -33,7 +33,7 @@ def half_initialized(monitor: Monitor, plan: Plan) -> Iterator[str]:
                 )
 
 
-def restarting_workers(monitor: Monitor) -> Iterator[str]:
+def restarting_worker_warnings(monitor: Monitor) -> Iterator[str]:
     """Yields a warning for each changed worker that has exited with status 0 and was restarted."""
     for name, watched in sorted(monitor.watched.items()):
         if watched.restarts_itself and watched.plan.has_changed:
@@ -44,17 +44,19 @@ def restarting_workers(monitor: Monitor) -> Iterator[str]:
 
 
 def unknown_lifecycle_notes(monitor: Monitor) -> Iterator[str]:
-    """Yields notes about the new services that may be either servers or one-offs. Each note says what happens
-    if the service exits."""
+    """Yields notes about the new services that may be either long-running servers or run-once commands
+    (one-offs). There is one note for each restart policy, which says what happens if a service exits."""
     specs = [
         watched.spec
         for name, watched in sorted(monitor.watched.items())
         if watched.plan.action is Action.CREATE and watched.lifecycle is Lifecycle.UNDECIDED
+        # The note is only for replicated services that have not exited yet.
         if monitor.is_active(name) and not watched.spec.mode.is_global
+        # A service that listens on a port is evidently a server.
         if not any(map(ports_of, monitor.services[name].live_tasks))
     ]
 
-    for restart, outcome in AFTER_EXIT.items():
+    for restart, outcome in OUTCOME_BY_RESTART_POLICY.items():
         if names := " or ".join(spec.name for spec in specs if spec.template.restart is restart):
             yield (
                 f"if {names} exits, {outcome}. Give a server `restart: always`, and a one-off"
@@ -65,6 +67,7 @@ def unknown_lifecycle_notes(monitor: Monitor) -> Iterator[str]:
 def no_health_check_notes(monitor: Monitor, with_urls: Collection[str]) -> Iterator[str]:
     """Yields a note that lists the changed servers for which no health check, URL or open port shows that
     they work. `with_urls` are the services whose URLs have responded."""
+    # The proxy's stack gets no note, because users do not write its compose file.
     if any(watched.spec.label(INGRESS_LABEL) for watched in monitor.watched.values()):
         return
 

@@ -19,18 +19,18 @@ from nodes.call import call_on_node
 from shared.engine import Json
 from shared.swarm import change_node, with_labels
 
-TARGET = "/.digitalocean-swarm-volume"
+MOUNT_TARGET = "/.digitalocean-swarm-volume"
 
 
 def set_owners(
     client: StackClient, monitor: Monitor, owners: Sequence[Owner], before_poll: Callable[[], None]
 ) -> None:
     """Makes each service's user the owner of its new volume, and warns if that fails."""
-    helpers = [(owner.spec, container_for(owner)) for owner in owners]
+    helpers = [(owner.spec, chown_container_for(owner)) for owner in owners]
     results = run_helpers(client, monitor, helpers, "new volumes to get their owners", before_poll)
     for owner, tasks in zip(owners, results):
         # If the image cannot be pulled, the service itself fails with that reason.
-        errors = [retry_on_host(client, owner, task) for task in tasks if task.state is State.FAILED]
+        errors = [retry_chown_on_host(client, owner, task) for task in tasks if task.state is State.FAILED]
         if error := next(filter(None, errors), ""):
             client.console.warn(
                 f"{owner.spec.name} may be unable to write to {owner.mount.source}, because the volume's"
@@ -46,7 +46,7 @@ def read_script() -> str:
     return Path(__file__).with_name("own-volume.sh").read_text()
 
 
-def container_for(owner: Owner) -> Json:
+def chown_container_for(owner: Owner) -> Json:
     """Returns the settings of a container that changes a volume's owner by running own-volume.sh as root."""
     mounts = owner.spec.template.container["Mounts"]
     mount = next(mount for mount in mounts if mount["Target"] == owner.mount.target)
@@ -54,18 +54,18 @@ def container_for(owner: Owner) -> Json:
     # The folder of the image that Docker would copy into the empty volume.
     shadowed = "" if mount["VolumeOptions"].get("NoCopy") else owner.mount.path
     return {
-        "Command": ["sh", "-c", read_script(), "sh", TARGET, *arguments_of(owner, shadowed)],
+        "Command": ["sh", "-c", read_script(), "sh", MOUNT_TARGET, *script_arguments(owner, shadowed)],
         "User": "0:0",
         "Healthcheck": {"Test": ["NONE"]},
-        "Mounts": [{**mount, "Target": TARGET}],
+        "Mounts": [{**mount, "Target": MOUNT_TARGET}],
     }
 
 
-def arguments_of(owner: Owner, shadowed: str) -> list[str]:
+def script_arguments(owner: Owner, shadowed: str) -> list[str]:
     return [owner.user, shadowed, "imported" if owner.is_imported else "new"]
 
 
-def retry_on_host(client: StackClient, owner: Owner, task: Task) -> str:
+def retry_chown_on_host(client: StackClient, owner: Owner, task: Task) -> str:
     """Changes a volume's owner with the node's shell after `task` has failed to, as in an image without a
     shell. That needs a numeric user. Returns the error, or an empty string on success."""
     if not re.fullmatch(r"\d+(:\d+)?", owner.user):
@@ -73,7 +73,7 @@ def retry_on_host(client: StackClient, owner: Owner, task: Task) -> str:
 
     seconds = client.request.seconds
     try:
-        call = partial(run_on_volume, owner.mount.source, read_script(), arguments_of(owner, ""), seconds)
+        call = partial(run_on_volume, owner.mount.source, read_script(), script_arguments(owner, ""), seconds)
         call_on_node(task.node_id, call, seconds)
     except NodeError as error:
         return str(error)

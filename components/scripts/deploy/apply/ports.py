@@ -37,7 +37,7 @@ class PortProblem:
 class PortMonitor:
     def __init__(self) -> None:
         # The IDs of the tasks that need no further observation.
-        self.ready: set[str] = set()
+        self.ready_task_ids: set[str] = set()
         # By service name: a routed port that is bound only to the task's address in the proxy's network.
         self.single_addresses: dict[str, Socket] = {}
         # By service name: says that a task listens, but not on the port of its route.
@@ -64,8 +64,8 @@ class PortMonitor:
 
         problems = self.problems[service.name] = {}
         for task in service.live_tasks:
-            if task.has_process and task.id not in self.ready and service.is_current(task):
-                problem = self.problem_in(task, plan, earlier.get(task.id))
+            if task.has_process and task.id not in self.ready_task_ids and service.is_current(task):
+                problem = self.observe_task(task, plan, earlier.get(task.id))
                 if problem:
                     previous = earlier.get(task.id, problem)
                     problems[task.id] = (
@@ -74,7 +74,9 @@ class PortMonitor:
                         else problem
                     )
 
-    def problem_in(self, task: Task, plan: ServicePlan, last: Optional[PortProblem]) -> Optional[PortProblem]:
+    def observe_task(
+        self, task: Task, plan: ServicePlan, last: Optional[PortProblem]
+    ) -> Optional[PortProblem]:
         """Returns a problem if a task listens on no port, or on an address that the proxy cannot reach. Also
         records whether the task is ready. `last` is the task's problem from the previous poll."""
         container = container_of(task)
@@ -97,7 +99,7 @@ class PortMonitor:
         # The task is ready once it listens on every port that the proxy routes to.
         ports = open_ports(sockets)
         if ports and routed <= set(ports):
-            self.ready.add(task.id)
+            self.ready_task_ids.add(task.id)
             self.other_ports.pop(plan.name, None)
         elif ports:
             port_list = ", ".join(map(str, ports))

@@ -56,7 +56,7 @@ class ReleaseRecorder:
         if self.plan.kind is not Kind.UP:
             return
 
-        self.record_earlier()
+        self.record_preexisting_release()
         versions = {}
         one_off_names = []
         for name, service in self.plan.services.items():
@@ -77,7 +77,7 @@ class ReleaseRecorder:
             self.request.redeploy,
         )
 
-    def record_earlier(self) -> None:
+    def record_preexisting_release(self) -> None:
         """Records the running services as release 1 if the stack has no release history yet. Does nothing if
         only a failed deployment has left those services."""
         running = self.swarm.services_of(self.request.name)
@@ -149,7 +149,9 @@ class ReleaseRecorder:
                 f"note: this release ends the rollback of {self.request.name} to release {number}"
             )
 
-    def record_kept(self, services: Mapping[str, Service], kept: Collection[str]) -> Iterator[str]:
+    def record_partial_rollback(
+        self, services: Mapping[str, Service], kept: Collection[str]
+    ) -> Iterator[str]:
         """Records a new release if the `kept` services have kept their new versions after a failed
         deployment. Yields advice on completing the rollback."""
         live = self.live
@@ -212,5 +214,7 @@ class ReleaseRecorder:
             yield
         except (EngineError, ValueError) as error:
             self.console.warn(
-                f"a release could not be recorded, so it may be missing from `status` and `rollback`: {error}"
+                f"a release could not be recorded, so it may be missing from `status` and `rollback`:"
+                f" {error}. Before you roll back, check which release `digitalocean-swarm status`"
+                " shows as live"
             )

@@ -27,12 +27,12 @@ from shared.service_labels import LISTENS_LABEL, PRE_START_LABEL
 # After this long in one state, the progress says what a task waits for.
 SLOW_SECONDS = 10
 INITIALIZING = "it is still running its init scripts"
-REASONS = {
+REASON_TEXTS = {
     Reason.ONE_OFF_FAILED: "has failed",
     Reason.UPDATE_FAILED: "failed in its update",
     Reason.REJECTED: "cannot be started",
     Reason.CRASH_LOOP: f"has exited {MOST_EXITS} times",
-    Reason.NOT_RESTARTED: "has failed, and is not started again",
+    Reason.NOT_RESTARTED: "has failed, and will not be restarted",
     Reason.NO_NODE: "finds no node",
     Reason.WRONG_ADDRESS: "cannot serve its URL",
     Reason.TIMEOUT: "is not healthy after {seconds} s ({limit})",
@@ -40,7 +40,7 @@ REASONS = {
     Reason.REMOVED: "was removed by somebody else during the deployment.",
 }
 # Explanations for the task states in which the swarm reports no error.
-STATES = {
+STATE_DESCRIPTIONS = {
     State.PREPARING: "a node is still pulling its image",
     State.STARTING: "its container is still starting",
     State.RUNNING: "it has not run for long enough",
@@ -62,13 +62,13 @@ def finding_of(console: Console, monitor: Monitor, failure: ServiceFailure, seco
     """Describes a failure, with the swarm's reason and the log of the most relevant task."""
     name = failure.service
     limit = console.setting("timeoutSeconds")
-    text = f"{name} {REASONS[failure.reason].format(seconds=seconds, limit=limit)}"
+    text = f"{name} {REASON_TEXTS[failure.reason].format(seconds=seconds, limit=limit)}"
     if failure.reason in (Reason.STILL_RUNNING, Reason.REMOVED):
         return Finding(text)
 
     task = most_relevant_task(monitor, failure)
     if task is None:
-        return Finding(f"{text}: {reason_of_service(monitor, name)}")
+        return Finding(f"{text}: {describe_service_failure(monitor, name)}")
 
     check = None if failure.reason is Reason.WRONG_ADDRESS else unmet_health_check(monitor, name, task)
     details = describe_health_check(console, monitor, task, check) if check else []
@@ -78,7 +78,9 @@ def finding_of(console: Console, monitor: Monitor, failure: ServiceFailure, seco
 
     output = [task.error, *(line.text for log in logs for line in log.lines)]
     advice = explain_exec_format(output) or advice_for(console, monitor, name, task, bool(check))
-    return Finding(f"{text}: {reason_of_task(monitor, name, task, bool(check))}", details, logs, advice)
+    return Finding(
+        f"{text}: {describe_task_failure(monitor, name, task, bool(check))}", details, logs, advice
+    )
 
 
 def unmet_health_check(monitor: Monitor, name: str, task: Task) -> Optional[HealthCheck]:
@@ -173,23 +175,23 @@ def remark_if_slow(monitor: Monitor, name: str) -> str:
         return f" ({describe(problem)}{label})"
     if (
         name in monitor.watched.keys() & monitor.services.keys()
-        and (seconds := monitor.outliving_seconds(name)) > STEADY_SECONDS
+        and (seconds := monitor.replacement_stable_seconds(name)) > STEADY_SECONDS
     ):
         return f" (a task has exited, so its replacement must run for {seconds:.0f} s)"
 
     for task in monitor.services[name].waiting_tasks if name in monitor.services else []:
-        if task.state in STATES and monitor.swarm.now - task.state_since > SLOW_SECONDS:
-            return f" ({state_of(task, monitor.services[name].spec.has_health_check)})"
+        if task.state in STATE_DESCRIPTIONS and monitor.swarm.now - task.state_since > SLOW_SECONDS:
+            return f" ({describe_task_state(task, monitor.services[name].spec.has_health_check)})"
     return ""
 
 
-def state_of(task: Task, has_health_check: bool) -> str:
+def describe_task_state(task: Task, has_health_check: bool) -> str:
     """Describes what a task without an error is waiting for."""
     if task.state is State.STARTING and task.template.readiness_ports:
         return NOT_READY
     if task.state is State.STARTING and has_health_check:
         return NOT_HEALTHY
-    return STATES.get(task.state, f"a task is {task.state.value}")
+    return STATE_DESCRIPTIONS.get(task.state, f"a task is {task.state.value}")
 
 
 def explain_pull(console: Console, monitor: Monitor, task: Task) -> str:
@@ -260,7 +262,7 @@ def most_relevant_task(monitor: Monitor, failure: ServiceFailure) -> Optional[Ta
     return next(reversed(tasks or unsteady or initializing), None)
 
 
-def reason_of_task(monitor: Monitor, name: str, task: Task, has_health_check: bool) -> str:
+def describe_task_failure(monitor: Monitor, name: str, task: Task, has_health_check: bool) -> str:
     """Describes why a task of the service `name` has failed, or is not healthy yet."""
     if monitor.exit_infos.get(task.id, ExitInfo()).ran_out_of_memory:
         return "it ran out of memory"
@@ -273,10 +275,10 @@ def reason_of_task(monitor: Monitor, name: str, task: Task, has_health_check: bo
     if (problem := monitor.port_problem(name)) and problem.task == task:
         return describe(problem)
     other_ports = monitor.ports.other_ports.get(name) if task.has_process else ""
-    return task.error or other_ports or state_of(task, has_health_check)
+    return task.error or other_ports or describe_task_state(task, has_health_check)
 
 
-def reason_of_service(monitor: Monitor, name: str) -> str:
+def describe_service_failure(monitor: Monitor, name: str) -> str:
     """Describes why a service is not healthy when none of its tasks explains that."""
     service = monitor.services[name]
     if monitor.stopping(service.tasks):
@@ -295,7 +297,7 @@ def left_running(name: str) -> str:
     )
 
 
-def repeated_hooks(begun: Collection[str], services: Mapping[str, Service]) -> Iterator[str]:
+def repeated_hook_notes(begun: Collection[str], services: Mapping[str, Service]) -> Iterator[str]:
     """Yields a note for each service whose `pre_start` hooks must run again, because the hooks of another
     version have started since. `begun` identifies the hooks that failed deployments have started."""
     for name, service in sorted(services.items()):
@@ -303,7 +305,7 @@ def repeated_hooks(begun: Collection[str], services: Mapping[str, Service]) -> I
             yield f"The next deployment runs the `pre_start` of {name} again, even after a revert."
 
 
-def unreleased_tasks(services: Mapping[str, Service], released: Mapping[str, ServiceSpec]) -> list[str]:
+def unreleased_task_lines(services: Mapping[str, Service], released: Mapping[str, ServiceSpec]) -> list[str]:
     """Returns lines that count each service's running tasks that are not from the last release."""
     if not services:
         return ["Nothing of the stack runs now."]

@@ -17,7 +17,7 @@ from client.update import update_service
 from deploy.apply.client import StackClient
 from deploy.apply.evidence import lines_of
 from deploy.apply.failures import FailureDetector, ServiceFailure
-from deploy.apply.handover import release_for
+from deploy.apply.handover import free_volumes_and_ports
 from deploy.apply.monitor import Health, Monitor
 from deploy.apply.report import explain
 from deploy.plan.databases import databases_sharing_image, may_be_database_in_plan
@@ -62,7 +62,7 @@ class Rollback:
     client: StackClient
     plan: Plan
     # The monitor of the failed deployment.
-    failed: Monitor
+    deployment_monitor: Monitor
     # The services that have failed it, or that serve a URL that has.
     culprits: Collection[str]
     # The last healthy spec of each service, which the rollback restores.
@@ -82,15 +82,19 @@ class Rollback:
         """Decides which services to restore, remove or keep, rolls the stack back, and returns the outcome.
         One-offs (run-once services, such as migrations) are never run again."""
         services = {
-            name: service for name, service in self.failed.services.items() if not service.spec.is_helper
+            name: service
+            for name, service in self.deployment_monitor.services.items()
+            if not service.spec.is_helper
         }
         one_offs = {name for name in services if self.is_one_off(name)} - self.protected
-        failed_one_offs = {name for name in one_offs if self.has_failed(name)}
+        failed_one_offs = {name for name in one_offs if self.has_one_off_failed(name)}
 
         # Keep the upgraded and the new databases, and the services that share an upgraded database's image.
         # An old version may be unable to read upgraded data.
         self.predecessors = {
-            name: old for name in sorted(services.keys() - one_offs) if (old := self.predecessor(name))
+            name: old
+            for name in sorted(services.keys() - one_offs)
+            if (old := self.previous_spec_on_same_data(name))
         }
         working_upgrades = {name for name in self.predecessors if not self.has_failed_itself(name)}
         databases = {
@@ -98,7 +102,7 @@ class Rollback:
         } - self.protected
         new_databases = set(filter(self.is_new_database, services)) - self.protected
         self.kept = {*self.protected, *databases, *new_databases}
-        sharing = self.sharing_images()
+        sharing = self.services_sharing_database_images()
         self.kept.update(sharing)
 
         # Of the other services, remove the new services and restore the rest.
@@ -106,7 +110,9 @@ class Rollback:
         removed = failed_one_offs | (services.keys() - self.fallback.keys() - self.kept)
         restorable = services.keys() - one_offs - self.kept - renamed
         restored = {name: spec for name, spec in self.fallback.items() if name in restorable}
-        self.lines += [line for name in sorted(one_offs) for line in self.runs_of(name, name in removed)]
+        self.lines += [
+            line for name in sorted(one_offs) for line in self.one_off_run_notes(name, name in removed)
+        ]
         self.lines += [
             f"{name} keeps its new version. Its new image has started, and the old image may not be able"
             " to read the service's data any more."
@@ -145,8 +151,8 @@ class Rollback:
         `restored` has the specs to return to. `removed` names the services to remove, including the failed
         run-once services in `failed_one_offs`."""
         client = self.client
-        services = self.failed.services
-        changed = {name: spec for name, spec in sorted(restored.items()) if self.is_changed(spec)}
+        services = self.deployment_monitor.services
+        changed = {name: spec for name, spec in sorted(restored.items()) if self.needs_restoring(spec)}
         if changed or removed:
             client.console.say("rolls back")
 
@@ -154,12 +160,12 @@ class Rollback:
         for name in sorted(failed_one_offs):
             client.remove(name)
 
-        self.failed.poll()
+        self.deployment_monitor.poll()
         final = {
             **{name: service.spec for name, service in services.items() if name not in removed},
             **restored,
         }
-        release_for(client, self.failed, list(changed.values()), final, self.seconds)
+        free_volumes_and_ports(client, self.deployment_monitor, list(changed.values()), final, self.seconds)
         # A service that has taken over data stays, without tasks, until its predecessor is healthy.
         for name in sorted(removed - failed_one_offs - self.predecessors.keys()):
             client.remove(name)
@@ -168,14 +174,14 @@ class Rollback:
         for spec in changed.values():
             client.restore(spec)
 
-        monitor.watch(self.as_plan(spec, services[name].spec) for name, spec in restored.items())
+        monitor.watch(self.monitoring_plan(spec, services[name].spec) for name, spec in restored.items())
         for name in sorted((self.kept & self.predecessors.keys()) - self.protected - self.fallback.keys()):
-            self.go_forward(monitor, services[name].spec, final)
+            self.redeploy_new_version(monitor, services[name].spec, final)
 
         # Wait for the old versions. If an old version fails on data that the new version has used, deploy the
         # new version again.
         errors: list[str] = []
-        while not errors and (failures := self.until_healthy(monitor, self.seconds)):
+        while not errors and (failures := self.await_restored_services(monitor, self.seconds)):
             failing = {failure.service for failure in failures}
             failing |= {
                 name
@@ -187,24 +193,24 @@ class Rollback:
                 findings = explain(client.console, monitor, failures, client.request.seconds)
                 errors = lines_of(client.console, findings)
             for name in sorted(stuck):
-                self.go_forward(monitor, services[name].spec, final)
+                self.redeploy_new_version(monitor, services[name].spec, final)
                 verb = "fails" if name in working_upgrades else "fails too"
                 (errors or self.lines).append(
                     f"{name} has its new version again. The old version {verb}, and"
                     " may not be able to read data that the new version has changed."
                 )
-            sharing = self.sharing_images()
+            sharing = self.services_sharing_database_images()
             self.keep_with_databases(sharing, services)
-            monitor.watch(self.as_plan(services[name].spec, self.fallback[name]) for name in sharing)
+            monitor.watch(self.monitoring_plan(services[name].spec, self.fallback[name]) for name in sharing)
 
         for name in sorted((removed & self.predecessors.keys()) - self.kept):
             client.remove(name)
         return errors
 
-    def sharing_images(self) -> Mapping[str, Sequence[str]]:
+    def services_sharing_database_images(self) -> Mapping[str, Sequence[str]]:
         """Returns the jobs and services that must keep their new version because they share an image with an
         upgraded database. Maps the name of each to those databases."""
-        services = self.failed.services
+        services = self.deployment_monitor.services
         upgraded = (self.plan.services[name] for name in self.kept & self.predecessors.keys())
         databases = [services[planned.name].spec for planned in upgraded if may_be_database_in_plan(planned)]
         return {
@@ -221,16 +227,16 @@ class Rollback:
         if name not in self.fallback or self.fallback[name].template.image == image:
             return False
         # A job's configs and secrets exist once the deployment has sent any service.
-        if planned.spec.defines_job and self.failed.watched:
+        if planned.spec.defines_job and self.deployment_monitor.watched:
             return True
         # A service that the deployment has not reached may need a migration that has not run.
-        if self.failed.services[name].spec.template.image != image or self.is_one_off(name):
+        if self.deployment_monitor.services[name].spec.template.image != image or self.is_one_off(name):
             return False
 
         # The rollback must still repair the site.
         culprits = (self.plan.services[culprit] for culprit in self.plan.services.keys() & self.culprits)
         is_behind_failure = any(name in culprit.behind for culprit in culprits)
-        is_unready_site = planned.spec.takes_requests and not self.failed.health(name).is_started
+        is_unready_site = planned.spec.takes_requests and not self.deployment_monitor.health(name).is_started
         return not (self.has_failed_itself(name) or is_behind_failure or is_unready_site)
 
     def keep_with_databases(
@@ -256,13 +262,15 @@ class Rollback:
     def seconds(self) -> float:
         return self.client.request.seconds + self.plan.extra_seconds
 
-    def go_forward(self, monitor: Monitor, spec: ServiceSpec, final: Mapping[str, ServiceSpec]) -> None:
+    def redeploy_new_version(
+        self, monitor: Monitor, spec: ServiceSpec, final: Mapping[str, ServiceSpec]
+    ) -> None:
         """Deploys a service's new version `spec` again during a rollback, in place of the old service that
         used the same data. A renamed service also gets the old network names, which the restored services
         use. `final` has each service's spec at the end of the rollback."""
         old = self.predecessors[spec.name]
         others = {name: other for name, other in final.items() if name != old.name}
-        release_for(self.client, monitor, [spec], {**others, spec.name: spec}, self.seconds)
+        free_volumes_and_ports(self.client, monitor, [spec], {**others, spec.name: spec}, self.seconds)
         if old.name == spec.name:
             self.client.restore(spec)
         else:
@@ -271,17 +279,17 @@ class Rollback:
             monitor.watched.pop(old.name, None)
             update_service(self.client.who, spec.name, lambda _: spec.with_names_of(old))
         self.kept.add(spec.name)
-        monitor.watch([self.as_plan(spec, old)])
+        monitor.watch([self.monitoring_plan(spec, old)])
 
-    def is_changed(self, spec: ServiceSpec) -> bool:
+    def needs_restoring(self, spec: ServiceSpec) -> bool:
         """Returns whether a service needs an update to get `spec` back. While a task is waiting for a node, a
         difference in labels alone is ignored, because the update would leave that task pending for good. See
         `Unscheduled` in plan/actions.py."""
-        service = self.failed.services[spec.name]
-        has_same_tasks = self.as_plan(spec, service.spec).action is Action.KEEP
+        service = self.deployment_monitor.services[spec.name]
+        has_same_tasks = self.monitoring_plan(spec, service.spec).action is Action.KEEP
         return spec != service.spec and not (has_same_tasks and service.has_unscheduled_task)
 
-    def as_plan(self, spec: ServiceSpec, failed: ServiceSpec) -> ServicePlan:
+    def monitoring_plan(self, spec: ServiceSpec, failed: ServiceSpec) -> ServicePlan:
         """Returns a plan with which the monitor can follow a service's change from `failed` to `spec`."""
         is_same = (spec.template, spec.replicas, spec.ports) == (
             failed.template,
@@ -294,7 +302,7 @@ class Rollback:
         action = Action.KEEP if is_same else Action.RESTART
         return ServicePlan(spec, action, lifecycle, has_listened=planned.has_listened if planned else None)
 
-    def until_healthy(self, monitor: Monitor, seconds: float) -> list[ServiceFailure]:
+    def await_restored_services(self, monitor: Monitor, seconds: float) -> list[ServiceFailure]:
         """Waits until the restored services are healthy. Returns the failures as soon as a service fails."""
         # There is no earlier version to return to, so nothing is gained by giving up on a site early.
         monitor.sites.clear()
@@ -309,73 +317,86 @@ class Rollback:
 
     def is_one_off(self, name: str) -> bool:
         """Returns whether the service `name` runs once and exits, as a migration does."""
-        service = self.failed.services[name]
-        watched = self.failed.watched.get(name)
+        service = self.deployment_monitor.services[name]
+        watched = self.deployment_monitor.watched.get(name)
         lifecycle = watched.lifecycle if watched else service.lifecycle
         return has_acted_as_one_off(service, lifecycle)
 
-    def has_failed(self, name: str) -> bool:
+    def has_one_off_failed(self, name: str) -> bool:
         """Returns whether the run-once service `name` has failed in this deployment, or could not start a
         container."""
-        if name not in self.failed.watched or self.failed.services[name].has_completed:
+        if (
+            name not in self.deployment_monitor.watched
+            or self.deployment_monitor.services[name].has_completed
+        ):
             return False
-        is_idle = not self.failed.is_active(name) and self.failed.services[name].wanted > 0
-        return bool(self.failed.unexpected_exits(name)) or is_idle
+        is_idle = (
+            not self.deployment_monitor.is_active(name) and self.deployment_monitor.services[name].wanted > 0
+        )
+        return bool(self.deployment_monitor.unexpected_exits(name)) or is_idle
 
-    def runs_of(self, name: str, is_removed: bool) -> Iterator[str]:
+    def one_off_run_notes(self, name: str, is_removed: bool) -> Iterator[str]:
         """Yields a line that says how often a one-off has run in the failed deployment, if it has run at
         all."""
-        exits = self.failed.watched[name].exits.values() if name in self.failed.watched else []
+        exits = (
+            self.deployment_monitor.watched[name].exits.values()
+            if name in self.deployment_monitor.watched
+            else []
+        )
         count = sum(task.state is not State.REJECTED for task in exits)
         if count:
             times = "once" if count == 1 else f"{count} times"
             outcome = (
                 " and failed, so its service was removed"
-                if is_removed and self.has_failed(name)
+                if is_removed and self.has_one_off_failed(name)
                 else ", and was not run again"
             )
             yield f"{name} ran {times}{outcome}. A rollback does not undo its changes."
 
-    def predecessor(self, name: str) -> Optional[ServiceSpec]:
+    def previous_spec_on_same_data(self, name: str) -> Optional[ServiceSpec]:
         """Returns the previous spec that used a service's data, if the service has since started on that data
         with a different image. After a rename, that spec has another name."""
-        service = self.failed.services[name]
-        watched = self.failed.watched.get(name)
+        service = self.deployment_monitor.services[name]
+        watched = self.deployment_monitor.watched.get(name)
         tasks = (*service.tasks, *(watched.exits.values() if watched else ()))
-        if name not in self.plan.services or not any(
-            task.has_container and service.is_current(task) for task in tasks
-        ):
+        has_new_version_started = any(task.has_container and service.is_current(task) for task in tasks)
+        if name not in self.plan.services or not has_new_version_started:
             return None
 
+        # A service without a previous spec may be the renamed form of a service that the plan removes.
         names = [name] if name in self.fallback else self.plan.removals
         earlier = (
             self.fallback[old_name]
             for old_name in names
-            if old_name in self.fallback and old_name in self.failed.services
+            if old_name in self.fallback and old_name in self.deployment_monitor.services
         )
-        is_declared = name in self.fallback and service.spec.declared_role == "database"
-        writers = (old for old in earlier if is_declared or old.data & service.spec.data)
+        is_declared_database = name in self.fallback and service.spec.declared_role == "database"
+        writers = (old for old in earlier if is_declared_database or old.data & service.spec.data)
         return next((old for old in writers if old.template.image != service.spec.template.image), None)
 
     def is_new_database(self, name: str) -> bool:
         """Returns whether a service is a new, running database that uses no volume or port of an old
         service."""
         plan = self.plan.services.get(name)
-        spec = self.failed.services[name].spec
+        spec = self.deployment_monitor.services[name].spec
         if name in self.fallback or not (plan and plan.role is Role.DATABASE):
             return False
 
-        has_exited = name in self.failed.watched and self.failed.unexpected_exits(name)
+        has_exited = name in self.deployment_monitor.watched and self.deployment_monitor.unexpected_exits(
+            name
+        )
         ports = {port.name for port in spec.ports}
         is_successor = any(
             old.data & spec.data or any(port.name in ports for port in old.ports)
             for old in self.fallback.values()
         )
-        return self.failed.is_active(name) and not has_exited and not is_successor
+        return self.deployment_monitor.is_active(name) and not has_exited and not is_successor
 
     def has_failed_itself(self, name: str) -> bool:
         """Returns whether a service has caused the deployment's failure, or is down after a crash."""
-        is_down = self.failed.health(name) is Health.STARTING
+        is_down = self.deployment_monitor.health(name) is Health.STARTING
         return name in self.culprits or (
-            is_down and name in self.failed.watched and bool(self.failed.unexpected_exits(name))
+            is_down
+            and name in self.deployment_monitor.watched
+            and bool(self.deployment_monitor.unexpected_exits(name))
         )

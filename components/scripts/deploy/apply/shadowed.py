@@ -89,7 +89,9 @@ def has_moved_files(old: ServiceSpec) -> bool:
     return NO_NODE in old.template.constraints and not old.mode.is_global
 
 
-def after_copies(copies: Sequence[Source], services: Mapping[str, Service], moved: set[str]) -> Iterator[str]:
+def kept_copy_notes(
+    copies: Sequence[Source], services: Mapping[str, Service], moved: set[str]
+) -> Iterator[str]:
     """Yields notes about the copies into volumes, which a failed deployment does not undo. `moved` are the
     services whose files now have another path."""
     for source in copies:
@@ -107,13 +109,18 @@ def copy_into_volumes(client: StackClient, new: ServiceSpec, sources: Sequence[S
     """Stops a service, and copies the paths in `sources` from its container into its new volumes."""
 
     def stop(old: ServiceSpec) -> ServiceSpec:
-        at_once = {**old.update_config, "Order": "stop-first", "Parallelism": 0, "FailureAction": "pause"}
+        stop_all_first = {
+            **old.update_config,
+            "Order": "stop-first",
+            "Parallelism": 0,
+            "FailureAction": "pause",
+        }
         label = {COPYING_LABEL: json.dumps([asdict(source) for source in sources])}
-        return with_volumes(old, new, sources).changed(UpdateConfig=at_once).with_labels(label)
+        return with_volumes(old, new, sources).changed(UpdateConfig=stop_all_first).with_labels(label)
 
     set_node_labels(client.who, sources[0].node_id, {source.volume: INCOMING for source in sources})
     try:
-        finish(client, update_service(client.who, new.name, stop), sources)
+        fill_volumes_and_unblock(client, update_service(client.who, new.name, stop), sources)
     except EngineError as error:
         # A rollback would start the old version without its files.
         client.console.fail(f"copying the files of {new.name} has failed: {error}. Run `pulumi up` again")
@@ -128,23 +135,23 @@ def resume_copies(client: StackClient, swarm: Swarm) -> None:
         if sources := [
             source for source in listed if node and node.data_labels.get(source.volume) == INCOMING
         ]:
-            finish(client, service.spec, sources)
+            fill_volumes_and_unblock(client, service.spec, sources)
 
 
-def finish(client: StackClient, spec: ServiceSpec, sources: Sequence[Source]) -> None:
+def fill_volumes_and_unblock(client: StackClient, spec: ServiceSpec, sources: Sequence[Source]) -> None:
     """Copies a stopped container's files into each volume, and then sets the node label that lets the service
     start. Exits the script if a copy fails."""
     for volume in sorted({source.volume for source in sources}):
-        of_volume = [source for source in sources if source.volume == volume]
-        container = of_volume[0].container
-        paths = printable(", ".join(source.path for source in of_volume))
+        volume_sources = [source for source in sources if source.volume == volume]
+        container = volume_sources[0].container
+        paths = printable(", ".join(source.path for source in volume_sources))
         labels = next(mount.labels for mount in spec.template.mounts if mount.source == volume)
-        node_id = of_volume[0].node_id
+        node_id = volume_sources[0].node_id
         stop_seconds = client.request.seconds + spec.template.stop_seconds
 
         client.console.say(f"copies {paths} of {spec.name} into {volume}")
         try:
-            call = partial(fill_volume, volume, labels, of_volume, stop_seconds, COPY_SECONDS)
+            call = partial(fill_volume, volume, labels, volume_sources, stop_seconds, COPY_SECONDS)
             is_filled = call_on_node(node_id, call, stop_seconds + COPY_SECONDS)
         except NodeError as error:
             client.console.fail(

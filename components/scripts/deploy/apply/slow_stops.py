@@ -17,7 +17,7 @@ def report_slow_stops(console: Console, monitor: Monitor) -> None:
     for name, service in sorted(monitor.services.items()):
         # The swarm deletes the tasks of a service that is scaled to 0 for its volumes.
         tasks = {**monitor.stopped.get(name, {}), **{task.id: task for task in service.tasks}}
-        killed = next((task for task in tasks.values() if has_timed_out(monitor, task)), None)
+        killed = next((task for task in tasks.values() if was_killed_after_grace_period(monitor, task)), None)
         if killed and (warning := killed_task_warning(service, killed)):
             console.warn(warning)
 
@@ -56,12 +56,17 @@ def grace_seconds(template: TaskTemplate) -> float:
     return template.stop_seconds or DEFAULT_GRACE_SECONDS
 
 
-def has_timed_out(monitor: Monitor, task: Task) -> bool:
+def was_killed_after_grace_period(monitor: Monitor, task: Task) -> bool:
     """Returns whether Docker has killed a task at the end of its grace period. The exit status is not enough,
     because an image's stop signal may be SIGKILL."""
-    first, last = monitor.seen_stopping.get(task.id, (0, 0))
-    return (
-        (task.desired_state is State.REMOVE or (task.state is State.SHUTDOWN and task.exit_code == KILLED))
-        and task.template.container.get("StopSignal") not in ("SIGKILL", "KILL", "9")
-        and SHORTEST_GRACE_SECONDS <= grace_seconds(task.template) <= last - first + 2 * LONGEST_PAUSE
-    )
+    was_killed = task.state is State.SHUTDOWN and task.exit_code == KILLED
+    # The swarm deletes a removed task, so its exit status may never be seen.
+    may_have_been_killed = task.desired_state is State.REMOVE or was_killed
+    stops_with_sigkill = task.template.container.get("StopSignal") in ("SIGKILL", "KILL", "9")
+
+    # The stop may have begun one poll before it was first seen, and ended one poll after it was last seen.
+    first_seen, last_seen = monitor.seen_stopping.get(task.id, (0, 0))
+    longest_stop_seconds = last_seen - first_seen + 2 * LONGEST_PAUSE
+    has_used_grace_period = SHORTEST_GRACE_SECONDS <= grace_seconds(task.template) <= longest_stop_seconds
+
+    return may_have_been_killed and not stops_with_sigkill and has_used_grace_period

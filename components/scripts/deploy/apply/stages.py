@@ -6,7 +6,7 @@ from client.inspect import poll_stack
 from client.update import update_service
 from deploy.apply.client import StackClient
 from deploy.apply.failures import FailureDetector, Reason, ServiceFailure
-from deploy.apply.handover import release_for
+from deploy.apply.handover import free_volumes_and_ports
 from deploy.apply.monitor import Health, Monitor
 from deploy.apply.report import remark_if_slow
 from deploy.plan.operations import Action, Condition, Plan, Role, ServicePlan
@@ -33,7 +33,7 @@ class Stages:
         self.seconds = client.request.seconds + plan.extra_seconds
         self.detector = FailureDetector(monitor, self.seconds)
         # The services that have not been sent yet.
-        self.waiting = dict(plan.services)
+        self.unsent = dict(plan.services)
         # The one-offs of earlier deployments that have not exited yet.
         self.running_one_offs = dict(plan.running_one_offs)
         self.announced: Sequence[str] = []
@@ -45,7 +45,7 @@ class Stages:
             self.before_poll()
 
             # Scale down the run-once services that have completed, and forget those that no longer run.
-            self.park_one_offs()
+            self.scale_down_completed_services()
             active = self.running_one_offs.items()
             self.running_one_offs = {
                 name: protected for name, protected in active if self.monitor.is_active(name)
@@ -56,7 +56,7 @@ class Stages:
                 continue
 
             # Nothing can be sent now. Find what to wait for, and check whether any of it has failed.
-            blocking = self.blocking()
+            blocking = self.blocking_dependencies()
             one_offs = self.awaited_one_offs()
             pending = sorted(
                 name for name in self.monitor.watched if name in blocking or self.is_pending(name)
@@ -65,7 +65,7 @@ class Stages:
                 return []
 
             # These services may be unhealthy only because they need a service that is not deployed yet.
-            early = set(pending) - blocking if self.waiting else set()
+            early = set(pending) - blocking if self.unsent else set()
             failures = self.detector.check_and_resume(self.client.console.say, pending, early)
             if self.detector.is_late:
                 failures += [
@@ -97,22 +97,22 @@ class Stages:
         not have to be waited for, so it is sent in the same stage as the services that depend on it."""
         stage: dict[str, ServicePlan] = {}
 
-        def is_kept(name: str) -> bool:
+        def is_unchanged_in_stage(name: str) -> bool:
             """Returns whether a service is in this stage with unchanged tasks, and needs no wait."""
             # A database may still run the init scripts of an earlier deployment, which the monitor must see.
             return (
                 name in stage and stage[name].action is Action.KEEP and stage[name].role is not Role.DATABASE
             )
 
-        def is_due(service: ServicePlan) -> bool:
+        def can_be_sent(service: ServicePlan) -> bool:
             """Returns whether a service's dependencies are ready, and no running one-off blocks it."""
             return not self.is_blocked_by_one_off(service) and all(
-                (name not in self.waiting or is_kept(name)) and self.is_ready(name, service)
+                (name not in self.unsent or is_unchanged_in_stage(name)) and self.is_ready(name, service)
                 for name in service.needs
             )
 
         while due := [
-            service for name, service in self.waiting.items() if name not in stage and is_due(service)
+            service for name, service in self.unsent.items() if name not in stage and can_be_sent(service)
         ]:
             stage.update({service.name: service for service in due})
         return list(stage.values())
@@ -137,20 +137,20 @@ class Stages:
             service.name in protected for protected in self.running_one_offs.values()
         )
 
-    def blocking(self) -> set[str]:
+    def blocking_dependencies(self) -> set[str]:
         """Returns the services that were sent to the swarm but are not ready, and that other services are
         waiting for."""
         return {
             name
-            for service in self.waiting.values()
+            for service in self.unsent.values()
             for name in service.needs
-            if name not in self.waiting and not self.is_ready(name, service)
+            if name not in self.unsent and not self.is_ready(name, service)
         }
 
     def awaited_one_offs(self) -> list[str]:
         """Returns the run-once services (such as migrations) of earlier deployments that must finish first,
         because this deployment removes them, changes them or changes a service that they depend on."""
-        changing = {name for name, service in self.waiting.items() if service.action.changes_tasks}
+        changing = {name for name, service in self.unsent.items() if service.action.changes_tasks}
         return [
             name
             for name, protected in self.running_one_offs.items()
@@ -170,22 +170,24 @@ class Stages:
             ),
         )
         final = {**self.plan.unpruned, **{name: service.spec for name, service in self.plan.services.items()}}
-        release_for(self.client, self.monitor, [service.spec for service in changing], final, self.seconds)
+        free_volumes_and_ports(
+            self.client, self.monitor, [service.spec for service in changing], final, self.seconds
+        )
         if changing:
             self.client.console.say(f"deploys {', '.join(service.name for service in changing)}")
 
         sent: list[ServicePlan] = []
         try:
-            for service in sorted(stage, key=self.choice_of_nodes):
-                if self.choice_of_nodes(service) > 1:
+            for service in sorted(stage, key=self.eligible_node_count):
+                if self.eligible_node_count(service) > 1:
                     self.await_scheduler(sent)
                 if not service.is_skipped:
                     self.client.deploy(service)
-                sent.append(self.waiting.pop(service.name))
+                sent.append(self.unsent.pop(service.name))
         finally:
             self.monitor.watch(sent)
 
-    def choice_of_nodes(self, service: ServicePlan) -> int:
+    def eligible_node_count(self, service: ServicePlan) -> int:
         """Returns among how many nodes the scheduler chooses for a service; 0 if that does not matter."""
         spec = service.spec
         if not spec.needs_room or spec.mode.is_global or not service.action.changes_tasks:
@@ -209,7 +211,7 @@ class Stages:
         if names:
             wait_until(self.client.who, NO_NODE_SECONDS, f"{', '.join(names)} to get a node", are_scheduled)
 
-    def park_one_offs(self) -> None:
+    def scale_down_completed_services(self) -> None:
         """Scales down new services that have exited with status 0, before the swarm restarts them. Changing
         the restart policy would not work, because any change to the task spec runs the task again."""
         for name, watched in self.monitor.watched.items():
@@ -217,8 +219,9 @@ class Stages:
             if not service or not watched.plan.may_be_one_off or watched.lifecycle is not Lifecycle.UNDECIDED:
                 continue
             exits = self.monitor.unexpected_exits(name)
-            if len({task.replica for task in exits if task.state is State.COMPLETE}) >= service.wanted > 0:
-                self.park(name)
+            completed_replicas = {task.replica for task in exits if task.state is State.COMPLETE}
+            if len(completed_replicas) >= service.wanted > 0:
+                self.scale_to_zero(name)
                 self.client.console.say(
                     f"{name} has exited with status 0, so it is a one-off and runs again only if it changes."
                     " To keep its log, give it `restart: on-failure` and no health check"
@@ -227,7 +230,7 @@ class Stages:
                 if name in self.monitor.services:
                     watched.spec = self.monitor.services[name].spec
 
-    def park(self, name: str) -> None:
+    def scale_to_zero(self, name: str) -> None:
         """Scales a completed one-off to 0, and repeats that update until no task is due to run. One update
         may not be enough: if the swarm has already created a task to restart the service, and that task
         changes state during the update, the swarm fails to remove it until the next update."""
@@ -267,7 +270,7 @@ class Stages:
     def label_one_offs(self) -> None:
         for name, watched in self.monitor.watched.items():
             if watched.exits and self.monitor.health(name) is Health.COMPLETED:
-                self.label(name, Lifecycle.ONE_OFF)
+                self.set_lifecycle_if_undecided(name, Lifecycle.ONE_OFF)
 
     def label_servers(self) -> None:
         """Sets the lifecycle label of the services that turned out to be long-running servers. Call this only
@@ -275,9 +278,9 @@ class Stages:
         stores."""
         for name, watched in self.monitor.watched.items():
             if watched.lifecycle is Lifecycle.SERVER and not watched.plan.must_listen:
-                self.label(name, Lifecycle.SERVER)
+                self.set_lifecycle_if_undecided(name, Lifecycle.SERVER)
 
-    def label(self, name: str, lifecycle: Lifecycle) -> None:
+    def set_lifecycle_if_undecided(self, name: str, lifecycle: Lifecycle) -> None:
         """If a service's lifecycle label is still "undecided", sets it to `lifecycle`. Changing a service
         label restarts no task."""
         if self.monitor.watched[name].spec.label(LIFECYCLE_LABEL) == Lifecycle.UNDECIDED.value:

@@ -8,7 +8,7 @@ from deploy.apply.evidence import Finding
 from deploy.apply.monitor import Monitor
 from deploy.inspect.urls import Url, for_each
 from deploy.plan.operations import Kind
-from deploy.verify.statuses import ERROR_SECONDS, StatusCheck, if_intended
+from deploy.verify.statuses import ERROR_SECONDS, StatusCheck, how_to_allow_status
 from deploy.verify.waiting import overdue_problems
 
 
@@ -66,7 +66,7 @@ class AssetCheck:
                 f"{url.text} {assets.symptom}",
                 details=["  The page's scripts and styles loaded before this release."],
                 advice=f"Check that the image has these files, and that no volume hides them."
-                f" {if_intended(url)}.",
+                f" {how_to_allow_status(url)}.",
                 url=url.text,
             )
             for url, assets in self.failed.items()

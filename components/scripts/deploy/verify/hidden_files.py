@@ -46,9 +46,9 @@ class HiddenFiles:
         self.before = before
         self.images = images
         # The files that earlier deployments have found hidden stay so, although they do not change again.
-        self.earlier: dict[str, dict[str, str]] = {}
+        self.previously_hidden: dict[str, dict[str, str]] = {}
         for name, digest, path in (entry.split(":") for entry in self.attempt.read().hidden_files):
-            self.earlier.setdefault(name, {})[unquote(path)] = digest
+            self.previously_hidden.setdefault(name, {})[unquote(path)] = digest
 
     def report(self) -> None:
         """Warns of each service's hidden files, and stores their list for the next deployment."""
@@ -70,7 +70,7 @@ class HiddenFiles:
         """Warns if a volume hides changed files of a service's image, and returns those files. If the node
         cannot compare the files, returns the files that earlier deployments have found."""
         old = self.before[plan.name]
-        earlier = self.earlier.get(plan.name, {})
+        earlier = self.previously_hidden.get(plan.name, {})
         mounts = [
             mount
             for mount in plan.spec.template.mounts

@@ -38,13 +38,17 @@ def report_permissions(
             None,
         )
         node = monitor.swarm.node(task.node_id) if task else None
-        if task and node and (access := observe(console, service, task, private)):
+        if task and node and (access := check_access_on_node(console, service, task, private)):
             for warning in observed_warnings(name, access, node.name or node.hostname):
                 console.warn(warning)
         elif private and user:
-            console.warn(unreadable(f"{name} runs as {user}, and", private, "UID:GID"))
+            console.warn(unreadable_files_warning(f"{name} runs as {user}, and", private, "UID:GID"))
         elif private and name in failed:
-            console.warn(unreadable(f"if {name} switches from root to another user, it", private, "UID:GID"))
+            console.warn(
+                unreadable_files_warning(
+                    f"if {name} switches from root to another user, it", private, "UID:GID"
+                )
+            )
 
     names = [name for name, watched in sorted(monitor.watched.items()) if watched.plan.is_new_version]
     with ThreadPoolExecutor() as pool:
@@ -64,7 +68,9 @@ def private_files(spec: ServiceSpec, user: str) -> list[str]:
     ]
 
 
-def observe(console: Console, service: Service, task: Task, private: list[str]) -> Optional[Access]:
+def check_access_on_node(
+    console: Console, service: Service, task: Task, private: list[str]
+) -> Optional[Access]:
     """Checks on a task's node whether its user can read the `private` files, and write to its volumes.
     Returns None if there is nothing to check, or if the check fails."""
     volumes = [mount.path for mount in writable_volumes(service.spec) if not mount.subpath]
@@ -80,7 +86,7 @@ def observed_warnings(name: str, access: Access, node: str) -> Iterator[str]:
     """Yields warnings about the files that the service `name` cannot read, and the volumes that it cannot
     write to. `node` is the name of the node on which `access` was checked."""
     if access.unreadable:
-        yield unreadable(f"{name} runs as {access.user}, and", access.unreadable, access.user)
+        yield unreadable_files_warning(f"{name} runs as {access.user}, and", access.unreadable, access.user)
 
     for path, folder in access.unwritable.items():
         command = on_node(node, shlex.join(["sudo", "chown", "-R", access.user, folder]))
@@ -91,7 +97,7 @@ def observed_warnings(name: str, access: Access, node: str) -> Iterator[str]:
         )
 
 
-def unreadable(subject: str, paths: Collection[str], user: str) -> str:
+def unreadable_files_warning(subject: str, paths: Collection[str], user: str) -> str:
     """Returns the warning about files that only root may read. `subject` begins the sentence."""
     return (
         f"{subject} cannot read {', '.join(sorted(paths))}, which only root may read. Give the service `user:"

@@ -21,7 +21,7 @@ from deploy.plan.operations import Plan
 from deploy.plan.traefik_labels import route_id
 from deploy.verify.downtime import Downtime
 from deploy.verify.statuses import StatusCheck
-from deploy.verify.suspects import changed_servers, logs_of, may_be_behind, may_be_starting, with_logs
+from deploy.verify.suspects import changed_servers, logs_of, may_be_starting, possible_backends, with_logs
 from deploy.verify.waiting import overdue_problems
 from model.spec import ServiceSpec
 from model.swarm import Availability, Swarm
@@ -90,7 +90,7 @@ class RouteCheck:
             and (via := self.proxy_address(running)) is not None
         ):
             self.proxy = Proxy(planned, via)
-            self.neighbours = self.working_neighbours(Proxy(running, via))
+            self.neighbours = self.working_routes_of_other_stacks(Proxy(running, via))
 
     def proxy_address(self, running: ServiceSpec) -> Optional[str]:
         """Returns the address at which to test the routes, or an empty string for this manager's proxy. A
@@ -112,7 +112,7 @@ class RouteCheck:
         )
         return None
 
-    def working_neighbours(self, proxy: Proxy) -> Sequence[Route]:
+    def working_routes_of_other_stacks(self, proxy: Proxy) -> Sequence[Route]:
         """Returns the routes of other stacks that work now."""
         leaving = (self.request.name, *self.request.removed_stacks)
         specs = (
@@ -131,39 +131,44 @@ class RouteCheck:
 
         self.began = time.time()
         timeout_for = partial(self.timeout_for, monitor, statuses)
-        progress = partial(self.progress, monitor)
+        progress = partial(self.progress_message, monitor)
         problems = partial(timed_problems, self.proxy, statuses.downtime)
 
         for overdue in overdue_problems(self.console, self.routes, problems, timeout_for, progress, poll):
-            excuses = {route: self.excuse(statuses, route, problem) for route, problem in overdue.items()}
+            excuses = {
+                route: self.reason_to_only_warn(statuses, route, problem)
+                for route, problem in overdue.items()
+            }
             if failed := {route: problem for route, problem in overdue.items() if not excuses[route]}:
                 self.console.say(
                     f"waited {time.time() - self.began:.0f} s for the proxy to reach the services"
                 )
-                return self.fail(self.proxy, monitor, failed)
+                return self.record_failures(self.proxy, monitor, failed)
 
             for route, problem in overdue.items():
                 self.console.warn(f"https://{route.url} fails ({SYMPTOMS[problem]}), but {excuses[route]}")
             self.allowed_to_fail += overdue
-        return findings_of(self.broken_neighbours(self.proxy, poll))
+        return findings_of(self.other_stacks_errors(self.proxy, poll))
 
-    def excuse(self, statuses: StatusCheck, route: Route, problem: RouteProblem) -> str:
+    def reason_to_only_warn(self, statuses: StatusCheck, route: Route, problem: RouteProblem) -> str:
         """Returns why a route's problem is only a warning, or an empty string if it fails the deployment."""
         changed = {service.name for service in statuses.changes_behind(route.service)}
         if problem not in SYMPTOMS or (problem is RouteProblem.NOT_LISTENING and route.service in changed):
             return ""
         return statuses.excuse(f"https://{route.url}", route.service)
 
-    def fail(self, proxy: Proxy, monitor: Monitor, problems: Mapping[Route, RouteProblem]) -> list[Finding]:
+    def record_failures(
+        self, proxy: Proxy, monitor: Monitor, problems: Mapping[Route, RouteProblem]
+    ) -> list[Finding]:
         """Records the failed routes, and returns their errors with the logs of the likely causes."""
         self.failed = list(problems)
         errors = [self.explain(proxy, monitor, route, problem) for route, problem in problems.items()]
-        servers = [server for pair in problems.items() for server in self.suspects(monitor, *pair)]
+        servers = [server for pair in problems.items() for server in self.suspected_servers(monitor, *pair)]
         return with_logs(errors, logs_of(self.console, monitor, servers, self.began))
 
-    def progress(self, monitor: Monitor, route: Route, problem: RouteProblem, seconds: float) -> str:
+    def progress_message(self, monitor: Monitor, route: Route, problem: RouteProblem, seconds: float) -> str:
         """Returns the progress message for a route that does not work yet."""
-        servers = self.suspects(monitor, route, problem)
+        servers = self.suspected_servers(monitor, route, problem)
         names = ", ".join(server.spec.name for server in servers) or route.service
         symptom = SYMPTOMS.get(problem, "the proxy has no route yet")
         symptom = monitor.ports.other_ports.get(route.service, symptom)
@@ -179,18 +184,22 @@ class RouteCheck:
         port = monitor.ports.problem_of(route.service)
         if problem is RouteProblem.NOT_LISTENING and port and port.is_permanent:
             return 0
-        if self.excuse(statuses, route, problem):
-            is_repair = self.suspects(monitor, route, problem) and not statuses.stopped_behind(route.service)
+        if self.reason_to_only_warn(statuses, route, problem):
+            is_repair = self.suspected_servers(monitor, route, problem) and not statuses.stopped_behind(
+                route.service
+            )
             return min(self.request.seconds, WAIT_SECONDS) if is_repair else 0
         return self.request.seconds if self.may_be_starting(monitor, route, problem) else WAIT_SECONDS
 
     def may_be_starting(self, monitor: Monitor, route: Route, problem: RouteProblem) -> bool:
-        return problem in SYMPTOMS and may_be_starting(self.suspects(monitor, route, problem), self.began)
+        return problem in SYMPTOMS and may_be_starting(
+            self.suspected_servers(monitor, route, problem), self.began
+        )
 
-    def suspects(self, monitor: Monitor, route: Route, problem: RouteProblem) -> list[Watched]:
+    def suspected_servers(self, monitor: Monitor, route: Route, problem: RouteProblem) -> list[Watched]:
         """Returns the servers that this deployment has changed, and that can cause a route's problem."""
         if problem in (RouteProblem.BAD_GATEWAY, RouteProblem.TIMEOUT):
-            return changed_servers(monitor, may_be_behind(self.plan, route.service))
+            return changed_servers(monitor, possible_backends(self.plan, route.service))
         is_involved = problem in SYMPTOMS or monitor.watched[route.service].exits
         return changed_servers(monitor, [self.plan.services[route.service]]) if is_involved else []
 
@@ -224,7 +233,7 @@ class RouteCheck:
             advice += f" If the program needs longer to start, raise `{limit}`."
         return Finding(f"https://{route.url} does not answer: {reason}", advice=advice.strip())
 
-    def broken_neighbours(self, proxy: Proxy, poll: Callable[[], None]) -> list[str]:
+    def other_stacks_errors(self, proxy: Proxy, poll: Callable[[], None]) -> list[str]:
         """Waits for the other stacks' routes, and returns an error for each that this deployment has
         broken."""
 
@@ -253,6 +262,7 @@ class RouteCheck:
         """Returns whether this deployment has caused the problem with another stack's route. That stack may
         instead be failing on its own, or be in the middle of a deployment."""
         if problem is RouteProblem.OTHER_SERVICE:
+            # Test whether the service that responds instead belongs to this stack.
             to_this_stack = replace(route, ids=self.route_ids)
             return bool(self.route_ids) and proxy.problem_of(to_this_stack) is not RouteProblem.OTHER_SERVICE
 
@@ -262,6 +272,7 @@ class RouteCheck:
         ):
             return False
 
+        # This deployment is to blame only if the other service is unchanged, and still runs.
         before = self.swarm.services[route.service].spec
         now = poll_stack(self.console.who, before.stack)[0].services.get(route.service)
         return now is not None and now.spec == before and any(task.is_running for task in now.tasks)

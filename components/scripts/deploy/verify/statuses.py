@@ -18,8 +18,8 @@ from deploy.verify.downtime import Downtime
 from deploy.verify.suspects import (
     changed_servers,
     logs_of,
-    may_be_behind,
     may_be_starting,
+    possible_backends,
     responding_since,
     with_logs,
 )
@@ -86,18 +86,18 @@ class StatusCheck:
             has_new_routing = old is not None and objects_of(old.spec) != objects_of(service.spec)
             return bool(service.spec.replicas) and (service.has_changed or has_new_routing)
 
-        return list(filter(has_changed, may_be_behind(self.plan, front)))
+        return list(filter(has_changed, possible_backends(self.plan, front)))
 
     def stopped_behind(self, front: str) -> list[str]:
         """Returns the running services that this deployment scales to 0, and that the public service `front`
         may need for its responses."""
         site = self.plan.services[front]
         # The configuration in an image may name any server, but the release's other changes may be the cause.
-        may_be_any = not self.changes_behind(front) or not (site.behind or site.has_changed)
+        may_need_any_service = not self.changes_behind(front) or not (site.behind or site.has_changed)
         return [
             service.name
-            for service in may_be_behind(self.plan, front)
-            if not service.spec.replicas and (service.name in site.behind or may_be_any)
+            for service in possible_backends(self.plan, front)
+            if not service.spec.replicas and (service.name in site.behind or may_need_any_service)
             if service.name in self.running and self.running[service.name].is_running
         ]
 
@@ -114,7 +114,11 @@ class StatusCheck:
 
     def errors(self, monitor: Monitor, poll: Callable[[], None]) -> list[Finding]:
         """Returns an error for each URL that worked before, and keeps failing."""
-        urls = [url for url in self.planned(monitor, self.working) if not self.excuse(url.text, url.service)]
+        urls = [
+            url
+            for url in self.urls_after_deployment(monitor, self.working)
+            if not self.excuse(url.text, url.service)
+        ]
         self.responding = urls
         return self.check(monitor, urls, poll, "but it worked before this release")
 
@@ -123,7 +127,9 @@ class StatusCheck:
         deployment, or since the removal of a service. Call this after the clean-up."""
         removed = [name for name in self.plan.removals if self.running[name].is_running]
         texts = self.unrepaired | (self.working if removed else set())
-        urls = [url for url in self.planned(monitor, texts) if not self.stopped_behind(url.service)]
+        urls = [
+            url for url in self.urls_after_deployment(monitor, texts) if not self.stopped_behind(url.service)
+        ]
         why = (
             f"after the removal of {', '.join(removed)}" if removed else "as it has since an earlier release"
         )
@@ -142,7 +148,7 @@ class StatusCheck:
         """Returns a line for each URL that failed before, and that this change has not repaired."""
         urls = [
             url
-            for url in self.planned(monitor, self.already_failing)
+            for url in self.urls_after_deployment(monitor, self.already_failing)
             if self.plan.kind is not Kind.RESTART or self.changes_behind(url.service)
             # An open port that has never responded may not be for HTTP.
             if url.proxy or url.visit().first.status
@@ -160,7 +166,8 @@ class StatusCheck:
             page = self.seen[url]
             if page.status in NO_PAGE and url.text in self.had_page:
                 self.console.warn(
-                    f"{url.text} {page.symptom}, but it showed a page before. {if_intended(url, page)}"
+                    f"{url.text} {page.symptom}, but it showed a page before."
+                    f" {how_to_allow_status(url, page)}"
                 )
             # A middleware may refuse other addresses than this one.
             if (
@@ -169,7 +176,7 @@ class StatusCheck:
                 pages[url.text] = self.is_strict and page.status not in NO_PAGE
         return pages
 
-    def planned(self, monitor: Monitor, texts: Collection[str]) -> list[Url]:
+    def urls_after_deployment(self, monitor: Monitor, texts: Collection[str]) -> list[Url]:
         """Returns the URLs among `texts` that the stack still has after the deployment."""
         return [url for url in self.urls.after(self.plan, monitor.swarm) if url.text in texts]
 
@@ -193,7 +200,7 @@ class StatusCheck:
             that may still be starting gets the deployment's whole timeout. Anything else gets a short wait.
             With `readinessCheck`, the wait for an application's error ends at most ERROR_SECONDS after all
             servers began to respond."""
-            servers = changed_servers(monitor, may_be_behind(self.plan, url.service))
+            servers = changed_servers(monitor, possible_backends(self.plan, url.service))
             usual = min(self.seconds, WAIT_SECONDS)
             if status in STARTING_STATUSES:
                 return self.seconds if may_be_starting(servers, began) else usual
@@ -214,7 +221,7 @@ class StatusCheck:
         timeout = self.timeouts(monitor, began)
         self.failed = self.await_pages(urls, lambda url, page: timeout(url, page.status), poll)
 
-        behind = [service for url in self.failed for service in may_be_behind(self.plan, url.service)]
+        behind = [service for url in self.failed for service in possible_backends(self.plan, url.service)]
         findings = [
             Finding(f"{url.text} {page.symptom}, {why}", advice=advice_for(url, page), url=url.text)
             for url, page in self.failed.items()
@@ -270,13 +277,19 @@ class StatusCheck:
         for front in (self.plan.services[name] for name in names):
             changed = self.changes_behind(front.name)
             for service in (service for service in changed if service.spec.data):
-                has_its_files = service.role is Role.APPLICATION and service.spec.data & front.spec.mounted
+                shares_files_with_front = (
+                    service.role is Role.APPLICATION and service.spec.data & front.spec.mounted
+                )
                 is_only_cause = service.is_built and len(changed) == 1
-                if has_its_files or is_only_cause or self.repeats_error(monitor, service.name, front.name):
+                if (
+                    shares_files_with_front
+                    or is_only_cause
+                    or self.backend_returns_same_error(monitor, service.name, front.name)
+                ):
                     failing.add(service.name)
         return {name for name in failing if self.plan.services[name].spec.declared_role != "database"}
 
-    def repeats_error(self, monitor: Monitor, name: str, front: str) -> bool:
+    def backend_returns_same_error(self, monitor: Monitor, name: str, front: str) -> bool:
         """Returns whether the backend service `name`, when it is requested directly, responds with the same
         5xx status as a failing URL of the public service `front`."""
         # A database with an HTTP port may respond with 503 while it upgrades its files.
@@ -314,11 +327,11 @@ def advice_for(url: Url, page: Page) -> str:
     if page.status in STARTING_STATUSES:
         return (
             "If the server only needs longer to warm up, set its `deploy.update_config.monitor` to that"
-            f" time. {if_intended(url, page)}."
+            f" time. {how_to_allow_status(url, page)}."
         )
-    return "" if page.status == 500 else f"{if_intended(url, page)}."
+    return "" if page.status == 500 else f"{how_to_allow_status(url, page)}."
 
 
-def if_intended(url: Url, page: Optional[Page] = None) -> str:
+def how_to_allow_status(url: Url, page: Optional[Page] = None) -> str:
     label = ALLOW_4XX_LABEL if page and page.status in NO_PAGE else ALLOW_5XX_LABEL
     return f'If this is intended, add `{label}: "{url.key}"` to the `deploy.labels` of {url.service}'

@@ -13,7 +13,7 @@ from deploy.plan.operations import Plan, ServicePlan
 from model.service import Lifecycle
 
 
-def may_be_behind(plan: Plan, front: str) -> list[ServicePlan]:
+def possible_backends(plan: Plan, front: str) -> list[ServicePlan]:
     """Returns the services that the public service `front` may need for a response, including `front`.
     Besides the known backends, that is every service that may listen on a port or shares a mount, because a
     configuration file in an image may name any service."""

@@ -35,18 +35,18 @@ class WrittenFiles:
             for service in services
             for task in (*swarm.latest_containers(service), *swarm.stranded_tasks(service))
         }
-        self.at_start = [target for target in self.scan_targets() if target.container in latest]
+        self.initial_targets = [target for target in self.scan_targets() if target.container in latest]
         # The containers that were replaced before this deployment. `status` reports those.
-        self.earlier = {target.container for target in self.scan_targets()} - latest
+        self.previously_replaced = {target.container for target in self.scan_targets()} - latest
 
     def scan_targets(self) -> list[ScanTarget]:
         return scan_targets_of(self.swarm, self.monitor.services.values())
 
-    def save_from_deleted(self) -> list[str]:
+    def archive_before_deletion(self) -> list[str]:
         """Archives the files of the containers that the swarm will delete instead of keeping them stopped.
         Returns an error for each archive that fails, and for each service with an incomplete check."""
         targets = []
-        for target in self.at_start:
+        for target in self.initial_targets:
             service = self.monitor.services.get(target.service)
             new = self.plan.services.get(target.service)
             if service and self.loses_containers(service):
@@ -54,7 +54,9 @@ class WrittenFiles:
 
         scans = scan_nodes(targets, scan_and_save, SAVE_SECONDS)
         refused = [
-            result for result in scans if result.is_incomplete and self.may_refuse(result.subject.service)
+            result
+            for result in scans
+            if result.is_incomplete and self.requires_complete_scan(result.subject.service)
         ]
         for line in unchecked(result for result in scans if result not in refused):
             self.console.warn(f"containers may be deleted, but {line}")
@@ -65,11 +67,13 @@ class WrittenFiles:
 
         for name in sorted({result.subject.service for result in refused}):
             errors.append(
-                self.refusal(name, [result for result in refused if result.subject.service == name])
+                self.incomplete_scan_error(
+                    name, [result for result in refused if result.subject.service == name]
+                )
             )
         return errors
 
-    def may_refuse(self, name: str) -> bool:
+    def requires_complete_scan(self, name: str) -> bool:
         """Returns whether an incomplete scan of a service may stop the deployment. `rollback` and `restart
         --force` must work in an incident, and cannot add `ignore-files`."""
         return self.plan.kind is Kind.UP or name not in self.plan.services
@@ -90,7 +94,7 @@ class WrittenFiles:
             or self.swarm.task_history in (0, 1)
         )
 
-    def refusal(self, name: str, scans: list[Scan]) -> str:
+    def incomplete_scan_error(self, name: str, scans: list[Scan]) -> str:
         """Returns the error for a service whose containers would be deleted without a complete scan. One
         error covers all containers, because following its advice deletes them all."""
         causes = "; ".join(dict.fromkeys(result.error for result in scans))
@@ -107,7 +111,9 @@ class WrittenFiles:
 
     def report(self) -> None:
         """Scans the current and the newly replaced containers, and warns of data outside volumes."""
-        targets = [target for target in self.scan_targets() if target.container not in self.earlier]
+        targets = [
+            target for target in self.scan_targets() if target.container not in self.previously_replaced
+        ]
         scans = scan_nodes(targets, scan)
         unchanged = {name for name, service in self.plan.services.items() if not service.has_changed}
         for line in unchecked(result for result in scans if result.subject.service not in unchanged):
