@@ -87,7 +87,7 @@ describe.each<[string, Record<string, NodeState>, object, string, RegExp]>([
     "shop",
     /constraints exclude/,
   ],
-  ["the data's node is gone", {}, PLAIN, "shop", /the node with its shop_rows is gone/],
+  ["the data's node is gone", {}, PLAIN, "shop", /the node with its volume shop_rows is gone/],
   [
     "it is gone, and another one has an old copy",
     { "web-0": { labels: { [ROWS]: "web-0" } } },

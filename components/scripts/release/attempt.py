@@ -17,7 +17,7 @@ from shared.progress import retry
 from shared.service_labels import STACK_LABEL, VERSION_LABEL
 
 # Up to version 0.8.0, each set of names was a file in the stack's folder. The next write imports them.
-FILES = {
+LEGACY_FILES = {
     field.name: Path(field.name.replace("_", "-"))
     for field in fields(Attempt)
     if field.default == frozenset()
@@ -35,11 +35,11 @@ class AttemptStore:
 
     def read(self) -> Attempt:
         """Returns what the stack's deployments have begun since the last successful deployment."""
-        value = with_files(retry(self.who, self.state).value)
+        value = with_legacy_files(retry(self.who, self.state).value)
         return Attempt(
             parse_versions(value.get("attempted", {})),
             attempted_redeploy=value.get("attempted_redeploy", ""),
-            **{key: frozenset(value[key]) for key in FILES},
+            **{key: frozenset(value[key]) for key in LEGACY_FILES},
         )
 
     def add(self, **names: Iterable[str]) -> None:
@@ -80,7 +80,7 @@ class AttemptStore:
         def write() -> None:
             """Reads the config, applies the changes, and saves the non-empty fields or removes the config."""
             state = self.state()
-            before = with_files(state.value)
+            before = with_legacy_files(state.value)
             merged = {**before, **changes_of(before)}
             after = {key: entries for key, entries in merged.items() if entries}
             if after:
@@ -89,13 +89,13 @@ class AttemptStore:
                 remove("configs", state.config["ID"])
 
         create_or_update(self.who, write)
-        for file in FILES.values():
+        for file in LEGACY_FILES.values():
             file.unlink(missing_ok=True)
 
 
-def with_files(value: Json) -> Json:
+def with_legacy_files(value: Json) -> Json:
     """Returns `value` merged with the names that versions up to 0.8.0 stored in files."""
-    stored = {key: file.read_text().split() if file.is_file() else [] for key, file in FILES.items()}
+    stored = {key: file.read_text().split() if file.is_file() else [] for key, file in LEGACY_FILES.items()}
     return {**value, **{key: sorted({*value.get(key, []), *names}) for key, names in stored.items()}}
 
 
@@ -110,7 +110,7 @@ def is_rejected(who: str, one_off: ServiceSpec) -> bool:
     # The current release lists the version that each of its one-offs should have.
     if one_off.name in live.steps:
         return live.steps[one_off.name] != one_off.label(VERSION_LABEL)
-    # A one-off without replicas is in no record.
+    # No release lists a one-off without replicas, so check whether its image was rolled back.
     if any(
         version.image == one_off.template.image != live.versions[name].image
         for name, version in live.hold.versions

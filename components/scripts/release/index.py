@@ -41,7 +41,7 @@ def required_pages(who: str) -> set[str]:
     return {url for label in live for url, is_required in label.get("pages", {}).items() if is_required}
 
 
-def of_last_versions(configs: Sequence[Json], key: str) -> list[Json]:
+def configs_of_recent_versions(configs: Sequence[Json], key: str) -> list[Json]:
     """Returns the configs of a stack's latest releases, and of the newest release of each recent version.
 
     key: the label's field that tells versions apart. Version 0.8.0 did not store it, so the images are the
@@ -54,7 +54,10 @@ def of_last_versions(configs: Sequence[Json], key: str) -> list[Json]:
 
 
 def protected_records(configs: Sequence[Json]) -> list[Json]:
-    return [*of_last_versions(configs, "imagesHash"), *of_last_versions(configs, "versionHash")]
+    return [
+        *configs_of_recent_versions(configs, "imagesHash"),
+        *configs_of_recent_versions(configs, "versionHash"),
+    ]
 
 
 def protected_images(who: str) -> set[str]:

@@ -32,7 +32,7 @@ def configs_of(version: Version) -> Mapping[str, Mapping[str, object]]:
     return {f"config {cast(Mapping[str, str], config['File'])['Name']}": config for config in version.configs}
 
 
-def comparable(version: Version) -> Mapping[str, object]:
+def comparable_settings(version: Version) -> Mapping[str, object]:
     """Returns a version's non-secret settings and its configs' names, in a form that can be compared."""
     check = cast(Mapping[str, object], version.public.get("Healthcheck") or {})
     return {
@@ -45,8 +45,8 @@ def comparable(version: Version) -> Mapping[str, object]:
 
 def changed_parts(first: Version, second: Version) -> frozenset[str]:
     """Returns the names of the parts that differ: the image, configs and settings. Secrets are ignored."""
-    before = comparable(first)
-    after = comparable(second)
+    before = comparable_settings(first)
+    after = comparable_settings(second)
     public = {*before, *after} - {*first.hidden, *second.hidden}
     changed = frozenset(part for part in public if before.get(part) != after.get(part))
     return changed if is_same_image(first, second) else changed | {IMAGE}

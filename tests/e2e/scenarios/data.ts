@@ -108,12 +108,12 @@ export const DATA: readonly Scenario[] = [
       assert.match(log, /shop_web \(.* == worker-1\) can run only on worker-1 /);
       assert.match(
         await world.upFails({ ...revised, ...app("worker-0-r2") }),
-        /its shop_rows is on worker-0 .*, which its constraints exclude/,
+        /its volume shop_rows is on worker-0 .*, which its constraints exclude/,
       );
       assert.match(await moveAsAdvised(world, log), /services stay stopped.*: shop_db\./);
       assert.match(
         await world.upFails({ ...revised, ...app("worker-0") }),
-        /its shop_rows is on worker-0-r2/,
+        /its volume shop_rows is on worker-0-r2/,
       );
       await world.up({ ...revised, ...app("worker-0-r2") });
       await hasFile(world, "shop_db");
@@ -241,7 +241,7 @@ export const DATA: readonly Scenario[] = [
       assert.match(await command(world, "status", 1), /shop_db waits for shop_rows/);
       assert.match(
         await world.upFails({ ...cluster(), ...shop(keeper("rows", { environment: { A: "1" } })) }),
-        /the node with its shop_rows is gone/,
+        /the node with its volume shop_rows is gone/,
       );
       assert.match(
         await command(world, "volumes import shop_rows worker-1", 2, { input: archive.subarray(0, 2048) }),

@@ -132,7 +132,7 @@ export const VOLUME_RULES: readonly Scenario[] = [
         await createByHand(stack, "worker-1");
         await nameNode(
           world,
-          await stack.refuses(external(stack), /there is a on-two-nodes-rows on/),
+          await stack.refuses(external(stack), /the volume on-two-nodes-rows exists on/),
           "worker-1",
         );
         await stack.deploy(external(stack));

@@ -18,29 +18,37 @@ def with_bucket_facts(who: str, request: Request, swarm: Swarm, facts: Facts, pl
     """Returns `facts` with those of the stack's new volumes and paths that the backup bucket knows from
     earlier, or with the error that prevented reading the bucket."""
     # The local folder of a new service may have been a volume in an earlier swarm.
-    folders = {
-        request.scoped(mount["key"])
-        for mount in request.uploaded
-        if request.scoped(mount["service"]) not in swarm.services
-        and not has_volume(request, swarm, mount["key"])
-    }
-    names = (plan.new_data | folders) - swarm.may_be_deleted
-    if not (names and has_volume_backups()):
+    folder_volumes = set()
+    for mount in request.uploaded:
+        # `scoped` adds the stack's prefix to a name from the compose file.
+        is_new_service = request.scoped(mount["service"]) not in swarm.services
+        if is_new_service and not has_volume(request, swarm, mount["key"]):
+            folder_volumes.add(request.scoped(mount["key"]))
+
+    # Data that is listed in `deleteData` may start empty.
+    new_names = (plan.new_data | folder_volumes) - swarm.may_be_deleted
+    if not (new_names and has_volume_backups()):
         return facts
 
-    def matching(stored: str) -> list[str]:
+    def new_names_matching(name_in_bucket: str) -> list[str]:
         """Returns the names that match a name in the bucket. A template can match several volumes."""
-        return [name for name in names if re.match(pattern_of(name, swarm.nodes[0], None), stored)]
+        return [
+            name for name in new_names if re.match(pattern_of(name, swarm.nodes[0], None), name_in_bucket)
+        ]
+
+    def is_needed_and_on_no_node(name_in_bucket: str) -> bool:
+        return bool(new_names_matching(name_in_bucket)) and not swarm.nodes_with(name_in_bucket)
 
     try:
-        history = read_history(who, lambda stored: bool(matching(stored)) and not swarm.nodes_with(stored))
+        history = read_history(who, is_needed_and_on_no_node)
     except (BackupError, OSError) as error:
         return replace(facts, bucket_error=str(error))
 
-    remembered = frozenset(
+    # A volume had data if it has a non-empty backup. It may have had data if its backups were turned off.
+    existed_before = frozenset(
         name
-        for stored in history.names
-        if history.is_off(stored) or any(snapshot.size for snapshot in history.of(stored))
-        for name in matching(stored)
+        for name_in_bucket in history.names
+        if history.is_off(name_in_bucket) or any(snapshot.size for snapshot in history.of(name_in_bucket))
+        for name in new_names_matching(name_in_bucket)
     )
-    return replace(facts, in_bucket=remembered, bucket_error="; ".join(history.errors))
+    return replace(facts, in_bucket=existed_before, bucket_error="; ".join(history.errors))

@@ -40,17 +40,20 @@ def look_up_tags(tags: Iterable[str], registries: Sequence[Login]) -> Mapping[st
 
 def read_images(images: Iterable[str], registries: Sequence[Login]) -> Mapping[str, ImageConfig]:
     with ThreadPoolExecutor(AT_A_TIME) as pool:
-        return dict(pool.map(lambda image: (image, config_of(image, registries)), set(images)))
+        return dict(pool.map(lambda image: (image, fetch_config(image, registries)), set(images)))
 
 
-def config_of(image: str, registries: Sequence[Login]) -> ImageConfig:
+def fetch_config(image: str, registries: Sequence[Login]) -> ImageConfig:
     """Returns the config of an image, from the manager's local copy if there is one, and otherwise from
     the registry."""
     try:
         config = ask("GET", f"/images/{quote(image, safe='/:@')}/json").get("Config")
     except EngineError as local:
         if "@" not in image:
-            return ImageConfig(error=f"no registry has the image, and the manager's engine reports: {local}")
+            return ImageConfig(
+                error=f"no registry has the image, and the manager's engine reports: {local}. Check the"
+                " image's name, or push the image to a registry that the nodes can read"
+            )
         try:
             config = read_image_config(image, credentials_for(image, registries))
         except (RegistryError, EngineError) as remote:
@@ -62,18 +65,18 @@ def with_images_of_nodes(
     images: Mapping[str, ImageConfig], swarm: Swarm, specs: Sequence[ServiceSpec]
 ) -> Mapping[str, ImageConfig]:
     """Returns `images`, after fetching the configs that this manager could not read from the other nodes."""
-    unread: dict[str, set[str]] = {}
+    images_by_node: dict[str, set[str]] = {}
     for spec in (spec for spec in specs if images[spec.template.image].error):
-        # No node has the label of a new volume yet.
+        # Use only the compose file's constraints, because no node has the label of a new volume yet.
         for node in swarm.fitting(spec.user_constraints):
             if node.takes_tasks and node.id != local_node_id():
-                unread.setdefault(node.id, set()).add(spec.template.image)
+                images_by_node.setdefault(node.id, set()).add(spec.template.image)
 
     configs = dict(images)
-    calls = {node_id: partial(local_configs, sorted(names)) for node_id, names in unread.items()}
+    calls = {node_id: partial(local_configs, sorted(names)) for node_id, names in images_by_node.items()}
     for node_id, result in call_on_nodes(calls).items():
         if not isinstance(result, NodeError):
-            configs.update({image: result[image] for image in unread[node_id] & result.keys()})
+            configs.update({image: result[image] for image in images_by_node[node_id] & result.keys()})
     return configs
 
 

@@ -62,7 +62,9 @@ def search_paths(
     who: str, request: Request, swarm: Swarm, paths: Iterable[str]
 ) -> Mapping[str, frozenset[str]]:
     """Returns the IDs of the nodes that have each path."""
-    return {path: nodes_with(probe_nodes(who, request, swarm, path, [path])) for path in sorted(paths)}
+    return {
+        path: nodes_with_all_paths(probe_nodes(who, request, swarm, path, [path])) for path in sorted(paths)
+    }
 
 
 def probe_for_volume(who: str, request: Request, swarm: Swarm, name: str) -> VolumeSearch:
@@ -73,7 +75,7 @@ def probe_for_volume(who: str, request: Request, swarm: Swarm, name: str) -> Vol
     # only if its error names the volume's folder. A node with a different data-root already fails on the
     # first mount, so whether it has the volume is unknown.
     lacking = {node for node, task in tasks.items() if task.lacks_a_path and f"{folder}/{name}" in task.error}
-    having = nodes_with(tasks)
+    having = nodes_with_all_paths(tasks)
     return VolumeSearch(having, frozenset({node.id for node in swarm.nodes} - having - lacking))
 
 
@@ -82,7 +84,7 @@ def probe_nodes(
 ) -> Mapping[str, Task]:
     """Runs the probe service for `paths`, and returns each active node's rejected task, keyed by node ID.
     name: the volume or path, for messages."""
-    service = retry(who, lambda: ask("POST", "/services/create", probe(request, paths)))["ID"]
+    service = retry(who, lambda: ask("POST", "/services/create", probe_service_spec(request, paths)))["ID"]
     active = {node.id for node in swarm.nodes if node.takes_tasks}
     failed_tasks: dict[str, Task] = {}
 
@@ -100,7 +102,7 @@ def probe_nodes(
     return failed_tasks
 
 
-def nodes_with(probe_tasks: Mapping[str, Task]) -> frozenset[str]:
+def nodes_with_all_paths(probe_tasks: Mapping[str, Task]) -> frozenset[str]:
     """Returns the nodes that have all the paths. Their tasks passed the check of the mounts, and failed on
     the missing image."""
     return frozenset(node for node, task in probe_tasks.items() if NO_IMAGE in task.error)
@@ -121,7 +123,7 @@ def volumes_here(names: Sequence[str]) -> Mapping[str, bool]:
     return is_remote
 
 
-def probe(request: Request, paths: Sequence[str]) -> Json:
+def probe_service_spec(request: Request, paths: Sequence[str]) -> Json:
     """Returns the spec of the probe service, whose name the engine generates. If the service is left behind,
     its labels make the next deployment remove it."""
     sources = enumerate(paths)

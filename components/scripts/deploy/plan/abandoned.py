@@ -22,7 +22,7 @@ def abandoned_refusals(
     for draft in drafts:
         for name in sorted(draft.spec.data):
             nodes = swarm.nodes if name in awaited else possible_nodes(swarm, draft, facts, placement, name)
-            yield from (refusal(swarm, node, name) for node in nodes if node.has_abandoned(name))
+            yield from (abandoned_copy_error(swarm, node, name) for node in nodes if node.has_abandoned(name))
 
 
 def possible_nodes(
@@ -37,10 +37,10 @@ def possible_nodes(
     # The deployment is planned again once the nodes have been searched for the path.
     if name in placement.paths_to_search and name not in facts.paths:
         return []
-    return swarm.fitting(draft.spec.user_constraints) if draft.is_edited else []
+    return swarm.fitting(draft.spec.user_constraints) if draft.needs_scheduling else []
 
 
-def refusal(swarm: Swarm, node: Node, name: str) -> str:
+def abandoned_copy_error(swarm: Swarm, node: Node, name: str) -> str:
     """Returns the error for an abandoned (outdated) copy of the volume or path `name` on a node. The error
     has commands to save or delete the copy, and to use it if no node has a current copy."""
     quoted = shlex.quote(name)

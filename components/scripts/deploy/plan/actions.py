@@ -51,7 +51,7 @@ def plan_service(
         # The job was placed with the one replica that a run has.
         spec = spec.with_replicas(0)
 
-    misplaced = misplaced_tasks(swarm, spec, running, placement.nodes.get(draft.key))
+    misplaced = misplaced_task_ids(swarm, spec, running, placement.nodes.get(draft.key))
     action = choose_action(facts, draft, spec, bool(misplaced))
 
     # A service that was broken before, and that no deployment has changed, must not fail this deployment.
@@ -63,19 +63,19 @@ def plan_service(
         and is_failing(swarm, running, lifecycle)
     )
     is_retried = running is not None and action is Action.RESTART and needs_retry(facts, draft, running)
-    unscheduled = handle_unscheduled(swarm, spec, running, action)
+    unscheduled = choose_pending_task_handling(swarm, spec, running, action)
 
     return ServicePlan(
         spec,
         action,
         lifecycle,
         needs,
-        is_new_version=not draft.is_unchanged,
+        is_new_version=not draft.has_same_version,
         is_forced=is_retried or unscheduled is Unscheduled.REPLACE,
         is_skipped=action is Action.AWAIT_EARLIER_RUN or unscheduled is Unscheduled.SKIP_UPDATE,
         runs_once=bool(request.release_of(draft.key).get("once")),
         may_be_one_off=action.changes_tasks and may_be_one_off(spec, lifecycle, running),
-        gets_login=running is None or not draft.is_unchanged or survives_new_login(running, spec),
+        gets_login=running is None or not draft.has_same_version or keeps_tasks_with_new_login(running, spec),
         was_failing=was_failing,
         is_unverified=draft.name in facts.unproven,
         has_listened=facts.listening.get(draft.name),
@@ -96,14 +96,19 @@ def choose_action(facts: Facts, draft: Draft, spec: ServiceSpec, is_on_wrong_nod
         return Action.CREATE
     if has_unchecked_earlier_run(facts, draft, running):
         return Action.AWAIT_EARLIER_RUN
-    if not draft.is_unchanged or spec.mode.is_job or is_on_wrong_node or needs_retry(facts, draft, running):
+    if (
+        not draft.has_same_version
+        or spec.mode.is_job
+        or is_on_wrong_node
+        or needs_retry(facts, draft, running)
+    ):
         return Action.RESTART
     return Action.KEEP if spec.replicas == running.spec.replicas else Action.SCALE
 
 
 def has_unchecked_earlier_run(facts: Facts, draft: Draft, running: Service) -> bool:
     """Returns whether an earlier deployment started this one-off, and did not see its result."""
-    return draft.is_settled and (draft.name in facts.unfinished or not running.has_completed)
+    return draft.needs_no_rerun and (draft.name in facts.unfinished or not running.has_completed)
 
 
 def needs_retry(facts: Facts, draft: Draft, running: Service) -> bool:
@@ -121,7 +126,7 @@ def needs_retry(facts: Facts, draft: Draft, running: Service) -> bool:
     return any(not task.has_failed for task in unfinished)
 
 
-def handle_unscheduled(
+def choose_pending_task_handling(
     swarm: Swarm, spec: ServiceSpec, running: Optional[Service], action: Action
 ) -> Unscheduled:
     """Decides how to update an unchanged or scaled service that has a task waiting for a node.
@@ -141,7 +146,7 @@ def handle_unscheduled(
     return Unscheduled.SKIP_UPDATE if action is Action.KEEP else Unscheduled.NOT_AFFECTED
 
 
-def misplaced_tasks(
+def misplaced_task_ids(
     swarm: Swarm, spec: ServiceSpec, running: Optional[Service], node: Optional[Node]
 ) -> frozenset[str]:
     """Returns the IDs of the tasks whose node does not meet the service's new constraints.
@@ -154,7 +159,7 @@ def misplaced_tasks(
     return frozenset(task.id for task in running.replicas if task.is_wanted and task.node_id not in allowed)
 
 
-def survives_new_login(running: Service, spec: ServiceSpec) -> bool:
+def keeps_tasks_with_new_login(running: Service, spec: ServiceSpec) -> bool:
     """Returns whether an otherwise unchanged service can get a new registry login without its tasks being
     replaced. The swarm keeps a task if only the login or only the placement settings have changed since the
     task was created, but replaces it if both have. A new login also makes the swarm rerun a completed

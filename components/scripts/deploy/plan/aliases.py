@@ -104,7 +104,7 @@ def plan_isolation(
     removals = [
         AliasRemoval(visible.service, network, name, is_required=not before.rivals(visible, network, name))
         for visible in candidates
-        for network, name in contested_names(after, visible)
+        for network, name in aliases_to_drop(after, visible)
         if is_ingress or request.name in {visible.stack, *after.rivals(visible, network, name)}
     ]
 
@@ -125,7 +125,7 @@ def plan_isolation(
     return IsolationPlan(removals, refusals, warnings)
 
 
-def contested_names(index: NameIndex, visible: VisibleNames) -> Iterator[tuple[str, str]]:
+def aliases_to_drop(index: NameIndex, visible: VisibleNames) -> Iterator[tuple[str, str]]:
     """Yields the (network, alias) pairs that a service must drop because another stack needs the alias. A
     run-once service, for which `answers` is False, keeps its aliases, because any change would run it again.
 

@@ -21,7 +21,7 @@ TMPFS_OPTIONS_VERSION = 27
 NO_NEW_PRIVILEGES_VERSION = 25
 
 
-def foreign_services(request: Request, swarm: Swarm) -> Iterator[str]:
+def other_owner_errors(request: Request, swarm: Swarm) -> Iterator[str]:
     """Refuses to deploy over services that another Pulumi stack owns, so that staging cannot overwrite
     production."""
     for name, service in swarm.services_of(request.name).items():
@@ -38,15 +38,15 @@ def conflicts(request: Request, swarm: Swarm, drafts: Sequence[Draft]) -> Iterat
     """Yields an error for each setting of the compose file that this swarm cannot apply."""
     for draft in drafts:
         reasons = [
-            *invalid_settings(request, draft),
-            *unsupported_settings(swarm, draft.spec),
-            *unschedulable(swarm, draft.spec),
-            *too_few_nodes(swarm, draft),
-            *unchangeable(swarm, draft),
+            *invalid_setting_errors(request, draft),
+            *unsupported_setting_errors(swarm, draft.spec),
+            *no_suitable_node_errors(swarm, draft.spec),
+            *replica_limit_errors(swarm, draft),
+            *name_and_mode_errors(swarm, draft),
         ]
         yield from (f"services.{draft.key}{reason}" for reason in reasons)
 
-    yield from taken_ports(request, swarm, drafts)
+    yield from port_conflict_errors(request, swarm, drafts)
 
     for kind in CONTENT_KINDS:
         for key, declared in request.compose[kind].items():
@@ -62,7 +62,7 @@ def conflicts(request: Request, swarm: Swarm, drafts: Sequence[Draft]) -> Iterat
             )
 
 
-def invalid_settings(request: Request, draft: Draft) -> Iterator[str]:
+def invalid_setting_errors(request: Request, draft: Draft) -> Iterator[str]:
     """Yields an error for each invalid setting of a service. The caller adds `services.NAME` as a prefix."""
     service = request.compose["services"][draft.key]
     deploy = service.get("deploy", {})
@@ -86,28 +86,30 @@ def invalid_settings(request: Request, draft: Draft) -> Iterator[str]:
             yield (f".deploy.{key}: a job has no updates; remove this key")
 
 
-def unsupported_settings(swarm: Swarm, spec: ServiceSpec) -> Iterator[str]:
+def unsupported_setting_errors(swarm: Swarm, spec: ServiceSpec) -> Iterator[str]:
     """Yields an error for each setting of a service that needs a newer Docker than a node has."""
     if any(mount.subpath for mount in spec.template.mounts):
-        yield from too_old(swarm.nodes, SUBPATH_VERSION, ".volumes: a subpath")
+        yield from old_docker_errors(swarm.nodes, SUBPATH_VERSION, ".volumes: a subpath")
 
     container = spec.template.container
     if any((mount.get("TmpfsOptions") or {}).get("Options") for mount in container.get("Mounts") or []):
-        yield from too_old(swarm.nodes, TMPFS_OPTIONS_VERSION, ".tmpfs: `exec`")
+        yield from old_docker_errors(swarm.nodes, TMPFS_OPTIONS_VERSION, ".tmpfs: `exec`")
     if (container.get("Privileges") or {}).get("NoNewPrivileges"):
-        yield from too_old(swarm.nodes, NO_NEW_PRIVILEGES_VERSION, ".security_opt: `no-new-privileges`")
+        yield from old_docker_errors(
+            swarm.nodes, NO_NEW_PRIVILEGES_VERSION, ".security_opt: `no-new-privileges`"
+        )
     if (container.get("Healthcheck") or {}).get("StartInterval"):
         managers = swarm.fitting(["node.role==manager"])
-        yield from too_old(managers, START_INTERVAL_VERSION, ".healthcheck: `start_interval`")
+        yield from old_docker_errors(managers, START_INTERVAL_VERSION, ".healthcheck: `start_interval`")
 
 
-def too_old(nodes: Sequence[Node], major: int, feature: str) -> Iterator[str]:
+def old_docker_errors(nodes: Sequence[Node], major: int, feature: str) -> Iterator[str]:
     oldest = min((node.engine_version for node in nodes if node.engine_version[:2].isdigit()), default="")
     if oldest and int(oldest[:2]) < major:
         yield f"{feature} needs Docker {major}, and a node has {oldest}; raise the cluster's dockerVersion"
 
 
-def unschedulable(swarm: Swarm, spec: ServiceSpec) -> Iterator[str]:
+def no_suitable_node_errors(swarm: Swarm, spec: ServiceSpec) -> Iterator[str]:
     """Yields an error if no node meets a service's constraints, or is large enough for its reservations."""
     if spec.replicas == 0:
         return
@@ -129,13 +131,13 @@ def unschedulable(swarm: Swarm, spec: ServiceSpec) -> Iterator[str]:
             )
 
 
-def too_few_nodes(swarm: Swarm, draft: Draft) -> Iterator[str]:
+def replica_limit_errors(swarm: Swarm, draft: Draft) -> Iterator[str]:
     """Refuses a `max_replicas_per_node` that leaves too little room for all replicas. Running tasks may
     exceed the limit, because the swarm checks it only when it schedules a new task. An update would stop
     those tasks, and neither the update nor a rollback could schedule their replacements."""
     spec = draft.spec
     limit = draft.spec.max_per_node
-    if draft.is_unchanged or draft.lifecycle is Lifecycle.ONE_OFF or spec.mode is not Mode.REPLICATED:
+    if draft.has_same_version or draft.lifecycle is Lifecycle.ONE_OFF or spec.mode is not Mode.REPLICATED:
         return
 
     fitting = swarm.fitting(spec.user_constraints)
@@ -148,7 +150,7 @@ def too_few_nodes(swarm: Swarm, draft: Draft) -> Iterator[str]:
         )
 
 
-def unchangeable(swarm: Swarm, draft: Draft) -> Iterator[str]:
+def name_and_mode_errors(swarm: Swarm, draft: Draft) -> Iterator[str]:
     """Yields an error if a service's name is taken outside the stack, or if its `deploy.mode` changes."""
     if draft.running is None and draft.name in swarm.services:
         yield (
@@ -161,7 +163,7 @@ def unchangeable(swarm: Swarm, draft: Draft) -> Iterator[str]:
         )
 
 
-def taken_ports(request: Request, swarm: Swarm, drafts: Sequence[Draft]) -> Iterator[str]:
+def port_conflict_errors(request: Request, swarm: Swarm, drafts: Sequence[Draft]) -> Iterator[str]:
     """Yields an error for each port to publish that the nodes themselves or another service already use. Two
     services can publish the same port only if both use `mode: host`."""
     # Collect the ports of the services that this deployment neither updates nor removes.
@@ -206,7 +208,7 @@ def redeclared_volumes(
         yield name, before[name], wanted[name]
 
 
-def ignored_volume_labels(request: Request, swarm: Swarm, drafts: Sequence[Draft]) -> Iterator[PlanWarning]:
+def volume_label_warnings(request: Request, swarm: Swarm, drafts: Sequence[Draft]) -> Iterator[PlanWarning]:
     """Warns about changed labels of existing volumes, because Docker cannot relabel a volume."""
     for name, before, wanted in redeclared_volumes(request, swarm, drafts):
         changed = {key for key, _ in before.labels.items() ^ wanted.labels.items()}

@@ -27,43 +27,45 @@ def continuity_refusals(request: Request, swarm: Swarm, drafts: Sequence[Draft])
     empty = sorted(name for name in written if not swarm.nodes_with(name) and not swarm.users(name))
     for draft in drafts:
         if draft.running:
-            yield from dropped_mounts(request, swarm, draft, draft.running)
+            yield from dropped_mount_errors(request, swarm, draft, draft.running)
 
-    yield from renamed_with_service(request, swarm, drafts, empty)
+    yield from renamed_service_errors(request, swarm, drafts, empty)
     if not swarm.services_of(request.name):
         for stack in request.removed_stacks:
-            yield from renamed_stack(request, swarm, drafts, stack)
+            yield from renamed_stack_errors(request, swarm, drafts, stack)
 
 
-def is_protected(swarm: Swarm, name: str) -> bool:
+def has_protected_data(swarm: Swarm, name: str) -> bool:
     """Returns whether a volume or path contains data and is not listed in `deleteData`. Data on a lost node
     counts too, while a service is pinned to it."""
     is_awaited = any(name in service.spec.pins for service in swarm.writers(name))
     return (swarm.has_data(name) or is_awaited) and name not in swarm.may_be_deleted
 
 
-def may_unmount(request: Request, spec: ServiceSpec) -> frozenset[str]:
+def names_allowed_to_unmount(request: Request, spec: ServiceSpec) -> frozenset[str]:
     """Returns the volumes and paths that UNMOUNT_LABEL allows the service to stop mounting. The label may
     name a volume by its compose key."""
     names = set(spec.listed(UNMOUNT_LABEL))
     return frozenset(names | {request.scoped(name) for name in names})
 
 
-def dropped_mounts(request: Request, swarm: Swarm, draft: Draft, running: Service) -> Iterator[str]:
+def dropped_mount_errors(request: Request, swarm: Swarm, draft: Draft, running: Service) -> Iterator[str]:
     """Yields an error for each volume or host path with data that a running service would stop mounting.
 
     A mount is exempt if a label permits its removal, or if only its block volume's path has changed."""
     before = running.spec
     successors = {mount.target: mount for mount in draft.spec.template.mounts}
-    dropped = before.mounted - draft.spec.mounted - may_unmount(request, draft.spec)
+    dropped = before.mounted - draft.spec.mounted - names_allowed_to_unmount(request, draft.spec)
 
     for name, mount in {mount.name or "": mount for mount in before.template.mounts}.items():
         successor = successors.get(mount.target)
         # Detect a volume that is being replaced by an uploaded local folder. Such a folder is mounted as a
         # tmpfs with configs in it.
         is_uploaded = successor is not None and successor.kind == "tmpfs" and not is_path(name)
-        is_at_risk = name in dropped and (name in before.data or is_uploaded) and is_protected(swarm, name)
-        if is_at_risk and not (successor and has_moved(swarm, running, name, successor)):
+        is_at_risk = (
+            name in dropped and (name in before.data or is_uploaded) and has_protected_data(swarm, name)
+        )
+        if is_at_risk and not (successor and is_on_renamed_block_volume(swarm, running, name, successor)):
             yield (
                 f"services.{draft.key}: has data in {name} at {mount.target}, and would no longer mount it."
                 f" To keep the data, {how_to_keep(name, successor)}. To continue without the data, add the"
@@ -72,7 +74,7 @@ def dropped_mounts(request: Request, swarm: Swarm, draft: Draft, running: Servic
             )
 
 
-def has_moved(swarm: Swarm, service: Service, path: str, successor: Mount) -> bool:
+def is_on_renamed_block_volume(swarm: Swarm, service: Service, path: str, successor: Mount) -> bool:
     """Returns whether `path` appears to be the old mount point of a renamed block volume. That is so if the
     service's last task failed because its node lacks `path`, and `successor` is on a block volume there."""
 
@@ -95,10 +97,10 @@ def how_to_keep(name: str, successor: Optional[Mount]) -> str:
         return f"mount a volume with `name: {name}` there"
     if successor is None or not successor.name:
         return "mount it again"
-    return rename_or_copy(name, successor.name)
+    return rename_or_copy_advice(name, successor.name)
 
 
-def rename_or_copy(name: str, new: str) -> str:
+def rename_or_copy_advice(name: str, new: str) -> str:
     """Returns advice on making the data of the volume or path `name` available as `new`."""
     if not is_path(name) and not is_path(new):
         return f"give the new volume `name: {name}`"
@@ -108,7 +110,7 @@ def rename_or_copy(name: str, new: str) -> str:
     )
 
 
-def renamed_with_service(
+def renamed_service_errors(
     request: Request, swarm: Swarm, drafts: Sequence[Draft], empty: Sequence[str]
 ) -> Iterator[str]:
     """Refuses an edit that removes a service with data and also adds an empty volume, which looks like a
@@ -119,7 +121,7 @@ def renamed_with_service(
 
     kept = {name for draft in drafts for name in draft.spec.data}
     kept |= {name for draft in drafts if draft.running is None for name in draft.spec.mounted}
-    permitted = {name for draft in drafts for name in may_unmount(request, draft.spec)}
+    permitted = {name for draft in drafts for name in names_allowed_to_unmount(request, draft.spec)}
     dropped = (
         {name for spec in removed if not spec.is_hook_or_helper for name in spec.data} - kept - permitted
     )
@@ -128,13 +130,15 @@ def renamed_with_service(
         if swarm.has_data(name) and name not in swarm.may_be_deleted:
             yield (
                 f"volumes: {name} has data and loses its service, while {', '.join(empty)} would begin"
-                f" empty. To keep the data, {rename_or_copy(name, empty[0])}. If these volumes are"
+                f" empty. To keep the data, {rename_or_copy_advice(name, empty[0])}. If these volumes are"
                 f" unrelated, add the label `{UNMOUNT_LABEL}: {name}` to the `deploy.labels` of any service;"
                 " the data stays on its node"
             )
 
 
-def renamed_stack(request: Request, swarm: Swarm, drafts: Sequence[Draft], former: str) -> Iterator[str]:
+def renamed_stack_errors(
+    request: Request, swarm: Swarm, drafts: Sequence[Draft], former: str
+) -> Iterator[str]:
     """Refuses a new stack that appears to be `former` under a new name, if `former` has data. former: a stack
     that this `pulumi up` removes after deploying the new stack."""
     advice = (
@@ -145,7 +149,7 @@ def renamed_stack(request: Request, swarm: Swarm, drafts: Sequence[Draft], forme
     for key in request.compose["volumes"]:
         old = f"{former}_{key}"
         new = request.scoped(key)
-        if new in written and not swarm.nodes_with(new) and is_protected(swarm, old):
+        if new in written and not swarm.nodes_with(new) and has_protected_data(swarm, old):
             yield (
                 f"volumes.{key}: would begin empty, while the stack {former} is being removed and {old} has"
                 f" data. {advice}"

@@ -70,37 +70,39 @@ class CopyFinder:
     drafts: Sequence[Draft]
     searches: Mapping[str, VolumeSearch]
     # The volumes and paths in which some service stores data.
-    written: set[str] = field(init=False)
+    names_with_data: set[str] = field(init=False)
     # The volumes and paths that are labelled as disposable (safe to lose), and contain no service's data.
     disposable: set[str] = field(init=False)
     # The tmpfs volumes that two services share.
-    shared_memory: set[str] = field(init=False)
+    shared_tmpfs: set[str] = field(init=False)
     # The volumes and paths that only unpinned services write to.
-    spread: set[str] = field(init=False)
+    written_by_unpinned: set[str] = field(init=False)
 
     def __post_init__(self) -> None:
         """Classifies the volumes and host paths: those with data, those that are safe to lose, shared tmpfs
         volumes, and those written only by services that may run on several nodes."""
         specs = [draft.spec for draft in self.drafts]
-        others = [service.spec for service in self.swarm.services.values() if self.is_foreign(service)]
-        self.written = {name for spec in specs + others for name in spec.data}
+        others = [service.spec for service in self.swarm.services.values() if self.is_in_other_stack(service)]
+        self.names_with_data = {name for spec in specs + others for name in spec.data}
         labelled_disposable = {name for spec in specs if not spec.mode.is_global for name in spec.disposable}
-        self.disposable = labelled_disposable - self.written
+        self.disposable = labelled_disposable - self.names_with_data
 
         mounts = Counter(name for spec in specs if not spec.mode.is_global for name in spec.in_memory)
-        self.shared_memory = {name for name, count in mounts.items() if count > 1}
+        self.shared_tmpfs = {name for name, count in mounts.items() if count > 1}
 
         unpinned = {draft.name for draft in self.drafts if self.reason_to_spread(draft)}
-        self.spread = {name for spec in specs if spec.name in unpinned for name in spec.data}
-        self.spread -= {name for spec in specs if spec.name not in unpinned for name in spec.data}
+        self.written_by_unpinned = {name for spec in specs if spec.name in unpinned for name in spec.data}
+        self.written_by_unpinned -= {
+            name for spec in specs if spec.name not in unpinned for name in spec.data
+        }
 
-    def is_foreign(self, service: Service) -> bool:
+    def is_in_other_stack(self, service: Service) -> bool:
         return service.spec.stack != self.request.name
 
     def requirement(self, draft: Draft) -> Requirement:
         """Returns the volumes and paths that tie a service to a node, with a warning for each mount that is
         exempt."""
-        names = self.names_of(draft)
+        names = self.node_bound_mounts(draft)
         reason = self.reason_to_spread(draft) if names else ""
         if reason:
             return Requirement(draft, (), [self.unpinned_warning(draft, names, reason)])
@@ -112,21 +114,21 @@ class CopyFinder:
             if reason:
                 warnings.append(self.unpinned_warning(draft, [name], reason))
             else:
-                copies.append(self.find(draft, name))
+                copies.append(self.locate_copy(draft, name))
 
-        copies, exemptions = self.without_exempt(draft, copies)
+        copies, exemptions = self.without_unreachable_copies(draft, copies)
         return Requirement(draft, copies, [*warnings, *exemptions])
 
-    def names_of(self, draft: Draft) -> Sequence[str]:
+    def node_bound_mounts(self, draft: Draft) -> Sequence[str]:
         """Returns the names of the mounts that may tie a service to one node: its volumes and host paths with
         local data, and the tmpfs volumes that it shares. Empty for a global service, and for a run-once
         service that will not run again."""
         spec = draft.spec
-        if spec.mode.is_global or draft.is_settled:
+        if spec.mode.is_global or draft.needs_no_rerun:
             return []
         mounted = spec.mounted if spec.may_have_data else frozenset()
         names = {name for name in mounted if self.is_local_data(draft, name)}
-        return sorted(names | (spec.in_memory & self.shared_memory))
+        return sorted(names | (spec.in_memory & self.shared_tmpfs))
 
     def is_local_data(self, draft: Draft, name: str) -> bool:
         """Returns whether the volume or path `name` has files that the service finds only on certain
@@ -139,11 +141,11 @@ class CopyFinder:
         if is_per_node(name):
             # A path that the service only reads may be a network file system, so it pins the service only if
             # another service writes to it. An unchanged service is left where it runs.
-            return is_path(name) and name in self.written and draft.is_edited
+            return is_path(name) and name in self.names_with_data and draft.needs_scheduling
         # An external volume is local data if some node that the service may run on lacks it.
         if search:
-            return not {node.id for node in self.fitting(draft)} <= search.found_on
-        return name in self.written or len(self.swarm.nodes_with(name)) == 1
+            return not {node.id for node in self.allowed_nodes(draft)} <= search.found_on
+        return name in self.names_with_data or len(self.swarm.nodes_with(name)) == 1
 
     def reason_to_spread(self, draft: Draft) -> str:
         """Returns why a service with local volumes is not constrained to a single node, or an empty string if
@@ -168,7 +170,9 @@ class CopyFinder:
         empty string if it should be constrained."""
         if name in draft.spec.data:
             # The service writes to it. A name with `{{` is a template, which can differ for each task.
-            is_location_unknown = "{{" in name or (is_path(name) and self.find(draft, name).node is None)
+            is_location_unknown = "{{" in name or (
+                is_path(name) and self.locate_copy(draft, name).node is None
+            )
             may_have_several_copies = (
                 is_location_unknown
                 and draft.spec.replicas > 1
@@ -181,13 +185,13 @@ class CopyFinder:
             )
 
         # The service only reads it, and cannot follow writers that run on several nodes.
-        is_split = len(self.swarm.nodes_written(name)) > 1 and self.find(draft, name).node is None
-        if (name in self.spread or is_split) and not self.is_pinned_to(draft, name):
+        is_split = len(self.swarm.nodes_written(name)) > 1 and self.locate_copy(draft, name).node is None
+        if (name in self.written_by_unpinned or is_split) and not self.is_pinned_to(draft, name):
             return "the services that write to that data may run on several nodes"
         return ""
 
     def is_persistent_on_one_node(self, draft: Draft, name: str) -> bool:
-        return is_path(name) and sum(node.is_persistent(name) for node in self.fitting(draft)) == 1
+        return is_path(name) and sum(node.is_persistent(name) for node in self.allowed_nodes(draft)) == 1
 
     def unpinned_warning(self, draft: Draft, names: Sequence[str], reason: str) -> PlanWarning:
         """Returns the warning that a service may run on nodes that lack its volumes or paths `names`."""
@@ -200,34 +204,38 @@ class CopyFinder:
             draft.name,
         )
 
-    def find(self, draft: Draft, name: str) -> Copy:
+    def locate_copy(self, draft: Draft, name: str) -> Copy:
         """Returns the node whose volume or path `name` the service must use, or why there is no such node."""
         before = draft.running.spec if draft.running else None
         in_use = self.swarm.nodes_written(name)
         # A service that only reads the data follows the services that write it.
         if name not in draft.spec.data and len(in_use) == 1:
-            return found(name, in_use[0])
+            return copy_on_node(name, in_use[0])
         # A service that is already constrained to the data's node stays there.
         if draft.running and self.is_pinned_to(draft, name):
             nodes = self.swarm.nodes_used(draft.running, name)
-            return found(name, nodes[0]) if nodes else Copy(name, Whereabouts.LOST)
+            return copy_on_node(name, nodes[0]) if nodes else Copy(name, Whereabouts.LOST)
 
-        candidates = self.swarm.nodes_with(name) or self.searched(name)
+        candidates = self.swarm.nodes_with(name) or self.nodes_found_by_search(name)
         if candidates:
             last_used = self.swarm.nodes_used(draft.running, name) if draft.running else []
-            return self.choose(draft, name, candidates, last_used if before and name in before.data else [])
+            return self.choose_copy(
+                draft, name, candidates, last_used if before and name in before.data else []
+            )
         # No node has it. It is lost if a service still requires it, missing if it is external, or else new.
         if any(name in service.spec.pins for service in self.swarm.users(name)):
             return Copy(name, Whereabouts.LOST)
         return Copy(name, Whereabouts.MISSING if name in self.searches else Whereabouts.NEW)
 
-    def choose(self, draft: Draft, name: str, candidates: Sequence[Node], last_used: Sequence[Node]) -> Copy:
+    def choose_copy(
+        self, draft: Draft, name: str, candidates: Sequence[Node], last_used: Sequence[Node]
+    ) -> Copy:
         """Chooses the node whose volume or path `name` the service will use. The first criterion that leaves
         exactly one node decides.
 
         candidates: the nodes that have `name`.
         last_used: the nodes on which the service has written to `name`."""
-        fitting = [node for node in candidates if node in self.fitting(draft)]
+        fitting = [node for node in candidates if node in self.allowed_nodes(draft)]
         current = not_abandoned(fitting, name)
         # HERE is the default value of the node label for a volume. Additional copies get other values.
         original = [node for node in current if node.copy_id(name) == HERE]
@@ -238,13 +246,15 @@ class CopyFinder:
 
         for nodes in (used_before, in_use, original, current, fitting, candidates):
             if len(nodes) == 1:
-                return found(name, nodes[0])
+                return copy_on_node(name, nodes[0])
 
         if used_before or not fitting:
-            return found(name, (used_before or candidates)[0])
+            return copy_on_node(name, (used_before or candidates)[0])
         return Copy(name, Whereabouts.AMBIGUOUS)
 
-    def without_exempt(self, draft: Draft, copies: Sequence[Copy]) -> tuple[list[Copy], list[PlanWarning]]:
+    def without_unreachable_copies(
+        self, draft: Draft, copies: Sequence[Copy]
+    ) -> tuple[list[Copy], list[PlanWarning]]:
         """Removes from `copies` each volume or path that is on a node where the service cannot run, if the
         service may do without that node's data: for example, it already uses a volume of that name on another
         node. Returns the remaining entries, and a warning for each removed entry."""
@@ -257,7 +267,7 @@ class CopyFinder:
             if not node or not reason or not self.may_be_apart(draft, copy.name, node):
                 kept.append(copy)
                 continue
-            text = f"{draft.name} does not share the {copy.name} on {node.title}, {reason}"
+            text = f"{draft.name} does not share the copy of {copy.name} on {node.title}, {reason}"
             warnings.append(
                 PlanWarning(
                     f"{text}. The service sees another copy, which may be empty. If the service needs the"
@@ -272,7 +282,7 @@ class CopyFinder:
     def main_node_of(self, draft: Draft, copies: Sequence[Copy]) -> Optional[Node]:
         """Chooses one of the nodes that have a service's volumes and paths. Prefers a node where the service
         already runs, then a node with a volume or path that the service writes to."""
-        located = [(copy.name, copy.node) for copy in copies if copy.node in self.fitting(draft)]
+        located = [(copy.name, copy.node) for copy in copies if copy.node in self.allowed_nodes(draft)]
         used = draft.running.node_ids if draft.running else []
         # Each pair is (volume or path, node). False sorts first.
         located.sort(key=lambda pair: (not pair[1] or pair[1].id not in used, pair[0] not in draft.spec.data))
@@ -282,7 +292,7 @@ class CopyFinder:
         """Returns why a service cannot run on `node`, or an empty string if it can.
 
         main_node: the node that has the service's other volumes."""
-        if node not in self.fitting(draft):
+        if node not in self.allowed_nodes(draft):
             return "which its constraints exclude"
         if main_node and main_node is not node:
             return f"because its other volumes are on {main_node.title}"
@@ -312,7 +322,7 @@ class CopyFinder:
         # run on the same node. But if this service takes the path over from a service that is being removed,
         # it must run on the node that has the removed service's data.
         writers = [user for user in self.swarm.writers(name) if user is not running]
-        writers_remain = (self.is_foreign(user) or self.is_wanted(user) for user in writers)
+        writers_remain = (self.is_in_other_stack(user) or self.is_wanted(user) for user in writers)
         return name not in draft.spec.data or (not was_mounted and any(writers_remain))
 
     def is_wanted(self, service: Service) -> bool:
@@ -327,15 +337,15 @@ class CopyFinder:
         is_data = name in before.data or (name in before.mounted and self.swarm.has_data(name))
         return name in before.pins or (bool(before.pinned_to) and is_path(name) and is_data)
 
-    def searched(self, name: str) -> Sequence[Node]:
+    def nodes_found_by_search(self, name: str) -> Sequence[Node]:
         """Returns the nodes on which the search found an external volume, except for abandoned copies."""
         search = self.searches.get(name)
         nodes = [node for node in self.swarm.nodes if node.id in search.found_on] if search else []
         return [node for node in nodes if not node.has_abandoned(name)]
 
-    def fitting(self, draft: Draft) -> Sequence[Node]:
+    def allowed_nodes(self, draft: Draft) -> Sequence[Node]:
         return self.swarm.fitting(draft.spec.user_constraints)
 
 
-def found(name: str, node: Node) -> Copy:
+def copy_on_node(name: str, node: Node) -> Copy:
     return Copy(name, Whereabouts.FOUND, node)

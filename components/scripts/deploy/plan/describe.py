@@ -106,7 +106,7 @@ def running_version(spec: ServiceSpec, known_versions: Sequence[Version], salt: 
     )
 
 
-def as_text(name: str, parts: Collection[str]) -> str:
+def format_settings(name: str, parts: Collection[str]) -> str:
     """Formats a service's name and some of its settings for a message, as in `shop_web: image, configs,
     command`. Uses the compose file's keys, and lists the image and the configs first."""
     names = {"configs" if part.startswith("config ") else FIELDS.get(part, part) for part in parts}
@@ -197,10 +197,10 @@ def describe_version(spec: ServiceSpec, public_values: Sequence[Values], salt: s
     def is_public(key: str, value: object) -> bool:
         """Returns whether a setting is known to contain no secret: it is unset, is a disabled health check,
         or has the same value in `public_values`."""
-        return text_of(value) in (
+        return possibly_secret_part(value) in (
             None,
             ["NONE"],
-            *(text_of(candidates.get(key)) for candidates in public_values),
+            *(possibly_secret_part(candidates.get(key)) for candidates in public_values),
         )
 
     container = spec.template.container
@@ -221,7 +221,7 @@ def describe_version(spec: ServiceSpec, public_values: Sequence[Values], salt: s
     )
 
 
-def text_of(value: object) -> object:
+def possibly_secret_part(value: object) -> object:
     """Returns the part of a value that may contain a secret. For a health check, that is only the test."""
     return cast(Values, value).get("Test") if isinstance(value, dict) else value
 

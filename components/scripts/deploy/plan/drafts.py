@@ -12,7 +12,7 @@ from deploy.plan import lifecycle as lifecycles
 from deploy.plan.compare import same_endpoint, same_tasks
 from deploy.plan.health_checks import with_image_check, with_written_timing
 from deploy.plan.operations import PlanWarning, Role
-from deploy.plan.outages import with_order
+from deploy.plan.outages import with_update_order
 from deploy.plan.translate import translate
 from deploy.plan.versions import is_redeployed, version_of
 from model.service import Lifecycle, Service
@@ -43,9 +43,9 @@ class Draft:
     running: Optional[Service]
     # Whether the swarm already runs this version of the service, without manual changes. If so, its tasks are
     # kept, even if a newer release of this package would give them different default settings.
-    is_unchanged: bool
+    has_same_version: bool
     # Whether a one-off has completed or is still running, and must be left where it is.
-    is_settled: bool
+    needs_no_rerun: bool
 
     @property
     def name(self) -> str:
@@ -54,19 +54,22 @@ class Draft:
     @property
     def accepts_requests(self) -> bool:
         """Whether the service accepts requests from other services."""
-        return self.lifecycle is not Lifecycle.ONE_OFF and not self.is_settled
+        return self.lifecycle is not Lifecycle.ONE_OFF and not self.needs_no_rerun
 
     @property
-    def is_edited(self) -> bool:
-        """Whether the compose file changes the service's tasks. Scaling to 0 does not count as a change, so
-        that it is never refused."""
-        if self.spec.replicas == 0 or self.is_settled:
+    def needs_scheduling(self) -> bool:
+        """Whether the deployment may have to find nodes for tasks of this service: the service is new, is a
+        swarm job, or gets another version, replica count or placement."""
+        # Neither a service without replicas nor a migration that will not run again needs a node.
+        if self.spec.replicas == 0 or self.needs_no_rerun:
             return False
-        if self.running is None or not self.is_unchanged or self.spec.mode.is_job:
+        if self.running is None or not self.has_same_version or self.spec.mode.is_job:
             return True
-        before = self.running.spec
-        is_scaled = self.spec.replicas != before.replicas and not self.spec.defines_job
-        return is_scaled or user_placement(self.spec) != user_placement(before)
+
+        running_spec = self.running.spec
+        # A service that only defines a job always has 0 replicas in the swarm.
+        is_scaled = self.spec.replicas != running_spec.replicas and not self.spec.defines_job
+        return is_scaled or user_placement(self.spec) != user_placement(running_spec)
 
 
 def user_placement(spec: ServiceSpec) -> tuple[object, ...]:
@@ -107,11 +110,11 @@ def draft_services(
         release = request.release_of(key)
         service = request.compose["services"][key]
         lifecycle = lifecycles.decide(request, swarm, facts, key, written)
-        spec = with_scale(written, service, None if resets_scale else before)
-        spec = with_order(lifecycles.with_lifecycle(spec, lifecycle, release), lifecycle)
+        spec = with_manual_scale(written, service, None if resets_scale else before)
+        spec = with_update_order(lifecycles.with_lifecycle(spec, lifecycle, release), lifecycle)
 
-        if before is None or not is_same(before.spec, written, lifecycle, network_names):
-            drafts.append(Draft(key, spec, lifecycle, before, is_unchanged=False, is_settled=False))
+        if before is None or not matches_compose_file(before.spec, written, lifecycle, network_names):
+            drafts.append(Draft(key, spec, lifecycle, before, has_same_version=False, needs_no_rerun=False))
             continue
 
         # The service is unchanged. Check whether it is a run-once service that need not be started again.
@@ -125,21 +128,27 @@ def draft_services(
             spec = spec.with_labels({NO_SHELL_LABEL: "true"})
         if before.spec.label(IMAGE_CHECK_LABEL):
             spec = with_image_check(spec, lifecycle)
-        spec = with_order(with_running_template(spec, before, lifecycle), lifecycle)
+        spec = with_update_order(with_running_template(spec, before, lifecycle), lifecycle)
 
-        is_settled = is_left_running or (is_done and spec.user_constraints == before.spec.user_constraints)
-        drafts.append(Draft(key, spec, lifecycle, before, is_unchanged=True, is_settled=is_settled))
+        needs_no_rerun = is_left_running or (
+            is_done and spec.user_constraints == before.spec.user_constraints
+        )
+        drafts.append(
+            Draft(key, spec, lifecycle, before, has_same_version=True, needs_no_rerun=needs_no_rerun)
+        )
     return drafts
 
 
-def is_same(
+def matches_compose_file(
     running: ServiceSpec, written: ServiceSpec, lifecycle: Lifecycle, networks: Mapping[str, str]
 ) -> bool:
     """Returns whether the `running` spec matches the spec `written` in the compose file. Ignores the restart
     condition and the health check settings that deployments adjust.
 
     networks: the networks' names, keyed by ID."""
-    if running.label(VERSION_LABEL) not in ("", written.label(VERSION_LABEL)):
+    # A hash of the compose settings. It is empty if the docker CLI deployed the service.
+    running_version = running.label(VERSION_LABEL)
+    if running_version and running_version != written.label(VERSION_LABEL):
         return False
     # The service was scaled to 0 after it exited, but must now keep running.
     if running.is_parked and lifecycle is Lifecycle.SERVER:
@@ -148,14 +157,16 @@ def is_same(
     if not set(running.template.readiness_ports) <= set(routed_ports(written)):
         return False
 
-    templates = [spec.template.with_restart(Restart.ANY) for spec in (running, written)]
-    templates[0] = with_written_timing(templates[0], templates[1])
-    has_no_health_check = running.label(VERSION_LABEL) and not any(
-        template.has_health_check for template in templates
-    )
-    if lifecycle is Lifecycle.ONE_OFF or has_no_health_check:
-        templates = [template.with_container(Healthcheck=None) for template in templates]
-    return same_tasks(templates[0], templates[1], networks) and same_endpoint(running, written)
+    # Give both templates the same restart condition and health check timing.
+    written_template = written.template.with_restart(Restart.ANY)
+    running_template = with_written_timing(running.template.with_restart(Restart.ANY), written_template)
+
+    # Deployments disable the health check of a run-once service, and may add a check where there is none.
+    has_health_check = running_template.has_health_check or written_template.has_health_check
+    if lifecycle is Lifecycle.ONE_OFF or (running_version and not has_health_check):
+        running_template = running_template.with_container(Healthcheck=None)
+        written_template = written_template.with_container(Healthcheck=None)
+    return same_tasks(running_template, written_template, networks) and same_endpoint(running, written)
 
 
 def with_running_template(spec: ServiceSpec, running: Service, lifecycle: Lifecycle) -> ServiceSpec:
@@ -168,7 +179,7 @@ def with_running_template(spec: ServiceSpec, running: Service, lifecycle: Lifecy
     return spec.stopped(Scale.COMPLETED) if running.spec.is_parked else spec
 
 
-def with_scale(spec: ServiceSpec, service: compose.Service, running: Optional[Service]) -> ServiceSpec:
+def with_manual_scale(spec: ServiceSpec, service: compose.Service, running: Optional[Service]) -> ServiceSpec:
     """Preserves a replica count that was set manually, for example with `docker service scale`, unless the
     current or the previously deployed compose file sets `replicas`."""
     if "replicas" in service.get("deploy", {}):
@@ -198,14 +209,13 @@ def settings_warnings(draft: Draft, role: Role) -> Iterator[PlanWarning]:
             " stop it permanently. Remove `condition` and `max_attempts`, so that the service is always"
             " restarted"
         )
-    if draft.is_unchanged or draft.lifecycle is Lifecycle.ONE_OFF:
+    if draft.has_same_version or draft.lifecycle is Lifecycle.ONE_OFF:
         return
 
-    shared = (
-        spec.data or {mount.source for mount in spec.template.mounts if mount.declaration} & spec.disposable
-    )
-    if spec.starts_first and shared and role is not Role.APPLICATION:
+    declared_volumes = {mount.source for mount in spec.template.mounts if mount.declaration}
+    written_volumes = spec.data or (declared_volumes & spec.disposable)
+    if spec.starts_first and written_volumes and role is not Role.APPLICATION:
         yield PlanWarning(
-            f"{at} has `order: start-first`, so two tasks write to {min(shared)} at once. If that can damage"
-            " the data, set `order: stop-first`"
+            f"{at} has `order: start-first`, so two tasks write to {min(written_volumes)} at once. If that"
+            " can damage the data, set `order: stop-first`"
         )

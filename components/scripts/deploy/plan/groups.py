@@ -39,13 +39,13 @@ class Group:
         """Returns the service to name in a message about `copy` (one node's instance of a volume or path).
         Among the services that mount it, prefers one that this deployment changes."""
         users = [member.draft for member in self.members if copy in member.copies]
-        return min(users, key=lambda draft: (not draft.is_edited, copy.name not in draft.spec.data))
+        return min(users, key=lambda draft: (not draft.needs_scheduling, copy.name not in draft.spec.data))
 
     def without(self, given_up: Sequence[Copy]) -> "Group":
         """Returns this group of services as it would be if the volumes and paths in `given_up` were abandoned
         and created again, empty."""
 
-        def replaced(member: Requirement) -> Requirement:
+        def with_empty_volumes(member: Requirement) -> Requirement:
             """Returns a service's required volumes, with those in `given_up` marked as new and without a
             node."""
             copies = [
@@ -53,7 +53,7 @@ class Group:
             ]
             return Requirement(member.draft, copies)
 
-        return Group([replaced(member) for member in self.members])
+        return Group([with_empty_volumes(member) for member in self.members])
 
 
 def groups_of(swarm: Swarm, requirements: Sequence[Requirement]) -> Iterator[Group]:
@@ -68,7 +68,7 @@ def groups_of(swarm: Swarm, requirements: Sequence[Requirement]) -> Iterator[Gro
     possible = {key: possible_nodes(swarm, member) for key, [member] in members.items()}
     leaders = {key: key for key in members}
 
-    def join(first: str, second: str, is_optional: bool) -> None:
+    def merge_groups(first: str, second: str, is_optional: bool) -> None:
         """Merges the groups of two services. An optional merge is skipped if no node suits both groups."""
         small, large = sorted((leaders[first], leaders[second]), key=lambda key: len(members[key]))
         if small == large or (is_optional and not possible[small] & possible[large]):
@@ -79,15 +79,15 @@ def groups_of(swarm: Swarm, requirements: Sequence[Requirement]) -> Iterator[Gro
 
     # Handle new host paths last. Services that share a new path are grouped only if they can run on the same
     # node, which depends on their other volumes.
-    for copy, keys in sorted(users.items(), key=lambda entry: is_optional_link(entry[0])):
+    for copy, keys in sorted(users.items(), key=lambda entry: may_differ_per_node(entry[0])):
         for key in keys[1:]:
-            join(key, keys[0], is_optional_link(copy))
+            merge_groups(key, keys[0], may_differ_per_node(copy))
 
     for group in members.values():
         yield Group(sorted(group, key=lambda member: member.draft.key))
 
 
-def is_optional_link(copy: Copy) -> bool:
+def may_differ_per_node(copy: Copy) -> bool:
     return copy.whereabouts is Whereabouts.NEW and is_per_node(copy.name)
 
 

@@ -10,7 +10,7 @@ from typing import Optional
 
 from deploy.model.facts import ImageConfig
 from deploy.plan.operations import Plan, Role, ServicePlan
-from deploy.plan.outages import with_order
+from deploy.plan.outages import with_update_order
 from model.service import Lifecycle
 from model.spec import NANOSECONDS, ServiceSpec, TaskTemplate
 from model.swarm import Swarm
@@ -65,7 +65,7 @@ def has_start_intervals(swarm: Swarm) -> bool:
 
 
 def with_image_check(spec: ServiceSpec, lifecycle: Lifecycle) -> ServiceSpec:
-    return with_order(spec.with_labels({IMAGE_CHECK_LABEL: "true"}), lifecycle)
+    return with_update_order(spec.with_labels({IMAGE_CHECK_LABEL: "true"}), lifecycle)
 
 
 def effective_check(template: TaskTemplate, image: ImageConfig) -> Mapping[str, int]:

@@ -11,7 +11,7 @@ from dataclasses import replace
 
 from deploy.model.request import Request
 from deploy.plan.databases import upgraded_databases
-from deploy.plan.describe import as_text, describe_version, one_off_hashes, values_of, with_values
+from deploy.plan.describe import describe_version, format_settings, one_off_hashes, values_of, with_values
 from deploy.plan.operations import HeldService, KeptHold, Needs, PlanWarning, ServicePlan
 from model.service import Lifecycle
 from model.spec import ServiceSpec
@@ -22,7 +22,7 @@ from shared.service_labels import IMAGE_LABEL, SERVICES_LABEL, VERSION_LABEL
 
 # By the service's key in the compose file.
 Specs = Mapping[str, ServiceSpec]
-COMMIT = r"\b[0-9a-f]{7,64}\b"
+COMMIT_PATTERN = r"\b[0-9a-f]{7,64}\b"
 
 
 def keep_hold(request: Request, swarm: Swarm, live: ReleaseRecord, specs: Specs) -> tuple[KeptHold, Specs]:
@@ -32,10 +32,10 @@ def keep_hold(request: Request, swarm: Swarm, live: ReleaseRecord, specs: Specs)
     live: the stack's current release. Its `hold` lists the versions that were rolled back."""
     # Find the services that stay rolled back.
     desired = {spec.name: desired_version(request, spec, swarm.created_at) for spec in specs.values()}
-    desired = {name: as_before_redeploy(version, live) for name, version in desired.items()}
+    desired = {name: ignoring_rebuild(version, live) for name, version in desired.items()}
     live = replace(live, hold=without_services(live.hold, upgraded_databases(swarm, live)))
     held = services_to_hold(request, live.hold.rejected, live, desired)
-    if not is_retried(request, live, desired):
+    if not retries_interrupted_deployment(request, live, desired):
         held = {**held, **services_to_hold(request, live.hold.interrupted, live, desired)}
     if not held:
         return KeptHold(), specs
@@ -82,7 +82,7 @@ def is_one_off_in(request: Request, live: ReleaseRecord, key: str, spec: Service
     return spec.name in {*live.steps, *live.hold.steps}
 
 
-def as_before_redeploy(desired: Version, live: ReleaseRecord) -> Version:
+def ignoring_rebuild(desired: Version, live: ReleaseRecord) -> Version:
     """Makes a mere rebuild of a rolled-back image compare as equal to that image, so that changing the
     stack's `redeploy` setting does not end the rollback. Returns `desired`, with that image's `source` if it
     is such a rebuild.
@@ -117,7 +117,7 @@ def has_other_ports(versions: Versions, live: Versions) -> bool:
     )
 
 
-def is_retried(request: Request, live: ReleaseRecord, desired: Versions) -> bool:
+def retries_interrupted_deployment(request: Request, live: ReleaseRecord, desired: Versions) -> bool:
     """Returns whether to retry a deployment that `rollback` interrupted. It is retried if `redeploy` has
     changed, or if the ports or routes have changed, because the restored version may not serve them."""
     return request.redeploy != live.hold.redeploy or has_other_ports(live.hold.interrupted, desired)
@@ -142,7 +142,10 @@ def services_to_hold(
     desired: the versions that the request would deploy."""
     earlier = held_services(rejected, live)
     held = {name: service for name, service in earlier.items() if name in desired}
-    if any(is_changed(service, desired[name], request.origin["commit"]) for name, service in held.items()):
+    if any(
+        changes_rolled_back_part(service, desired[name], request.origin["commit"])
+        for name, service in held.items()
+    ):
         return {}
 
     # A service that is added or renamed gets the restored image too.
@@ -153,7 +156,7 @@ def services_to_hold(
     return held
 
 
-def is_changed(held: HeldService, desired: Version, commit: str) -> bool:
+def changes_rolled_back_part(held: HeldService, desired: Version, commit: str) -> bool:
     """Returns whether `desired` changes an image or setting that was rolled back. A value that differs only
     by containing the current Git commit does not count."""
 
@@ -161,8 +164,8 @@ def is_changed(held: HeldService, desired: Version, commit: str) -> bool:
         """Returns whether a setting differs from its rolled-back value only in the commit's hash."""
         new = str(desired.public.get(part))
         # Turn the new value into a pattern that accepts any commit hash where it has the current hash.
-        masked = re.sub(COMMIT, lambda match: "\0" if commit.startswith(match[0]) else match[0], new)
-        pattern = COMMIT.join(map(re.escape, masked.split("\0")))
+        masked = re.sub(COMMIT_PATTERN, lambda match: "\0" if commit.startswith(match[0]) else match[0], new)
+        pattern = COMMIT_PATTERN.join(map(re.escape, masked.split("\0")))
         return masked != new and bool(re.fullmatch(pattern, str(held.rejected.public.get(part))))
 
     return not all(map(has_only_another_commit, held.parts & changed_parts(desired, held.rejected)))
@@ -218,7 +221,7 @@ def hold_warnings(request: Request, live: ReleaseRecord, hold: KeptHold) -> Iter
     if not hold.services:
         return
 
-    parts = "; ".join(as_text(name, held.parts) for name, held in sorted(hold.services.items()))
+    parts = "; ".join(format_settings(name, held.parts) for name, held in sorted(hold.services.items()))
     steps = f", and does not run {', '.join(sorted(hold.steps))}" if hold.steps else ""
     is_interrupted = any(held.rejected in live.hold.interrupted.values() for held in hold.services.values())
     undo = (
@@ -243,7 +246,10 @@ def with_hold(record: ReleaseRecord, hold: Hold) -> ReleaseRecord:
         rejected=differing(hold.rejected, record.versions),
         interrupted=differing(hold.interrupted, record.versions),
     )
-    held = {as_text(name, changed_parts(version, record.versions[name])) for name, version in hold.versions}
+    held = {
+        format_settings(name, changed_parts(version, record.versions[name]))
+        for name, version in hold.versions
+    }
     return replace(record, summary=replace(record.summary, held=sorted(held)), hold=hold)
 
 

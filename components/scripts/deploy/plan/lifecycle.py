@@ -61,7 +61,7 @@ def with_lifecycle(spec: ServiceSpec, lifecycle: Lifecycle, release: Release) ->
             spec = spec.changed(
                 UpdateConfig={"Parallelism": 1, **spec.update_config, "FailureAction": "continue"}
             )
-            if has_one_try(spec, release):
+            if should_disable_restarts(spec, release):
                 template = template.with_restart(Restart.NONE)
             elif template.restart is Restart.ANY and not is_explicit:
                 template = template.with_restart(Restart.ON_FAILURE)
@@ -74,7 +74,7 @@ def with_lifecycle(spec: ServiceSpec, lifecycle: Lifecycle, release: Release) ->
     return spec.with_template(template).with_labels(labels)
 
 
-def has_one_try(spec: ServiceSpec, release: Release) -> bool:
+def should_disable_restarts(spec: ServiceSpec, release: Release) -> bool:
     """Returns whether to turn off restarts for a one-off, so that it is not retried if it fails while no
     deployment is watching. A one-off with a bind mount keeps its restarts: its task fails on a node that
     lacks the host path, and only a restart lets the swarm try another node."""

@@ -31,7 +31,10 @@ def plan_networks(request: Request, swarm: Swarm, in_use: frozenset[str]) -> Net
     return NetworkPlan(
         to_remove=unused,
         to_create=[network for network in wanted.values() if network.name not in staying],
-        refusals=[*conflicts(request, wanted, staying), *missing(request, swarm)],
+        refusals=[
+            *network_conflict_errors(request, wanted, staying),
+            *missing_network_errors(request, swarm),
+        ],
     )
 
 
@@ -69,11 +72,11 @@ def unused_networks(
         for name, network in sorted(networks.items())
         if network.labels.get(STACK_LABEL) == request.name
         and network.id not in in_use
-        and (differences(wanted[name], network) if name in wanted else name not in declared)
+        and (changed_network_keys(wanted[name], network) if name in wanted else name not in declared)
     ]
 
 
-def conflicts(
+def network_conflict_errors(
     request: Request, wanted: Mapping[str, Network], staying: Mapping[str, Network]
 ) -> Iterator[str]:
     """Yields an error for each wanted network whose subnet or name is taken, or whose settings would change.
@@ -84,7 +87,8 @@ def conflicts(
         existing = staying.get(network.name)
         if existing is None:
             other = min(
-                (name for name, subnets in taken.items() if overlap(network.subnets, subnets)), default=""
+                (name for name, subnets in taken.items() if subnets_overlap(network.subnets, subnets)),
+                default="",
             )
             taken[network.name] = network.subnets
             if other:
@@ -97,15 +101,15 @@ def conflicts(
                 f"networks.{key}: the swarm has a network {network.name} that is not this stack's; mark it"
                 " as `external`, or give this stack's network another name"
             )
-        elif changed := differences(network, existing):
-            also = " and another subnet" if overlap(network.subnets, existing.subnets) else ""
+        elif changed := changed_network_keys(network, existing):
+            also = " and another subnet" if subnets_overlap(network.subnets, existing.subnets) else ""
             yield (
                 f"networks.{key}: a swarm cannot change a network ({', '.join(changed)}); give the network"
                 f" another `name`{also}"
             )
 
 
-def missing(request: Request, swarm: Swarm) -> Iterator[str]:
+def missing_network_errors(request: Request, swarm: Swarm) -> Iterator[str]:
     """Yields an error for each external network that does not exist as a swarm network."""
     for key, declared in request.compose["networks"].items():
         name = request.name_of(key, declared)
@@ -120,7 +124,7 @@ def missing(request: Request, swarm: Swarm) -> Iterator[str]:
             yield f"networks.{key}: {name} exists only on the manager; create it with `--driver overlay`"
 
 
-def differences(wanted: Network, existing: Network) -> list[str]:
+def changed_network_keys(wanted: Network, existing: Network) -> list[str]:
     """Returns the compose keys in which an existing network differs from the wanted network. Subnets are
     compared only if the compose file sets them."""
 
@@ -138,7 +142,7 @@ def differences(wanted: Network, existing: Network) -> list[str]:
     return [key for key, value in settings(wanted).items() if value != settings(existing)[key]]
 
 
-def overlap(subnets: Sequence[str], others: Sequence[str]) -> bool:
+def subnets_overlap(subnets: Sequence[str], others: Sequence[str]) -> bool:
     """Returns whether any of `subnets` overlaps any of `others`."""
     try:
         return any(

@@ -18,7 +18,7 @@ MOST_EXTRA_SECONDS = 3600
 SWARM_WAITS_SECONDS = 55
 
 
-def order_of(request: Request) -> tuple[Mapping[str, Needs], Sequence[PlanWarning]]:
+def plan_dependencies(request: Request) -> tuple[Mapping[str, Needs], Sequence[PlanWarning]]:
     """Returns the dependencies of each service, by name. Services in a dependency cycle start together, once
     all their dependencies outside the cycle are ready.
 
@@ -84,17 +84,17 @@ def extra_seconds(swarm: Swarm, services: Mapping[str, ServicePlan], removals: S
     for [name] in components({name: service.needs for name, service in services.items()}):
         service = services[name]
         running = swarm.services.get(name)
-        delay = known_wait(service.spec, running.spec if running else None, len(swarm.nodes))
+        delay = configured_delay_seconds(service.spec, running.spec if running else None, len(swarm.nodes))
         start = max((finish_times[other] for other in service.needs), default=0)
         finish_times[name] = start + (delay if service.action.changes_tasks else 0)
-        if running and service.action.changes_tasks and releases_data(running.spec, service.spec):
+        if running and service.action.changes_tasks and must_stop_to_free_data(running.spec, service.spec):
             stop_seconds += running.spec.template.stop_seconds
 
     removal = max((swarm.services[name].spec.template.stop_seconds for name in removals), default=0)
     return min(max(finish_times.values(), default=0) + stop_seconds + removal, MOST_EXTRA_SECONDS)
 
 
-def releases_data(before: ServiceSpec, after: ServiceSpec) -> bool:
+def must_stop_to_free_data(before: ServiceSpec, after: ServiceSpec) -> bool:
     """Returns whether a service may have to stop before a new task may write to its volumes. See
     apply/handover.py."""
     return bool(before.data if may_overlap_new_task(before, after) else before.data - after.mounted)
@@ -107,7 +107,7 @@ def may_overlap_new_task(before: ServiceSpec, after: ServiceSpec) -> bool:
     return is_replaced and before.template.stop_seconds > SWARM_WAITS_SECONDS and not after.starts_first
 
 
-def known_wait(spec: ServiceSpec, before: Optional[ServiceSpec], nodes: int) -> float:
+def configured_delay_seconds(spec: ServiceSpec, before: Optional[ServiceSpec], nodes: int) -> float:
     """Returns how many seconds the service's settings, such as delays and grace periods, can add to an update
     in which no task fails.
 

@@ -13,7 +13,7 @@ from shared.service_labels import INGRESS_LABEL
 START_FIRST = {"Parallelism": 1, "Order": "start-first"}
 
 
-def with_order(spec: ServiceSpec, lifecycle: Lifecycle) -> ServiceSpec:
+def with_update_order(spec: ServiceSpec, lifecycle: Lifecycle) -> ServiceSpec:
     """Makes `start-first` the default update order for a server, if a health check shows when the new task is
     ready and two tasks can run at once. A rollback gets the same order."""
     is_checked_server = lifecycle is not Lifecycle.ONE_OFF and spec.takes_requests and spec.waits_until_ready

@@ -33,7 +33,7 @@ def ownership_refusals(
 
     wanted = {draft.name for draft in drafts}
     for draft in drafts:
-        for name, other in added_writers(swarm, draft):
+        for name, other in existing_writers_of_new_mounts(swarm, draft):
             if other.spec.stack == request.name and not request.prune and other.name not in wanted:
                 yield (
                     f"services.{draft.key}.volumes: {other.name} was removed from the compose file, but"
@@ -42,7 +42,7 @@ def ownership_refusals(
                 )
 
 
-def added_writers(swarm: Swarm, draft: Draft) -> Iterator[tuple[str, Service]]:
+def existing_writers_of_new_mounts(swarm: Swarm, draft: Draft) -> Iterator[tuple[str, Service]]:
     """Yields each volume or path that a service newly writes to, paired with each service that already writes
     to it."""
     before = draft.running.spec.data if draft.running else frozenset()
@@ -50,14 +50,16 @@ def added_writers(swarm: Swarm, draft: Draft) -> Iterator[tuple[str, Service]]:
         yield from ((name, other) for other in swarm.writers(name) if not other.spec.is_hook_or_helper)
 
 
-def shared_with_other_stacks(swarm: Swarm, draft: Draft, node: Node) -> tuple[list[str], list[PlanWarning]]:
+def check_data_shared_across_stacks(
+    swarm: Swarm, draft: Draft, node: Node
+) -> tuple[list[str], list[PlanWarning]]:
     """Returns refusals and warnings for a service that starts writing to a volume or path that another stack
     writes to on the same node. A shared host path is refused only if both services have the same image and
     mount point, like the databases of staging and production. Other cases get a warning, because a host path
     cannot be declared as external."""
     refusals = []
     warnings = []
-    for name, other in added_writers(swarm, draft):
+    for name, other in existing_writers_of_new_mounts(swarm, draft):
         if other.spec.stack == draft.spec.stack or node not in swarm.nodes_used(other, name):
             continue
         if is_path(name) and is_same_program(draft.spec, other.spec, name):
@@ -81,8 +83,8 @@ def shared_with_other_stacks(swarm: Swarm, draft: Draft, node: Node) -> tuple[li
 def is_same_program(spec: ServiceSpec, other: ServiceSpec, path: str) -> bool:
     """Returns whether two services have the same image name, and mount `path` at the same targets."""
 
-    def program(candidate: ServiceSpec) -> tuple[str, set[str]]:
+    def image_and_targets(candidate: ServiceSpec) -> tuple[str, set[str]]:
         image = candidate.template.image.partition("@")[0].rpartition("/")[2].partition(":")[0]
         return image, {mount.target for mount in candidate.template.mounts if mount.name == path}
 
-    return program(spec) == program(other)
+    return image_and_targets(spec) == image_and_targets(other)

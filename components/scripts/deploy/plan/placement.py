@@ -19,7 +19,7 @@ from deploy.plan.copies import Copy, CopyFinder, Requirement
 from deploy.plan.drafts import Draft
 from deploy.plan.groups import Group, groups_of
 from deploy.plan.operations import DataLabel, PlanWarning
-from deploy.plan.placement_checks import PlacementChecks, being_copied
+from deploy.plan.placement_checks import PlacementChecks, copy_in_progress_errors
 from model.capacity import Capacity
 from model.labels import MEMORY, PINNED_LABEL
 from model.mounts import is_path
@@ -53,8 +53,8 @@ def place(request: Request, swarm: Swarm, drafts: Sequence[Draft], facts: Facts)
     requirements = [finder.requirement(draft) for draft in drafts]
     specs = {draft.name: draft.spec for draft in drafts}
     checks = PlacementChecks(request, swarm, facts.searches, specs, staying_services(request, swarm, drafts))
-    capacity = capacity_for(swarm, requirements)
-    scheduler = Scheduler(request, swarm, drafts, checks, capacity, finder.shared_memory, facts)
+    capacity = usage_before_placement(swarm, requirements)
+    scheduler = Scheduler(request, swarm, drafts, checks, capacity, finder.shared_tmpfs, facts)
 
     # Groups whose volumes already exist are placed first, so that groups with new volumes go to the nodes
     # that have room left.
@@ -62,7 +62,7 @@ def place(request: Request, swarm: Swarm, drafts: Sequence[Draft], facts: Facts)
         scheduler.place(group)
 
     for draft in drafts:
-        scheduler.result.refusals += checks.cannot_start_first(draft, scheduler.result.nodes.get(draft.key))
+        scheduler.result.refusals += checks.start_first_errors(draft, scheduler.result.nodes.get(draft.key))
 
     scheduler.remove_old_tmpfs_labels()
     scheduler.result.warnings += [warning for requirement in requirements for warning in requirement.warnings]
@@ -71,7 +71,7 @@ def place(request: Request, swarm: Swarm, drafts: Sequence[Draft], facts: Facts)
 
 def staying_services(request: Request, swarm: Swarm, drafts: Sequence[Draft]) -> list[Service]:
     """Returns the services that take up room on their nodes, and will not release it in this deployment."""
-    unedited = {draft.name for draft in drafts if not draft.is_edited}
+    unedited = {draft.name for draft in drafts if not draft.needs_scheduling}
     return [
         service
         for name, service in swarm.services.items()
@@ -80,7 +80,7 @@ def staying_services(request: Request, swarm: Swarm, drafts: Sequence[Draft]) ->
     ]
 
 
-def capacity_for(swarm: Swarm, requirements: Sequence[Requirement]) -> Capacity:
+def usage_before_placement(swarm: Swarm, requirements: Sequence[Requirement]) -> Capacity:
     """Returns the resources in use on each node, without the services that are about to be assigned a node. A
     service of this stack whose nodes are certain counts with its new spec, even if it does not run yet."""
     certain = [
@@ -108,21 +108,24 @@ class Scheduler:
         drafts: Sequence[Draft],
         checks: PlacementChecks,
         capacity: Capacity,
-        in_memory: set[str],
+        shared_tmpfs: set[str],
         facts: Facts,
     ) -> None:
         """Starts with no service assigned to a node.
 
         capacity: the resources in use on each node.
-        in_memory: the names of the tmpfs volumes that services share."""
+        shared_tmpfs: the names of the tmpfs volumes that services share."""
         self.services = request.compose["services"]
-        self.paths = facts.paths
-        self.sources = [files.source for files in facts.shadowed]
+        self.node_ids_by_path = facts.paths
+        self.files_to_copy = [files.source for files in facts.shadowed]
         self.swarm = swarm
         self.checks = checks
-        self.in_memory = in_memory
+        self.shared_tmpfs = shared_tmpfs
         self.result = Placement(
-            {draft.key: as_placed(draft) if draft.is_settled else draft.spec for draft in drafts}
+            {
+                draft.key: with_current_placement(draft) if draft.needs_no_rerun else draft.spec
+                for draft in drafts
+            }
         )
         self.capacity = capacity
         # The copy IDs that this plan has assigned, keyed by volume name and then by node.
@@ -131,12 +134,12 @@ class Scheduler:
     def place(self, group: Group) -> None:
         """Assigns a group of services that share volumes to one node, or reports why that is impossible. A
         volume that prevents the placement starts empty if it is a tmpfs or is listed in `deleteData`."""
-        self.result.refusals += being_copied(group)
+        self.result.refusals += copy_in_progress_errors(group)
         problems = self.checks.problems_of(group)
         while given_up := [
-            problem.copy for problem in problems if problem.copy and self.may_give_up(problem.copy)
+            problem.copy for problem in problems if problem.copy and self.may_start_empty(problem.copy)
         ]:
-            for name in sorted({copy.name for copy in given_up} - self.in_memory):
+            for name in sorted({copy.name for copy in given_up} - self.shared_tmpfs):
                 self.result.warnings.append(
                     PlanWarning(f"{name} is listed in deleteData, so it starts empty")
                 )
@@ -144,17 +147,17 @@ class Scheduler:
             problems = self.checks.problems_of(group)
 
         # A problem refuses the deployment only if the deployment changes one of these services.
-        if problems and any(draft.is_edited for draft in group.drafts):
+        if problems and any(draft.needs_scheduling for draft in group.drafts):
             self.result.refusals += [problem.text for problem in problems]
         elif problems:
-            self.leave_alone(group, [problem.text for problem in problems])
-        elif node := next(iter(group.nodes), None) or self.choose(group):
+            self.keep_placement_and_warn(group, [problem.text for problem in problems])
+        elif node := next(iter(group.nodes), None) or self.choose_node(group):
             self.pin(group, node)
 
-    def may_give_up(self, copy: Copy) -> bool:
-        return copy.name in self.swarm.may_be_deleted or copy.name in self.in_memory
+    def may_start_empty(self, copy: Copy) -> bool:
+        return copy.name in self.swarm.may_be_deleted or copy.name in self.shared_tmpfs
 
-    def leave_alone(self, group: Group, reasons: Sequence[str]) -> None:
+    def keep_placement_and_warn(self, group: Group, reasons: Sequence[str]) -> None:
         """Keeps the current placement of unchanged services that cannot be placed, and warns with
         `reasons`."""
         names = ", ".join(draft.name for draft in group.drafts)
@@ -163,12 +166,12 @@ class Scheduler:
         ]
 
         for draft in group.drafts:
-            self.result.specs[draft.key] = as_placed(draft)
+            self.result.specs[draft.key] = with_current_placement(draft)
             self.result.blocked.add(draft.key)
             for task in draft.running.live_tasks if draft.running else []:
                 self.capacity.add([draft.spec.with_replicas(1)], task.node_id)
 
-    def choose(self, group: Group) -> Optional[Node]:
+    def choose_node(self, group: Group) -> Optional[Node]:
         """Returns the node for a group whose volumes are all new, or None to let the swarm's scheduler
         choose."""
         if not any(draft.spec.replicas for draft in group.drafts):
@@ -176,19 +179,21 @@ class Scheduler:
 
         specs = group.concurrent_specs
         names = {copy.name for copy in group.copies}
-        nodes = self.checks.with_room(group, self.checks.common_nodes(group))
+        nodes = self.checks.with_room(group, self.checks.nodes_allowed_for_all(group))
         # If only nodes with an abandoned copy are available, abandoned.py refuses the deployment.
         others = [node for node in nodes if not any(map(node.has_abandoned, names))]
-        nodes = self.with_paths(group, others if any(node.takes_tasks for node in others) else nodes)
+        nodes = self.narrow_to_nodes_with_paths(
+            group, others if any(node.takes_tasks for node in others) else nodes
+        )
 
         # A volume is created beside the container whose files it gets.
-        origins = {source.node_id for source in self.sources if source.volume in names}
+        origins = {source.node_id for source in self.files_to_copy if source.volume in names}
         nodes = [node for node in nodes if node.id in origins] or nodes
 
         # A group that shares only tmpfs volumes has no data on disk, so its services stay on their current
         # node.
-        is_data = any(copy.name not in self.in_memory for copy in group.copies)
-        running = (draft.running for draft in group.drafts if draft.running and not is_data)
+        has_disk_data = any(copy.name not in self.shared_tmpfs for copy in group.copies)
+        running = (draft.running for draft in group.drafts if draft.running and not has_disk_data)
         tasks = Counter(node_id for service in running for node_id in service.node_ids)
         usable = [node for node in self.capacity.with_room(specs, nodes) if node.takes_tasks]
         most_tasks = max((tasks[node.id] for node in usable), default=0)
@@ -196,7 +201,7 @@ class Scheduler:
             specs, [node for node in usable if tasks[node.id] == most_tasks] or nodes
         )
 
-    def with_paths(self, group: Group, nodes: Sequence[Node]) -> Sequence[Node]:
+    def narrow_to_nodes_with_paths(self, group: Group, nodes: Sequence[Node]) -> Sequence[Node]:
         """Narrows the candidate `nodes` for a group of services that mount new host paths. Prefers nodes with
         those paths on a block volume. Otherwise requests a search for the paths, and uses its results if
         there are any. An empty result leaves the choice to the swarm's scheduler."""
@@ -213,17 +218,15 @@ class Scheduler:
         has_abandoned = any(
             node.has_abandoned(copy.name) for node in self.swarm.nodes for copy in group.copies
         )
-        if (
-            not (has_hooks_or_jobs or has_abandoned)
-            and sum(draft.spec.replicas for draft in group.drafts) == 1
-        ):
+        is_single_task = sum(draft.spec.replicas for draft in group.drafts) == 1
+        if is_single_task and not (has_hooks_or_jobs or has_abandoned):
             # For a single task, let the swarm try nodes until it finds the path. The service is pinned once
             # its task is running.
             return []
 
         self.result.paths_to_search.update(paths)
         with_all_paths = [
-            node for node in active if all(node.id in self.paths.get(path, ()) for path in paths)
+            node for node in active if all(node.id in self.node_ids_by_path.get(path, ()) for path in paths)
         ]
         # If no node has the host paths but the services also mount volumes, pin the services to a node
         # anyway. Otherwise their failing tasks would create those volumes on several nodes.
@@ -269,7 +272,7 @@ class Scheduler:
         if copy_id is None:
             copy_id = (
                 MEMORY
-                if name in self.in_memory
+                if name in self.shared_tmpfs
                 else unused_copy_id(self.swarm, node, name, self.copy_ids[name].values())
             )
             self.result.data_labels.append(DataLabel(node, name, copy_id, is_new=copy.node is None))
@@ -279,12 +282,12 @@ class Scheduler:
 
     def remove_old_tmpfs_labels(self) -> None:
         """Removes the outdated node labels of tmpfs volumes that are now placed on another node."""
-        for name in sorted(self.in_memory & self.copy_ids.keys()):
+        for name in sorted(self.shared_tmpfs & self.copy_ids.keys()):
             stale = (node for node in self.swarm.nodes_with(name) if node not in self.copy_ids[name])
             self.result.data_labels += [DataLabel(node, name, None) for node in stale]
 
 
-def as_placed(draft: Draft) -> ServiceSpec:
+def with_current_placement(draft: Draft) -> ServiceSpec:
     """Returns a service's desired spec, plus the constraints and the label with which earlier deployments
     tied the running service to the node of its data."""
     if draft.running is None:

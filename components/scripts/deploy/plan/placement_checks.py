@@ -13,7 +13,7 @@ from deploy.plan.groups import Group
 from model.backups import how_to_restore
 from model.capacity import Capacity
 from model.labels import HERE, MEMORY, key_of
-from model.mounts import DISPOSABLE_LABEL
+from model.mounts import DISPOSABLE_LABEL, is_path
 from model.service import Service
 from model.spec import ServiceSpec
 from model.swarm import Node, Swarm, titles
@@ -43,16 +43,16 @@ class PlacementChecks:
         """Returns the problems from the first check that finds any. Later checks are skipped, because their
         findings may only be side effects of that first problem."""
         checks = (
-            self.not_found,
-            self.on_several_nodes,
-            self.excluded,
-            self.unavailable,
-            self.crowded,
-            self.full,
+            self.unlocated_volume_problems,
+            self.split_volume_problems,
+            self.constraint_problems,
+            self.unavailable_node_problems,
+            self.oversized_group_problems,
+            self.full_node_problems,
         )
         return next(filter(None, (list(check(group)) for check in checks)), [])
 
-    def not_found(self, group: Group) -> Iterator[PlacementProblem]:
+    def unlocated_volume_problems(self, group: Group) -> Iterator[PlacementProblem]:
         """Yields a problem for each volume of the group that is lost, is missing, or exists on several
         nodes."""
         for copy in group.copies:
@@ -61,17 +61,18 @@ class PlacementChecks:
             at = f"services.{group.user_of(copy).key}"
             if copy.whereabouts is Whereabouts.LOST:
                 yield PlacementProblem(
-                    f"{at}: the node with its {name} is gone. {how_to_restore(self.swarm, name)}. If"
+                    f"{at}: the node with its {with_noun(name)} is gone."
+                    f" {how_to_restore(self.swarm, name)}. If"
                     " `digitalocean-swarm volumes` lists a copy, choose it with `volumes move`."
-                    f" {give_up(name)}",
+                    f" {start_empty_advice(name)}",
                     copy,
                 )
             elif name in self.searches and copy.node is None:
                 yield PlacementProblem(self.external_volume_error(name, self.searches[name]))
             elif copy.whereabouts is Whereabouts.AMBIGUOUS:
                 yield PlacementProblem(
-                    f"{at}: there is a {name} on {titles(self.swarm.nodes_with(name))}. Choose the node with"
-                    f" the right copy: {MOVE} {quoted} NODE"
+                    f"{at}: the {with_noun(name)} exists on {titles(self.swarm.nodes_with(name))}. Choose"
+                    f" the node with the right copy: {MOVE} {quoted} NODE"
                 )
 
     def external_volume_error(self, name: str, search: VolumeSearch) -> str:
@@ -84,8 +85,8 @@ class PlacementChecks:
         if search.found_on:
             nodes = titles(node for node in self.swarm.nodes if node.id in search.found_on)
             return (
-                f"{at}: is external, and there is a {name} on {nodes}. To name the right node, {add_label}."
-                f" If the volume is a network file system, give its services the label"
+                f"{at}: is external, and the volume {name} exists on {nodes}. To choose the right node,"
+                f" {add_label}. If the volume is a network file system, give its services the label"
                 f" {DISPOSABLE_LABEL}=true"
             )
 
@@ -100,7 +101,7 @@ class PlacementChecks:
             )
         )
 
-    def on_several_nodes(self, group: Group) -> Iterator[PlacementProblem]:
+    def split_volume_problems(self, group: Group) -> Iterator[PlacementProblem]:
         """Yields problems if services that must share a node have volumes on different nodes. The message
         suggests moving a volume, or changing the constraints if no node suits all services."""
         if len(group.nodes) < 2:
@@ -108,21 +109,21 @@ class PlacementChecks:
 
         # Find the nodes on which all volumes could be gathered. A tmpfs (MEMORY) need not be moved.
         on_disk = [copy.node for copy in group.copies if copy.node and copy.node.copy_id(copy.name) != MEMORY]
-        outsiders = self.moved_along(group)
+        outsiders = self.services_moved_along(group)
         is_move_needed = len(set(on_disk)) > 1
         allowed = [
             node
             for node in (*(on_disk or group.nodes), *(self.swarm.nodes if is_move_needed else ()))
-            if not self.excluding(group, node)
+            if not self.services_barred_from(group, node)
             and all(node.meets(spec.user_constraints) for spec in outsiders)
         ]
         if not allowed and is_move_needed:
             specs = [*(draft.spec for draft in group.drafts), *outsiders]
             constrained = " and ".join(spec.name for spec in specs if spec.user_constraints)
             yield PlacementProblem(
-                f"{listed(group.drafts)}: their volumes are on different nodes, {titles(group.nodes)}, and no"
-                f" node meets the constraints of {constrained}. Change the constraints, or give each"
-                " service its own volume"
+                f"{compose_paths(group.drafts)}: their volumes are on different nodes,"
+                f" {titles(group.nodes)}, and no node meets the constraints of {constrained}. Change the"
+                " constraints, or give each service its own volume"
             )
             return
 
@@ -152,17 +153,18 @@ class PlacementChecks:
         # nodes.
         copy = next(copy for copy in group.copies if copy.node not in (None, target))
         yield PlacementProblem(
-            f"{listed(group.drafts)}: they share a volume, and their other volumes are on"
+            f"{compose_paths(group.drafts)}: they share a volume, and their other volumes are on"
             f" {titles(group.nodes)}. Bring the volumes together: {MOVE}"
             f" {shlex.quote(copy.name)} {target.hostname}"
         )
 
-    def moved_along(self, group: Group) -> Sequence[ServiceSpec]:
+    def services_moved_along(self, group: Group) -> Sequence[ServiceSpec]:
         """Returns the other services that `volumes move` would also relocate if it moved this group's
         volumes. A service is included if its running spec pins it to a moved volume. The returned specs have
         the constraints that will apply after this deployment."""
         names = [copy.name for copy in group.copies]
         pinned: dict[str, ServiceSpec] = {}
+        # `names` grows during the loop, because a relocated service takes its other volumes along.
         for name in names:
             for spec in (user.spec for user in self.swarm.users(name) if name in user.spec.pins):
                 pinned[spec.name] = spec
@@ -170,41 +172,42 @@ class PlacementChecks:
 
         members = {draft.name for draft in group.drafts}
         final = (self.specs.get(name, spec) for name, spec in pinned.items() if name not in members)
+        # Leave out this stack's services that are no longer in the compose file.
         return [spec for spec in final if spec.stack != self.request.name or spec.name in self.specs]
 
-    def excluded(self, group: Group) -> Iterator[PlacementProblem]:
+    def constraint_problems(self, group: Group) -> Iterator[PlacementProblem]:
         """Yields a problem if placement constraints keep a service away from the group's volumes."""
-        if not group.nodes and not self.common_nodes(group):
+        if not group.nodes and not self.nodes_allowed_for_all(group):
             constrained = [draft for draft in group.drafts if draft.spec.user_constraints]
             # Report the conflict only if several services have constraints. For a single service,
             # conflicts.py already reports that no node meets them.
             if len(constrained) > 1:
                 yield PlacementProblem(
-                    f"{listed(constrained)}: they share {group.copies[0].name}, and no node meets the"
+                    f"{compose_paths(constrained)}: they share {group.copies[0].name}, and no node meets the"
                     " constraints of all these services. Change the constraints, or give each service its"
                     " own volume"
                 )
 
         for copy in group.copies:
-            for draft in self.excluding(group, copy.node)[:1] if copy.node else []:
+            for draft in self.services_barred_from(group, copy.node)[:1] if copy.node else []:
                 owner = (
                     "its" if copy.name in draft.spec.mounted else "it shares a volume with a service whose"
                 )
                 yield PlacementProblem(
-                    f"services.{draft.key}: {owner} {copy.name} is on {titles(group.nodes)}, which its"
-                    f" constraints exclude. Revert the constraints, or move the data: {MOVE}"
-                    f" {shlex.quote(copy.name)} NODE. {give_up(copy.name)}",
+                    f"services.{draft.key}: {owner} {with_noun(copy.name)} is on {titles(group.nodes)},"
+                    f" which its constraints exclude. Revert the constraints, or move the data: {MOVE}"
+                    f" {shlex.quote(copy.name)} NODE. {start_empty_advice(copy.name)}",
                     copy,
                 )
 
-    def unavailable(self, group: Group) -> Iterator[PlacementProblem]:
+    def unavailable_node_problems(self, group: Group) -> Iterator[PlacementProblem]:
         """Yields a problem for each volume of the group whose node is down, drained or paused."""
         if not any(draft.spec.replicas for draft in group.drafts):
             return
 
-        changed = [draft for draft in group.drafts if draft.is_edited]
+        changed = [draft for draft in group.drafts if draft.needs_scheduling]
         wait = (
-            f". Until then, other services are deployed if you leave {listed(changed)} unchanged"
+            f". Until then, other services are deployed if you leave {compose_paths(changed)} unchanged"
             if changed
             else ""
         )
@@ -214,21 +217,21 @@ class PlacementChecks:
             at = f"services.{group.user_of(copy).key}"
             if node and not node.is_ready:
                 yield PlacementProblem(
-                    f"{at}: its {copy.name} is on {node.title}, which is down. Bring that node back{wait}."
-                    " If the node is permanently gone, see docs/data.md",
+                    f"{at}: its {with_noun(copy.name)} is on {node.title}, which is down. Bring that node"
+                    f" back{wait}. If the node is permanently gone, see docs/data.md",
                     copy,
                 )
             elif node and not node.takes_tasks:
                 yield PlacementProblem(
-                    f"{at}: its {copy.name} is on {node.title}, whose availability is"
+                    f"{at}: its {with_noun(copy.name)} is on {node.title}, whose availability is"
                     f" {node.availability.value}. Make that node active, or move the data: {MOVE}"
                     f" {shlex.quote(copy.name)} NODE{wait}",
                     copy if node.copy_id(copy.name) == MEMORY else None,
                 )
 
-    def crowded(self, group: Group) -> Iterator[PlacementProblem]:
+    def oversized_group_problems(self, group: Group) -> Iterator[PlacementProblem]:
         """Yields a problem if the group's tasks would not fit together even on an empty node."""
-        nodes = group.nodes or self.common_nodes(group)
+        nodes = group.nodes or self.nodes_allowed_for_all(group)
         specs = group.concurrent_specs
         replicas = sum(draft.spec.replicas for draft in group.drafts)
         if nodes and replicas > 1 and not Capacity().with_room(specs, nodes):
@@ -236,79 +239,85 @@ class PlacementChecks:
             too_large = [spec for spec in specs if not Capacity().with_room([spec], nodes)]
             drafts = [draft for draft in group.drafts if draft.spec in too_large] or group.drafts
             yield PlacementProblem(
-                f"{listed(drafts)}: the tasks that share {group.copies[0].name} do not fit on one node:"
-                f" {Capacity().shortage(too_large or specs, nodes[0])}. Run fewer replicas, remove the host"
-                " port or lower the reservations, or use an NFS volume"
+                f"{compose_paths(drafts)}: the tasks that share {group.copies[0].name} do not fit on one"
+                f" node: {Capacity().shortage(too_large or specs, nodes[0])}. Run fewer replicas, remove the"
+                " host port or lower the reservations, or use an NFS volume"
             )
 
-    def full(self, group: Group) -> Iterator[PlacementProblem]:
+    def full_node_problems(self, group: Group) -> Iterator[PlacementProblem]:
         """Yields a problem if other services leave no room for the group on any node that it can use."""
-        needing = [draft for draft in group.drafts if draft.spec.needs_room]
-        nodes = [node for node in group.nodes or self.common_nodes(group) if node.takes_tasks]
-        if needing and nodes and not self.with_room(group, nodes):
+        needing_room = [draft for draft in group.drafts if draft.spec.needs_room]
+        nodes = [node for node in group.nodes or self.nodes_allowed_for_all(group) if node.takes_tasks]
+        if needing_room and nodes and not self.with_room(group, nodes):
             name = group.copies[0].name
-            reason = self.capacity(group).shortage(group.concurrent_specs, nodes[0])
+            reason = self.usage_by_other_services(group).shortage(group.concurrent_specs, nodes[0])
             where = f"which has {name}" if group.nodes else f"or on another node that could get {name}"
             fix = f"move the data: {MOVE} {shlex.quote(name)} NODE" if group.nodes else "add a node"
             yield PlacementProblem(
-                f"{listed(needing)}: there is no room on {nodes[0].title}, {where}: {reason}. Change the"
-                f" reservations or the host port, or {fix}"
+                f"{compose_paths(needing_room)}: there is no room on {nodes[0].title}, {where}: {reason}."
+                f" Change the reservations or the host port, or {fix}"
             )
 
-    def cannot_start_first(self, draft: Draft, pinned: Optional[Node]) -> Iterator[str]:
+    def start_first_errors(self, draft: Draft, pinned: Optional[Node]) -> Iterator[str]:
         """Yields an error if a `start-first` update would hang, because the new task needs resources or a
         host port that the old task still uses.
 
         pinned: the node that the service must run on, if any."""
         spec = draft.spec
         running = draft.running
-        if not (running and spec.starts_first and spec.needs_room) or draft.is_unchanged:
+        if not (running and spec.starts_first and spec.needs_room) or draft.has_same_version:
             return
+        # A service that is down or is being scaled down may free enough room.
         if not running.is_running or spec.replicas < running.spec.replicas:
             return
 
         capacity = Capacity([*self.staying, running])
         nodes = [pinned] if pinned else self.swarm.fitting(spec.user_constraints)
-        reasons = [capacity.shortage([spec.with_replicas(1)], node) for node in nodes if node.takes_tasks]
-        if any(reasons) and (spec.mode.is_global or all(reasons)):
+        shortages = [capacity.shortage([spec.with_replicas(1)], node) for node in nodes if node.takes_tasks]
+        # A global service needs room on every node. Any other service needs room on one node.
+        if any(shortages) and (spec.mode.is_global or all(shortages)):
             yield (
                 f"services.{draft.key}.deploy.update_config.order: is `start-first`, but a new task has no"
-                f" room while the old task runs ({max(reasons)}). Set the order to `stop-first`"
+                f" room while the old task runs ({max(shortages)}). Set the order to `stop-first`"
             )
 
     def with_room(self, group: Group, nodes: Sequence[Node]) -> Sequence[Node]:
         specs = [spec for spec in group.concurrent_specs if spec.needs_room]
-        return self.capacity(group).with_room(specs, nodes) if specs else nodes
+        return self.usage_by_other_services(group).with_room(specs, nodes) if specs else nodes
 
-    def capacity(self, group: Group) -> Capacity:
+    def usage_by_other_services(self, group: Group) -> Capacity:
         members = {draft.name for draft in group.drafts}
         return Capacity(service for service in self.staying if service.name not in members)
 
-    def excluding(self, group: Group, node: Node) -> Sequence[Draft]:
+    def services_barred_from(self, group: Group, node: Node) -> Sequence[Draft]:
         """Returns the group's services whose constraints exclude `node`."""
         return [
             draft for draft in group.drafts if node not in self.swarm.fitting(draft.spec.user_constraints)
         ]
 
-    def common_nodes(self, group: Group) -> Sequence[Node]:
+    def nodes_allowed_for_all(self, group: Group) -> Sequence[Node]:
         constraints = {constraint for draft in group.drafts for constraint in draft.spec.user_constraints}
         return self.swarm.fitting(sorted(constraints))
 
 
-def being_copied(group: Group) -> Iterator[str]:
+def copy_in_progress_errors(group: Group) -> Iterator[str]:
     """Yields an error for each volume of the group that a `volumes` command is copying."""
     for copy in group.copies:
         if copy.node and copy.node.is_copying(copy.name):
             yield (
-                f"services.{group.user_of(copy).key}: its {copy.name} is being copied; wait until the copy"
-                f" has finished. If no `volumes` command is still running, unlock the data: {MOVE}"
-                f" {shlex.quote(copy.name)} {copy.node.hostname}"
+                f"services.{group.user_of(copy).key}: its {with_noun(copy.name)} is being copied; wait until"
+                " the copy has finished. If no `volumes` command is still running, unlock the data:"
+                f" {MOVE} {shlex.quote(copy.name)} {copy.node.hostname}"
             )
 
 
-def give_up(name: str) -> str:
+def with_noun(name: str) -> str:
+    return f"host path {name}" if is_path(name) else f"volume {name}"
+
+
+def start_empty_advice(name: str) -> str:
     return f"To start without that data, add {shlex.quote(name)} to the cluster's deleteData"
 
 
-def listed(drafts: Sequence[Draft]) -> str:
+def compose_paths(drafts: Sequence[Draft]) -> str:
     return ", ".join(f"services.{draft.key}" for draft in drafts)

@@ -10,19 +10,25 @@ from deploy.model.request import Request
 from deploy.plan.abandoned import abandoned_refusals
 from deploy.plan.actions import plan_service, with_changing_dependencies
 from deploy.plan.aliases import isolate, plan_isolation
-from deploy.plan.conflicts import conflicts, foreign_services, ignored_volume_labels
+from deploy.plan.conflicts import conflicts, other_owner_errors, volume_label_warnings
 from deploy.plan.continuity import continuity_refusals, continuity_warnings
 from deploy.plan.drafts import Draft, draft_services, settings_warnings, written_specs
 from deploy.plan.folders import folder_refusals, keep_volumes
 from deploy.plan.hold import hold_warnings, keep_hold, without_one_offs
 from deploy.plan.networks import plan_networks
 from deploy.plan.operations import Action, Condition, KeptHold, Needs, Plan, ServicePlan, with_dependencies
-from deploy.plan.order import extra_seconds, order_of
-from deploy.plan.ownership import ownership_refusals, shared_with_other_stacks
+from deploy.plan.order import extra_seconds, plan_dependencies
+from deploy.plan.ownership import check_data_shared_across_stacks, ownership_refusals
 from deploy.plan.placement import Placement, place
 from deploy.plan.pre_start import has_pending_hooks, has_run_other_hooks, plan_hooks
-from deploy.plan.recovery import lost_data, new_data, recovery_refusals, recovery_warnings, unchecked_data
-from deploy.plan.routes import label_warnings, route_refusals, withdrawn_definitions
+from deploy.plan.recovery import (
+    lost_data,
+    new_data,
+    recovery_refusals,
+    recovery_warnings,
+    unreadable_bucket_errors,
+)
+from deploy.plan.routes import label_warnings, removed_definition_errors, route_refusals
 from deploy.plan.shadowed import label_refusals, plan_copies, sources_to_read
 from deploy.plan.sites import Sites
 from deploy.plan.traefik_labels import publish, token_of
@@ -43,7 +49,7 @@ def plan_deployment(
 
     facts: what was read from the registries, the nodes and earlier deployments.
     fallback: the specs that a rollback restores, if they differ from the running specs."""
-    foreign = list(foreign_services(request, swarm))
+    foreign = list(other_owner_errors(request, swarm))
     if foreign:
         return Plan(refusals=foreign)
 
@@ -74,7 +80,7 @@ def plan_deployment(
 
     # Choose the nodes, the order and each service's action.
     placement = place(request, swarm, drafts, facts)
-    needs, cycles = order_of(request)
+    needs, cycles = plan_dependencies(request)
     services = plan_services(request, swarm, facts, resolved.file, drafts, placement, needs, hold)
 
     specs = [*fallback, *(service.spec for service in swarm.services.values())]
@@ -82,7 +88,7 @@ def plan_deployment(
         request, swarm, frozenset(id_ for spec in specs for id_ in spec.template.networks)
     )
     shared = [
-        shared_with_other_stacks(swarm, draft, placement.nodes[draft.key])
+        check_data_shared_across_stacks(swarm, draft, placement.nodes[draft.key])
         for draft in drafts
         if draft.key in placement.nodes
     ]
@@ -108,10 +114,10 @@ def plan_deployment(
     refusals = [
         *recovery_refusals(swarm, drafts, facts, lost, placement),
         *abandoned_refusals(swarm, drafts, facts, placement, lost.keys() - swarm.may_be_deleted),
-        *unchecked_data(new - swarm.may_be_deleted, facts),
+        *unreadable_bucket_errors(new - swarm.may_be_deleted, facts),
         *resolved.refusals,
         *route_refusals(request, swarm, written, others),
-        *withdrawn_definitions(request, visible_names, running, others),
+        *removed_definition_errors(request, visible_names, running, others),
         *isolation.refusals,
         *conflicts(request, swarm, drafts),
         *networks.refusals,
@@ -133,7 +139,7 @@ def plan_deployment(
         *kept_volumes,
         *isolation.warnings,
         *label_warnings(swarm, written),
-        *ignored_volume_labels(request, swarm, drafts),
+        *volume_label_warnings(request, swarm, drafts),
         *(
             warning
             for draft in drafts

@@ -40,8 +40,8 @@ def has_pending_hooks(file: compose.File, begun: Collection[str], draft: Draft) 
     # A service with 0 replicas skips its hooks, and normally gets PRE_START_PENDING_LABEL. If it has no
     # lifecycle label, it may lack the pending label too, so assume that its hooks have not run.
     may_have_skipped = before.replicas == 0 and not before.label(LIFECYCLE_LABEL)
-    is_other = before.label(VERSION_LABEL) != draft.spec.label(VERSION_LABEL)
-    return is_other or may_have_skipped or bool(before.label(PRE_START_PENDING_LABEL))
+    is_new_version = before.label(VERSION_LABEL) != draft.spec.label(VERSION_LABEL)
+    return is_new_version or may_have_skipped or bool(before.label(PRE_START_PENDING_LABEL))
 
 
 def begun_hook_entry(spec: ServiceSpec) -> str:

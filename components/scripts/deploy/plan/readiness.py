@@ -6,7 +6,7 @@ from dataclasses import replace
 
 from deploy.plan.health_checks import INITIALIZATION_PERIOD, has_start_intervals
 from deploy.plan.operations import Plan, ServicePlan
-from deploy.plan.outages import may_get_readiness_check, with_order
+from deploy.plan.outages import may_get_readiness_check, with_update_order
 from model.spec import NANOSECONDS, READINESS_CHECK, ServiceSpec
 from model.swarm import Swarm
 from model.traefik import port_of, routed_ports, urls_of
@@ -82,7 +82,7 @@ def with_readiness_checks(plan: Plan, swarm: Swarm, with_shell: Collection[str])
     def spec_of(service: ServicePlan) -> ServiceSpec:
         if service.name not in with_shell:
             return service.spec.with_labels({NO_SHELL_LABEL: "true"})
-        return with_order(with_check(service.spec, swarm), service.lifecycle)
+        return with_update_order(with_check(service.spec, swarm), service.lifecycle)
 
     checked = {service.name: replace(service, spec=spec_of(service)) for service in candidates(plan)}
     return replace(plan, services={**plan.services, **checked})

@@ -8,7 +8,7 @@ from deploy.model.facts import Facts
 from deploy.plan.drafts import Draft
 from deploy.plan.operations import PlanWarning
 from deploy.plan.placement import Placement
-from deploy.plan.placement_checks import give_up
+from deploy.plan.placement_checks import start_empty_advice
 from model.backups import DUMP_RECIPE, OFF, mode_of
 from model.labels import HERE, key_of
 from model.mounts import is_path
@@ -25,7 +25,7 @@ def new_data(swarm: Swarm, drafts: Sequence[Draft], facts: Facts) -> frozenset[s
     return frozenset(
         name
         for name in names - existing - facts.before_recovery
-        if not is_known(swarm, name) and not any(user.node_ids for user in swarm.writers(name))
+        if not is_on_node_or_pinned(swarm, name) and not any(user.node_ids for user in swarm.writers(name))
     )
 
 
@@ -37,12 +37,12 @@ def lost_data(swarm: Swarm, drafts: Sequence[Draft], facts: Facts) -> dict[str, 
         name: draft
         for draft in drafts
         for name in sorted(draft.spec.data & (facts.before_recovery | facts.in_bucket))
-        if draft.spec.replicas and not is_known(swarm, name)
+        if draft.spec.replicas and not is_on_node_or_pinned(swarm, name)
         if name in facts.in_bucket or not is_on_block_volume(swarm, draft, name)
     }
 
 
-def is_known(swarm: Swarm, name: str) -> bool:
+def is_on_node_or_pinned(swarm: Swarm, name: str) -> bool:
     # A service that is pinned to lost data already waits for it. placement_checks.py reports that.
     return bool(swarm.nodes_with(name)) or any(name in user.spec.pins for user in swarm.users(name))
 
@@ -75,11 +75,11 @@ def recovery_refusals(
         if mode_of([draft.spec for draft in drafts if name in draft.spec.data], name) == OFF
     ]
     yield "\n    ".join(
-        [*waiting_services(awaited, facts), *recovery_advice(targets, without_backups, facts)]
+        [*waiting_service_lines(awaited, facts), *recovery_advice(targets, without_backups, facts)]
     )
 
 
-def waiting_services(awaited: Mapping[str, Draft], facts: Facts) -> Iterator[str]:
+def waiting_service_lines(awaited: Mapping[str, Draft], facts: Facts) -> Iterator[str]:
     """Yields the lines of an error that say which lost volumes and paths each service waits for."""
     groups = defaultdict(list)
     for name, draft in awaited.items():
@@ -94,11 +94,13 @@ def waiting_services(awaited: Mapping[str, Draft], facts: Facts) -> Iterator[str
         yield f"services.{key}: waits for {', '.join(names)}, {why}, and which no node is known to have."
 
 
-def recovery_advice(targets: Mapping[str, str], off: Sequence[str], facts: Facts) -> Iterator[str]:
+def recovery_advice(
+    targets: Mapping[str, str], without_backups: Sequence[str], facts: Facts
+) -> Iterator[str]:
     """Yields the lines of an error that say how to restore, import or give up lost data.
 
     targets: for each volume or path, the command-line argument that names its node, if needed.
-    off: the volumes and paths whose backups are turned off."""
+    without_backups: the volumes and paths whose backups are turned off."""
     first, *others = targets
     example = "NAME" if others else first
     quoted = shlex.quote(example)
@@ -107,13 +109,13 @@ def recovery_advice(targets: Mapping[str, str], off: Sequence[str], facts: Facts
         yield f"If a node has the current files of {name}, and not an old copy, just run this on a manager:"
         yield f"  docker node update --label-add {key_of(name)}={HERE} HOSTNAME"
 
-    for name in off:
+    for name in without_backups:
         yield f"The backups of {name} are `off`, so load its dump: {DUMP_RECIPE}."
 
-    if len(off) < len(targets):
+    if len(without_backups) < len(targets):
         yield f"Restore {'all backups' if others else 'its backup'}, then run `pulumi up` again:"
         # Print one command for each node. A command without arguments restores the remaining backups.
-        backed_up = [name for name in targets if name not in off]
+        backed_up = [name for name in targets if name not in without_backups]
         named = [name for name in backed_up if not is_template(name) and (targets[name] or not others)]
         for target in dict.fromkeys(targets[name] for name in named):
             words = shlex.join(name for name in named if targets[name] == target)
@@ -129,10 +131,10 @@ def recovery_advice(targets: Mapping[str, str], off: Sequence[str], facts: Facts
         yield ("If the old droplet still exists, power it on, and export the data first:")
         yield f"  digitalocean-swarm volumes export --stop --from DROPLET {quoted} {to_file('data.tar')}"
 
-    yield f"{give_up(example)} for one `pulumi up`. That deletes no backup"
+    yield f"{start_empty_advice(example)} for one `pulumi up`. That deletes no backup"
 
 
-def unchecked_data(names: Collection[str], facts: Facts) -> Iterator[str]:
+def unreadable_bucket_errors(names: Collection[str], facts: Facts) -> Iterator[str]:
     """Yields an error if volumes would start empty while the bucket cannot be searched for their backups."""
     if names and facts.bucket_error:
         yield (

@@ -19,10 +19,10 @@ from deploy.plan.targets import (
     REVERT,
     History,
     NoRollbackError,
-    crosses_move,
     find_release,
+    may_have_moved_files_since,
     one_offs_since,
-    previous_version,
+    previous_release_number,
 )
 from model.labels import INCOMING
 from model.one_offs import is_one_off
@@ -75,11 +75,11 @@ def plan_rollback(stack: str, swarm: Swarm, facts: Facts, history: History, choi
     elif live.has_drifted():
         rollback = live.plan()
     else:
-        rollback = planner_for(previous_version(history, live.databases)).plan()
+        rollback = planner_for(previous_release_number(history, live.databases)).plan()
 
     if rollback.plan.refusals:
         raise NoRollbackError(
-            f"in release {rollback.target.original},{as_list(rollback.plan.refusals)}\n{REVERT}"
+            f"in release {rollback.target.original},{bullet_list(rollback.plan.refusals)}\n{REVERT}"
         )
     return rollback
 
@@ -94,13 +94,13 @@ def require_effect(rollback: RollbackPlan, live: ReleaseRecord) -> None:
         live.hold.versions or summary.restores != live.summary.restores
     )
     if not (rollback.changes or summary.partial or ends_hold or rollback.plan.kind is Kind.TAKEOVER):
-        stays = f" What stays:{as_list(rollback.stays)}" if rollback.stays else ""
+        stays = f" What stays:{bullet_list(rollback.stays)}" if rollback.stays else ""
         raise NoRollbackError(
             f"nothing that can be rolled back differs from release {summary.restores}.{stays}\n{CHOOSE}"
         )
 
 
-def as_list(lines: Sequence[str]) -> str:
+def bullet_list(lines: Sequence[str]) -> str:
     return "".join(f"\n  - {line}" for line in lines)
 
 
@@ -139,11 +139,11 @@ class RollbackPlanner:
             self.running[name].spec for name in self.databases if self.has_new_image(name)
         ]
 
-        # `decide` fills these two: the services to prompt the user about, and those that stay new.
+        # `plan_service_rollback` fills these: the services to prompt about, and those that stay new.
         self.undecided: dict[str, str] = {}
-        self.left_new: set[str] = set()
-        self.services = {name: self.decide(self.running[name].spec) for name in names}
-        self.partial = partial_services([self.running[name].spec for name in self.left_new], self.live)
+        self.not_rolled_back: set[str] = set()
+        self.services = {name: self.plan_service_rollback(self.running[name].spec) for name in names}
+        self.partial = partial_services([self.running[name].spec for name in self.not_rolled_back], self.live)
 
     def reasons_not_to_roll_back(self) -> Iterator[str]:
         """Yields an error for an invalid `--include`, a running migration, or an unfinished copy of files."""
@@ -153,6 +153,7 @@ class RollbackPlanner:
             elif self.running[name].spec.declared_role == "database":
                 yield f"{name} has the label `{ROLE_LABEL}: database`, so leave out its `--include`"
 
+        # The remaining checks do not apply to a rollback that interrupts a deployment.
         if self.choices.takes_over:
             return
 
@@ -160,7 +161,8 @@ class RollbackPlanner:
             yield f"{name} is still running. Try again when it has finished"
 
         for volume in sorted({volume for service in self.running.values() for volume in service.spec.pins}):
-            if {node.data_labels.get(volume) for node in self.swarm.nodes} - {None} == {INCOMING}:
+            copy_states = {node.data_labels.get(volume) for node in self.swarm.nodes} - {None}
+            if copy_states == {INCOMING}:
                 yield f"the copy of files into {volume} is unfinished. Run `pulumi up` to finish the copy"
 
     def has_drifted(self) -> bool:
@@ -188,9 +190,9 @@ class RollbackPlanner:
 
     def has_new_image(self, name: str) -> bool:
         old = self.target.versions.get(name)
-        return old is not None and not is_same_image(self.describe(self.running[name].spec), old)
+        return old is not None and not is_same_image(self.version_of_spec(self.running[name].spec), old)
 
-    def stays_with(self, spec: ServiceSpec) -> list[str]:
+    def databases_with_same_new_image(self, spec: ServiceSpec) -> list[str]:
         """Returns the databases whose new image a job or service shares, and therefore keeps."""
         if spec.name in {*self.databases, *self.choices.included} or not self.has_new_image(spec.name):
             return []
@@ -204,7 +206,7 @@ class RollbackPlanner:
         flags = " ".join(f"--include {database}" for database in databases)
         return f"{line}. `{flags}` rolls these services back together"
 
-    def describe(self, spec: ServiceSpec) -> Version:
+    def version_of_spec(self, spec: ServiceSpec) -> Version:
         """Returns the version that a spec runs, with hashes in place of values that may be secret."""
         known_versions = (
             versions[spec.name]
@@ -213,21 +215,22 @@ class RollbackPlanner:
         )
         return running_version(spec, list(known_versions), self.swarm.created_at)
 
-    def decide(self, spec: ServiceSpec) -> Restored:
+    def plan_service_rollback(self, spec: ServiceSpec) -> Restored:
         """Plans one service's rollback. A possible database, and a service that shares its image, keep their
-        new versions. Such services are added to `left_new`, and to `undecided` if the user should choose."""
+        new versions. Such services are added to `not_rolled_back`, and to `undecided` if the user should
+        choose."""
         name = spec.name
-        now = self.describe(spec)
+        now = self.version_of_spec(spec)
         unchanged = Restored(spec, replace(self.live.services[name], version=now))
 
         # If a deployment was interrupted, start from the spec that the service had before it.
         base = (self.choices.fallback or {}).get(name, spec)
-        shared_with = self.stays_with(spec)
+        shared_with = self.databases_with_same_new_image(spec)
         goes_back = name not in self.databases and not shared_with
         # A running migration may need its database, and an old image may not read what a new one has written.
         may_undo = goes_back or not (self.migrations or self.has_other_image(base))
         if may_undo:
-            unchanged = Restored(base, replace(unchanged.record, version=self.describe(base)))
+            unchanged = Restored(base, replace(unchanged.record, version=self.version_of_spec(base)))
 
         if name not in self.target.services:
             is_application = may_be_application(spec, self.live) and not self.is_last_deployed
@@ -236,7 +239,7 @@ class RollbackPlanner:
             ] * is_application
             return replace(unchanged, stays=[f"{name}, which was added later"], warnings=warnings)
 
-        restored = self.restore(base, now)
+        restored = self.restore_service(base, now)
         if goes_back:
             return restored
 
@@ -247,7 +250,7 @@ class RollbackPlanner:
             return unchanged
 
         # The service keeps its new version. Explain why.
-        self.left_new.add(name)
+        self.not_rolled_back.add(name)
         if shared_with:
             return replace(unchanged, stays=[self.explain_shared_image(name, shared_with)])
         if spec.declared_role:
@@ -272,13 +275,13 @@ class RollbackPlanner:
         images = {without_tag(other.spec.template.image) for other in (self.running[spec.name], *successors)}
         return images != {without_tag(spec.template.image)}
 
-    def restore(self, base: ServiceSpec, now: Version) -> Restored:
+    def restore_service(self, base: ServiceSpec, now: Version) -> Restored:
         """Plans the rollback of the spec `base`, and refuses it if the service's files have since been moved.
 
         now: the version that the service runs."""
         name = base.name
         live = self.live.services[name]
-        version = self.describe(base)
+        version = self.version_of_spec(base)
         if self.choices.takes_over and self.choices.fallback is None:
             # The deployment will hand over the live release's shape and secrets.
             version = replace(version, shape=live.version.shape, secrets=live.version.secrets)
@@ -288,7 +291,7 @@ class RollbackPlanner:
 
         # While its files are copied, a service has the new mount, but not yet the label.
         moved = [*(now.moved or ()), *(self.facts.attempted.get(name, now).moved or ())]
-        if crosses_move(self.history, self.target, name, replace(now, moved=moved)):
+        if may_have_moved_files_since(self.history, self.target, name, replace(now, moved=moved)):
             refusal = (
                 f"{name} had different mounts, and would not find the files that `{MOVE_FILES_LABEL}` has"
                 " moved since. In a revert, keep the new mount and path"
@@ -296,12 +299,13 @@ class RollbackPlanner:
             return replace(restored, refusals=[refusal] if restored.spec != self.running[name].spec else [])
         return restored
 
-    def is_removed(self, service: Service) -> bool:
+    def should_remove(self, service: Service) -> bool:
         """Returns whether the rollback removes a service that the interrupted deployment has left behind.
 
         It removes a failing migration, and a new service whose data or ports a restored service needs. It
         removes any other new service only if that service has no data and no migration is running."""
         spec = service.spec
+        # `fallback` has the specs from before that deployment. `unproven` names the services that it changed.
         if self.choices.fallback is None or service.name not in self.facts.unproven:
             return False
         if is_one_off(service):
@@ -330,7 +334,7 @@ class RollbackPlanner:
         not_listening = {name: False for name in specs if self.services[name].record.has_listened is False}
         facts = replace(self.facts, live=self.live, listening={**self.facts.listening, **not_listening})
         kind = Kind.TAKEOVER if self.choices.takes_over else Kind.ROLLBACK
-        removals = sorted(name for name, service in self.running.items() if self.is_removed(service))
+        removals = sorted(name for name, service in self.running.items() if self.should_remove(service))
         plan = plan_partial(kind, self.stack, self.swarm, facts, specs, removals)
 
         removed = sorted(self.target.services.keys() - self.running.keys())
@@ -345,13 +349,13 @@ class RollbackPlanner:
                 refusals=refusals,
                 warnings=[*rollback_outages(plan, self.swarm, self.live.settings.readiness_check), *warnings],
             ),
-            self.record(specs),
+            self.record_after_rollback(specs),
             changes=[
                 f"{name}: {', '.join(service.changes)}"
                 for name, service in self.services.items()
                 if service.changes
             ],
-            stays=list(self.stays(plan)),
+            stays=list(self.lines_on_what_stays(plan)),
             undecided=self.undecided,
         )
 
@@ -365,7 +369,7 @@ class RollbackPlanner:
             if self.target.steps.get(one_off) != version
         }
 
-    def stays(self, plan: Plan) -> Iterator[str]:
+    def lines_on_what_stays(self, plan: Plan) -> Iterator[str]:
         """Yields a line for each service, setting or migration that the rollback does not undo."""
         for service in self.services.values():
             yield from service.stays
@@ -384,7 +388,7 @@ class RollbackPlanner:
         for name in sorted(self.facts.failed_one_offs - one_offs):
             yield (f"the effects of {name}, which a failed deployment may have run")
 
-    def record(self, changed: Collection[str]) -> ReleaseRecord:
+    def record_after_rollback(self, changed: Collection[str]) -> ReleaseRecord:
         """Returns the release record to store after the rollback. It includes the rolled-back versions, so
         that later deployments do not bring them back.
 
@@ -429,9 +433,11 @@ class RollbackPlanner:
             step_codes=sorted({*earlier.step_codes, *live.step_codes}),
         )
         has_interrupted = self.choices.takes_over or self.facts.unproven.intersection(changed)
-        return with_hold(record, self.with_attempt(hold, record.versions) if has_interrupted else hold)
+        return with_hold(
+            record, self.with_interrupted_deployment(hold, record.versions) if has_interrupted else hold
+        )
 
-    def with_attempt(self, hold: Hold, restored: Versions) -> Hold:
+    def with_interrupted_deployment(self, hold: Hold, restored: Versions) -> Hold:
         """Returns `hold`, the list of what later deployments must not bring back, extended with the service
         versions, migrations and hooks of the deployment that this rollback interrupts.
 

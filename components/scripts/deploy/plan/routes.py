@@ -39,7 +39,9 @@ def route_refusals(
         for url in urls_of(spec):
             reason = refusal_of_url(ingress, url, owners.get(url))
             yield from [f"services.{key}.x-ports: {reason}"] if reason else []
-        yield from (f"services.{key}.deploy.labels: {reason}" for reason in taken_rules(swarm, spec, rules))
+        yield from (
+            f"services.{key}.deploy.labels: {reason}" for reason in duplicate_rule_errors(swarm, spec, rules)
+        )
 
 
 def refusal_of_url(ingress: ServiceSpec, url: str, owner: Optional[str]) -> str:
@@ -51,10 +53,18 @@ def refusal_of_url(ingress: ServiceSpec, url: str, owner: Optional[str]) -> str:
     host = url.partition("/")[0]
     names = certificate_names(ingress)
     if owner:
-        return f"{owner} has the name {url}; choose another name, or free it in an earlier deployment"
+        return (
+            f"the service {owner} has the name {url} in its `x-ports`; choose another name, or first deploy"
+            f" {owner} without that name"
+        )
     if host.startswith("*") and ingress.label(INGRESS_LABEL) == "direct":
-        return f"{host} needs a wildcard certificate, which only a load balancer has; list each name instead"
-    if names and not {host, f"*.{host.partition('.')[2]}"} & set(names):
+        return (
+            f"{host} needs a wildcard certificate, which requires a load balancer; list each host name in"
+            " `x-ports` instead of the wildcard"
+        )
+
+    wildcard = f"*.{host.partition('.')[2]}"
+    if names and host not in names and wildcard not in names:
         return (
             f"the certificate is for {', '.join(names)}, and not for {host}; add the host's domain to"
             " the `domains` of the ingress"
@@ -69,7 +79,7 @@ def certificate_names(ingress: ServiceSpec) -> Sequence[str]:
     return [domain, f"*.{domain}"] if domain else ingress.label(f"{INGRESS_LABEL}.names").split()
 
 
-def taken_rules(swarm: Swarm, spec: ServiceSpec, rules: Mapping[str, str]) -> Iterator[str]:
+def duplicate_rule_errors(swarm: Swarm, spec: ServiceSpec, rules: Mapping[str, str]) -> Iterator[str]:
     """Finds the Traefik routers that have the same rule as a router of another stack. rules: the service that
     has each rule, keyed by the rule's hash."""
     for name, options in custom_routers(spec).items() if is_enabled(spec) else ():
@@ -77,11 +87,11 @@ def taken_rules(swarm: Swarm, spec: ServiceSpec, rules: Mapping[str, str]) -> It
         if owner and option(options, "rule"):
             yield (
                 f"{name} has the same rule as a router of {owner}; use a variable to give each stack its own"
-                " host"
+                " host name"
             )
 
 
-def withdrawn_definitions(
+def removed_definition_errors(
     request: Request,
     desired: Sequence[VisibleNames],
     running: Sequence[VisibleNames],

@@ -106,14 +106,14 @@ def plan_copies(
         size = sum(content.size for content in contents if not (needed and content.is_expendable))
         problem = next((files.fix for files in chosen if files.fix), "")
         if not problem and (reason := next(reasons_not_to_copy(swarm, chosen, specs, placement), "")):
-            problem = manual_copy(swarm, chosen, reason, placement.locations.get(volume, []))
+            problem = manual_copy_instructions(swarm, chosen, reason, placement.locations.get(volume, []))
         if not problem and size > chosen[0].room:
             problem = f"The disk has no room for a copy of {size // 2**20 + 1} MiB. Free some space."
 
         if not problem:
             copies += [files.source for files in chosen]
         elif needed:
-            refusals.append(refusal([files.source for files in needed], problem))
+            refusals.append(hidden_files_error([files.source for files in needed], problem))
     return copies, refusals
 
 
@@ -148,7 +148,7 @@ def reasons_not_to_copy(
         yield "the swarm keeps no stopped containers (`docker swarm update --task-history-limit 5`)"
 
 
-def refusal(sources: Sequence[Source], problem: str) -> str:
+def hidden_files_error(sources: Sequence[Source], problem: str) -> str:
     """Returns the error for a new volume that would hide the containers' files at `sources`."""
     places = " and ".join(sorted({f"{source.path} of {source.service}" for source in sources}))
     paths = ",".join(sorted({source.path for source in sources}))
@@ -158,7 +158,9 @@ def refusal(sources: Sequence[Source], problem: str) -> str:
     )
 
 
-def manual_copy(swarm: Swarm, shadowed: Sequence[ShadowedFiles], reason: str, targets: Sequence[Node]) -> str:
+def manual_copy_instructions(
+    swarm: Swarm, shadowed: Sequence[ShadowedFiles], reason: str, targets: Sequence[Node]
+) -> str:
     """Returns instructions for copying containers' files into their new volume by hand.
 
     reason: why the files cannot be copied automatically.

@@ -27,28 +27,29 @@ class Sites:
         self.request = request
         self.drafts = {draft.name: draft for draft in drafts}
         self.needs = needs
-        self.hosts = {host: draft.name for draft in drafts for host in (draft.key, draft.name)}
+        self.service_by_host = {host: draft.name for draft in drafts for host in (draft.key, draft.name)}
         # Many compose files omit `depends_on`, because `docker stack deploy` ignores it.
         self.dependencies = {
-            draft.name: {*needs[draft.name], *self.referenced_hosts(draft)} - {draft.name} for draft in drafts
+            draft.name: {*needs[draft.name], *self.referenced_services(draft)} - {draft.name}
+            for draft in drafts
         }
 
-    def referenced_hosts(self, draft: Draft) -> set[str]:
+    def referenced_services(self, draft: Draft) -> set[str]:
         """Returns the services that a service names in its command, environment or configs."""
         template = draft.spec.template
         texts = list(template.command)
         # An environment that names the service itself is an env file that it shares with its clients.
-        if draft.spec.is_routed or draft.name not in self.hosts_in(template.environment):
+        if draft.spec.is_routed or draft.name not in self.services_named_in(template.environment):
             texts += template.environment
         if draft.spec.takes_requests:
             for entry in self.request.compose["services"][draft.key].get("configs", []):
                 data = self.request.contents["configs"].get(entry["source"], "")
                 texts.append(base64.b64decode(data).decode("latin-1"))
-        return self.hosts_in(texts)
+        return self.services_named_in(texts)
 
-    def hosts_in(self, texts: Iterable[str]) -> set[str]:
+    def services_named_in(self, texts: Iterable[str]) -> set[str]:
         hosts = ("".join(groups) for text in texts for groups in HOST.findall(text))
-        return {self.hosts[host] for host in hosts if host in self.hosts}
+        return {self.service_by_host[host] for host in hosts if host in self.service_by_host}
 
     def behind(self, draft: Draft) -> frozenset[str]:
         """Returns the servers to which a service is known to pass its visitors' requests, directly or not."""
@@ -68,7 +69,7 @@ class Sites:
             return Role.APPLICATION if draft.spec.is_routed or self.is_built(draft) else Role.OTHER
 
         is_application = self.serves_only_visitors(draft) or self.is_behind_web_server(draft)
-        is_application = is_application or (self.is_built(draft) and self.needs_a_server(draft))
+        is_application = is_application or (self.is_built(draft) and self.depends_on_server(draft))
         return Role.APPLICATION if is_application else Role.DATABASE
 
     def clients_of(self, draft: Draft) -> list[Draft]:
@@ -84,11 +85,13 @@ class Sites:
         data = draft.spec.data
         if not all(data & client.spec.mounted for client in self.clients_of(draft)):
             return False
-        fronts = (other.spec for other in self.drafts.values() if other is not draft)
-        shared = [data & front.mounted for front in fronts if front.takes_requests]
-        return data in shared or (any(shared) and self.needs_a_server(draft))
 
-    def needs_a_server(self, draft: Draft) -> bool:
+        others = (other.spec for other in self.drafts.values() if other is not draft)
+        shared_per_web_server = [data & other.mounted for other in others if other.takes_requests]
+        shares_all_data = data in shared_per_web_server
+        return shares_all_data or (any(shared_per_web_server) and self.depends_on_server(draft))
+
+    def depends_on_server(self, draft: Draft) -> bool:
         """Returns whether a service depends on another long-running service, as an application does on its
         database."""
         # The environment of a database may name other services too, for its backups or in a shared env file.

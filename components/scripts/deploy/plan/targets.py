@@ -18,14 +18,16 @@ class NoRollbackError(Exception):
     """The message says why, and what to do."""
 
 
-def previous_version(history: History, databases: frozenset[str]) -> int:
+def previous_release_number(history: History, databases: frozenset[str]) -> int:
     """Returns the number of the last release that differs from the live one by more than its replicas, its
     secrets, or the settings of these databases. Releases that were rolled back are left out."""
     live = history[-1]
     records = {record.summary.number: record for record in history}
     number = live.summary.previous
     while record := records.get(number):
-        if record.services.keys() - live.services.keys() or any(
+        has_removed_services = bool(record.services.keys() - live.services.keys())
+        # For a database, only another image counts as a difference.
+        if has_removed_services or any(
             name not in databases or IMAGE in changed_parts(version, live.versions[name])
             for name, version in differing(record.versions, live.versions).items()
         ):
@@ -81,7 +83,7 @@ def find_release(history: History, number: int) -> ReleaseRecord:
     return replace(record, summary=original.summary, services={**record.services, **missed})
 
 
-def crosses_move(history: History, target: ReleaseRecord, name: str, now: Version) -> bool:
+def may_have_moved_files_since(history: History, target: ReleaseRecord, name: str, now: Version) -> bool:
     """Returns whether the `move-files` label may have moved files of the service `name` into a volume since
     the release `target`. Looks for a later version that both changed the mounts and added to that label.
 

@@ -103,7 +103,7 @@ def resolve(request: Request, swarm: Swarm, lookups: Mapping[str, Lookup]) -> Re
     if not is_redeployed(request, running):
         for key, service in services.items():
             services[key] = with_running_image(file, service, running.get(request.scoped(key)))
-    return Resolved(file, contents, refusals, list(mixed_builds(request, file)), lookups)
+    return Resolved(file, contents, refusals, list(mixed_build_warnings(request, file)), lookups)
 
 
 def with_running_image(
@@ -127,16 +127,17 @@ def is_from_registry_of(tag: str, service: Service) -> bool:
 def kept_digests(request: Request, running: Mapping[str, Service]) -> Mapping[str, Lookup]:
     """Returns the digest that the stack runs for each tag, except for the tags that are resolved again."""
     refreshed_tags = tags_to_refresh(request, running)
-    return {
-        tag: Lookup(digest)
-        for _, service in sorted(running.items())
-        if (tag := service.spec.label(IMAGE_LABEL) or service.spec.label(DOCKER_IMAGE_LABEL))
-        not in refreshed_tags
-        if "@" not in tag and (digest := deployed_image(service, tag).partition("@")[2])
-    }
+    digests = {}
+    for _, service in sorted(running.items()):
+        tag = service.spec.label(IMAGE_LABEL) or service.spec.label(DOCKER_IMAGE_LABEL)
+        digest = deployed_image(service, tag).partition("@")[2]
+        has_explicit_digest = "@" in tag
+        if digest and tag not in refreshed_tags and not has_explicit_digest:
+            digests[tag] = Lookup(digest)
+    return digests
 
 
-def mixed_builds(request: Request, file: compose.File) -> Iterator[PlanWarning]:
+def mixed_build_warnings(request: Request, file: compose.File) -> Iterator[PlanWarning]:
     """Warns about services that have the same image tag, but run different digests."""
     # For each tag, maps each digest to a service that runs it. An unknown digest is empty.
     builds: dict[str, dict[str, str]] = {}
@@ -157,9 +158,8 @@ def tags_to_look_up(request: Request, running: Mapping[str, Service]) -> frozens
     refreshed_tags = tags_to_refresh(request, running)
     tags = set()
     for key, service in request.compose["services"].items():
-        if service["image"] in refreshed_tags or not deployed_image(
-            running.get(request.scoped(key)), service["image"]
-        ):
+        is_deployed = bool(deployed_image(running.get(request.scoped(key)), service["image"]))
+        if service["image"] in refreshed_tags or not is_deployed:
             tags.add(service["image"])
         tags |= {hook["image"] for hook in service.get("pre_start", []) if "image" in hook}
     return frozenset(tag for tag in tags if "@" not in tag).difference(kept_digests(request, running))
