@@ -64,7 +64,7 @@ def kept_logs(
         ]
         task = f"{origin.service}.{origin.task}@{info['Name']}"
         parts = [entries_in(store, name, task, time_text(since), before) for name in recent]
-        send_all(chain(*parts) if tail == "all" else last_of(parts, int(tail) - count))
+        send_all(chain(*parts) if tail == "all" else last_entries(parts, int(tail) - count))
 
     # Tell the CLI how far back the archive reaches.
     first_created: dict[str, int] = {}
@@ -91,7 +91,7 @@ def spellings(origin: Origin) -> set[str]:
     return {origin.stack, origin.service, origin.service.removeprefix(f"{origin.stack}_")}
 
 
-def last_of(parts: list[Iterator[Entry]], count: int) -> Iterator[Entry]:
+def last_entries(parts: list[Iterator[Entry]], count: int) -> Iterator[Entry]:
     """Returns the last `count` entries of consecutive log files, and reads only the files that it needs."""
     last: list[Entry] = []
     while parts and len(last) < count:
@@ -104,7 +104,7 @@ def send_all(entries: Iterator[Entry]) -> None:
         send({"entries": batch})
 
 
-def open_moving(store: Store, name: str) -> BinaryIO:
+def open_archived_log(store: Store, name: str) -> BinaryIO:
     """Opens a log file, which may have been moved or compressed since it was listed. Returns an empty stream
     if the file was deleted.
 
@@ -129,7 +129,7 @@ def entries_in(store: Store, name: str, task: str, since: str, before: Mapping[s
     # The CLI gives up on a silent node.
     send({"entries": []})
     end = time_text(seconds_of(min(before.values())) + DISORDER_SECONDS)
-    with open_moving(store, name) as lines:
+    with open_archived_log(store, name) as lines:
         for line in lines:
             try:
                 # A power cut leaves zeros, or half a line.

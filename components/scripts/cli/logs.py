@@ -70,7 +70,8 @@ class TaskLog:
                 stream = "stderr" if number == STDERR else "stdout"
                 moment, text = self.parse(data)
                 # A node that reconnects answers the request again.
-                if data == first and moment < max(self.newest.values()):
+                has_log_restarted = data == first and moment < max(self.newest.values())
+                if has_log_restarted:
                     sent = dict(self.newest)
                 first = first or data
 
@@ -175,7 +176,7 @@ class ServiceLogs:
         self.logs.update(new)
         return list(new.values())
 
-    def reach_of(self, service: str, history_limit: int) -> Json:
+    def log_coverage_of(self, service: str, history_limit: int) -> Json:
         """Returns since when a service exists, and the time before which Docker may have deleted its logs.
 
         Logs disappear with their tasks. Earlier tasks are assumed to be deleted if the oldest task of the
@@ -191,14 +192,20 @@ class ServiceLogs:
             return {"created": 0, "lostUntil": time.time()}
         created = seconds_of(details["CreatedAt"])
 
-        slots: dict[object, list[float]] = {}
+        task_times_by_replica: dict[object, list[float]] = {}
         for task in (task for task in self.tasks if task["ServiceID"] == service):
-            slots.setdefault(task.get("Slot") or task.get("NodeID"), []).append(seconds_of(task["CreatedAt"]))
-        oldest_times = [min(map(min, slots.values()), default=seconds_of(details["UpdatedAt"]))]
-        oldest_times += [min(times) for times in slots.values() if len(times) >= history_limit >= 0]
-        lost = [log.lost_until for log in self.logs.values() if log.task["ServiceID"] == service]
-        removed = [first for first in oldest_times if first > created + FIRST_TASKS_SECONDS]
-        return {"created": created, "lostUntil": max([0, *lost, *removed])}
+            replica = task.get("Slot") or task.get("NodeID")
+            task_times_by_replica.setdefault(replica, []).append(seconds_of(task["CreatedAt"]))
+        histories = task_times_by_replica.values()
+        full_histories = [times for times in histories if 0 <= history_limit <= len(times)]
+        oldest_task_time = min(map(min, histories), default=seconds_of(details["UpdatedAt"]))
+        oldest_times = [oldest_task_time, *(min(times) for times in full_histories)]
+
+        tasks_deleted_until = [oldest for oldest in oldest_times if oldest > created + FIRST_TASKS_SECONDS]
+        lines_deleted_until = [
+            log.lost_until for log in self.logs.values() if log.task["ServiceID"] == service
+        ]
+        return {"created": created, "lostUntil": max([0, *lines_deleted_until, *tasks_deleted_until])}
 
     def follow(self, began: float) -> None:
         """Follows the log of each running or future task in a thread, and sends heartbeats. Never returns."""
@@ -249,7 +256,7 @@ def logs(services: Mapping[str, str], tail: str, since: Optional[float], follow:
             "sent": {
                 key[:12]: (log.oldest, log.count) for key, log in service_logs.logs.items() if log.count
             },
-            "services": {name: service_logs.reach_of(key, history) for key, name in services.items()},
+            "services": {name: service_logs.log_coverage_of(key, history) for key, name in services.items()},
         }
     send({"summary": summary})
     if follow:

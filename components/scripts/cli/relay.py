@@ -85,6 +85,7 @@ def download(server: socket.socket) -> None:
     events = select.poll()
     events.register(server, select.POLLIN)
     events.register(sys.stdout, select.POLLERR)
+    # The only possible event on stdout is an error, which means that the SSH session has ended.
     while sys.stdout.fileno() not in dict(events.poll()) and (chunk := server.recv(CHUNK_BYTES)):
         sys.stdout.buffer.write(chunk)
         sys.stdout.buffer.flush()

@@ -34,14 +34,14 @@ def restart(name: str, address: str, http_ranges: Sequence[Sequence[int]], force
     release has saved the stack's settings.
     force: whether to restart even if files outside named volumes would be lost."""
     defaults = Settings(COMMAND, DEFAULT_SECONDS, address, http_ranges, setting_prefix="")
-    stack_name = restartable(inspect_swarm(COMMAND), name).spec.stack
+    stack_name = require_restartable_service(inspect_swarm(COMMAND), name).spec.stack
     with in_folder_of(stack_name), relaying_progress():
         if is_locked():
             raise being_changed(stack_name)
         lock = inspect_stack(stack_name, defaults).lock()
         # A deployment may have ended before the lock was taken.
         stack = inspect_stack(stack_name, defaults)
-        service = restartable(stack.swarm, name)
+        service = require_restartable_service(stack.swarm, name)
 
         if not force:
             refuse_to_drop_files(stack.swarm, service)
@@ -68,7 +68,7 @@ def refuse_to_drop_files(swarm: Swarm, service: Service) -> None:
         reply({"progress": f"note: {line}"})
 
 
-def restartable(swarm: Swarm, name: str) -> Service:
+def require_restartable_service(swarm: Swarm, name: str) -> Service:
     """Returns the service with this name, or raises a Refusal that says why it cannot be restarted."""
     if name not in swarm.services:
         raise Refusal(f"{name} has just been removed. To bring the service back, deploy its stack")
@@ -98,7 +98,7 @@ def replace_tasks(stack: LiveStack, lock: DeploymentLock, service: Service) -> s
     if outcome.is_live:
         logs = f"`digitalocean-swarm logs {spec.stack}` may show why"
         return f"{name} has restarted, but a URL of its stack still fails. {logs}"
-    return f"the restart of {name} has failed. {keep_old_tasks(service)}"
+    return f"the restart of {name} has failed. {cancel_restart_and_explain(service)}"
 
 
 def reasons_not_to_restart(swarm: Swarm, service: Service) -> Iterator[str]:
@@ -126,7 +126,7 @@ def reasons_not_to_restart(swarm: Swarm, service: Service) -> Iterator[str]:
         )
 
 
-def keep_old_tasks(old: Service) -> str:
+def cancel_restart_and_explain(old: Service) -> str:
     """Cancels a failed restart if an old task still runs, and returns the end of the error message. Without
     an old task, cancelling would only restart the service again."""
     monitor = Monitor(COMMAND, old.spec.stack)

@@ -76,7 +76,7 @@ def run(name: str, force: bool = False) -> None:
         run_one_off(services[name])
 
 
-def running_already(name: str) -> Refusal:
+def already_running_error(name: str) -> Refusal:
     return Refusal(f"{name} is running already; `digitalocean-swarm logs --follow {name}` shows that run")
 
 
@@ -86,13 +86,13 @@ def run_one_off(service: Service) -> None:
     name = service.name
     earlier_task_ids = {task.id for task in service.tasks}
     if service.live_tasks:
-        raise running_already(name)
+        raise already_running_error(name)
     if service.spec.mode.is_global or service.spec.replicas > 1:
         raise Refusal(
             f"{name} has several tasks, and `run` follows only one task. To run the one-off again, change"
             " its image, command or environment in the compose file, and deploy"
         )
-    update_service(COMMAND, service.id, once_more)
+    update_service(COMMAND, service.id, spec_for_one_more_run)
 
     def tasks() -> Optional[Sequence[Task]]:
         listed = list_objects(COMMAND, "services", id=[service.id])
@@ -104,7 +104,7 @@ def run_one_off(service: Service) -> None:
     reply({"status": status, "error": error})
 
 
-def once_more(spec: ServiceSpec) -> ServiceSpec:
+def spec_for_one_more_run(spec: ServiceSpec) -> ServiceSpec:
     """Returns the spec with which the swarm runs a one-off's task exactly once more."""
     spec = spec.with_labels({LIFECYCLE_LABEL: Lifecycle.ONE_OFF.value}).forced()
     if spec.mode.is_job:
@@ -127,7 +127,7 @@ def run_job(name: str) -> None:
     if not job.triggers.manual:
         raise Refusal(f"{name} has `manual: false` in its `triggers`, so only its schedule starts it")
     if history.started:
-        raise running_already(name)
+        raise already_running_error(name)
     start(COMMAND, job, replace(history, started=now))
 
     def tasks() -> Optional[Sequence[Task]]:
@@ -152,6 +152,7 @@ def follow(name: str, poll: Callable[[], Optional[Sequence[Task]]]) -> Optional[
         while (tasks := poll()) is not None:
             task = next(iter(tasks), None)
             if task and not task.is_live:
+                # The task has ended. Read its whole log, because following can miss the last lines.
                 process, threads = output.read(task.id)
                 for thread in threads:
                     thread.join(LOG_SECONDS)
@@ -161,7 +162,8 @@ def follow(name: str, poll: Callable[[], Optional[Sequence[Task]]]) -> Optional[
                 follower = output.read("--follow", task.id)[0]
             with output.lock:
                 if task and task.error not in ("", reported_error):
-                    reply({"progress": f"{name} waits: {(reported_error := task.error)}"})
+                    reported_error = task.error
+                    reply({"progress": f"{name} waits: {reported_error}"})
                 # This keeps the CLI waiting, and raises an error if it has exited.
                 print(flush=True)
             time.sleep(POLL_SECONDS)

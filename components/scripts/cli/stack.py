@@ -120,7 +120,7 @@ def secret_variables(stack: str, swarm: Swarm, live: Optional[ReleaseRecord]) ->
     if the current release (`live`) does not list it as public. Without a record of the service, all
     environment variables are secret. A value that is part of a service name, image or URL is never masked."""
     specs = [service.spec for service in swarm.services_of(stack).values()]
-    names = " ".join(
+    public_text = " ".join(
         f"{spec.name} {spec.template.image} https://{spec.label(ROUTES_LABEL)}" for spec in specs
     )
 
@@ -128,7 +128,7 @@ def secret_variables(stack: str, swarm: Swarm, live: Optional[ReleaseRecord]) ->
         record = live.services.get(spec.name) if live else None
         for key, value in values_of(spec.template).items():
             is_secret = key not in record.version.public if record else key.startswith(VARIABLE)
-            if is_secret and isinstance(value, str) and value not in names:
+            if is_secret and isinstance(value, str) and value not in public_text:
                 yield value
 
 

@@ -164,18 +164,18 @@ def highest_rank(lines: Sequence[Line]) -> Rank:
 def excerpt(lines: Sequence[Line], rows: int) -> list[str]:
     """Returns the most telling lines that fit in `rows` rows of a terminal, in their original order."""
     everything = [line.formatted for line in lines]
-    if rows_of(everything) <= rows:
+    if count_terminal_rows(everything) <= rows:
         return everything
 
-    first, *others = by_importance(lines)
+    first, *others = indexes_by_importance(lines)
     chosen = {first}
     for index in others[: 2 * rows]:
-        if rows_of(with_gaps(lines, chosen | {index})) <= rows:
+        if count_terminal_rows(with_gaps(lines, chosen | {index})) <= rows:
             chosen.add(index)
     return with_gaps(lines, chosen)
 
 
-def by_importance(lines: Sequence[Line]) -> list[int]:
+def indexes_by_importance(lines: Sequence[Line]) -> list[int]:
     """Returns the indexes of the lines, the most important first: the errors of the highest rank, the log's
     last message, and then the lines around the main error."""
     latest_first = range(len(lines) - 1, -1, -1)
@@ -201,5 +201,5 @@ def with_gaps(lines: Sequence[Line], chosen: set[int]) -> list[str]:
     return output
 
 
-def rows_of(texts: Sequence[str]) -> int:
+def count_terminal_rows(texts: Sequence[str]) -> int:
     return sum(1 + (len(text) - 1) // ROW_WIDTH for text in texts)

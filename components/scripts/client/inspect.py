@@ -79,7 +79,9 @@ def inspect_quorum(nodes: Sequence[Node]) -> Quorum:
     members = ask("GET", "/info")["Swarm"].get("RemoteManagers") or []
     ids = {node.id for node in nodes}
     removed = [member["Addr"] for member in members if member["NodeID"] not in ids]
-    return Quorum([node for node in nodes if node.reachability], removed)
+    # Only members of the Raft group have a reachability.
+    managers = [node for node in nodes if node.reachability]
+    return Quorum(managers, removed)
 
 
 def tasks_of_services(who: str, ids: Sequence[str]) -> list[Json]:

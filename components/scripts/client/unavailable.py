@@ -37,15 +37,15 @@ LOWEST_PRIORITY = -1_000_000
 
 
 def update_unavailable_routes(who: str) -> None:
-    update(who, {})
+    update_fallback_service(who, {})
 
 
 def before_route_change(who: str, name: str, spec: Optional[ServiceSpec]) -> None:
     """Call this just before a service gets another spec, or with None before it is removed."""
-    update(who, {name: spec})
+    update_fallback_service(who, {name: spec})
 
 
-def update(who: str, upcoming: Mapping[str, Optional[ServiceSpec]]) -> None:
+def update_fallback_service(who: str, upcoming: Mapping[str, Optional[ServiceSpec]]) -> None:
     """Creates or updates the fallback service, whose routers respond with 503 for services without a task.
 
     Does nothing if the swarm has no proxy, or if `upcoming` cannot affect an existing fallback service.
@@ -56,12 +56,14 @@ def update(who: str, upcoming: Mapping[str, Optional[ServiceSpec]]) -> None:
     def services_with_label(key: str) -> list[Json]:
         return ask("GET", "/services", filters=json.dumps({"label": [key]}), status="true") or []
 
-    def attempt() -> None:
+    def write_fallback_service() -> None:
         """Copies the Traefik routers of all routed services into the fallback service, which responds with
         503 for a service without tasks. Creates that service, or updates it if its labels are outdated."""
         listed = {entry["Spec"]["Name"]: entry for entry in services_with_label("traefik.enable")}
         fallback = listed.pop(NAME, None)
-        if upcoming and not (fallback and upcoming.keys() & listed.keys()):
+        # `upcoming` has the specs that services are about to get, or None for a removal.
+        change_affects_fallback = fallback and upcoming.keys() & listed.keys()
+        if upcoming and not change_affects_fallback:
             return
 
         specs = (upcoming.get(name, ServiceSpec(listed[name]["Spec"])) for name in sorted(listed))
@@ -70,22 +72,22 @@ def update(who: str, upcoming: Mapping[str, Optional[ServiceSpec]]) -> None:
         routers = [
             copy
             for spec in filter(None, specs)
-            for copy in copies_of(spec, spec.name in running - upcoming.keys(), current.values())
+            for copy in fallback_routers_of(spec, spec.name in running - upcoming.keys(), current.values())
         ]
         proxies = services_with_label(INGRESS_LABEL)
         if not proxies or not (fallback or routers):
             return
 
-        spec = service_with(routers, ServiceSpec(proxies[0]["Spec"]))
+        spec = fallback_service_spec(routers, ServiceSpec(proxies[0]["Spec"]))
         if not fallback:
             ask("POST", "/services/create", spec.body)
         elif fallback["Spec"]["Labels"] != spec.labels:
             ask("POST", f"/services/{fallback['ID']}/update", spec.body, version=fallback["Version"]["Index"])
 
-    create_or_update(who, attempt)
+    create_or_update(who, write_fallback_service)
 
 
-def copies_of(
+def fallback_routers_of(
     spec: ServiceSpec, is_running: bool, current: Collection[Mapping[str, str]]
 ) -> Iterator[Mapping[str, str]]:
     """Yields a copy of each Traefik router of a service, which has a lower priority and responds with 503.
@@ -99,7 +101,8 @@ def copies_of(
 
     for name, options in objects_of(spec).items():
         rule = option(options, "rule")
-        if name.kind != HTTP_ROUTER or not rule or CHECK_HEADER in rule:
+        is_for_test_requests = CHECK_HEADER in rule
+        if name.kind != HTTP_ROUTER or not rule or is_for_test_requests:
             continue
         copy = {
             **{
@@ -116,7 +119,7 @@ def copies_of(
         yield copy if is_in_use else {**copy, "priority": str(LOWEST_PRIORITY)}
 
 
-def service_with(routers: Sequence[Mapping[str, str]], proxy: ServiceSpec) -> ServiceSpec:
+def fallback_service_spec(routers: Sequence[Mapping[str, str]], proxy: ServiceSpec) -> ServiceSpec:
     """Returns the spec of the fallback service, which has no tasks and makes these routers respond with
     503."""
     labels = {STACK_LABEL: proxy.stack, OWNER_LABEL: proxy.label(OWNER_LABEL), UNAVAILABLE_LABEL: "true"}

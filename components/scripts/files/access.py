@@ -45,7 +45,9 @@ def access_of(container: str, files_to_read: Sequence[str], volumes: Sequence[st
 
     folders = {path: files.mounts[path]["Source"] for path in volumes if path in files.mounts}
     unwritable = {path: folder for path, folder in folders.items() if not is_writable(folder)}
-    if not files.details["Config"].get("User") and len(unwritable) < len(folders):
+    starts_as_root = not files.details["Config"].get("User")
+    has_writable_volume = len(unwritable) < len(folders)
+    if starts_as_root and has_writable_volume:
         # Its entrypoint has prepared what the program needs. The rest may be for `exec`, which runs as root.
         unwritable = {}
     return Access(

@@ -27,11 +27,16 @@ def warnings_of(scans: Sequence[Scan]) -> Iterator[tuple[ScanTarget, str, str]]:
 
     for (service, is_live, kind, place), occurrences in places.items():
         # The message about the stopped container names the volume too.
-        if is_live and (service, False, kind, place) in places:
+        is_also_in_stopped_container = (service, False, kind, place) in places
+        if is_live and is_also_in_stopped_container:
             continue
         target, finding = occurrences[0]
         targets = list({target.container: target for target, _ in occurrences}.values())
-        description, fix = at_risk(target, finding) if target.is_live else left_behind(targets, finding)
+        description, fix = (
+            running_container_warning(target, finding)
+            if target.is_live
+            else stopped_container_warning(targets, finding)
+        )
         yield target, printable(description), printable(fix)
 
 
@@ -47,7 +52,7 @@ def describe(finding: FileFinding) -> str:
     )
 
 
-def at_risk(target: ScanTarget, finding: FileFinding) -> tuple[str, str]:
+def running_container_warning(target: ScanTarget, finding: FileFinding) -> tuple[str, str]:
     """Returns the problem and the fix for files of a running container that no named volume protects."""
     return (
         f"{target.service} has {describe(finding)} that no named volume protects. Each"
@@ -111,7 +116,7 @@ def add_mount(key: str, folder: str, is_anonymous: bool = False) -> str:
     return f"add `- {volume}:{folder}` to the `volumes` of {key} and `{volume}:` to the top-level `volumes`"
 
 
-def left_behind(targets: Sequence[ScanTarget], finding: FileFinding) -> tuple[str, str]:
+def stopped_container_warning(targets: Sequence[ScanTarget], finding: FileFinding) -> tuple[str, str]:
     """Returns the problem and the fix for files that remain only in stopped containers, given newest
     first."""
     newest = targets[0]

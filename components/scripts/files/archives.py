@@ -34,11 +34,11 @@ def scan_and_save(targets: Sequence[ScanTarget]) -> list[Scan]:
         by_folder: dict[str, FileFinding] = {}
         for finding in scan.findings:
             by_folder.setdefault(finding.folder, finding)
-        scan.findings = [saved(scan.subject, finding) for finding in by_folder.values()]
+        scan.findings = [archive_finding(scan.subject, finding) for finding in by_folder.values()]
     return scans
 
 
-def saved(target: ScanTarget, finding: FileFinding) -> FileFinding:
+def archive_finding(target: ScanTarget, finding: FileFinding) -> FileFinding:
     """Saves a finding's folder as an archive, and returns the finding, with `save_error` if that failed.
 
     A finding describes files outside named volumes. If it covers many paths (`is_merged`), only the

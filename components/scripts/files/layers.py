@@ -82,14 +82,14 @@ class ContainerFiles:
     def mounted_layers(self) -> list[str]:
         """Returns the folders of the layers from the options of the overlay mount, the writable layer
         first."""
-        options = dict(re.findall(r"\b(upper|lower)dir=([^,\s]+)", self.root_mount()))
+        options = dict(re.findall(r"\b(upper|lower)dir=([^,\s]+)", self.root_mount_options()))
         if len(options) < 2:
             raise UnsupportedStorageError("Docker's storage driver is not based on overlayfs")
         # containerd shortens a long list to relative paths.
         snapshots = Path(options["upper"]).parents[1]
         return [options["upper"], *(str(snapshots / lower) for lower in options["lower"].split(":"))]
 
-    def root_mount(self) -> str:
+    def root_mount_options(self) -> str:
         """Returns text with the mount options of the container's root file system, or an empty string. The
         text comes from /proc for a running container, and from containerd for a stopped container."""
         if self.pid:
@@ -146,9 +146,11 @@ class ContainerFiles:
     def is_changed(self, path: str, entry: "os.DirEntry[str]") -> bool:
         """Returns whether the container has written a file. A file of the image does not count if Docker has
         only copied it into a volume, or for a `chown`."""
-        return entry.stat(follow_symlinks=False).st_mtime >= self.created_at or not any(
-            os.path.lexists(layer + path) for layer in self.layers[1:]
-        )
+        is_newer_than_container = entry.stat(follow_symlinks=False).st_mtime >= self.created_at
+        if is_newer_than_container:
+            return True
+        is_in_image = any(os.path.lexists(image_layer + path) for image_layer in self.layers[1:])
+        return not is_in_image
 
     def image_files(self, folder: str) -> Iterator[str]:
         """Yields the image's files below a folder, without placeholders such as `.gitkeep`."""

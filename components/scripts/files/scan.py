@@ -50,15 +50,18 @@ def scan(targets: Sequence[ScanTarget], is_thorough: bool = False) -> list[Scan]
     seconds = THOROUGH_SECONDS if is_thorough else SECONDS
     deadline = time.monotonic() + seconds
     scanners = [Scanner(target, is_thorough) for target in targets]
+    # Running containers go first.
     pending = deque(sorted(scanners, key=lambda scanner: not scanner.result.subject.is_live))
     while pending and time.monotonic() < deadline:
         scanner = pending.popleft()
-        if len(list(islice(scanner.steps, BATCH))) == BATCH:
+        scanned_files = len(list(islice(scanner.steps, BATCH)))
+        may_have_more_files = scanned_files == BATCH
+        if may_have_more_files:
             pending.append(scanner)
 
     for scanner in pending:
         scanner.result.error = f"the file scan has reached its limit of {seconds:g} s"
-        scanner.conclude()
+        scanner.add_collected_findings()
     return [scanner.result for scanner in scanners]
 
 
@@ -110,7 +113,7 @@ class Scanner:
         except (FilesError, OSError, subprocess.SubprocessError) as error:
             self.result.error = "" if is_deleted(self.result.subject.container) else str(error)
             self.result.is_checkable = not isinstance(error, UnsupportedStorageError)
-        self.conclude()
+        self.add_collected_findings()
 
     def search_folder(self, folder: str) -> Iterator[None]:
         """Searches the writable layer if `folder` is `/`, and otherwise the anonymous volume at `folder`. In
@@ -155,7 +158,7 @@ class Scanner:
                 first, last = self.code.get(folder, (written_at, written_at))
                 self.code[folder] = (min(first, written_at), max(last, written_at))
 
-    def conclude(self) -> None:
+    def add_collected_findings(self) -> None:
         """Adds the databases and uploads that were collected so far to the result."""
         uploads = [path for written_at, path in self.uploads.values() if not self.is_asset(path, written_at)]
         if self.databases or uploads:

@@ -41,10 +41,13 @@ def content_at(container: str, path: str, ignored: Sequence[str]) -> Optional[Co
     ignored = [*ignored, *files.copied()]
     if path in ignored:
         return None
+
+    # The path may be a single file. Skip all other entries of its parent folder.
     for _, entry in files.written(os.path.dirname(path), lambda other: other != path):
         if entry.is_file(follow_symlinks=False):
             return Content(path, entry.stat().st_size, is_file=True)
 
+    # Add up the folder's size, and look for a written file that is not expendable.
     deadline = time.monotonic() + MEASURE_SECONDS
     size = 0
     is_written = is_needed = False
@@ -62,7 +65,8 @@ def content_at(container: str, path: str, ignored: Sequence[str]) -> Optional[Co
                     is_written = True
                     is_needed = not any(map(is_expendable, inner.removeprefix(path).split("/")))
 
-    if is_written or (files.pid and path in files.anonymous_volumes):
+    may_still_be_written = bool(files.pid) and path in files.anonymous_volumes
+    if is_written or may_still_be_written:
         return Content(path, size, is_expendable=not is_needed, is_unwritten=not is_written)
     return None
 

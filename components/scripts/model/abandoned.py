@@ -7,7 +7,7 @@ so that a failed deployment can go back. Only the services' pins show that the o
 import json
 from collections.abc import Mapping, Sequence
 
-from model.labels import ABANDONED, ABANDONED_LABEL, HERE, INCOMING, MEMORY
+from model.labels import ABANDONED_LABEL, HERE, INCOMING, MEMORY
 from model.mounts import is_path
 from model.one_offs import is_one_off_or_completed
 from model.service import Service
@@ -40,12 +40,9 @@ def abandoned_copies(swarm: Swarm, node: Node, saved_copies: Mapping[str, str]) 
 
         # `volumes remove` removes the label of a host path, but leaves the files.
         exists = name in node.data_labels or is_path(name)
-        stays_abandoned = exists and name in saved_copies and node.copy_id(name) in (None, saved_copies[name])
-        if (
-            stays_abandoned
-            or node.data_labels.get(name) == ABANDONED
-            or is_replaced(swarm, node, name, writers)
-        ):
+        is_saved_copy = name in saved_copies and node.copy_id(name) in (None, saved_copies[name])
+        was_abandoned_before = exists and is_saved_copy
+        if was_abandoned_before or node.has_abandoned(name) or is_replaced(swarm, node, name, writers):
             abandoned[name] = node.copy_id(name) or ""
     return abandoned
 
@@ -62,7 +59,8 @@ def is_replaced(swarm: Swarm, node: Node, name: str, writers: list[Service]) -> 
     if any(swarm.nodes_used(writer, name) for writer in pinned):
         return True
     # The services wait for a missing copy. Any copy except the original may be that copy under a new ID.
-    return node.copy_id(name) == HERE and any(name in writer.spec.pins for writer in pinned)
+    is_original_copy = node.copy_id(name) == HERE
+    return is_original_copy and any(name in writer.spec.pins for writer in pinned)
 
 
 def current_writers(swarm: Swarm, name: str) -> list[Service]:
@@ -70,7 +68,9 @@ def current_writers(swarm: Swarm, name: str) -> list[Service]:
     count only if their stack has no other writer, because they may still be tied to an old node."""
 
     writers = swarm.writers(name)
-    stacks = {writer.spec.stack for writer in writers if not is_one_off_or_completed(writer)}
+    stacks_with_servers = {writer.spec.stack for writer in writers if not is_one_off_or_completed(writer)}
     return [
-        writer for writer in writers if not (is_one_off_or_completed(writer) and writer.spec.stack in stacks)
+        writer
+        for writer in writers
+        if not is_one_off_or_completed(writer) or writer.spec.stack not in stacks_with_servers
     ]

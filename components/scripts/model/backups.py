@@ -60,19 +60,25 @@ def not_backed_up(swarm: Swarm, spec: ServiceSpec) -> list[str]:
     them as data. Omits what the user has labelled as disposable. Empty for other services."""
     if not spec.mode.is_global or has_disposable_label(spec.body):
         return []
-    return sorted(name for name in spec.disposable - spec.marked_disposable if not swarm.nodes_with(name))
+    # For a global service, `disposable` has all writable volumes and paths, with or without the label.
+    unlabelled_names = spec.disposable - spec.marked_disposable
+    return sorted(name for name in unlabelled_names if not swarm.nodes_with(name))
 
 
 def mode_of(writers: Sequence[ServiceSpec], name: str) -> str:
     """Returns the backup mode of a volume or path. A label on the volume overrides the labels on the services
     that write to the volume. If labels disagree, the safest mode applies."""
+    # A job counts through its definition, and not through the temporary services that run the job.
     specs = [spec for spec in writers if not spec.is_run]
     mounts = (mount for spec in specs for mount in spec.template.mounts if mount.name == name)
-    values = [mount.labels[BACKUP_LABEL] for mount in mounts if BACKUP_LABEL in mount.labels] or [
+    volume_modes = [mount.labels[BACKUP_LABEL] for mount in mounts if BACKUP_LABEL in mount.labels]
+    service_modes = [
         spec.label(BACKUP_LABEL) or (spec.template.container.get("Labels") or {}).get(BACKUP_LABEL, "")
         for spec in specs
     ]
-    words = (value.strip().lower() for value in values)
+
+    # MODES lists the safest mode first. A missing or unknown mode means PAUSE.
+    words = (mode.strip().lower() for mode in volume_modes or service_modes)
     return min((word if word in MODES else PAUSE for word in words), key=MODES.index, default=PAUSE)
 
 

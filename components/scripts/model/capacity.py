@@ -44,7 +44,9 @@ class Capacity:
         for resource, resource_name in RESOURCES.items():
             needed = reservations(specs, resource)
             used = reservations(present, resource)
-            if needed and 0 < node.resources.get(resource, 0) < sum((needed + used).values()):
+            # The total is 0 if the node has not reported its resources.
+            node_total = node.resources.get(resource, 0)
+            if needed and 0 < node_total < sum((needed + used).values()):
                 limit = f"is left over by {', '.join(used)}" if used else f"{node.title} has"
                 return f"{', '.join(needed)} would reserve more {resource_name} than {limit}"
         return ""

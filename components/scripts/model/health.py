@@ -51,7 +51,8 @@ def wanted_tasks(swarm: Swarm, service: Service) -> int:
     is_stranded = bool(matching_nodes) and not any(node.takes_tasks for node in matching_nodes)
     if service.lifecycle is Lifecycle.ONE_OFF:
         return on_live_nodes
-    return max(on_live_nodes, int(service.lifecycle is Lifecycle.SERVER or is_stranded))
+    minimum = 1 if service.lifecycle is Lifecycle.SERVER or is_stranded else 0
+    return max(on_live_nodes, minimum)
 
 
 def lacks_tasks(swarm: Swarm, service: Service) -> bool:
@@ -87,16 +88,21 @@ def is_failure(swarm: Swarm, service: Service, task: Task) -> bool:
     """Returns whether a task has ended through its own fault: with an error, or with any status if the
     service has a port or URL. An exit that a reboot could explain counts only if the node has not rebooted,
     or if the same exit has happened more than twice recently."""
-    if task.is_evicted or task.is_cancelled:
+    was_ended_by_docker = task.is_evicted or task.is_cancelled
+    is_unexpected_exit = task.has_failed or (task.has_exited and service.spec.has_clients)
+    if was_ended_by_docker or not is_unexpected_exit:
         return False
-    if not (task.has_failed or (task.has_exited and service.spec.has_clients)):
-        return False
-    if task.has_failed and not AS_IN_A_REBOOT.search(task.error):
+
+    could_be_reboot = not task.has_failed or AS_IN_A_REBOOT.search(task.error)
+    if not could_be_reboot:
         return True
+
     # The swarm does not record restarts of a node. A task that has kept running shows that there was none.
-    if swarm.running_since(task.node_id) < task.state_since - STEADY_SECONDS:
+    has_node_stayed_up = swarm.running_since(task.node_id) < task.state_since - STEADY_SECONDS
+    if has_node_stayed_up:
         return True
-    return sum(other.error == task.error for other in recent_exits(swarm, service, task.replica)) > 2
+    same_exits = sum(other.error == task.error for other in recent_exits(swarm, service, task.replica))
+    return same_exits > 2
 
 
 def recent_exits(swarm: Swarm, service: Service, replica: str) -> list[Task]:
@@ -116,8 +122,10 @@ def crash_loop(swarm: Swarm, service: Service) -> Sequence[Task]:
             old for old in recent_exits(swarm, service, task.replica) if is_failure(swarm, service, old)
         ]
         if len(failures) > 1:
-            longest = max(failure.state_since - failure.created_at for failure in failures[1:])
-            if swarm.now - failures[-1].state_since < OUTLIVE_FACTOR * longest:
+            # The first failed task was not a restart, and may have run for days.
+            longest_lifetime = max(restart.state_since - restart.created_at for restart in failures[1:])
+            seconds_since_failure = swarm.now - failures[-1].state_since
+            if seconds_since_failure < OUTLIVE_FACTOR * longest_lifetime:
                 return failures
     return []
 

@@ -85,11 +85,14 @@ class NameIndex:
     def leaks(self) -> Iterator[tuple[VisibleNames, Leak]]:
         """Yields each name that wrongly resolves to another stack's service (a leak), together with the
         service that would wrongly receive the requests."""
-        for visible in (visible for visible in self.visible_names if visible.answers):
+        accepting_requests = (visible for visible in self.visible_names if visible.answers)
+        for visible in accepting_requests:
             for network, aliases in visible.aliases.items():
                 for name in sorted({*aliases, visible.hostname} - {""}):
                     for caller in sorted(self.stacks_with_name[name] - {visible.stack}):
-                        if self.attached[network].get(caller):
+                        # `caller` is another stack that has a service of the same name.
+                        is_caller_on_network = bool(self.attached[network].get(caller))
+                        if is_caller_on_network:
                             yield visible, Leak(caller, name, network, visible.service)
 
 

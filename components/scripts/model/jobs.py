@@ -39,9 +39,10 @@ class Triggers:
         """Returns the Unix time at which a run that began at `started` counts as stuck. That is the earlier
         of the job's second next due time and a time limit. The limit is STUCK_SECONDS for each day between
         two runs, and at least STUCK_SECONDS."""
-        times = list(islice(self.after(started), 4))
-        period = min((later - earlier for earlier, later in zip(times, times[1:])), default=0)
-        return min([*times[1:2], started + STUCK_SECONDS * max(1, period / DAY_SECONDS)])
+        upcoming = list(islice(self.after(started), 4))
+        shortest_gap = min((later - earlier for earlier, later in zip(upcoming, upcoming[1:])), default=0)
+        time_limit = started + STUCK_SECONDS * max(1, shortest_gap / DAY_SECONDS)
+        return min(upcoming[1], time_limit) if len(upcoming) > 1 else time_limit
 
 
 @dataclass(frozen=True)
@@ -72,12 +73,21 @@ class History:
         """Advances a job's history to `now`, and returns the new history. If the job is idle, a due or queued
         run sets `started`, and the caller must start that run. If the job is running, a due run is queued or
         skipped, as `concurrency` says. A long overdue run counts only if `missed_fires` is "one"."""
-        due = max(takewhile(lambda moment: moment <= now, triggers.after(self.handled)), default=0)
-        is_due = bool(due) and (triggers.missed_fires == "one" or now - due <= MISSED_SECONDS)
-        history = replace(self, handled=due or self.handled)
-        if self.started:
-            return replace(history, is_queued=self.is_queued or (is_due and triggers.concurrency == "queue"))
-        return replace(history, started=now, is_queued=False) if is_due or self.is_queued else history
+        # `handled` is the latest due time that was already started, queued or skipped.
+        unhandled_times = takewhile(lambda moment: moment <= now, triggers.after(self.handled))
+        latest_due_time = max(unhandled_times, default=0)
+        is_on_time = now - latest_due_time <= MISSED_SECONDS
+        repeats_missed_run = triggers.missed_fires == "one"
+        is_due = bool(latest_due_time) and (is_on_time or repeats_missed_run)
+        history = replace(self, handled=latest_due_time or self.handled)
+
+        is_running = bool(self.started)
+        if is_running:
+            must_queue = is_due and triggers.concurrency == "queue"
+            return replace(history, is_queued=self.is_queued or must_queue)
+        if is_due or self.is_queued:
+            return replace(history, started=now, is_queued=False)
+        return history
 
     def ended(self, status: int, error: str) -> "History":
         return replace(self, started=0, last_started=self.started, status=status, error=error)

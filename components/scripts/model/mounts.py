@@ -34,6 +34,7 @@ def data_of(spec: Json) -> set[str]:
 def has_persistent_files(spec: Json) -> bool:
     """Returns whether a service writes to a mount whose files should outlive its containers. Unlike
     `data_of`, this also counts network volumes, and the volumes of a global service."""
+    # Bind mounts of system paths have no name on the node, and anonymous volumes have no source.
     return not has_disposable_label(spec) and any(
         name_on_node(mount) if mount.get("Type") == "bind" else mount.get("Source")
         for mount in mounts_of(spec)
@@ -52,7 +53,8 @@ def marked_disposable(spec: Json) -> set[str]:
 
     A global service may mount another service's data, so only its volumes with the disposable label count.
     The exception is the ingress proxy, which can recreate all its files."""
-    if not is_global(spec) or ":SwarmIngress$" in (spec.get("Labels") or {}).get(OWNER_LABEL, ""):
+    is_ingress = ":SwarmIngress$" in (spec.get("Labels") or {}).get(OWNER_LABEL, "")
+    if not is_global(spec) or is_ingress:
         return disposable_of(spec)
     return names_of([mount for mount in mounts_of(spec) if is_cache(mount)])
 

@@ -61,15 +61,14 @@ def has_completed_by_itself(swarm: Swarm, service: Service, seconds: int) -> boo
         return False
 
     servers = (other for other in swarm.services.values() if not other.may_exit)
-    exits = [task for other in servers for task in other.tasks if task.has_exited]
-    return not any(
-        task.state_since - task.created_at > seconds
-        or any(
-            other.node_id == task.node_id and abs(other.state_since - task.state_since) < TOGETHER_SECONDS
-            for other in exits
-        )
+    server_exits = [task for other in servers for task in other.tasks if task.has_exited]
+    took_too_long = any(task.state_since - task.created_at > seconds for task in service.replicas)
+    may_have_rebooted = any(
+        other.node_id == task.node_id and abs(other.state_since - task.state_since) < TOGETHER_SECONDS
         for task in service.replicas
+        for other in server_exits
     )
+    return not took_too_long and not may_have_rebooted
 
 
 def unfinished_tasks(swarm: Swarm, service: Service) -> Sequence[Task]:

@@ -32,7 +32,9 @@ def at_stake(swarm: Swarm, node: Node) -> list[str]:
         if node.data_labels[name] == MOVED:
             # The old copy is protected until a service is running with the new one.
             running = [service.is_running for service in swarm.writers(name)]
-            return not swarm.nodes_with(name) or (bool(running) and not any(running))
+            is_only_copy = not swarm.nodes_with(name)
+            are_all_writers_down = bool(running) and not any(running)
+            return is_only_copy or are_all_writers_down
         has_files = node.copy_id(name) not in (None, MEMORY) or node.has_abandoned(name)
         return has_files and not is_disposable(swarm, name)
 
@@ -47,7 +49,8 @@ def protected_data(swarm: Swarm, node: Node) -> list[str]:
 
 
 def writers_on(swarm: Swarm, node: Node, name: str) -> list[str]:
-    """Returns the names of the services that write, or have written, to this node's copy of `name`."""
+    """Returns the names of the services that write, or have written, to this node's copy of the volume or
+    path `name`. The temporary services that run jobs are omitted."""
 
     def uses_node(service: Service) -> bool:
         if service.spec.is_pinned:
@@ -108,6 +111,7 @@ def node_for_missing(swarm: Swarm, waiting: Sequence[Service], nodes: Sequence[N
             group += [other for other in missing.get(pin, []) if other not in group]
 
     constraints = {text for service in group for text in service.spec.template.constraints}
+    # No node meets the pins to lost copies yet, and run-once services need no lasting room.
     constraints -= {pin_to_copy(*pin) for pin in missing}
     specs = [service.spec for service in group if service.lifecycle is not Lifecycle.ONE_OFF]
     capacity = expected_capacity(swarm, {service.name for service in group})
@@ -126,11 +130,9 @@ def expected_capacity(swarm: Swarm, without: Collection[str]) -> Capacity:
     capacity = Capacity(services)
     for service in services:
         spec = service.spec
-        if (
-            spec.is_pinned
-            and service.lifecycle is not Lifecycle.ONE_OFF
-            and (node := swarm.data_node(service))
-        ):
-            lacking = spec.replicas - sum(task.node_id == node.id for task in service.live_tasks)
-            capacity.add([spec.with_replicas(max(0, lacking))], node.id)
+        is_long_running = service.lifecycle is not Lifecycle.ONE_OFF
+        if spec.is_pinned and is_long_running and (node := swarm.data_node(service)):
+            started_replicas = sum(task.node_id == node.id for task in service.live_tasks)
+            unstarted_replicas = max(0, spec.replicas - started_replicas)
+            capacity.add([spec.with_replicas(unstarted_replicas)], node.id)
     return capacity

@@ -189,14 +189,16 @@ class Service:
     def replicas(self) -> Sequence[Task]:
         """One task for each replica: the newest task that should run, or the replica's last task if the swarm
         will not replace it."""
+        # Skip the tasks of a job's earlier runs, and of replicas that were scaled away.
         tasks = [
             task
             for task in self.tasks
             if task.job_iteration == self.job_iteration and task.desired_state is not State.REMOVE
         ]
-        last = {task.replica: task for task in tasks}
-        final = {replica: task for replica, task in last.items() if self.is_final(task)}
-        return list({**final, **{task.replica: task for task in tasks if task.is_wanted}}.values())
+        newest = {task.replica: task for task in tasks}
+        stopped = {replica: task for replica, task in newest.items() if self.may_stay_stopped(task)}
+        should_run = {task.replica: task for task in tasks if task.is_wanted}
+        return list({**stopped, **should_run}.values())
 
     @property
     def live_tasks(self) -> Sequence[Task]:
@@ -214,12 +216,13 @@ class Service:
     def runs_on(self, node_id: str) -> bool:
         return any(task.state is State.RUNNING and task.node_id == node_id for task in self.tasks)
 
-    def is_final(self, last: Task) -> bool:
+    def may_stay_stopped(self, last: Task) -> bool:
         """Returns whether `last`, a replica's newest task, has ended or been told to stop, and the service's
         restart policy does not guarantee a replacement task."""
         if self.spec.template.always_restarts and not self.spec.mode.is_job:
             return False
-        return last.has_exited or (self.spec.mode is Mode.REPLICATED and not last.is_wanted)
+        is_stopped_replica = self.spec.mode is Mode.REPLICATED and not last.is_wanted
+        return last.has_exited or is_stopped_replica
 
     @property
     def wanted(self) -> int:
@@ -275,23 +278,30 @@ class Service:
 
     def has_not_opened(self, name: str) -> bool:
         """Returns whether the service is scaled to 0, and its spec mounts the volume or path `name`, but none
-        of its containers ever did. A host path counts as opened if the service is tied to a node by name."""
+        of its containers ever did. A host path counts as used if the service is tied to a node by name."""
         spec = self.spec
-        if spec.replicas or name not in spec.mounted or (spec.pinned_to and is_path(name)):
+        is_scaled_to_zero = spec.replicas == 0
+        is_in_spec = name in spec.mounted
+        # A service is tied to a node by name only because it uses a path on that node's block volume.
+        is_path_on_fixed_node = bool(spec.pinned_to) and is_path(name)
+        if not is_scaled_to_zero or not is_in_spec or is_path_on_fixed_node:
             return False
-        mounts = (mount for task in self.tasks if task.has_container for mount in task.template.mounts)
-        return all(mount.name != name for mount in mounts)
+
+        past_mounts = (mount for task in self.tasks if task.has_container for mount in task.template.mounts)
+        return all(mount.name != name for mount in past_mounts)
 
     def exit_before(self, task: Task) -> Optional[Task]:
         """Returns the task that `task` has replaced, if that task had the same settings and has exited by
         itself."""
         replica_tasks = [other for other in self.tasks if other.replica == task.replica]
-        earlier = (
-            last
-            for last in replica_tasks[: replica_tasks.index(task)][-1:]
-            if not (last.is_evicted or last.is_cancelled)
-        )
-        return next((last for last in earlier if last.has_exited and last.template == task.template), None)
+        position = replica_tasks.index(task)
+        if position == 0:
+            return None
+
+        previous = replica_tasks[position - 1]
+        was_ended_by_docker = previous.is_evicted or previous.is_cancelled
+        has_exited_by_itself = previous.has_exited and not was_ended_by_docker
+        return previous if has_exited_by_itself and previous.template == task.template else None
 
     @property
     def has_passed_health_check(self) -> bool:

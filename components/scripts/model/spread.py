@@ -14,11 +14,13 @@ def occupied_node_ids(service: Service) -> set[str]:
 
 def spare_nodes(swarm: Swarm, service: Service) -> Sequence[Node]:
     """If some replicas of a service share a node, returns the nodes that have no replica and could run one.
-    A service with data has no spare nodes, and neither has a service whose tasks are still changing."""
+    Only a replicated, long-running service without data has spare nodes, and only while its tasks are
+    stable."""
     spec = service.spec
     if spec.mode is not Mode.REPLICATED or spec.data or service.lifecycle is Lifecycle.ONE_OFF:
         return []
-    if not (service.update.is_over and service.is_started(Lifecycle.SERVER)):
+    are_tasks_stable = service.update.is_over and service.is_started(Lifecycle.SERVER)
+    if not are_tasks_stable:
         return []
 
     occupied = occupied_node_ids(service)

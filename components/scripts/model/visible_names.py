@@ -74,6 +74,7 @@ def visible_names_of(swarm: Swarm, spec: ServiceSpec, answers: bool = True) -> V
             for network, names in aliases.items()
             if is_foreign(swarm, spec.stack, network)
         },
+        # A templated hostname, such as `{{.Node.Hostname}}`, is not known in advance.
         hostname="" if "{{" in hostname else hostname,
         answers=answers,
         urls={url: priority_of(spec, objects, url) for url in traefik.urls_of(spec)},
@@ -89,8 +90,9 @@ def visible_names_of(swarm: Swarm, spec: ServiceSpec, answers: bool = True) -> V
 
 
 def aliases_of(swarm: Swarm, spec: ServiceSpec) -> Mapping[str, Sequence[str]]:
-    """Returns a service's aliases by network name. Omits the networks `host` and `bridge`, which have no
-    aliases and no DNS."""
+    """Returns a service's aliases by network name. A swarm network outside the service's stack is listed even
+    without aliases, because the service can call other stacks over that network. Any other network without
+    aliases, such as `host`, is omitted."""
     attachments = spec.template.body.get("Networks") or []
     by_network = {swarm.network_name(entry["Target"]): entry.get("Aliases") or [] for entry in attachments}
     return {

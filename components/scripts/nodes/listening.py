@@ -44,13 +44,13 @@ def observe_all_stacks(who: str) -> None:
     services = [
         service
         if service.id in listeners
-        else replace(service, tasks=[task for task in service.tasks if is_young(task)])
+        else replace(service, tasks=[task for task in service.tasks if has_started_recently(task)])
         for service in parse_services(list_objects(who, "services"), tasks).values()
     ]
     observe_listening(who, services, is_complete=True)
 
 
-def is_young(task: Task) -> bool:
+def has_started_recently(task: Task) -> bool:
     return time.time() - task.state_since < STARTING_SECONDS
 
 
@@ -58,29 +58,32 @@ def observe_listening(who: str, services: Collection[Service], is_complete: bool
     """Saves which services listen on a port, and returns by name whether each service listens or has
     listened. Omits a service if that is unknown.
     is_complete: whether the swarm has no other services."""
-    observed = {service.id: observe(service) for service in services}
+    observed = {service.id: listening_by_task(service) for service in services}
 
-    def attempt() -> ListeningServices:
+    def merge_and_save() -> ListeningServices:
         """Merges the observations into the stored config, and returns its new value."""
         state = State(CONFIG, find_config(CONFIG))
+        # If all of the swarm's services were observed, any other entry belongs to a removed service.
         listeners = {key: tasks for key, tasks in state.value.items() if key in observed or not is_complete}
         for service in services:
-            update(listeners, service, observed[service.id])
+            update_listeners(listeners, service, observed[service.id])
         state.write(listeners)
         return listeners
 
-    listeners = create_or_update(who, attempt)
+    listeners = create_or_update(who, merge_and_save)
     checked_services = (service for service in services if service.id in listeners or observed[service.id])
     return {service.name: service.id in listeners for service in checked_services}
 
 
-def observe(service: Service) -> Mapping[str, bool]:
+def listening_by_task(service: Service) -> Mapping[str, bool]:
     """Returns whether each observed task listens, by its ID."""
     ports = {task.id: ports_of(task) for task in service.tasks if task.is_running and may_listen(service)}
     return {key: bool(task_ports) for key, task_ports in ports.items() if task_ports is not None}
 
 
-def update(listeners: dict[str, Sequence[str]], service: Service, observed: Mapping[str, bool]) -> None:
+def update_listeners(
+    listeners: dict[str, Sequence[str]], service: Service, observed: Mapping[str, bool]
+) -> None:
     """Adds a service's listening tasks to `listeners`, or removes a service that need not listen any more.
 
     observed: by task ID, whether the task listens on a port.
@@ -90,5 +93,9 @@ def update(listeners: dict[str, Sequence[str]], service: Service, observed: Mapp
     if listening:
         earlier = {task.id for task in service.live_tasks}.intersection(listeners.get(service.id, ()))
         listeners[service.id] = sorted(listening | earlier)
-    elif not may_listen(service) or (observed and service.spec.has_health_check):
+        return
+
+    is_exempt = not may_listen(service)
+    is_healthy_without_port = bool(observed) and service.spec.has_health_check
+    if is_exempt or is_healthy_without_port:
         listeners.pop(service.id, None)

@@ -73,23 +73,23 @@ class Watch:
         """Returns a task's container, after waiting until the node's report has caught up with the task's
         state. Returns None if the container is gone, or the node no longer reports."""
 
-        def is_current() -> bool:
+        def report_matches_task() -> bool:
             """Returns whether the reported container agrees with the task's state."""
             container = self.containers.get(task.container_id)
             if container is None:
                 return False
-            has_started = container.is_running or container.ending.seconds is not None
-            return (
-                not container.is_running
-                if task.has_exited
-                else has_started or task.state is not State.RUNNING
-            )
+            if task.has_exited:
+                return not container.is_running
+            has_run_and_exited = container.ending.seconds is not None
+            if task.state is State.RUNNING:
+                return container.is_running or has_run_and_exited
+            return True
 
         with self.changed:
             report_limit = self.reports + LAGGING_REPORTS
-            while not (is_current() or self.problem or task.container_id in self.gone):
+            while not (report_matches_task() or self.problem or task.container_id in self.gone):
                 self.changed.wait(1)
-                if self.reports >= report_limit and not is_current():
+                if self.reports >= report_limit and not report_matches_task():
                     self.gone.add(task.container_id)
             return None if self.problem else self.containers.get(task.container_id)
 

@@ -140,18 +140,18 @@ class NodeTask:
                 for _, line in frames:
                     if (message := messages.add(line.decode(errors="replace"))) is not None:
                         yield message
-                self.check_time()
+                self.raise_if_timed_out()
                 if not frames:
-                    self.check_task(messages.noise)
+                    self.raise_if_task_ended(messages.noise)
         except EngineError as error:
             # The task's state decides whether to read again.
             messages.noise = messages.noise or printable(str(error)[:200])
 
-        self.check_task(messages.noise)
-        self.check_time()
+        self.raise_if_task_ended(messages.noise)
+        self.raise_if_timed_out()
         time.sleep(1)
 
-    def check_task(self, last_output: str) -> None:
+    def raise_if_task_ended(self, last_output: str) -> None:
         """Raises NodeError if the task was removed, or has exited without a result."""
         task = self.poll()
         if not task:
@@ -162,7 +162,7 @@ class NodeTask:
                 f"the node returned no result ({last_output or printable(task.error[:200]) or 'status 0'})"
             )
 
-    def check_time(self) -> None:
+    def raise_if_timed_out(self) -> None:
         if time.monotonic() - self.began > self.start_seconds + self.seconds:
             raise NodeError(f"the node returned no result within {self.start_seconds + self.seconds:g} s")
 
