@@ -16,11 +16,11 @@ from shared.reserve import keep_reserve
 from shared.service_labels import CALLER_LABEL, INGRESS_LABEL, JOB_LABEL, OWNER_LABEL, RUN_LABEL
 
 
-def services_with(label: str) -> list[Json]:
+def services_with_label(label: str) -> list[Json]:
     return list(ask("GET", "/services", filters=json.dumps({"label": [label]})))
 
 
-def mark_copies(node: str, entry: Json) -> None:
+def update_abandoned_lists(node: str, entry: Json) -> None:
     """Updates the file on each node that lists its abandoned copies: volumes and paths that a copy on another
     node has superseded. The leader updates all nodes. Any other manager updates itself, because the leader
     cannot start a task on a drained manager.
@@ -30,8 +30,9 @@ def mark_copies(node: str, entry: Json) -> None:
     """
     is_leader = entry["ManagerStatus"].get("Leader")
     entries = ask("GET", "/nodes") if is_leader else [entry]
-    keys = (key for listed in entries for key in listed["Spec"].get("Labels") or {})
-    if any(name_in(key) or key == ABANDONED_ON_DISK_LABEL for key in keys):
+    label_keys = (key for listed in entries for key in listed["Spec"].get("Labels") or {})
+    has_data_labels = any(name_in(key) or key == ABANDONED_ON_DISK_LABEL for key in label_keys)
+    if has_data_labels:
         from data.abandoned import mark_abandoned_copies
 
         for warning in mark_abandoned_copies(node, None if is_leader else entry["ID"]):
@@ -55,7 +56,7 @@ def main(node: str) -> None:
             save_local_lists(node, {})
         return
 
-    if services_with(CALLER_LABEL):
+    if services_with_label(CALLER_LABEL):
         from nodes.temporary import remove_leftovers
 
         with suppress(EngineError):
@@ -63,7 +64,7 @@ def main(node: str) -> None:
 
     entry = ask("GET", f"/nodes/{swarm_info['NodeID']}")
     try:
-        mark_copies(node, entry)
+        update_abandoned_lists(node, entry)
         save_local_lists(node, entry["Spec"].get("Labels") or {})
     except EngineError as error:
         # Jobs and alerts must go on.
@@ -74,15 +75,15 @@ def main(node: str) -> None:
     fetched_problems = None
     # Most runs have nothing to do, and the imports would take most of their time.
     try:
-        if services_with(JOB_LABEL) or services_with(RUN_LABEL):
+        if services_with_label(JOB_LABEL) or services_with_label(RUN_LABEL):
             from jobs.runs import run_due_jobs
 
             run_due_jobs(node, time.time())
-        if services_with(INGRESS_LABEL):
+        if services_with_label(INGRESS_LABEL):
             from client.unavailable import update_unavailable_routes
 
             update_unavailable_routes(node)
-        if services_with(OWNER_LABEL):
+        if services_with_label(OWNER_LABEL):
             from nodes.listening import observe_all_stacks
 
             if URL_FILE.exists():

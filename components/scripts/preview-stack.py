@@ -37,55 +37,64 @@ def planned_warnings(who: str, request: Request) -> Iterator[str]:
     """Plans a deployment without applying it, and yields warnings about rollbacks, outages and lost files."""
     swarm = inspect_for_plan(who, take_inventory(who, request.name).swarm, request)
     # The newest release is the release that is running.
-    live = next(reversed(read_releases(who, request.name)), None)
+    live_release = next(reversed(read_releases(who, request.name)), None)
     listening_services = read_listening_services()
     listening = {name: True for name, service in swarm.services.items() if service.id in listening_services}
-    facts = Facts(**vars(AttemptStore(who, request.name).read()), live=live, listening=listening)
-    plan = with_running_checks(request, swarm, plan_deployment(request, swarm, facts))
+    facts = Facts(**vars(AttemptStore(who, request.name).read()), live=live_release, listening=listening)
+    plan = with_assumed_checks(request, swarm, plan_deployment(request, swarm, facts))
 
     # After a rollback, `hold` lists the services that are kept at their rolled-back versions.
-    if live and live.hold.versions and not plan.hold.services:
-        yield f"this release ends the rollback of {request.name} to release {live.summary.original}"
+    # The rollback ends if the running release keeps such versions, and the new plan keeps none.
+    if live_release and live_release.hold.versions and not plan.hold.services:
+        yield f"this release ends the rollback of {request.name} to release {live_release.summary.original}"
     for warning in (
-        *(hold_warnings(request, live, plan.hold) if live else ()),
+        *(hold_warnings(request, live_release, plan.hold) if live_release else ()),
         *outage_warnings(request, plan, swarm),
     ):
         yield warning.text
-    yield from dict.fromkeys(dropped_files(swarm, plan))
+    yield from dict.fromkeys(lost_file_warnings(swarm, plan))
 
 
-def dropped_files(swarm: Swarm, plan: Plan) -> Iterator[str]:
+def lost_file_warnings(swarm: Swarm, plan: Plan) -> Iterator[str]:
     """Yields warnings about the files outside volumes in containers that the plan replaces or removes. Leaves
     out the nodes that do not respond in time."""
-    replaced = {name: service.spec for name, service in plan.services.items() if service.action.changes_tasks}
-    services = [swarm.services[name] for name in (*replaced, *plan.removals) if name in swarm.services]
+    new_specs = {
+        name: service.spec for name, service in plan.services.items() if service.action.changes_tasks
+    }
+    services = [swarm.services[name] for name in (*new_specs, *plan.removals) if name in swarm.services]
 
     def without_handled_paths(target: ScanTarget) -> ScanTarget:
         """Makes a scan ignore the paths that the deployment copies, or that the new spec declares
         disposable."""
         name = target.service
         handled = [source.path for source in plan.sources_to_read if source.service == name]
-        if name in replaced:
-            handled += ["/"] if has_disposable_label(replaced[name].body) else replaced[name].ignored_paths
+        if name in new_specs:
+            handled += ["/"] if has_disposable_label(new_specs[name].body) else new_specs[name].ignored_paths
         return replace(target, ignored=[*target.ignored, *handled])
 
     targets = [without_handled_paths(target) for target in scan_targets_of(swarm, services) if target.is_live]
     scans = scan_nodes(targets, scan, SCAN_SECONDS, start_seconds=SCAN_SECONDS)
     for target, what, fix in warnings_of(scans):
-        if target.service in replaced:
+        if target.service in new_specs:
             yield f"this release drops files: {what}. {fix}"
         else:
             yield f"this release removes {target.service}, and saves its files outside volumes in {ARCHIVES}"
 
 
-def with_running_checks(request: Request, swarm: Swarm, plan: Plan) -> Plan:
+def with_assumed_checks(request: Request, swarm: Swarm, plan: Plan) -> Plan:
     """Returns the plan with its health checks and readiness checks. The new images may not be built yet, so
     each is assumed to have a health check and a shell if the service's running image has them."""
-    labels = {name: swarm.services[name].spec.labels for name in plan.services.keys() & swarm.services.keys()}
-    images_with_check = {
-        plan.services[name].spec.template.image for name in labels if IMAGE_CHECK_LABEL in labels[name]
+    running_labels = {
+        name: swarm.services[name].spec.labels for name in plan.services.keys() & swarm.services.keys()
     }
-    images_without_check = {plan.services[name].spec.template.image for name in labels} - images_with_check
+    images_with_check = {
+        plan.services[name].spec.template.image
+        for name in running_labels
+        if IMAGE_CHECK_LABEL in running_labels[name]
+    }
+    images_without_check = {
+        plan.services[name].spec.template.image for name in running_labels
+    } - images_with_check
     images = {service.spec.template.image for service in plan.services.values()}
     plan = with_health_checks(
         plan,
@@ -93,7 +102,7 @@ def with_running_checks(request: Request, swarm: Swarm, plan: Plan) -> Plan:
         {image: ImageConfig(has_health_check=image not in images_without_check) for image in images},
     )
 
-    with_shell = [name for name in plan.services if NO_SHELL_LABEL not in labels.get(name, {})]
+    with_shell = [name for name in plan.services if NO_SHELL_LABEL not in running_labels.get(name, {})]
     return with_readiness_checks(plan, swarm, with_shell) if request.readiness_check else plan
 
 

@@ -74,14 +74,14 @@ def main(
     reports = [(reporter, disk) for disk in disks if (reporter := inventory.swarm.node(disk["id"]))]
     for member, disk in reports:
         inventory.label(member, labels.PERSISTENT_LABEL, " ".join(disk["lasting"]) or None)
-        follow_new_name(inventory, disk["former_name"], member.name)
+        repin_to_renamed_node(inventory, disk["former_name"], member.name)
     inventory.save()
     label_swarm(node, {labels.KNOWN_LABEL: "true"})
     # That label ends the assumption that everything under /mnt is on a block volume.
     inventory = Inventory(node, inspect_swarm(node))
 
     copy_labels_to_rejoined_nodes(inventory, members)
-    remove_lost(inventory, [node_id for node_id in gone if node_id not in members])
+    remove_lost_nodes(inventory, [node_id for node_id in gone if node_id not in members])
     label_reported_data(inventory, reports, asked)
     pin_services(inventory.label_service_data())
     # This must follow the records of the hosts that have joined again, which protect their data from now on.
@@ -108,26 +108,26 @@ def main(
     for node_id in unguarded:
         refuse_unchecked(node, node_id, is_listed=inventory.swarm.node(node_id) is not None)
 
-    warn_of_missed_data(inventory)
+    warn_of_missing_data(inventory)
     await_starts(inventory, stopped, start_seconds)
 
 
-def follow_new_name(inventory: Inventory, former: str, name: str) -> None:
+def repin_to_renamed_node(inventory: Inventory, old_name: str, new_name: str) -> None:
     """After a node's pool was renamed, updates the constraints that pin services to the node's former
     name."""
 
     def renamed(spec: ServiceSpec) -> ServiceSpec:
         """Returns the spec with the node's new name in its placement constraint and in its label."""
         constraints = [
-            pin_to_node(name) if constraint == pin_to_node(former) else constraint
+            pin_to_node(new_name) if constraint == pin_to_node(old_name) else constraint
             for constraint in spec.template.constraints
         ]
-        return spec.with_constraints(constraints).with_labels({labels.PINNED_LABEL: name})
+        return spec.with_constraints(constraints).with_labels({labels.PINNED_LABEL: new_name})
 
-    if not former or inventory.swarm.node_named(former):
+    if not old_name or inventory.swarm.node_named(old_name):
         return
     for service in inventory.swarm.services.values():
-        if service.spec.pinned_to == former:
+        if service.spec.pinned_to == old_name:
             inventory.update(service, renamed)
 
 
@@ -137,39 +137,39 @@ def copy_labels_to_rejoined_nodes(inventory: Inventory, members: list[str]) -> N
 
     members: the IDs of the nodes in the Pulumi program.
     """
-    present = {
+    members_by_hostname = {
         swarm_node.hostname: swarm_node for swarm_node in inventory.swarm.nodes if swarm_node.id in members
     }
-    for old in [
+    for old_entry in [
         swarm_node
         for swarm_node in inventory.swarm.nodes
         if swarm_node.id not in members and swarm_node.data_labels
     ]:
-        new = present.get(old.hostname)
-        if new and is_down(inventory, old):
-            inventory.set_data_labels(new, old.data_labels).save()
-            remove(inventory, old, "whose host has joined again")
+        new_entry = members_by_hostname.get(old_entry.hostname)
+        if new_entry and wait_until_down(inventory, old_entry):
+            inventory.set_data_labels(new_entry, old_entry.data_labels).save()
+            remove_from_swarm(inventory, old_entry, "whose host has joined again")
 
 
-def remove_lost(inventory: Inventory, gone: list[str]) -> None:
+def remove_lost_nodes(inventory: Inventory, gone: list[str]) -> None:
     """Removes the nodes that had data and whose droplets are gone, and warns of the data that is lost.
 
     gone: the IDs of the nodes whose droplets no longer exist.
     """
-    for old in [
+    for lost_node in [
         swarm_node for swarm_node in inventory.swarm.nodes if swarm_node.id in gone and swarm_node.data_labels
     ]:
-        if is_down(inventory, old):
-            for name in at_stake(inventory.swarm, old):
+        if wait_until_down(inventory, lost_node):
+            for name in at_stake(inventory.swarm, lost_node):
                 say(
                     inventory.who,
-                    f"warning: {name} is lost with the droplet of {old.title}. To look for a backup to"
+                    f"warning: {name} is lost with the droplet of {lost_node.title}. To look for a backup to"
                     " restore, run `digitalocean-swarm volumes backups`",
                 )
-            remove(inventory, old, "whose droplet is gone")
+            remove_from_swarm(inventory, lost_node, "whose droplet is gone")
 
 
-def is_down(inventory: Inventory, node: Node) -> bool:
+def wait_until_down(inventory: Inventory, node: Node) -> bool:
     """Returns whether a node is down. Polls for a while first, because the swarm needs several seconds to
     mark a node as down."""
     what = f"the swarm to mark node {node.id} as down"
@@ -178,7 +178,7 @@ def is_down(inventory: Inventory, node: Node) -> bool:
     )
 
 
-def remove(inventory: Inventory, node: Node, why: str) -> None:
+def remove_from_swarm(inventory: Inventory, node: Node, why: str) -> None:
     take_out(node.name or node.hostname, node.id, why)
     inventory.forget(node)
 
@@ -229,7 +229,7 @@ def label_reported_data(inventory: Inventory, reports: list[tuple[Node, Json]], 
             )
 
 
-def warn_of_missed_data(inventory: Inventory) -> None:
+def warn_of_missing_data(inventory: Inventory) -> None:
     """Warns of the services that cannot run because the node with their data is gone."""
     for (name, _), services in missing_data(inventory.swarm).items():
         copies = titles(inventory.swarm.nodes_with(name))
@@ -256,13 +256,16 @@ def await_starts(inventory: Inventory, names: list[str], seconds: int) -> None:
         and any(node.takes_tasks for node in swarm.fitting(service.spec.template.constraints))
     }
 
-    def waiting() -> set[str]:
+    def waiting_task_ids() -> set[str]:
         services = inspect_swarm(inventory.who).services if startable else {}
         return {task.id for name in startable & services.keys() for task in services[name].waiting_tasks}
 
-    initial_tasks = waiting()
+    initial_tasks = waiting_task_ids()
     wait_until(
-        inventory.who, seconds, "services to start on their data", lambda: not initial_tasks & waiting()
+        inventory.who,
+        seconds,
+        "services to start on their data",
+        lambda: not initial_tasks & waiting_task_ids(),
     )
 
 

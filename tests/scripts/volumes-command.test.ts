@@ -154,7 +154,7 @@ test("a volume that was made by hand is moved, although it has no record yet", a
 test.each<[string, Record<string, NodeState>, object, RegExp]>([
   ["an unknown name", {}, { name: "rows" }, /no node is known to have rows/],
   ["a node that is down", { "web-1": { State: "down" } }, {}, /host-web-1 is down/],
-  ["a node without the data", {}, { source: "host-manager-0" }, /host-manager-0 has no shop_rows/],
+  ["a node without the data", {}, { source: "host-manager-0" }, /host-manager-0 has no copy of shop_rows/],
 ])("a move is refused for %s", async (_, nodes, more, reason) => {
   const host = withDisks(withDatabase([], nodes), { "web-0": { content: "missing" } });
   expect((await talk(host, { ...MOVE, ...more }, "go", "done")).stderr).toMatch(reason);

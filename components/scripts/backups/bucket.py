@@ -47,8 +47,9 @@ class Bucket:
                     return b""
                 reason, status = str(error), error.status
 
+            is_retry = attempt > 0
             is_client_error = 0 < status < SERVER_ERROR
-            if status != TOO_MANY_REQUESTS and (attempt or is_client_error):
+            if status != TOO_MANY_REQUESTS and (is_retry or is_client_error):
                 hint = ". The host in `endpoint` must not include the bucket" if status == NOT_FOUND else ""
                 raise BackupError(f"{reason}. Check the bucket and the access key of `volumeBackups`{hint}")
         raise BackupError(f"{reason}. The storage limits the rate of requests: try again")

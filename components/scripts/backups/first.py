@@ -27,7 +27,7 @@ FIRST_BACKUPS = FOLDER / "first-backups.json"
 
 
 @contextmanager
-def changed_plan(who: str, settings: Settings, swarm: Swarm) -> Iterator[Optional[BackupPlan]]:
+def handling_plan_as_manager(who: str, settings: Settings, swarm: Swarm) -> Iterator[Optional[BackupPlan]]:
     """Publishes and yields the backup plan if it has changed since this manager last handled a plan.
     Otherwise yields None. The plan counts as handled once the `with` block has succeeded."""
     plan = make_plan(who, swarm)
@@ -45,26 +45,38 @@ def changed_plan(who: str, settings: Settings, swarm: Swarm) -> Iterator[Optiona
 
 
 @contextmanager
-def awaited_plan(bucket: Bucket) -> Iterator[Optional[BackupPlan]]:
+def handling_plan_as_worker(bucket: Bucket) -> Iterator[Optional[BackupPlan]]:
     """Yields the managers' backup plan if this worker has new data, and has not handled that plan yet.
-    Otherwise yields None. Data is new until the worker has handled a plan that was made after the data
-    appeared, and in which all of the worker's data is ready for a backup."""
-    planned_data, handled_time = json.loads(FIRST_BACKUPS.read_text()) if FIRST_BACKUPS.exists() else ([], 0)
-    new_data = {identity: since for identity, since in local_data() if identity not in planned_data}
+    Otherwise yields None. A volume or path is new until the file FIRST_BACKUPS lists it.
+
+    After the `with` block, saves in that file the plan's time, and the new data that the plan has covered.
+    """
+    covered_data, handled_plan_time = (
+        json.loads(FIRST_BACKUPS.read_text()) if FIRST_BACKUPS.exists() else ([], 0)
+    )
+    new_data = {
+        identity: appeared_at
+        for identity, appeared_at in local_data_with_times()
+        if identity not in covered_data
+    }
     if not new_data:
         yield None
         return
 
     plan = BackupPlan.parse(bucket.read("plan"))
-    yield plan if plan.time != handled_time else None
+    yield plan if plan.time != handled_plan_time else None
 
-    # After the `with` block: once all local data is ready, the data that predates the plan is no longer new.
-    if not any(target.name in plan.unready and sources_of(target) for target in plan.local_targets()):
-        planned_data += [identity for identity, since in new_data.items() if since < plan.time]
-    save_json(FIRST_BACKUPS, [planned_data, plan.time])
+    # The plan covers the data that is older than the plan. While a deployment or job has yet to fill any
+    # local data, everything stays new, so that the worker also reads the next plan.
+    has_unready_data = any(
+        target.name in plan.unready and sources_of(target) for target in plan.local_targets()
+    )
+    if not has_unready_data:
+        covered_data += [identity for identity, appeared_at in new_data.items() if appeared_at < plan.time]
+    save_json(FIRST_BACKUPS, [covered_data, plan.time])
 
 
-def local_data() -> Iterator[tuple[str, float]]:
+def local_data_with_times() -> Iterator[tuple[str, float]]:
     """Yields an identifier and a Unix time for each piece of data on this node, except anonymous volumes.
 
     For a volume: "NAME CREATION_DATE", and its creation time.
@@ -79,18 +91,18 @@ def local_data() -> Iterator[tuple[str, float]]:
                 yield name, parse_time(container.started_at)
 
 
-def without_backup(bucket: Bucket, plan: BackupPlan) -> list[str]:
+def keys_without_backup(bucket: Bucket, plan: BackupPlan) -> list[str]:
     """Returns the keys of this node's data that is ready, and whose backup has never been tried."""
-    targets = [
+    ready_targets = [
         target for target in plan.local_targets() if target.is_used and target.name not in plan.unready
     ]
 
-    deleted = bucket.read("deleted") if targets else {}
-    results = ((target, bucket.read(f"results/{target.key}")) for target in targets)
+    deletion_times = bucket.read("deleted") if ready_targets else {}
+    results = ((target, bucket.read(f"results/{target.key}")) for target in ready_targets)
     # A result has the time of the last attempt (`time`) and of the last success (`good`). A result from
     # before the user deleted the data does not count.
     return [
         target.key
         for target, result in results
-        if result.get("time" if result.get("error") else "good", 0) <= deleted.get(target.name, 0)
+        if result.get("time" if result.get("error") else "good", 0) <= deletion_times.get(target.name, 0)
     ]

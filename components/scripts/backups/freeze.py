@@ -17,14 +17,14 @@ from shared.engine import EngineError, ask
 MIB = 2**20
 # The copy must leave this much of the disk to the applications.
 SPARE_BYTES = 256 * MIB
-INSTEAD = (
+ALTERNATIVES_ADVICE = (
     f"If files are only added, give the volume the label `{BACKUP_LABEL}: live`. For a large database,"
     f" set that label to `off`, and back up a dump: {DUMP_RECIPE}"
 )
 
 
-def too_slow(limit: int) -> str:
-    return f"a copy takes more than {limit} s. Raise `volumeBackups.maxPauseSeconds`. {INSTEAD}"
+def slow_copy_message(limit: int) -> str:
+    return f"a copy takes more than {limit} s. Raise `volumeBackups.maxPauseSeconds`. {ALTERNATIVES_ADVICE}"
 
 
 def prepare_copy(journal: Journal, group: Sequence[Source], limit: int) -> list[Path]:
@@ -38,7 +38,7 @@ def prepare_copy(journal: Journal, group: Sequence[Source], limit: int) -> list[
     if needed > free:
         raise BackupError(
             f"the backup's local copy needs {needed // MIB} MiB, and {root} has {free // MIB} MiB free, so"
-            f" nothing was paused. Free some space on that disk. {INSTEAD}"
+            f" nothing was paused. Free some space on that disk. {ALTERNATIVES_ADVICE}"
         )
 
     journal.staging = str(root / "volume-backups")
@@ -46,12 +46,12 @@ def prepare_copy(journal: Journal, group: Sequence[Source], limit: int) -> list[
     copies = [Path(journal.staging, str(i), source.path.name) for i, source in enumerate(group)]
 
     # A trial without a pause predicts the time, and fills the page cache. The first may find the cache cold.
-    if not any(trial(journal, group, copies, limit) for _ in range(2)):
-        raise BackupError(f"nothing was paused, because {too_slow(limit)}")
+    if not any(trial_copy_finishes_in_time(journal, group, copies, limit) for _ in range(2)):
+        raise BackupError(f"nothing was paused, because {slow_copy_message(limit)}")
     return copies
 
 
-def frozen_copy(
+def copy_in_pause_with_retries(
     journal: Journal, group: Sequence[Source], copies: Sequence[Path], limit: int, retries: int
 ) -> float:
     """Copies each source in `group` to its path in `copies`, while the containers that write to it are
@@ -66,7 +66,7 @@ def frozen_copy(
         try:
             return copy_in_pause(journal, group, copies, writers, limit)
         except subprocess.TimeoutExpired as timeout:
-            raise BackupError(f"the pause was ended, because {too_slow(limit)}") from timeout
+            raise BackupError(f"the pause was ended, because {slow_copy_message(limit)}") from timeout
         except (BackupError, EngineError):
             changed = writers ^ writers_of(names)
             have_only_jobs_changed = bool(changed) and all(container.job for container in changed)
@@ -80,12 +80,12 @@ def frozen_copy(
 def copy_in_pause(
     journal: Journal,
     group: Sequence[Source],
-    copies: Sequence[Path],
+    destinations: Sequence[Path],
     writers: Collection[Container],
     limit: int,
 ) -> float:
-    """Pauses the writers for at most `limit` seconds, copies each source to its path in `copies`, and resumes
-    the writers. Returns the length of the pause in seconds."""
+    """Pauses the writers for at most `limit` seconds, copies each source to its path in `destinations`,
+    and resumes the writers. Returns the length of the pause in seconds."""
     names = [source.name for source in group]
     journal.paused = [writer.id for writer in writers if writer.status == "running"]
     journal.announce(f"copying {', '.join(names)}")
@@ -93,35 +93,39 @@ def copy_in_pause(
     began = time.monotonic()
     try:
         for container in journal.paused:
-            pause(container, began + limit)
-        error = copy(group, copies, began + limit)
-        require_no_writes(
-            names, {replace(writer, status="paused") if writer.has_process else writer for writer in writers}
-        )
+            pause_container(container, began + limit)
+        error = copy_sources(group, destinations, began + limit)
+        # The copy is consistent only if the writers are still paused, and no new writer has started.
+        expected_writers = {
+            replace(writer, status="paused") if writer.has_process else writer for writer in writers
+        }
+        require_no_writes(names, expected_writers)
     finally:
-        resume(journal)
+        resume_containers(journal)
 
     if error:
         raise BackupError(f"the backup's local copy failed: {error}")
     return time.monotonic() - began
 
 
-def pause(container: str, deadline: float) -> None:
+def pause_container(container_id: str, deadline: float) -> None:
     """Pauses a container. Retries until the deadline, because on a busy node runc may give up before the
     kernel has frozen all processes."""
     while True:
         try:
-            ask("POST", f"/containers/{container}/pause")
+            ask("POST", f"/containers/{container_id}/pause")
             return
         except EngineError as error:
             if "unable to freeze" not in str(error) or time.monotonic() > deadline:
                 raise
 
 
-def trial(journal: Journal, group: Sequence[Source], copies: Sequence[Path], limit: int) -> bool:
+def trial_copy_finishes_in_time(
+    journal: Journal, group: Sequence[Source], copies: Sequence[Path], limit: int
+) -> bool:
     """Makes a trial copy without pausing anything, and returns whether it finished within `limit` seconds."""
     try:
-        copy(group, copies, time.monotonic() + limit)
+        copy_sources(group, copies, time.monotonic() + limit)
     except subprocess.TimeoutExpired:
         return False
     finally:
@@ -129,7 +133,7 @@ def trial(journal: Journal, group: Sequence[Source], copies: Sequence[Path], lim
     return True
 
 
-def copy(group: Sequence[Source], copies: Sequence[Path], deadline: float) -> str:
+def copy_sources(group: Sequence[Source], copies: Sequence[Path], deadline: float) -> str:
     """Copies each source to its path in `copies`. Returns the first error, if any. Raises TimeoutExpired at
     the deadline, even if the disk hangs."""
     errors = []
@@ -162,21 +166,21 @@ def require_no_writes(names: Sequence[str], before: Collection[Container]) -> No
         )
 
 
-def resume(journal: Journal) -> None:
+def resume_containers(journal: Journal) -> None:
     """Unpauses the containers that the journal lists as paused. Fails if a container stays paused."""
     errors = {}
-    for container in journal.paused:
+    for container_id in journal.paused:
         try:
-            ask("POST", f"/containers/{container}/unpause")
+            ask("POST", f"/containers/{container_id}/unpause")
         except EngineError as error:
-            errors[container] = error
+            errors[container_id] = error
 
     # The engine also refuses for a container that has been stopped or removed.
-    paused = ask("GET", "/containers/json", filters='{"status":["paused"]}') if errors else []
-    journal.paused = [entry["Id"] for entry in paused if entry["Id"] in errors]
-    for container in journal.paused:
+    still_paused = ask("GET", "/containers/json", filters='{"status":["paused"]}') if errors else []
+    journal.paused = [entry["Id"] for entry in still_paused if entry["Id"] in errors]
+    for container_id in journal.paused:
         raise BackupError(
-            f"a container is still paused ({errors[container]}). Run `docker unpause {container}`"
+            f"a container is still paused ({errors[container_id]}). Run `docker unpause {container_id}`"
         )
 
 
@@ -188,6 +192,6 @@ def delete_copies(journal: Journal) -> None:
 def release(journal: Journal) -> None:
     """Resumes the containers that a backup has paused, and deletes the backup's local copies."""
     try:
-        resume(journal)
+        resume_containers(journal)
     finally:
         delete_copies(journal)

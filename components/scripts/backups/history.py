@@ -80,19 +80,19 @@ def read_history(who: str, is_wanted: Callable[[str], bool], prefix: str = "") -
     with ThreadPoolExecutor(2) as pool:
         snapshots = dict(zip(keys, pool.map(backups_in, keys)))
 
-    deleted = latest(bucket.read("deleted"), deletions(who) if settings == cluster_settings else {})
+    deleted = latest_times(bucket.read("deleted"), deletions(who) if settings == cluster_settings else {})
     off = {name: moment for name, moment in bucket.read("off").items() if is_wanted(name)}
     return BackupHistory(snapshots, errors, deleted, off)
 
 
-def latest(first: Mapping[str, float], second: Mapping[str, float]) -> dict[str, float]:
+def latest_times(first: Mapping[str, float], second: Mapping[str, float]) -> dict[str, float]:
     return {name: max(first.get(name, 0), second.get(name, 0)) for name in {*first, *second}}
 
 
 def save_times(bucket: Bucket, name: str, times: Mapping[str, float]) -> None:
     """Merges timestamps into the bucket's object `name`, keeping the later time for each key."""
-    if times and latest(saved := bucket.read(name), times) != saved:
-        bucket.write(name, latest(saved, times))
+    if times and latest_times(saved := bucket.read(name), times) != saved:
+        bucket.write(name, latest_times(saved, times))
 
 
 def record_deletions(who: str, names: Collection[str]) -> None:

@@ -67,11 +67,12 @@ class JobRuns:
         for job in self.jobs_of(group):
             # The event of an exit may arrive after the engine lists the container as stopped.
             actions = [event.action for event in self.events_of(job) if event.action != "kill"]
-            if self.events_of(job, since) or actions[-1:] == ["start"]:
+            has_started_without_exit = actions[-1:] == ["start"]
+            if self.events_of(job, since) or has_started_without_exit:
                 running.add(job.name)
         return sorted(running)
 
-    def awaited(self, group: Sequence[Source]) -> list[str]:
+    def jobs_to_wait_for(self, group: Sequence[Source]) -> list[str]:
         """Returns the names of the jobs that a backup of `group` must wait for: the running jobs that write
         to that data, or, if none is running, the jobs that are due but have not started yet."""
         now = time.time()
@@ -79,7 +80,7 @@ class JobRuns:
         starting = [job.name for job in due if not self.events_of(job, self.plan.time)]
         return self.active(group, now) or starting
 
-    def has_server(self, source: Source) -> bool:
+    def has_long_running_writer(self, source: Source) -> bool:
         return any(overlaps(name, source.target.name) for name in self.plan.served)
 
     def failures(self, source: Source, since: float) -> dict[str, str]:
@@ -90,18 +91,24 @@ class JobRuns:
         since: the Unix time at which the copy began.
         """
         reasons = {}
-        recorded = outcomes_for(self.plan.outcomes, source.target.name)
+        stored_outcomes = outcomes_for(self.plan.outcomes, source.target.name)
 
         for job in self.jobs_of([source]):
             # A restore removes the records of the runs whose output it replaces.
-            is_replaced = source.name in self.plan.restored and job.name not in recorded
-            has_failed = job.has_failed and not is_replaced
-            events = self.events_of(job, self.plan.time if is_replaced and not job.is_due else 0)
+            is_output_replaced = source.name in self.plan.restored and job.name not in stored_outcomes
+            plan_shows_failure = job.has_failed and not is_output_replaced
+            events = self.events_of(job, self.plan.time if is_output_replaced and not job.is_due else 0)
             # A run that is stopped may exit with 0.
             is_stopped = any(event.action == "kill" for event in events[-2:])
-            if not events and self.began - self.plan.time > PLAN_SECONDS:
+            # Docker's events are newer than the plan, so the plan decides only if there are no events.
+            has_last_run_failed = (
+                (is_stopped or events[-1].exit_code != "0") if events else plan_shows_failure
+            )
+            is_plan_outdated = self.began - self.plan.time > PLAN_SECONDS
+
+            if not events and is_plan_outdated:
                 reasons[job.name] = f"no manager has reported how the last run of {job.name} ended"
-            elif (is_stopped or events[-1].exit_code != "0") if events else has_failed:
+            elif has_last_run_failed:
                 reasons[job.name] = f"the last run of {job.name} has failed"
             elif events and (job.is_due or events[-1].time >= self.plan.time):
                 reasons[job.name] = ""
@@ -121,20 +128,20 @@ def between_runs(
     began = time.time()
     failures: dict[Source, dict[str, str]] = {}
 
-    def require_gap() -> None:
+    def raise_if_a_job_ran() -> None:
         if may_retry and runs.active(group, began):
             raise JobStarted
 
-    require_gap()
+    raise_if_a_job_ran()
     try:
         yield failures
     except (BackupError, EngineError):
-        require_gap()
+        raise_if_a_job_ran()
         raise
 
     for source in group:
         failures[source] = runs.failures(source, began)
-    require_gap()
+    raise_if_a_job_ran()
 
 
 @contextmanager
@@ -158,14 +165,14 @@ def following_runs(plan: BackupPlan) -> Iterator[JobRuns]:
 
     process = subprocess.Popen(command, stdout=subprocess.PIPE, text=True)
 
-    def read() -> None:
+    def collect_events() -> None:
         """Parses each line from `docker events` into `runs.events`, and notes when the stream has ended."""
         for line in process.stdout or []:
             nanoseconds, *words = line.split()
             runs.events.append(Event(int(nanoseconds) / 10**9, *words))
         runs.is_following = False
 
-    Thread(target=read, daemon=True).start()
+    Thread(target=collect_events, daemon=True).start()
     try:
         yield runs
     finally:

@@ -14,7 +14,7 @@ RUNTIME = Path("/run/digitalocean-swarm-backups")
 STARTED = RUNTIME / "started"
 
 
-def lock(may_wait: bool) -> bool:
+def try_lock_journal(may_wait: bool) -> bool:
     """Reserves the journal until this process exits. Returns False if another backup has it."""
     RUNTIME.mkdir(0o700, exist_ok=True)
     try:

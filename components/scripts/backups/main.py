@@ -6,9 +6,15 @@ from contextlib import contextmanager
 
 from backups import BackupError
 from backups.bucket import Bucket
-from backups.first import FIRST_BACKUPS, HANDLED, awaited_plan, changed_plan, without_backup
+from backups.first import (
+    FIRST_BACKUPS,
+    HANDLED,
+    handling_plan_as_manager,
+    handling_plan_as_worker,
+    keys_without_backup,
+)
 from backups.freeze import release
-from backups.journal import STARTED, Journal, lock
+from backups.journal import STARTED, Journal, try_lock_journal
 from backups.ownership import keep_ownership, owner_to_set_up
 from backups.plan import current_plan, swarm_if_manager
 from backups.restic import Repository
@@ -31,9 +37,9 @@ def main() -> None:
         elif action == ["clean-up"]:
             clean_up(node)
         elif action == ["first"]:
-            take_first(node)
+            back_up_new_data(node)
         else:
-            take(node)
+            back_up_all_data(node)
     except ERRORS as error:
         fail(node, f"volumeBackups: {error}")
 
@@ -52,7 +58,8 @@ def set_up(node: str, settings: Settings) -> None:
 
     try:
         if not probe.exists:
-            # After a loss, backups fill the bucket again without the probe.
+            # After a loss, backups fill the bucket again without the probe. Listing an existing
+            # repository fails with a wrong password, before a new probe could accept that password.
             repositories = (Repository(settings, f"data/{key}") for key in bucket.repositories())
             if existing := next((repository for repository in repositories if repository.exists), None):
                 existing.snapshots()
@@ -73,34 +80,37 @@ def set_up(node: str, settings: Settings) -> None:
         file.unlink(missing_ok=True)
 
 
-def take(node: str) -> None:
+def back_up_all_data(node: str) -> None:
     """Backs up all data of this node, and exits with status 1 if any backup has failed."""
     # The time limit of the other unit bounds this wait.
-    lock(may_wait=True)
+    try_lock_journal(may_wait=True)
     STARTED.touch()
-    with journalled(node) as run:
+    with journalled_run(node) as run:
         keep_ownership(run.settings)
         run.take_all(*current_plan(node, run.bucket))
     sys.exit(bool(run.errors))
 
 
-def take_first(node: str) -> None:
+def back_up_new_data(node: str) -> None:
     """Backs up the data of this node that has no backup yet. Does nothing while another backup is running."""
-    if not lock(may_wait=False):
+    if not try_lock_journal(may_wait=False):
         return
 
     settings, swarm = load_settings(), swarm_if_manager(node)
     bucket = Bucket(settings.storage)
     # A manager makes the backup plan, and a worker reads it from the bucket. None means that nothing is new.
-    with changed_plan(node, settings, swarm) if swarm else awaited_plan(bucket) as plan:
-        if plan and (keys := without_backup(bucket, plan)):
+    handling_plan = (
+        handling_plan_as_manager(node, settings, swarm) if swarm else handling_plan_as_worker(bucket)
+    )
+    with handling_plan as plan:
+        if plan and (keys := keys_without_backup(bucket, plan)):
             keep_ownership(settings)
-            with journalled(node) as run:
-                run.take_all(plan, swarm is not None, keys)
+            with journalled_run(node) as run:
+                run.take_all(plan, is_trusted=swarm is not None, only=keys)
 
 
 @contextmanager
-def journalled(node: str) -> Iterator[Run]:
+def journalled_run(node: str) -> Iterator[Run]:
     """Cleans up after the previous backup, and yields a new run. If the `with` block fails, saves the error
     in the journal on this node's disk, where `status` finds it, and exits."""
     journal = Journal.load()
@@ -122,7 +132,7 @@ def journalled(node: str) -> Iterator[Run]:
 
 def clean_up(node: str) -> None:
     """Resumes the containers of a backup that was killed, deletes its copies, and reports it."""
-    if not lock(may_wait=False):
+    if not try_lock_journal(may_wait=False):
         return
 
     journal = Journal.load()

@@ -56,7 +56,11 @@ def refuse_other_owner(settings: Settings, owner: Json) -> None:
             " `volumeBackups.prefix`"
         )
     if owner.get("generation", 0) > settings.generation:
-        raise BackupError("the cluster was recovered without this node, so this node's data is not backed up")
+        raise BackupError(
+            "the cluster was recovered without this node, so this node's data is not backed up. To save"
+            " a volume of this node, run `digitalocean-swarm volumes export` with --from"
+            " and the droplet's name"
+        )
 
 
 def owner_to_set_up(settings: Settings, was_set_up: bool) -> Json:
@@ -70,9 +74,11 @@ def owner_to_set_up(settings: Settings, was_set_up: bool) -> Json:
     if not owner and was_set_up and settings.take_over != UNKNOWN_OWNER:
         owner = owner_after_loss(settings)
     elif not owner:
+        # An empty prefix is free to claim. Backups without an owner.json belong to an unknown cluster.
         owner = {"id": UNKNOWN_OWNER if bucket.repositories() else settings.owner}
 
-    if owner["id"] == settings.owner or owner["id"] != settings.take_over:
+    takes_over_other_cluster = owner["id"] != settings.owner and owner["id"] == settings.take_over
+    if not takes_over_other_cluster:
         refuse_other_owner(settings, owner)
     return {**owner, "id": settings.owner, "generation": settings.generation}
 
@@ -96,7 +102,7 @@ def owner_after_loss(settings: Settings) -> Json:
     try:
         keys = Bucket(settings.storage).repositories()
         repositories = [Repository(settings, f"data/{key}") for key in keys]
-        owners = [
+        times_and_owners = [
             (snapshot.time, snapshot.owner)
             for repository in repositories
             if repository.exists
@@ -109,12 +115,12 @@ def owner_after_loss(settings: Settings) -> Json:
             " are damaged, set another `volumeBackups.prefix`"
         ) from error
 
-    _, newest = max(owners, default=(0, settings.owner))
-    missing = "at least owner.json" if owners else "every backup"
-    return {"id": newest, "generation": settings.generation, "lost": gone_now(missing)}
+    _, newest_owner_id = max(times_and_owners, default=(0, settings.owner))
+    missing = "at least owner.json" if times_and_owners else "every backup"
+    return {"id": newest_owner_id, "generation": settings.generation, "lost": loss_note(missing)}
 
 
-def gone_now(missing: str) -> str:
+def loss_note(missing: str) -> str:
     return f"{missing} was gone at {iso_time(time.time())}"
 
 
@@ -122,7 +128,7 @@ def record_loss(bucket: Bucket, name: str) -> None:
     """Notes in owner.json that the backups of `name` are gone, unless the file already describes a loss."""
     owner = bucket.read("owner")
     if owner and "lost" not in owner:
-        bucket.write("owner", {**owner, "lost": gone_now(f"at least the repository of {name}")})
+        bucket.write("owner", {**owner, "lost": loss_note(f"at least the repository of {name}")})
 
 
 def end_loss(settings: Settings) -> str:

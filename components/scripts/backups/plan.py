@@ -75,23 +75,23 @@ def make_plan(who: str, swarm: Swarm) -> BackupPlan:
     targets = list(backup_targets(swarm))
     histories = list(jobs_with_histories(swarm))
     jobs = list(writing_jobs(swarm, histories))
-    origins = read_origins(who)
+    restored_data = read_origins(who)
 
     # Data is ready for a backup once it is deployed, and a long-running service or a job has written to it.
     servers = (service for service in swarm.services.values() if service.lifecycle is not Lifecycle.ONE_OFF)
-    served = {name for service in servers if service.spec.replicas for name in service.spec.data}
-    filled = served | {name for job in jobs if job.has_run for name in job.data}
-    unready = undeployed_data(who) | ({name for job in jobs for name in job.data} - filled)
+    written_by_servers = {name for service in servers if service.spec.replicas for name in service.spec.data}
+    written_data = written_by_servers | {name for job in jobs if job.has_run for name in job.data}
+    unready = undeployed_data(who) | ({name for job in jobs for name in job.data} - written_data)
     return BackupPlan(
         swarm.now,
         [target for target in targets if target.mode != OFF],
         jobs=jobs,
-        served=sorted(served),
+        served=sorted(written_by_servers),
         unready=sorted(unready),
         off=sorted({target.name for target in targets if target.mode == OFF} - unready),
         outcomes=current_outcomes(who, histories),
-        restored=sorted(origins),
-        spare=sorted(spare_copies(swarm, origins)),
+        restored=sorted(restored_data),
+        spare=sorted(spare_copies(swarm, restored_data)),
     )
 
 
@@ -116,6 +116,7 @@ def writing_jobs(swarm: Swarm, histories: Sequence[tuple[Job, History]]) -> Iter
         if data := sorted(job.definition.spec.data):
             # A run also counts as failed if it was started, but its service is gone.
             has_failed = bool(history.error or (history.started and not job.run))
+            # Advancing the history to now shows whether a run is in progress or about to start.
             is_due = bool(history.at(job.triggers, swarm.now).started)
             yield WritingJob(job.name, data, has_failed, is_due, bool(history.last_started))
 

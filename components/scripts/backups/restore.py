@@ -35,12 +35,16 @@ class Swap:
 
 
 def restore(
-    repository: Repository, snapshot: str, name: str, without: Sequence[str], progress: Callable[[int], None]
+    repository: Repository,
+    snapshot: str,
+    name: str,
+    excluded_folders: Sequence[str],
+    progress: Callable[[int], None],
 ) -> None:
     """Replaces the contents of the volume or host path `name` with a restic snapshot. Creates the volume or
     path if necessary, and leaves it empty if the download fails.
 
-    without: the subfolders to leave out, as relative paths.
+    excluded_folders: the subfolders to leave out, as relative paths.
     progress: is called regularly with the number of bytes written so far.
     """
     if is_path(name):
@@ -53,22 +57,23 @@ def restore(
     except BlockingIOError as error:
         raise BackupError(f"another restore of {name} is still running: try again in a minute") from error
 
-    empty(folder)
+    empty_folder(folder)
     staging = folder / f".restore-{snapshot}"
     try:
         download(repository, snapshot, name, staging, progress)
     except BaseException:
-        empty(folder)
+        empty_folder(folder)
         raise
 
+    # A snapshot has a single top-level entry: the folder or file that was backed up.
     move_up(next(staging.iterdir()), folder)
-    for inner in (folder / relative for relative in without):
+    for inner in (folder / relative for relative in excluded_folders):
         if inner.parent.resolve() != inner.parent:
             raise BackupError(
                 f"{inner.parent} is a symbolic link in the backup. Use --as to restore the backup under"
                 " another name"
             )
-        delete(inner)
+        delete_path(inner)
     os.sync()
 
 
@@ -83,38 +88,39 @@ def download(
     if repository.version >= SPARSE_VERSION:
         flags.append("--sparse")
     else:
+        # An older restic writes sparse files at their full length.
         size = max(size, json.loads(repository.run("stats", "--json", *flags, snapshot))["total_size"])
-    needed, free = size + min(size, SPARE_BYTES), shutil.disk_usage(staging.parent).free
-    if needed > free:
+    needed, free_at_start = size + min(size, SPARE_BYTES), shutil.disk_usage(staging.parent).free
+    if needed > free_at_start:
         raise BackupError(
-            f"{name} needs {needed // MIB} MiB, and its disk has {free // MIB} MiB free. Free some space on"
-            " that disk"
+            f"{name} needs {needed // MIB} MiB, and its disk has {free_at_start // MIB} MiB free."
+            " Free some space on that disk"
         )
 
     # The size is an estimate, and the applications use the disk too.
-    reserve, reported_at = min(SPARE_BYTES, (free - size) // 2), time.monotonic()
+    least_free_bytes, reported_at = min(SPARE_BYTES, (free_at_start - size) // 2), time.monotonic()
 
     def poll() -> None:
         """Stops the restore if the disk is nearly full, and reports the progress."""
         nonlocal reported_at
-        if shutil.disk_usage(staging.parent).free < reserve:
+        if shutil.disk_usage(staging.parent).free < least_free_bytes:
             raise BackupError(
                 f"the disk that holds {name} was about to become full. Free some space on that disk"
             )
         if time.monotonic() - reported_at > PROGRESS_SECONDS:
-            progress(free - shutil.disk_usage(staging.parent).free)
+            progress(free_at_start - shutil.disk_usage(staging.parent).free)
             reported_at = time.monotonic()
 
     repository.run("restore", snapshot, *flags, "--verify", "--target", str(staging), poll=poll)
     poll()
 
 
-def empty(folder: Path) -> None:
+def empty_folder(folder: Path) -> None:
     for entry in folder.iterdir():
-        delete(entry)
+        delete_path(entry)
 
 
-def delete(entry: Path) -> None:
+def delete_path(entry: Path) -> None:
     if entry.is_dir() and not entry.is_symlink():
         shutil.rmtree(entry)
     else:
@@ -147,15 +153,17 @@ def swap_all(swaps: Sequence[Swap]) -> None:
 
     folders = [(path_of(swap.name), path_of(swap.kept), swap.inner) for swap in swaps]
     with ExitStack() as undo:
-        for folder, kept, inner in folders:
+        for folder, other_folder, subfolders_to_keep in folders:
             folder.mkdir(parents=True, exist_ok=True)
-            exchange(folder, kept)
-            undo.callback(exchange, folder, kept)
+            exchange(folder, other_folder)
+            undo.callback(exchange, folder, other_folder)
             # Subfolders that belong to other data keep their files, so move them back.
-            for relative in (relative for relative in inner if os.path.lexists(kept / relative)):
+            for relative in (
+                relative for relative in subfolders_to_keep if os.path.lexists(other_folder / relative)
+            ):
                 (folder / relative).parent.mkdir(parents=True, exist_ok=True)
-                (kept / relative).rename(folder / relative)
-                undo.callback((folder / relative).rename, kept / relative)
+                (other_folder / relative).rename(folder / relative)
+                undo.callback((folder / relative).rename, other_folder / relative)
         undo.pop_all()
     os.sync()
 

@@ -19,15 +19,17 @@ class Results:
         have expired, or that were read before this node's last backup started."""
         self.now = now
         self.may_cache = may_cache
-        saved = json.loads(CACHE.read_text()) if may_cache and CACHE.exists() else {}
-        started = STARTED.stat().st_mtime if saved and STARTED.exists() else 0
+        cached = json.loads(CACHE.read_text()) if may_cache and CACHE.exists() else {}
+        backup_started_at = STARTED.stat().st_mtime if cached and STARTED.exists() else 0
         # By the name of an object: when it was read, and its value.
         self.entries: dict[str, tuple[float, Json]] = {
             name: (read_at, value)
-            for name, (read_at, value) in saved.items()
-            if max(started, now - CACHE_SECONDS) < read_at <= now
+            for name, (read_at, value) in cached.items()
+            if max(backup_started_at, now - CACHE_SECONDS) < read_at <= now
             # While a backup is in progress, each check looks for its result.
-            if name == "owner" or value.get("time", 0) >= started or now - started > CACHE_SECONDS
+            if name == "owner"
+            or value.get("time", 0) >= backup_started_at
+            or now - backup_started_at > CACHE_SECONDS
         }
 
     def read(self, bucket: Bucket, names: Sequence[str]) -> list[Json]:

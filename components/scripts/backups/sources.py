@@ -122,18 +122,18 @@ def sources_of(target: Target) -> list[Source]:
     return [Source(target, name, path_of(name)) for name in names]
 
 
-def groups_of(sources: Sequence[Source], running: Sequence[Container]) -> list[list[Source]]:
+def groups_of(sources: Sequence[Source], running_containers: Sequence[Container]) -> list[list[Source]]:
     """Groups the volumes and paths that must be copied at the same moment, because the same running container
     writes to them. A source that is backed up without pausing its containers stays alone."""
     groups = [[source] for source in sources]
-    for container in running:
-        joined = [
+    for container in running_containers:
+        groups_to_merge = [
             group
             for group in groups
             if any(source.target.mode == PAUSE and container.writes(source.name) for source in group)
         ]
-        if joined:
-            groups = [group for group in groups if group not in joined] + [sum(joined, [])]
+        if groups_to_merge:
+            groups = [group for group in groups if group not in groups_to_merge] + [sum(groups_to_merge, [])]
     return groups
 
 

@@ -13,7 +13,7 @@ from typing import Optional
 
 from backups import BackupError
 from backups.bucket import Bucket
-from backups.freeze import MIB, frozen_copy, prepare_copy, release, require_no_writes
+from backups.freeze import MIB, copy_in_pause_with_retries, prepare_copy, release, require_no_writes
 from backups.job_runs import JobRuns, JobStarted, between_runs, following_runs
 from backups.journal import Journal
 from backups.ownership import record_loss, require_ownership
@@ -67,6 +67,7 @@ class Run:
         """
         targets, journal, local_containers = plan.local_targets(), self.journal, list(containers())
         journal.pending = [target.key for target in targets if only is None or target.key in only]
+        # Remember the host paths that containers write to. An untrusted plan may name only these paths.
         journal.paths = sorted(
             {
                 *journal.paths,
@@ -77,8 +78,8 @@ class Run:
         # Find the data on the disk. Data that is not found is reported immediately.
         sources = []
         for target in targets:
-            with self.catching([target]):
-                sources += self.sources(target, is_trusted)
+            with self.recording_errors([target]):
+                sources += self.find_sources(target, is_trusted)
             if target.key in journal.pending and all(source.target is not target for source in sources):
                 self.report(target.key)
 
@@ -98,13 +99,14 @@ class Run:
         """Backs up each group of data at a time when no job writes to it, or else at the deadline. Data that
         a job is writing to goes last, so that it delays no other data."""
         now = time.time()
+        # The deadline is the next scheduled backup, within fixed limits.
         deadline = max(now + SHORTEST_WAIT, min([now + LONGEST_WAIT, *next_runs("volume-backups", now)]))
 
         while groups:
             is_late = time.time() > deadline
             # Take the first group that waits for no job. After the deadline, take any group.
             group = next(
-                (queued for queued in groups if not runs.awaited(queued.sources)),
+                (queued for queued in groups if not runs.jobs_to_wait_for(queued.sources)),
                 groups[0] if is_late else None,
             )
             if group is None:
@@ -116,7 +118,7 @@ class Run:
                 continue
 
             groups.remove(group)
-            with self.catching([source.target for source in group.sources]):
+            with self.recording_errors([source.target for source in group.sources]):
                 try:
                     self.take(group.sources, runs, may_retry=group.retries > 0 and not is_late)
                 except JobStarted:
@@ -129,7 +131,7 @@ class Run:
             for key in {source.target.key for source in group.sources} - remaining_keys:
                 self.report(key)
 
-    def sources(self, target: Target, is_trusted: bool) -> list[Source]:
+    def find_sources(self, target: Target, is_trusted: bool) -> list[Source]:
         """Finds a target's data on the disk. Fails if data that had a backup is gone, or if a plan from the
         bucket names a path that no container has written to.
 
@@ -137,7 +139,10 @@ class Run:
         """
         # Any node can write the plan, and must not get at another node's files that way.
         if is_path(target.name) and not is_trusted and target.name not in self.journal.paths:
-            raise BackupError("no container has written to this path since backups were set up")
+            raise BackupError(
+                "no container has written to this path since backups were set up. Start the"
+                " service that writes to the path, and run `digitalocean-swarm volumes backup`"
+            )
 
         sources = sources_of(target)
         if not sources and self.bucket.read(f"results/{target.key}").get("good"):
@@ -152,20 +157,22 @@ class Run:
 
         may_retry: whether to raise JobStarted if a job writes to the data during the copy.
         """
-        names, limit = [source.name for source in group], self.settings.max_pause_seconds
+        names, max_pause_seconds = [source.name for source in group], self.settings.max_pause_seconds
         self.journal.announce(f"preparing {', '.join(names)}")
         for source in group:
-            self.open(source)
+            self.open_repository(source)
 
-        writers, note = writers_of(names), ""
+        writers, pause_note = writers_of(names), ""
         # Data that nothing uses is uploaded without a local copy.
         is_idle = not group[0].target.is_used and not any(writer.has_process for writer in writers)
         # Upload either a copy that is made while the containers are paused, or the files in place.
         if group[0].target.mode == PAUSE and not is_idle:
-            copies = prepare_copy(self.journal, group, limit)
+            copies = prepare_copy(self.journal, group, max_pause_seconds)
             with between_runs(runs, group, may_retry) as failures:
-                seconds = frozen_copy(self.journal, group, copies, limit, 0 if may_retry else JOB_RETRIES)
-            note, taken_at = f", paused for {seconds:.2f} s", int(time.time())
+                seconds = copy_in_pause_with_retries(
+                    self.journal, group, copies, max_pause_seconds, 0 if may_retry else JOB_RETRIES
+                )
+            pause_note, taken_at = f", paused for {seconds:.2f} s", int(time.time())
             uploads = [self.upload(source, path, taken_at) for source, path in zip(group, copies)]
         else:
             with between_runs(runs, group, may_retry) as failures:
@@ -176,7 +183,7 @@ class Run:
         release(self.journal)
 
         for source, (repository, _) in zip(group, uploads):
-            self.check(source, repository)
+            self.verify_repository(source, repository)
         require_ownership(self.settings)
 
         # Tag the snapshots. A failed job is an error for data that only jobs write to. It is a warning if a
@@ -185,7 +192,9 @@ class Run:
             incomplete_jobs = self.incomplete_jobs(source, repository, runs.plan, failures[source])
             reasons = ", and ".join(incomplete_jobs.values())
             is_spare = source.name in runs.plan.spare
-            is_incomplete = bool(incomplete_jobs) and not runs.has_server(source) and not is_spare
+            is_incomplete = (
+                bool(incomplete_jobs) and not runs.has_long_running_writer(source) and not is_spare
+            )
             tags = [INCOMPLETE if is_incomplete else GOOD, *(INCOMPLETE_JOB + job for job in incomplete_jobs)]
             repository.run("tag", "--add", ",".join([*tags, SPARE] if is_spare else tags), snapshot)
 
@@ -193,21 +202,21 @@ class Run:
                 self.add_error(
                     source.target,
                     f"{reasons}, so the copy taken at {iso_time(taken_at)} is marked as incomplete."
-                    f" {how_to_complete(source, repository, runs, incomplete_jobs)}",
+                    f" {incomplete_backup_advice(source, repository, runs, incomplete_jobs)}",
                 )
                 continue
 
             self.taken[source.target.key] = taken_at
-            self.log(f"{source.name} is backed up ({math.ceil(repository.size / MIB)} MiB{note})")
+            self.log(f"{source.name} is backed up ({math.ceil(repository.size / MIB)} MiB{pause_note})")
             if reasons:
                 self.warnings[source.target.key] = reasons
                 self.log(f"warning: {reasons}, so that job's files in {source.name} may be incomplete")
 
         for source, (repository, _) in zip(group, uploads):
-            with self.catching([source.target]):
-                self.prune(source, repository, taken_at)
+            with self.recording_errors([source.target]):
+                self.prune_and_check_size(source, repository, taken_at)
 
-    def open(self, source: Source) -> None:
+    def open_repository(self, source: Source) -> None:
         """Prepares a source's restic repository. Records a loss if the repository of an earlier successful
         backup is gone."""
         repository, target = Repository(self.settings, source.folder), source.target
@@ -226,22 +235,22 @@ class Run:
         failures: by job name, the problem seen during this backup, or an empty string for a success.
         """
         # Data may outlive the swarm that has recorded its jobs' outcomes.
-        inherited: Sequence[str] = ()
+        previously_marked_jobs: Sequence[str] = ()
         if source.name not in plan.restored:
             deleted_at = self.bucket.read("deleted").get(source.name, 0)
-            earlier = [
+            earlier_snapshots = [
                 snapshot
                 for snapshot in repository.snapshots()
                 if snapshot.is_listed and snapshot.time > deleted_at
             ]
-            inherited = earlier[-1].incomplete_jobs if earlier else ()
+            previously_marked_jobs = earlier_snapshots[-1].incomplete_jobs if earlier_snapshots else ()
 
         outcomes = outcomes_for(plan.outcomes, source.target.name)
         outcomes |= {job: not failure for job, failure in failures.items()}
         return {
             job: failures.get(job)
             or f"the last run of {'a job' if job == UNKNOWN_JOB else job} on these files did not succeed"
-            for job in find_incomplete_jobs(outcomes, inherited)
+            for job in find_incomplete_jobs(outcomes, previously_marked_jobs)
         }
 
     def upload(self, source: Source, path: Path, taken_at: int) -> tuple[Repository, str]:
@@ -260,7 +269,7 @@ class Run:
         output = repository.run("backup", *flags, "--", path.name, cwd=path.parent)
         return repository, re.findall(r"^snapshot (\w+) saved", output, re.MULTILINE)[-1]
 
-    def check(self, source: Source, repository: Repository) -> None:
+    def verify_repository(self, source: Source, repository: Repository) -> None:
         """Verifies a repository, and reads one part of its data back. Successive backups read all parts."""
         self.journal.announce(f"checking {source.name}")
         parts = min(MOST_PARTS, 1 + repository.size // CHECKED_BYTES)
@@ -274,7 +283,7 @@ class Run:
                 f"{error}. If this repeats, the repository is damaged: set another `volumeBackups.prefix`"
             ) from error
 
-    def prune(self, source: Source, repository: Repository, taken_at: int) -> None:
+    def prune_and_check_size(self, source: Source, repository: Repository, taken_at: int) -> None:
         """Deletes expired snapshots. Then fails if the new snapshot shows that the data has become empty, or
         warns if the data has shrunk by more than half.
 
@@ -300,7 +309,7 @@ class Run:
             )
 
     @contextmanager
-    def catching(self, targets: Sequence[Target]) -> Iterator[None]:
+    def recording_errors(self, targets: Sequence[Target]) -> Iterator[None]:
         """Records an error of some data, so that the node's other data is still backed up."""
         try:
             yield
@@ -331,7 +340,7 @@ class Run:
         self.journal.lines.append(line)
 
 
-def how_to_complete(
+def incomplete_backup_advice(
     source: Source, repository: Repository, runs: JobRuns, incomplete_jobs: Collection[str]
 ) -> str:
     """Returns advice on how to get a complete backup of data that these jobs may have left half written. The

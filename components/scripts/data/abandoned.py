@@ -37,23 +37,23 @@ def mark_abandoned_copies(who: str, node_id: Optional[str] = None, chosen: Colle
     inventory = Inventory(who, inspect_swarm(who))
     swarm = inventory.swarm
 
-    outdated = {}
+    lists_to_write = {}
     for node in (node for node in swarm.nodes if node_id in (None, node.id)):
         saved_copies = {
             name: copy_id for name, copy_id in known_abandoned(node).items() if name not in chosen
         }
         copies = abandoned_copies(swarm, node, saved_copies)
-        inventory.label(node, ABANDONED_LABEL, label_value(copies))
-        if node.labels.get(ABANDONED_ON_DISK_LABEL) != label_value(sorted(copies)):
+        inventory.label(node, ABANDONED_LABEL, json_or_none(copies))
+        if node.labels.get(ABANDONED_ON_DISK_LABEL) != json_or_none(sorted(copies)):
             # After an interruption, the node may have either the old list or the new list.
             inventory.label(node, ABANDONED_ON_DISK_LABEL, UNKNOWN)
-            outdated[node] = sorted(copies)
+            lists_to_write[node] = sorted(copies)
     inventory.save()
 
-    return write_lists(inventory, outdated) if outdated else []
+    return write_abandoned_lists(inventory, lists_to_write) if lists_to_write else []
 
 
-def write_lists(inventory: Inventory, lists: Mapping[Node, list[str]]) -> list[str]:
+def write_abandoned_lists(inventory: Inventory, lists: Mapping[Node, list[str]]) -> list[str]:
     """Writes to each node's disk which of its volumes and paths are abandoned, that is, outdated and not to
     be used again. Records each success in a node label, and returns warnings about failures."""
     calls = {node.id: partial(save_abandoned, names) for node, names in lists.items()}
@@ -64,9 +64,10 @@ def write_lists(inventory: Inventory, lists: Mapping[Node, list[str]]) -> list[s
         result = results[node.id]
         # A node may be unavailable for a long time, so that causes a warning only while data is given up.
         is_unavailable = isinstance(result, NodeUnavailableError) or not node.takes_tasks
+        is_in_delete_data = bool(inventory.swarm.may_be_deleted.intersection(names))
         if not isinstance(result, NodeError):
-            inventory.label(node, ABANDONED_ON_DISK_LABEL, label_value(names))
-        elif not is_unavailable or inventory.swarm.may_be_deleted.intersection(names):
+            inventory.label(node, ABANDONED_ON_DISK_LABEL, json_or_none(names))
+        elif not is_unavailable or is_in_delete_data:
             warnings.append(
                 f"could not update the list of abandoned copies ({', '.join(names) or 'none'}) on"
                 f" {node.title}: {result}. The leader tries again each minute. If you must form a new swarm"
@@ -92,14 +93,17 @@ def label_reported_abandoned_copies(
     on_disk: the volumes and paths that exist on the host.
     """
     for name in marked:
-        if (name in on_disk or is_template(name)) and name not in inventory.current(node).data_labels:
+        # A template stands for volumes with other names, so the disk never lists the template itself.
+        may_exist = name in on_disk or is_template(name)
+        if may_exist and name not in inventory.current(node).data_labels:
             inventory.set_data_labels(node, {name: ABANDONED})
 
+    # One label says what the host's file should list, and the other says what the file lists now.
     if marked:
         copies = {name: inventory.current(node).copy_id(name) or "" for name in sorted(marked)}
-        inventory.label(node, ABANDONED_LABEL, label_value(copies))
-        inventory.label(node, ABANDONED_ON_DISK_LABEL, label_value(sorted(marked)))
+        inventory.label(node, ABANDONED_LABEL, json_or_none(copies))
+        inventory.label(node, ABANDONED_ON_DISK_LABEL, json_or_none(sorted(marked)))
 
 
-def label_value(copies: Collection[str]) -> Optional[str]:
+def json_or_none(copies: Collection[str]) -> Optional[str]:
     return json.dumps(copies) if copies else None

@@ -4,7 +4,7 @@ from collections.abc import Collection, Mapping
 from typing import Optional
 
 from client.timers import has_volume_backups
-from data.history import labels_below
+from data.history import swarm_labels_with_prefix
 from model.incomplete_jobs import affected_data
 from model.labels import ORIGIN_LABEL, OUTCOME_LABEL
 from model.swarm import Swarm
@@ -23,14 +23,14 @@ def outcome_key(job: str, name: str) -> str:
 def read_outcomes(who: str) -> dict[str, dict[str, bool]]:
     """Returns whether each job's last run has succeeded, by volume or path and then by job."""
     outcomes: dict[str, dict[str, bool]] = {}
-    for key, value in sorted(labels_below(who, OUTCOME_LABEL).items()):
+    for key, value in sorted(swarm_labels_with_prefix(who, OUTCOME_LABEL).items()):
         job, _, name = key.partition(":")
         outcomes.setdefault(name, {})[job] = value == SUCCEEDED
     return outcomes
 
 
 def read_origins(who: str) -> dict[str, str]:
-    return labels_below(who, ORIGIN_LABEL)
+    return swarm_labels_with_prefix(who, ORIGIN_LABEL)
 
 
 def spare_copies(swarm: Swarm, origins: Mapping[str, str]) -> dict[str, str]:

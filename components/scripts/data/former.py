@@ -24,7 +24,7 @@ SAFE = ""
 SPARE_ENTRIES = 100
 
 
-def change_entries(who: str, changed: Callable[[dict[str, str]], dict[str, str]]) -> None:
+def update_former_members_label(who: str, changed: Callable[[dict[str, str]], dict[str, str]]) -> None:
     """Applies a function to the swarm label that lists the former members by node ID."""
 
     def attempt() -> None:
@@ -40,31 +40,34 @@ def change_entries(who: str, changed: Callable[[dict[str, str]], dict[str, str]]
 
 def record_safe_removal(who: str, node_id: str) -> None:
     """Records that a node was checked for data. Call this before the node is removed with its labels."""
-    change_entries(who, lambda entries: {**entries, node_id: entries.get(node_id, SAFE)})
+    update_former_members_label(who, lambda entries: {**entries, node_id: entries.get(node_id, SAFE)})
 
 
 def record_former_members(
-    who: str, former: Mapping[str, str], members: Collection[str], listed: Collection[str]
+    who: str, departing: Mapping[str, str], staying_ids: Collection[str], ids_in_swarm: Collection[str]
 ) -> None:
     """Saves in a swarm label which departing nodes may still have data.
-    former: for the ID of each node that Pulumi is about to remove, its droplet's name, or SAFE.
-    members: the IDs of the nodes that stay.
-    listed: the IDs of all nodes of the swarm."""
+    departing: for the ID of each node that Pulumi is about to remove, its droplet's name, or SAFE.
+    staying_ids: the IDs of the nodes that stay.
+    ids_in_swarm: the IDs of all nodes of the swarm."""
 
     def changed(before: dict[str, str]) -> dict[str, str]:
         """Returns the updated map of former members: the departing nodes, and the latest other entries. Each
         node ID maps to SAFE if removing the node loses no data, and otherwise to its droplet's name."""
-        others = [entry for entry in before.items() if entry[0] not in former and entry[0] not in members]
+        others = [
+            entry for entry in before.items() if entry[0] not in departing and entry[0] not in staying_ids
+        ]
         entries = dict(others[-SPARE_ENTRIES:])
-        for node_id, droplet in former.items():
+        for node_id, droplet in departing.items():
             # A former member has the ID of a present one if the swarm was restored from its backup.
-            if droplet == SAFE or node_id in members:
+            if droplet == SAFE or node_id in staying_ids:
                 entries[node_id] = droplet
-            elif node_id in before or node_id not in listed:
+            # A node that is still in the swarm needs no new entry, because its node labels show its data.
+            elif node_id in before or node_id not in ids_in_swarm:
                 entries[node_id] = before.get(node_id, droplet)
         return entries
 
-    change_entries(who, changed)
+    update_former_members_label(who, changed)
 
 
 def refuse_unchecked(node: str, node_id: str, is_listed: bool = False) -> None:

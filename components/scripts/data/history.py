@@ -10,20 +10,24 @@ from shared.settings import label_swarm
 from shared.swarm import labels_of, look_at_swarm
 
 
-def labels_below(who: str, prefix: str) -> dict[str, str]:
+def swarm_labels_with_prefix(who: str, prefix: str) -> dict[str, str]:
     """Returns the swarm's labels that start with a prefix, keyed by the rest of their keys."""
     labels = labels_of(retry(who, look_at_swarm)["Spec"])
     return {key.removeprefix(prefix): value for key, value in labels.items() if key.startswith(prefix)}
 
 
 def undeployed_data(who: str) -> set[str]:
-    return {name for names in labels_below(who, UNDEPLOYED_LABEL).values() for name in json.loads(names)}
+    return {
+        name
+        for names in swarm_labels_with_prefix(who, UNDEPLOYED_LABEL).values()
+        for name in json.loads(names)
+    }
 
 
 def record_new_data(who: str, stack: str, names: Collection[str]) -> None:
     """Adds volumes and paths to the stack's list of data that no successful deployment has used yet."""
     if names and has_volume_backups():
-        earlier = json.loads(labels_below(who, UNDEPLOYED_LABEL).get(stack, "[]"))
+        earlier = json.loads(swarm_labels_with_prefix(who, UNDEPLOYED_LABEL).get(stack, "[]"))
         label_swarm(who, {UNDEPLOYED_LABEL + stack: json.dumps(sorted({*earlier, *names}))})
 
 
@@ -34,4 +38,4 @@ def record_deployment(who: str, stack: str) -> None:
 
 
 def deletions(who: str) -> dict[str, float]:
-    return {name: float(moment) for name, moment in labels_below(who, DELETED_LABEL).items()}
+    return {name: float(moment) for name, moment in swarm_labels_with_prefix(who, DELETED_LABEL).items()}

@@ -59,9 +59,11 @@ class Inventory:
     def label_imported_copy(self, node: Node, name: str) -> None:
         """Labels a node as having the imported volume or path `name`. If the services that wait for that data
         all require the same label value, uses that value, so that they start on this node."""
-        waiting = [copy_id for other, copy_id in missing_data(self.swarm) if other == name]
-        if len(waiting) == 1:
-            self.label(node, key_of(name), waiting[0])
+        required_label_values = [
+            copy_id for missing_name, copy_id in missing_data(self.swarm) if missing_name == name
+        ]
+        if len(required_label_values) == 1:
+            self.label(node, key_of(name), required_label_values[0])
         self.label_copy(node, name)
 
     def set_data_labels(self, node: Node, values: Mapping[str, Optional[str]]) -> "Inventory":

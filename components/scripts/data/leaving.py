@@ -22,7 +22,7 @@ def data_in_the_way(swarm: Swarm, node: Node, leaves_first: bool = False) -> str
         return ""
 
     lines = [f"it has data that would be lost with its droplet, {node.hostname}:"]
-    lines += [f"  - {name}, {use_of(swarm, node, name)}" for name in names]
+    lines += [f"  - {name}, {describe_use_of_copy(swarm, node, name)}" for name in names]
     lines.append("Do one of these for each volume or path, then run `pulumi up` again:")
     if not node.is_ready:
         lines.append(
@@ -44,18 +44,18 @@ def data_in_the_way(swarm: Swarm, node: Node, leaves_first: bool = False) -> str
     return "\n".join(lines)
 
 
-def use_of(swarm: Swarm, node: Node, name: str) -> str:
+def describe_use_of_copy(swarm: Swarm, node: Node, name: str) -> str:
     """Returns a phrase for an error message that says how a node's copy of a volume or path is used."""
-    value = node.data_labels[name]
+    label_value = node.data_labels[name]
     users = writers_on(swarm, node, name)
-    if value == MOVED:
+    if label_value == MOVED:
         return (
             "which was moved to a node where its service does not run yet: deploy a constraint that matches"
             " that node"
         )
     if node.has_abandoned(name):
         return "which is an abandoned copy"
-    if value.startswith(LOCKED):
+    if label_value.startswith(LOCKED):
         return "which is being copied"
     return f"of the service {', '.join(users)}" if users else "which no service mounts there now"
 
@@ -75,20 +75,21 @@ def volumes_of_global_services(swarm: Swarm, node: Node) -> list[str]:
 def tied_services(swarm: Swarm, node: Node, leaves_first: bool) -> list[str]:
     """Describes each service whose constraints would match no node once `node` has been replaced.
     leaves_first: whether the node leaves before its replacement joins."""
-    if not node.is_ready or not (leaves_first or successors(swarm, node)):
+    is_being_replaced = leaves_first or bool(successors(swarm, node))
+    if not node.is_ready or not is_being_replaced:
         return []
 
-    others = [other for other in swarm.nodes if other is not node and not other.is_retiring]
+    remaining_nodes = [other for other in swarm.nodes if other is not node and not other.is_retiring]
     # Simulate the replacement, which has the same labels, but another ID and hostname.
     if leaves_first:
-        others.append(replace(node, id="new", hostname="new"))
+        remaining_nodes.append(replace(node, id="new", hostname="new"))
 
     return [
         f"{service.name} ({' and '.join(constraints)}) can run only on {node.title}"
         for service in swarm.services.values()
         if service.runs_on(node.id) and not service.spec.mode.is_global
         if (constraints := service.spec.unpinned_constraints)
-        and not any(other.meets(constraints) for other in others)
+        and not any(other.meets(constraints) for other in remaining_nodes)
     ]
 
 

@@ -34,10 +34,10 @@ def pin_services(inventory: Inventory, chosen: Callable[[ServiceSpec], bool] = i
             continue
         data_node = swarm.data_node(service)
         if data_node and spec.replicas <= 1 and not spec.mode.is_job:
-            inventory.update(service, lambda current: pinned(swarm, current, data_node))
+            inventory.update(service, lambda current: spec_pinned_to_data(swarm, current, data_node))
 
 
-def pinned(swarm: Swarm, spec: ServiceSpec, node: Node) -> ServiceSpec:
+def spec_pinned_to_data(swarm: Swarm, spec: ServiceSpec, node: Node) -> ServiceSpec:
     """Returns a spec that is pinned to each volume or path that it mounts and that is recorded on `node`."""
     names = (name for name in sorted(spec.mounted) if not is_disposable(swarm, name))
     return with_pins(spec, node, {name: copy_id for name in names if (copy_id := node.copy_id(name))})
@@ -53,28 +53,29 @@ def require_pins(who: str, node_ids: Optional[set[str]] = None) -> Swarm:
     inventory = take_inventory(who)
     pin_services(inventory)
     swarm = inventory.swarm
-    unpinned = []
+    problems = []
 
-    for service in with_data(swarm, node_ids):
+    for service in services_with_data(swarm, node_ids):
         spec = service.spec
         data_node = swarm.data_node(service)
         if not data_node or spec.is_pinned or spec.replicas > 1:
             continue
         constraints = spec.template.constraints
-        if any(node is not data_node for node in swarm.fitting(constraints)):
-            pins = pinned(swarm, spec, data_node).template.constraints
+        could_move = any(node is not data_node for node in swarm.fitting(constraints))
+        if could_move:
+            pins = spec_pinned_to_data(swarm, spec, data_node).template.constraints
             flags = " ".join(f"--constraint-add {pin}" for pin in pins if pin not in constraints)
-            unpinned.append(
+            problems.append(
                 "\n"
                 f"  - {spec.name} has {', '.join(sorted(spec.data))} on {data_node.title}. This command pins"
                 f" the service to that node, without a restart: docker service update --detach {flags}"
                 f" {spec.name}"
             )
 
-    if unpinned:
+    if problems:
         fail(
             who,
-            f"a drain would start services without their data, so no node is drained:{''.join(unpinned)}\nIf"
+            f"a drain would start services without their data, so no node is drained:{''.join(problems)}\nIf"
             f" the data is only a cache: docker service update --detach --label-add {DISPOSABLE_LABEL}=true"
             " SERVICE. Run one of these commands on a manager, then `pulumi up` again",
         )
@@ -87,7 +88,7 @@ def announce_drains(who: str, swarm: Swarm, node_ids: Optional[set[str]] = None)
 
     node_ids: the nodes to be drained, or None for all nodes.
     """
-    for service in with_data(swarm, node_ids):
+    for service in services_with_data(swarm, node_ids):
         spec = service.spec
         data_node = swarm.data_node(service)
         names = ", ".join(sorted(spec.data | spec.pins.keys()))
@@ -95,7 +96,7 @@ def announce_drains(who: str, swarm: Swarm, node_ids: Optional[set[str]] = None)
             say(
                 who,
                 f"warning: {spec.name} has several replicas, and is not pinned: a replica that a drain"
-                f" moves to another node uses that node's {names}, which may be empty",
+                f" moves to another node uses that node's copy of {names}, which may be empty",
             )
         elif data_node:
             say(
@@ -105,7 +106,7 @@ def announce_drains(who: str, swarm: Swarm, node_ids: Optional[set[str]] = None)
             )
 
 
-def with_data(swarm: Swarm, node_ids: Optional[set[str]]) -> list[Service]:
+def services_with_data(swarm: Swarm, node_ids: Optional[set[str]]) -> list[Service]:
     """Returns the services that run on these nodes, and that either write to a volume or path or are
     constrained to a node with such data.
 
@@ -123,10 +124,12 @@ def start_anew(inventory: Inventory) -> Inventory:
     """Gives services a new, empty volume in place of a volume that was lost with its node, once the inventory
     is saved. Applies only to volumes listed in `deleteData`, and to tmpfs volumes."""
     swarm = inventory.swarm
+    # Record the deletion of data that no node has any more, so that its backups are not taken for lost data.
     record_deletions(inventory.who, [name for name in swarm.may_be_deleted if not swarm.nodes_with(name)])
     for (name, copy_id), waiting in missing_data(inventory.swarm).items():
         swarm = inventory.swarm
-        if copy_id != MEMORY and name not in swarm.may_be_deleted:
+        is_tmpfs = copy_id == MEMORY
+        if not is_tmpfs and name not in swarm.may_be_deleted:
             continue
         # Give another node the label value (`copy_id`) that the waiting services' constraints require. Docker
         # creates the empty volume when they start there.
@@ -135,7 +138,7 @@ def start_anew(inventory: Inventory) -> Inventory:
         )
         if node:
             inventory.set_data_labels(node, {name: copy_id})
-        if node and copy_id != MEMORY:
+        if node and not is_tmpfs:
             say(
                 inventory.who,
                 f"warning: {name} is lost. Because deleteData lists it, {name} starts empty on {node.title}",

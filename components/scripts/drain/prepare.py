@@ -30,12 +30,12 @@ def prepare_drain(who: str, node_ids: Collection[str], seconds: int) -> list[str
     # Undo a pause that an interrupted run left behind.
     for node in swarm.nodes:
         if PAUSED_LABEL in node.labels and node.id in node_ids:
-            change_node(who, node.id, resumed)
+            change_node(who, node.id, without_drain_pause)
 
-    if names := awaited_services(swarm, node_ids):
+    if names := services_to_wait_for(swarm, node_ids):
         what = f"{', '.join(names)} to finish"
         say(who, f"waits up to {seconds} s for {what}")
-        wait_until(who, seconds, what, lambda: not awaited_services(inspect_swarm(who), node_ids))
+        wait_until(who, seconds, what, lambda: not services_to_wait_for(inspect_swarm(who), node_ids))
         swarm = inspect_swarm(who)
 
     if names := one_offs_running_on(swarm, node_ids):
@@ -48,26 +48,26 @@ def prepare_drain(who: str, node_ids: Collection[str], seconds: int) -> list[str
     services = services_to_relocate(swarm, node_ids)
     if not services:
         return []
-    with paused(who, node_ids):
+    with nodes_paused(who, node_ids):
         return relocate(who, services, node_ids, seconds)
 
 
-def awaited_services(swarm: Swarm, node_ids: Collection[str]) -> list[str]:
+def services_to_wait_for(swarm: Swarm, node_ids: Collection[str]) -> list[str]:
     """Returns the names of the services that should finish before these nodes are drained. These are the
     running one-offs (services that run once, such as migrations), and the services that look like one-offs,
     because they started recently and are set not to restart."""
-    undeclared = {
+    probable_one_offs = {
         name
         for name, service in swarm.services.items()
         if service.lifecycle is Lifecycle.UNDECIDED and service.spec.template.restart is Restart.NONE
         for task in swarm.active_tasks(service)
         if task.node_id in node_ids and swarm.now - task.created_at < RECENT_SECONDS
     }
-    return sorted({*one_offs_running_on(swarm, node_ids), *undeclared})
+    return sorted({*one_offs_running_on(swarm, node_ids), *probable_one_offs})
 
 
 @contextmanager
-def paused(who: str, node_ids: Collection[str]) -> Iterator[None]:
+def nodes_paused(who: str, node_ids: Collection[str]) -> Iterator[None]:
     """Pauses the active nodes among `node_ids` during the `with` block, so that they get no new tasks."""
 
     def pause(spec: Json) -> Json:
@@ -81,10 +81,10 @@ def paused(who: str, node_ids: Collection[str]) -> Iterator[None]:
         yield
     finally:
         for node_id in node_ids:
-            change_node(who, node_id, resumed)
+            change_node(who, node_id, without_drain_pause)
 
 
-def resumed(spec: Json) -> Json:
+def without_drain_pause(spec: Json) -> Json:
     """Returns a node's spec with the pause before a drain undone. A pause that the user has set stays."""
     if PAUSED_LABEL not in labels_of(spec):
         return spec

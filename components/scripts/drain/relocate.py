@@ -24,6 +24,7 @@ def services_to_relocate(swarm: Swarm, node_ids: Collection[str]) -> list[Servic
         spec = service.spec
         if spec.mode is not Mode.REPLICATED or not spec.starts_first or spec.is_pinned or spec.data:
             continue
+        # A move would repeat a run-once service, and cannot succeed for a service that keeps crashing.
         if service.lifecycle is Lifecycle.ONE_OFF or crash_loop(swarm, service):
             continue
 
@@ -31,12 +32,12 @@ def services_to_relocate(swarm: Swarm, node_ids: Collection[str]) -> list[Servic
         fitting = swarm.fitting(spec.template.constraints)
         other_nodes = [node for node in fitting if node.takes_tasks and node.id not in node_ids]
         would_lose_all_tasks = bool(current_node_ids) and current_node_ids <= set(node_ids)
-        if would_lose_all_tasks and reserve(capacity, spec, other_nodes):
+        if would_lose_all_tasks and try_reserve_replicas(capacity, spec, other_nodes):
             chosen.append(service)
     return chosen
 
 
-def reserve(capacity: Capacity, spec: ServiceSpec, nodes: Sequence[Node]) -> bool:
+def try_reserve_replicas(capacity: Capacity, spec: ServiceSpec, nodes: Sequence[Node]) -> bool:
     """Reserves room for a service's replicas on these nodes, and returns whether there is room for all."""
     replica = [spec.with_replicas(1)]
     for _ in range(spec.replicas):
@@ -53,12 +54,12 @@ class Relocation:
     def __init__(self, who: str, service: Service, node_ids: Collection[str]) -> None:
         """Starts the move with a forced update. node_ids: the nodes that the service must leave."""
         self.who = who
-        self.before = self.service = service
+        self.service_before_move = self.service = service
         self.node_ids = node_ids
         self.running_since: dict[str, float] = {}
         # How many tasks have run on other nodes for STEADY_SECONDS.
-        self.moved = 0
-        self.spec = update_service(who, service.id, ServiceSpec.forced)
+        self.moved_task_count = 0
+        self.forced_spec = update_service(who, service.id, ServiceSpec.forced)
 
     def observe(self, service: Service) -> None:
         """Counts the tasks that run steadily on other nodes, and resumes an update that the swarm has paused.
@@ -67,30 +68,31 @@ class Relocation:
         """
         self.service, now = service, time.monotonic()
         running = [task for task in service.tasks if task.is_running and task.node_id not in self.node_ids]
-        self.moved = sum(
+        self.moved_task_count = sum(
             now - self.running_since.setdefault(task.id, now) >= STEADY_SECONDS for task in running
         )
 
         # The swarm pauses an update at the first exit, even if the next attempt succeeds.
-        if service.update.is_paused and self.moved and not service.waiting_tasks:
+        if service.update.is_paused and self.moved_task_count and not service.waiting_tasks:
+            # Sending the unchanged spec resumes the update.
             update_service(self.who, service.id, lambda spec: spec)
 
     @property
     def is_done(self) -> bool:
-        return self.moved >= self.service.spec.replicas
+        return self.moved_task_count >= self.service.spec.replicas
 
     @property
     def has_failed(self) -> bool:
         """Whether the swarm has rolled the update back, or the new tasks of a replica keep failing."""
-        earlier_task_ids = {task.id for task in self.before.tasks}
+        earlier_task_ids = {task.id for task in self.service_before_move.tasks}
         failed = (task for task in self.service.tasks if task.has_failed and task.id not in earlier_task_ids)
-        is_rolled_back = self.service.spec.template.force_count < self.spec.template.force_count
+        is_rolled_back = self.service.spec.template.force_count < self.forced_spec.template.force_count
         return is_rolled_back or most_of_one_replica(failed) >= MOST_REJECTIONS
 
     def undo(self) -> None:
         """Reverts the forced update by restoring the service's ForceUpdate counter, and waits until the swarm
         has stopped the new tasks. The old tasks that still run are kept."""
-        count = next(task.template.force_count for task in self.before.tasks if task.is_running)
+        count = next(task.template.force_count for task in self.service_before_move.tasks if task.is_running)
         update_service(self.who, self.service.id, lambda spec: spec.with_force_count(count))
 
         def is_undone() -> bool:
@@ -108,7 +110,7 @@ def relocate(who: str, services: Sequence[Service], node_ids: Collection[str], s
     say(who, f"starts {names} on other nodes first")
     moves = [Relocation(who, service, node_ids) for service in services]
 
-    def is_decided() -> bool:
+    def poll_moves() -> bool:
         """Inspects the services, and returns whether every move has finished or failed."""
         time.sleep(PAUSE_SECONDS)
         current = inspect_swarm(who).services
@@ -118,12 +120,13 @@ def relocate(who: str, services: Sequence[Service], node_ids: Collection[str], s
         return all(move.is_done or move.has_failed for move in moves)
 
     seconds += int(max(service.spec.template.first_check_seconds for service in services))
-    wait_until(who, seconds, f"{names} to run on other nodes", is_decided)
+    wait_until(who, seconds, f"{names} to run on other nodes", poll_moves)
 
-    failed = [move for move in moves if not move.is_done and (move.has_failed or not move.moved)]
+    failed = [move for move in moves if not move.is_done and (move.has_failed or not move.moved_task_count)]
     for move in failed:
         move.undo()
     return [
-        f"the tasks of {move.service.name} do not run on another node ({why_not_running(move.service)})"
+        f"the service {move.service.name} could not be started on another node"
+        f" ({why_not_running(move.service)})"
         for move in failed
     ]

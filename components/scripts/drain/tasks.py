@@ -75,37 +75,43 @@ def left_worse_off(
     comes_back: whether the node will be active again, so that tasks that fit only there may wait for it.
     """
     swarm, began = inspect_swarm(who), time.monotonic()
-    ended_task_ids = {
+    previously_ended_ids = {
         task.id for service in swarm.services.values() for task in service.tasks if task.has_ended
     }
 
     # The services that run fewer tasks than before the drain, and fewer than they should.
-    def reduced() -> list[Service]:
+    def services_with_fewer_tasks() -> list[Service]:
         services = [swarm.services[name] for name in sorted(before.keys() & swarm.services.keys())]
         counts = [(service, *task_counts(swarm, service)) for service in services if swarm.is_up(node_id)]
         return [service for service, running, wanted in counts if running < min(before[service.name], wanted)]
 
     # Of those, the services whose missing tasks should be able to run on another node.
-    def worse_off() -> list[Service]:
-        return [service for service in reduced() if not has_no_place(swarm, service, comes_back)]
+    def services_yet_to_recover() -> list[Service]:
+        return [
+            service
+            for service in services_with_fewer_tasks()
+            if not cannot_run_elsewhere(swarm, service, comes_back)
+        ]
 
     def is_hopeless(service: Service) -> bool:
         """Returns whether a service's new tasks keep being rejected, or have found no node for too long."""
         rejected = (
-            task for task in service.tasks if task.id not in ended_task_ids and task.state is State.REJECTED
+            task
+            for task in service.tasks
+            if task.id not in previously_ended_ids and task.state is State.REJECTED
         )
-        is_stuck = {task.has_no_node for task in service.waiting_tasks} == {True}
+        no_waiting_task_has_a_node = {task.has_no_node for task in service.waiting_tasks} == {True}
         is_late = time.monotonic() - began >= NO_NODE_SECONDS
-        return most_of_one_replica(rejected) >= MOST_REJECTIONS or (is_stuck and is_late)
+        return most_of_one_replica(rejected) >= MOST_REJECTIONS or (no_waiting_task_has_a_node and is_late)
 
     def is_decided() -> bool:
         nonlocal swarm
         swarm = inspect_swarm(who)
-        return not worse_off() or any(map(is_hopeless, worse_off()))
+        return not services_yet_to_recover() or any(map(is_hopeless, services_yet_to_recover()))
 
     wait_until(who, seconds, "its tasks to run elsewhere", is_decided)
 
-    for service in reduced():
+    for service in services_with_fewer_tasks():
         if any(task.node_id == node_id and not task.has_exited for task in service.stopped_replicas):
             say(
                 who,
@@ -118,7 +124,7 @@ def left_worse_off(
         "{} runs {} of {} tasks ({})".format(
             service.name, *task_counts(swarm, service), why_not_running(service)
         )
-        for service in worse_off()
+        for service in services_yet_to_recover()
     ]
 
 
@@ -133,7 +139,7 @@ def why_not_running(service: Service) -> str:
     return error or "they have not started yet"
 
 
-def has_no_place(swarm: Swarm, service: Service, comes_back: bool) -> bool:
+def cannot_run_elsewhere(swarm: Swarm, service: Service, comes_back: bool) -> bool:
     """Returns whether a service's missing tasks cannot be expected to run elsewhere after a drain: no other
     node is allowed to run them, or the swarm does not replace them. A lack of resources does not count.
 
@@ -141,7 +147,7 @@ def has_no_place(swarm: Swarm, service: Service, comes_back: bool) -> bool:
     """
     expected_reasons = f"{EXCLUDED}|{TAKEN}" if comes_back else EXCLUDED
 
-    def is_excused(error: str) -> bool:
+    def has_only_expected_reasons(error: str) -> bool:
         # The scheduler's error has the form "no suitable node (REASON; REASON)".
         _, separator, text = error.partition("no suitable node")
         reasons = filter(None, text.strip(" ()").split("; "))
@@ -152,7 +158,7 @@ def has_no_place(swarm: Swarm, service: Service, comes_back: bool) -> bool:
     # The scheduler gives one reason for each node, and checks resources before constraints.
     if not any(node.takes_tasks for node in swarm.fitting(service.spec.template.constraints)):
         return all(task.has_no_node for task in service.waiting_tasks)
-    return all(is_excused(task.error) for task in service.waiting_tasks)
+    return all(has_only_expected_reasons(task.error) for task in service.waiting_tasks)
 
 
 def runs_nothing(who: str, node_id: str) -> bool:

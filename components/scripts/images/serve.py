@@ -89,7 +89,8 @@ class EngineHandler(Handler):
         digest = match and (match[2] or store.digest_of(f"{match[1]}:{match[3]}"))
         was_sent = digest and (self.send_local_blob(digest) or self.relay(digest))
         if not was_sent:
-            self.send_status(self.path == "/v2/")
+            # The registry API's version check gets 200. Anything else gets 404.
+            self.send_status(is_found=self.path == "/v2/")
 
     def relay(self, digest: str) -> bool:
         """Forwards a blob from another manager, and returns whether any manager had it. The engine checks the

@@ -96,7 +96,8 @@ def require_room(size: int) -> None:
     if size + SPARE_BYTES > free:
         raise StoreError(
             f"the manager's disk has {free // 2**20} MiB free, and would need {(size + SPARE_BYTES) // 2**20}"
-            " to store and unpack the image. Make the image smaller, or free some space: see docs/images.md"
+            " MiB to store and unpack the image. Make the image smaller, or free some space: see"
+            " docs/images.md"
         )
 
 

@@ -87,7 +87,7 @@ def await_second_copy(who: str, images: Collection[Image]) -> str:
     uncopied = set(images) if managers else set()
     started = time.monotonic()
 
-    def is_decided() -> bool:
+    def poll_managers() -> bool:
         """Prompts the other managers to sync. Returns whether all images are copied, or no manager
         responds."""
         reachable = list(managers)
@@ -97,7 +97,7 @@ def await_second_copy(who: str, images: Collection[Image]) -> str:
             time.sleep(0.4)
         return not uncopied or (not reachable and time.monotonic() - started > UNREACHABLE_SECONDS)
 
-    wait_until(who, SECOND_COPY_SECONDS, "a second manager to copy the images", is_decided)
+    wait_until(who, SECOND_COPY_SECONDS, "a second manager to copy the images", poll_managers)
     if not uncopied:
         return ""
     return (

@@ -50,22 +50,24 @@ def name_for(job: str, kind: str) -> str:
     return f"{job[:48]}-{kind}-{hash_of(job)[:6]}"
 
 
-def state_of(definition: Service, kind: str) -> State:
+def stored_state_of(definition: Service, kind: str) -> State:
     name = name_for(definition.name, kind)
     return State(name, find_config(name), {STACK_LABEL: definition.spec.stack, JOB_LABEL: definition.name})
 
 
 def job_of(services: Mapping[str, Service], name: str) -> Job:
-    return Job(services[name], state_of(services[name], "history"), services.get(name_for(name, "run")))
+    return Job(
+        services[name], stored_state_of(services[name], "history"), services.get(name_for(name, "run"))
+    )
 
 
 def dismiss_run(job: Job, started: float) -> None:
     """Ends the alert for one failed run. Its history stays, so backups still distrust what it wrote."""
-    state_of(job.definition, "dismiss").write({"started": started})
+    stored_state_of(job.definition, "dismiss").write({"started": started})
 
 
 def is_dismissed(job: Job, started: float) -> bool:
-    return state_of(job.definition, "dismiss").value == {"started": started}
+    return stored_state_of(job.definition, "dismiss").value == {"started": started}
 
 
 def inspect_jobs(who: str) -> Mapping[str, Service]:
@@ -173,15 +175,15 @@ def run_due_jobs(who: str, now: float) -> None:
     for name in (name for name, service in services.items() if service.spec.defines_job):
         try:
             job = job_of(services, name)
-            before = settled(job, now)
+            previous_history = settled(job, now)
             # `started` is the start time of the run in progress. `settled` clears it if the run's service is
             # gone, which counts as a failure.
-            if job.history.started and not before.started:
+            if job.history.started and not previous_history.started:
                 record_outcome(who, name, job.definition.spec.data, False)
 
             # Advance the schedule to now. A new start time means that a run is due.
-            history = before.at(job.triggers, now)
-            if history.started == before.started:
+            history = previous_history.at(job.triggers, now)
+            if history.started == previous_history.started:
                 job.state.write(asdict(history))
                 # Somebody may remove the service of a run that is stuck, and with it the log.
                 if job.run and history.started and job.triggers.stuck_at(history.started) < now:

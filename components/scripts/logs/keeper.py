@@ -77,7 +77,7 @@ class Keeper:
         listed = ask(
             "GET", "/containers/json", all=1, filters=json.dumps({"label": [TASK_LABEL, STACK_LABEL]})
         )
-        origins = {entry["Id"]: origin for entry in listed if (origin := describe(entry))}
+        origins = {entry["Id"]: origin for entry in listed if (origin := origin_of_container(entry))}
         stopped = {entry["Id"] for entry in listed if entry["State"] == "exited"}
         self.running = {container: origins[container] for container in origins.keys() - stopped}
 
@@ -114,7 +114,7 @@ def is_docker_active() -> bool:
     return subprocess.call(["systemctl", "--quiet", "is-active", "docker.service"]) == 0
 
 
-def describe(container: Json) -> Optional[Origin]:
+def origin_of_container(container: Json) -> Optional[Origin]:
     """Returns a container's stack, service, task and creation time, or None if they do not fit a file
     name."""
     labels = container["Labels"]

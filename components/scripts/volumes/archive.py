@@ -16,9 +16,9 @@ from shared.service_labels import UNMOUNT_LABEL
 from shared.swarm import membership_lock
 from volumes import preflight
 from volumes.disks import Content, OnDisk, inspect_disk
-from volumes.find_nodes import LISTED, find_node, find_origin, refuse_tmpfs
+from volumes.find_nodes import LIST_ADVICE, find_node, find_origin, refuse_tmpfs
 from volumes.group import group_to_export, pinned_group
-from volumes.lock import locked, prepare, restart
+from volumes.lock import prepare_to_stop, restart, services_stopped
 
 
 def export(name: str, source: str, stop: bool) -> None:
@@ -28,7 +28,7 @@ def export(name: str, source: str, stop: bool) -> None:
     stop: whether to stop the services that use the data until the CLI reports that it is done.
     """
     if not stop:
-        node, on_disk = locate(take_inventory(COMMAND).swarm, name, source)
+        node, on_disk = find_copy_to_export(take_inventory(COMMAND).swarm, name, source)
         writers = {writer.service or writer.name for writer in on_disk.writers}
         reply({"from": node.hostname, "writers": sorted(writers)})
         return
@@ -36,24 +36,23 @@ def export(name: str, source: str, stop: bool) -> None:
     with membership_lock(COMMAND):
         inventory = take_inventory(COMMAND)
         swarm = inventory.swarm
-        node, on_disk = locate(swarm, name, source)
+        node, on_disk = find_copy_to_export(swarm, name, source)
         labelled_name = name if name in node.data_labels else template_of(swarm, node, name) or name
         group = group_to_export(swarm, node, labelled_name)
-        preflight.refuse(against_stop(node, name, on_disk))
-        preflight.refuse(
-            preflight.against_stopping(swarm, group), preflight.against_a_stopped_copy(group, {name: on_disk})
+        preflight.refuse_if_any(stop_flag_errors(node, name, on_disk))
+        preflight.refuse_if_any(
+            preflight.reasons_not_to_stop(swarm, group), preflight.stopped_copy_errors(group, {name: on_disk})
         )
 
-        # `due` lists the running services. They stay stopped during the `with` block.
-        if group.due:
-            with locked(inventory, group) as volume_lock:
+        if group.running_servers:
+            with services_stopped(inventory, group) as volume_lock:
                 reply({"from": node.hostname, "writers": [], "hold": volume_lock.announcement})
                 expect("done")
             return
     reply({"from": node.hostname, "writers": []})
 
 
-def against_stop(node: Node, name: str, on_disk: OnDisk) -> Iterator[str]:
+def stop_flag_errors(node: Node, name: str, on_disk: OnDisk) -> Iterator[str]:
     """Yields the reasons why `volumes export --stop` cannot stop the services that write to this data."""
     for service in (writer.service for writer in on_disk.writers if writer.service):
         if ANONYMOUS.fullmatch(name):
@@ -64,11 +63,11 @@ def against_stop(node: Node, name: str, on_disk: OnDisk) -> Iterator[str]:
         elif is_path(name) and node.is_persistent(name):
             yield (
                 f"{name} is on a block volume, so --stop cannot stop the services that use this path."
-                f" {preflight.scale_down(service)}, and scale the service up again after the export"
+                f" {preflight.scale_down_advice(service)}, and scale the service up again after the export"
             )
 
 
-def locate(swarm: Swarm, name: str, source: str) -> tuple[Node, OnDisk]:
+def find_copy_to_export(swarm: Swarm, name: str, source: str) -> tuple[Node, OnDisk]:
     """Returns the node from which to export the volume or path `name`, and the data's state on that node's
     disk. Raises a Refusal unless there is exactly one complete, readable copy.
 
@@ -78,12 +77,13 @@ def locate(swarm: Swarm, name: str, source: str) -> tuple[Node, OnDisk]:
     if is_template(name):
         raise Refusal(
             f"{name} is a template for volume names, not a volume. Export one of the volumes that were"
-            f" created from the template; {LISTED}"
+            f" created from the template; {LIST_ADVICE}"
         )
 
     if source:
         nodes = [find_node(swarm, source)]
     else:
+        # A volume that was named by a template has no node label of its own, so look for its template.
         nodes = [node for node in swarm.nodes if node.is_ready and template_of(swarm, node, name)]
         if swarm.nodes_with(name) or not nodes:
             nodes = [find_origin(swarm, name, source)]
@@ -92,20 +92,20 @@ def locate(swarm: Swarm, name: str, source: str) -> tuple[Node, OnDisk]:
     copies = [(node, on_disk) for node, on_disk in inspected if on_disk.content is not Content.MISSING]
     if not copies:
         places = " or ".join(node.title for node in nodes)
-        raise Refusal(f"{name} does not exist on {places}, so there is nothing to export; {LISTED}")
+        raise Refusal(f"{name} does not exist on {places}, so there is nothing to export; {LIST_ADVICE}")
     if len(copies) > 1:
         places = " and on ".join(node.title for node, _ in copies)
         raise Refusal(f"{name} exists on {places}; choose a node with --from")
 
     node, on_disk = copies[0]
     if node.data_labels.get(name) == INCOMING:
-        raise Refusal(f"the {name} on {node.title} is an incomplete copy; choose another node with --from")
+        raise Refusal(f"the copy of {name} on {node.title} is incomplete; choose another node with --from")
     if on_disk.content is Content.DEVICE and not on_disk.containers:
         raise Refusal(
             f"{name} on {node.title} has a driver or a device, and can be read only while a container mounts"
             " the volume. Start the volume's service, and try again"
         )
-    preflight.refuse(preflight.against_reading(node, {name: on_disk}))
+    preflight.refuse_if_any(preflight.single_file_errors(node, {name: on_disk}))
     return node, on_disk
 
 
@@ -130,7 +130,7 @@ def receive(name: str, to: str, is_upload: bool = False) -> None:
             inventory.label(node, key_of(name), value)
 
         # Choose the node, and refuse to overwrite files that are still needed.
-        target = find_node(swarm, to) if to else choose_node(swarm, inventory.swarm, name)
+        target = find_node(swarm, to) if to else choose_import_node(swarm, inventory.swarm, name)
         on_disk = inspect_disk(target, [name])[name]
         is_leftover = target.data_labels.get(name) in (INCOMING, MOVED) and on_disk.content is Content.FILES
         if on_disk.writers:
@@ -139,16 +139,16 @@ def receive(name: str, to: str, is_upload: bool = False) -> None:
                 f" {on_disk.writers[0].title} first"
             )
         if not on_disk.is_vacant and not is_leftover:
-            raise Refusal(preflight.occupied(target, name))
+            raise Refusal(preflight.existing_files_message(target, name))
         groups = [pinned_group(swarm, node, name) for node, value in replaced.items() if value is None]
-        preflight.refuse(*(preflight.against_stopping(swarm, group) for group in groups))
+        preflight.refuse_if_any(*(preflight.reasons_not_to_stop(swarm, group) for group in groups))
 
         reply({"to": target.hostname})
         expect("go")
 
         # Stop the services of the replaced copies, and mark the new copy as incomplete during the transfer.
         fresh_inventory = take_inventory(COMMAND)
-        completed = [service for group in groups for service in prepare(fresh_inventory, group)]
+        completed = [service for group in groups for service in prepare_to_stop(fresh_inventory, group)]
         fresh_inventory.set_data_labels(target, {name: INCOMING}).save()
         for group in (group for group in groups if group.node is not target):
             fresh_inventory.set_data_labels(group.node, {name: None}).save()
@@ -163,7 +163,7 @@ def receive(name: str, to: str, is_upload: bool = False) -> None:
                 target, IMPORTED_LABEL + name, "true" if is_upload and not swarm.users(name) else None
             )
         pin_services(inventory)
-        restart([service for group in groups for service in group.due])
+        restart([service for group in groups for service in group.running_servers])
         unmark_copies(COMMAND, target, [name])
         reply({})
 
@@ -183,7 +183,8 @@ def replaced_data_labels(swarm: Swarm, name: str) -> Mapping[Node, Optional[str]
             values[node] = None
         else:
             raise Refusal(
-                f"there is a {name} on {node.title} already, and nothing is overwritten. Import under"
+                f"the volume or path {name} already exists on {node.title}, and nothing is overwritten."
+                " Import under"
                 " another name, and set that as the volume's `name` in the compose file. Then give the"
                 f" volume's services the label `{UNMOUNT_LABEL}: {name}` in `deploy.labels`, for one"
                 " deployment"
@@ -191,25 +192,31 @@ def replaced_data_labels(swarm: Swarm, name: str) -> Mapping[Node, Optional[str]
     return values
 
 
-def choose_node(swarm: Swarm, after: Swarm, name: str) -> Node:
+def choose_import_node(swarm: Swarm, relabelled_swarm: Swarm, name: str) -> Node:
     """Chooses the node for an import, among the nodes that meet the waiting services' constraints. Prefers a
     node that already has a label for the data, and then a node that has the path on a block volume.
 
-    after: the swarm without the data labels that the import replaces.
+    relabelled_swarm: the swarm without the data labels that the import replaces.
     """
-    waiting = [
+    waiting_services = [
         service
-        for (other, _), services in missing_data(after).items()
-        if other == name
+        for (missing_name, _), services in missing_data(relabelled_swarm).items()
+        if missing_name == name
         for service in services
     ]
     labelled_node_ids = {node.id for node in swarm.nodes_with(name)}
     best = (
-        node_for_missing(after, waiting, [node for node in after.nodes if node.id in labelled_node_ids])
-        or node_for_missing(
-            after, waiting, [node for node in after.nodes if is_path(name) and node.is_persistent(name)]
+        node_for_missing(
+            relabelled_swarm,
+            waiting_services,
+            [node for node in relabelled_swarm.nodes if node.id in labelled_node_ids],
         )
-        or node_for_missing(after, waiting, after.nodes)
+        or node_for_missing(
+            relabelled_swarm,
+            waiting_services,
+            [node for node in relabelled_swarm.nodes if is_path(name) and node.is_persistent(name)],
+        )
+        or node_for_missing(relabelled_swarm, waiting_services, relabelled_swarm.nodes)
     )
     target = swarm.node(best.id) if best else None
     if not target:

@@ -51,15 +51,15 @@ def back_up(may_wait: bool) -> None:
     load_settings()
     if may_wait and Journal.load().step:
         reply({"progress": "waiting for the backup that is running"})
-        follow_unit()
+        run_backup_unit()
         reply({"wasBusy": True})
         return
 
-    has_succeeded = follow_unit()
+    has_succeeded = run_backup_unit()
     reply({"hasSucceeded": has_succeeded, "lines": Journal.load().lines})
 
 
-def follow_unit() -> bool:
+def run_backup_unit() -> bool:
     """Starts the backup's systemd unit, and sends its progress to the CLI until the unit ends. Returns
     whether the unit has succeeded."""
     process = subprocess.Popen(["systemctl", "start", UNIT], stderr=subprocess.DEVNULL)

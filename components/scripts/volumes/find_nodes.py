@@ -5,7 +5,7 @@ from model.abandoned import not_abandoned
 from model.labels import HERE, MEMORY
 from model.swarm import Node, Swarm
 
-LISTED = "`digitalocean-swarm volumes` lists the names"
+LIST_ADVICE = "`digitalocean-swarm volumes` lists the names"
 
 
 def find_node(swarm: Swarm, hostname: str) -> Node:
@@ -24,11 +24,13 @@ def find_origin(swarm: Swarm, name: str, source: str) -> Node:
     """
     nodes = swarm.nodes_with(name)
     if not nodes:
-        raise Refusal(f"no node is known to have {name}; {LISTED}")
+        raise Refusal(f"no node is known to have {name}; {LIST_ADVICE}")
     if source:
         nodes = [node for node in nodes if node.hostname == source]
         if not nodes:
-            raise Refusal(f"{source} has no {name}; `digitalocean-swarm volumes` shows which node has it")
+            raise Refusal(
+                f"{source} has no copy of {name}; `digitalocean-swarm volumes` shows where the data is"
+            )
 
     # Prefer a copy that services write to, then the original copy (labelled HERE), then any copy that has not
     # been superseded (abandoned).
@@ -47,4 +49,4 @@ def refuse_tmpfs(swarm: Swarm, name: str) -> None:
     is_labelled = any(node.copy_id(name) == MEMORY for node in swarm.nodes_with(name))
     is_mounted = any(name in service.spec.in_memory for service in swarm.users(name))
     if (is_labelled or is_mounted) and not swarm.has_data(name):
-        raise Refusal(f"{name} is a tmpfs volume, which has no files on a disk; {LISTED} of the data")
+        raise Refusal(f"{name} is a tmpfs volume, which has no files on a disk; {LIST_ADVICE} of the data")

@@ -23,7 +23,7 @@ class Group:
         return [name for name, copy_id in self.copy_ids.items() if copy_id != MEMORY]
 
     @property
-    def due(self) -> list[Service]:
+    def running_servers(self) -> list[Service]:
         """The group's running services, except those that run once and exit. They are stopped while their
         data is copied, and must be started again afterwards."""
         return [
@@ -89,7 +89,7 @@ def users_of(swarm: Swarm, node: Node, name: str) -> list[Service]:
     """Returns the services that read or write the volume or path `name` on a node. Leaves out global
     services, and services whose data is labelled as disposable."""
 
-    def uses(service: Service) -> bool:
+    def uses_data_on_node(service: Service) -> bool:
         """Returns whether a service uses the volume or path `name` on `node`. If the service has a placement
         constraint for that data (a pin), the node's label must match it. Otherwise the service must mount the
         data, and run or have run on the node."""
@@ -101,7 +101,7 @@ def users_of(swarm: Swarm, node: Node, name: str) -> list[Service]:
         is_assigned = any(task.node_id == node.id for task in service.live_tasks)
         return is_assigned or node in swarm.nodes_used(service, next(iter(spec.pins), name))
 
-    return sorted(filter(uses, swarm.users(name)), key=lambda service: service.name)
+    return sorted(filter(uses_data_on_node, swarm.users(name)), key=lambda service: service.name)
 
 
 def would_run_again(group: Group, service: Service) -> bool:

@@ -25,17 +25,17 @@ def inspect_data() -> None:
 def describe_data(swarm: Swarm, backups: Sequence[BackupState]) -> Json:
     """Returns the report for the command `volumes`: each copy of a volume or path with the state of its
     backup, the data that is missing or not backed up, and the services."""
-    states = {
+    backup_fields = {
         (backup.target.hostname, backup.target.name): {
             "backup": {"state": backup.state, "last": backup.last, "warning": backup.warning}
         }
         for backup in backups
     }
-    spare = spare_copies(swarm, read_origins(COMMAND)) if backups else {}
+    copies_left_by_restores = spare_copies(swarm, read_origins(COMMAND)) if backups else {}
     copies = [
         describe_copy(swarm, node, name)
-        | states.get((node.hostname, name), {})
-        | ({"spare": spare[name]} if name in spare else {})
+        | backup_fields.get((node.hostname, name), {})
+        | ({"spare": copies_left_by_restores[name]} if name in copies_left_by_restores else {})
         for node in swarm.nodes
         for name in node.data_labels
         if node.copy_id(name) != MEMORY and not records.is_disposable(swarm, name)
@@ -58,15 +58,15 @@ def describe_data(swarm: Swarm, backups: Sequence[BackupState]) -> Json:
 
 def describe_copy(swarm: Swarm, node: Node, name: str) -> Json:
     """Returns the report's entry for one node's copy of a volume or path."""
-    users = records.writers_on(swarm, node, name)
-    states = {INCOMING: "incomplete", MOVED: "old", ABANDONED: "old"}
+    writers = records.writers_on(swarm, node, name)
+    state_by_label = {INCOMING: "incomplete", MOVED: "old", ABANDONED: "old"}
     return {
         "name": name,
         "hostname": node.hostname,
         "nodeId": node.id,
-        "services": users,
-        "state": "held" if node.is_copying(name) else states.get(node.data_labels[name], "current"),
-        "isPinned": all(swarm.services[user].spec.is_pinned for user in users),
+        "services": writers,
+        "state": "held" if node.is_copying(name) else state_by_label.get(node.data_labels[name], "current"),
+        "isPinned": all(swarm.services[user].spec.is_pinned for user in writers),
         "outlivesNode": node.is_persistent(name),
         "holdsNode": name in records.protected_data(swarm, node),
         "mayBeDeleted": name in swarm.may_be_deleted,

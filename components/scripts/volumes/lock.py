@@ -8,7 +8,7 @@ from cli.dialog import COMMAND
 from client.inspect import inspect_swarm
 from client.update import update_service
 from data.inventory import Inventory
-from data.pins import pinned
+from data.pins import spec_pinned_to_data
 from model.labels import LOCKED
 from model.service import Lifecycle, Service
 from model.spec import Mode, Scale, ServiceSpec
@@ -26,17 +26,17 @@ class VolumeLock:
     # and the one-offs that were scaled to 0.
     announcement: Json
     # Whether the data stays on its original node, in which case the node's labels are restored afterwards.
-    stays: bool = True
+    data_stays_on_node: bool = True
 
 
 @contextmanager
-def locked(inventory: Inventory, group: Group) -> Iterator[VolumeLock]:
+def services_stopped(inventory: Inventory, group: Group) -> Iterator[VolumeLock]:
     """Stops a group's services by changing the node's data labels so that they no longer match the services'
     constraints. When the `with` block exits, even with an error, restores the labels and restarts the
     services, unless the data has moved to another node."""
-    completed = prepare(inventory, group)
-    grace = max((service.spec.template.stop_seconds for service in group.due), default=0)
-    stopped = [service.name for service in group.due]
+    completed = prepare_to_stop(inventory, group)
+    grace = max((service.spec.template.stop_seconds for service in group.running_servers), default=0)
+    stopped = [service.name for service in group.running_servers]
     volume_lock = VolumeLock(
         {"stopped": stopped, "seconds": int(grace) + STOP_SECONDS, "completed": completed}
     )
@@ -47,23 +47,23 @@ def locked(inventory: Inventory, group: Group) -> Iterator[VolumeLock]:
         ).save()
         yield volume_lock
     finally:
-        if volume_lock.stays:
+        if volume_lock.data_stays_on_node:
             inventory.set_data_labels(group.node, group.copy_ids).save()
-            restart(group.due)
+            restart(group.running_servers)
 
 
-def prepare(inventory: Inventory, group: Group) -> list[str]:
+def prepare_to_stop(inventory: Inventory, group: Group) -> list[str]:
     """Constrains a group's services to the node labels of their data, so that changing those labels will stop
     them. Scales to 0 the services that have run to completion and would otherwise run again, and returns
     their names."""
     completed = [service.name for service in group.services if would_run_again(group, service)]
     inventory.save()
     for service in group.services:
-        pin(inventory, group, service, service.name in completed)
+        pin_service(inventory, group, service, service.name in completed)
     return completed
 
 
-def pin(inventory: Inventory, group: Group, service: Service, is_completed: bool) -> None:
+def pin_service(inventory: Inventory, group: Group, service: Service, is_completed: bool) -> None:
     """Adds placement constraints that keep a service on the node with the group's data. That restarts no
     task, because the node already meets the constraints.
 
@@ -73,15 +73,17 @@ def pin(inventory: Inventory, group: Group, service: Service, is_completed: bool
     def changed(spec: ServiceSpec) -> ServiceSpec:
         """Returns the spec, scaled to 0 if the service has completed, and constrained to the node with its
         data."""
-        spec = without_tasks(spec) if is_completed else spec
+        spec = scaled_to_zero(spec) if is_completed else spec
         return (
-            pinned(inventory.swarm, spec, inventory.current(group.node)) if group.lacks_pin(service) else spec
+            spec_pinned_to_data(inventory.swarm, spec, inventory.current(group.node))
+            if group.lacks_pin(service)
+            else spec
         )
 
     inventory.update(service, changed)
 
 
-def without_tasks(spec: ServiceSpec) -> ServiceSpec:
+def scaled_to_zero(spec: ServiceSpec) -> ServiceSpec:
     """Returns the spec of a swarm job or a run-once service that has completed, scaled to 0 so that it does
     not run again."""
     if spec.mode is Mode.REPLICATED_JOB:
@@ -93,12 +95,12 @@ def without_tasks(spec: ServiceSpec) -> ServiceSpec:
 def restart(services: Sequence[Service]) -> None:
     """Forces an update of the services that the swarm does not restart automatically, such as those with
     `restart: "no"`."""
-    for service in poll(services):
+    for service in reload_services(services):
         if not service.spec.template.always_restarts and len(service.live_tasks) < service.spec.replicas:
             update_service(COMMAND, service.id, ServiceSpec.forced)
 
 
-def poll(services: Sequence[Service]) -> list[Service]:
+def reload_services(services: Sequence[Service]) -> list[Service]:
     """Returns these services as they are now."""
     current = inspect_swarm(COMMAND).services
     return [current[service.name] for service in services if service.name in current]

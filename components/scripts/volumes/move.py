@@ -23,7 +23,7 @@ from volumes import preflight
 from volumes.disks import Content, inspect_disk
 from volumes.find_nodes import find_node, find_origin, refuse_tmpfs
 from volumes.group import Group, group_to_move
-from volumes.lock import locked, poll, restart
+from volumes.lock import reload_services, restart, services_stopped
 
 # How long the services have to become healthy on the new node, which may have to pull their images.
 START_SECONDS = 600
@@ -52,42 +52,46 @@ def move(name: str, to: str, source: str) -> None:
         if not swarm.nodes_with(name) and any(template_of(swarm, node, name) for node in swarm.nodes):
             raise Refusal(preflight.template_refusal(name))
         # A volume that no node label or service constraint mentions may have been created by hand.
-        is_lost = any(name in user.spec.pins for user in swarm.users(name))
-        if not swarm.nodes_with(name) and not is_path(name) and not is_lost:
+        is_required_by_a_service = any(name in user.spec.pins for user in swarm.users(name))
+        if not swarm.nodes_with(name) and not is_path(name) and not is_required_by_a_service:
             label_if_made_by_hand(inventory, swarm, name, source)
             swarm = inventory.swarm
 
         target = find_node(swarm, to)
-        origin = target if not source and is_chosen(swarm, target, name) else find_origin(swarm, name, source)
-        adopt(inventory, swarm, origin, name)
+        origin = (
+            target
+            if not source and needs_no_transfer(swarm, target, name)
+            else find_origin(swarm, name, source)
+        )
+        point_services_at_copy(inventory, swarm, origin, name)
         # If the data is already on the target, only tell the CLI which nodes have outdated copies.
         if origin is target:
             unmark_copies(COMMAND, target, [name])
             stale = [node for node in swarm.nodes if node.data_labels.get(name) in (MOVED, INCOMING)]
-            old = [node.hostname for node in stale if name not in at_stake(inventory.swarm, node)]
-            reply({"isThere": True, "old": old})
+            deletable_on = [node.hostname for node in stale if name not in at_stake(inventory.swarm, node)]
+            reply({"isThere": True, "old": deletable_on})
             return
 
         swarm = inventory.swarm
         origin, target = find_node(swarm, origin.hostname), find_node(swarm, to)
         # Find everything that must move together, and check that the move can succeed.
         group = group_to_move(swarm, origin, name)
-        copied = check(swarm, group, target)
+        names_to_copy = check_move(swarm, group, target)
         if origin.is_retiring:
             # The node is about to be drained. If that cannot succeed, its data should not move either.
-            preflight.refuse(prepare_drain(COMMAND, [origin.id], DRAIN_SECONDS))
+            preflight.refuse_if_any(prepare_drain(COMMAND, [origin.id], DRAIN_SECONDS))
 
-        uncreated = [other for other in group.data if other not in copied]
-        reply({"from": origin.hostname, "names": copied, "uncreated": uncreated})
+        uncreated = [other for other in group.data if other not in names_to_copy]
+        reply({"from": origin.hostname, "names": names_to_copy, "uncreated": uncreated})
         expect("go")
 
         # Stop the services while the CLI copies the files, and then start them on the target.
-        inventory.set_data_labels(target, dict.fromkeys(copied, INCOMING)).save()
-        with locked(inventory, group) as volume_lock:
+        inventory.set_data_labels(target, dict.fromkeys(names_to_copy, INCOMING)).save()
+        with services_stopped(inventory, group) as volume_lock:
             reply(volume_lock.announcement)
             expect("done")
-            volume_lock.stays = False
-            reply(switch(inventory, group, target, copied))
+            volume_lock.data_stays_on_node = False
+            reply(switch_services_to_target(inventory, group, target, names_to_copy))
 
 
 def label_if_made_by_hand(inventory: Inventory, swarm: Swarm, name: str, source: str) -> None:
@@ -107,21 +111,21 @@ def label_if_made_by_hand(inventory: Inventory, swarm: Swarm, name: str, source:
         inventory.label_copy(node, name)
 
 
-def is_chosen(swarm: Swarm, node: Node, name: str) -> bool:
+def needs_no_transfer(swarm: Swarm, node: Node, name: str) -> bool:
     """Returns whether `node` already has a usable copy of the volume or path `name`, while no other node's
     copy is in use. A move to that node then needs to transfer no files."""
     others = [other for other in swarm.nodes_with(name) if other is not node]
-    if not node.copy_id(name) or any(is_in_use(swarm, other, name) for other in others):
+    if not node.copy_id(name) or any(is_copy_in_use(swarm, other, name) for other in others):
         return False
     return not others or inspect_disk(node, [name])[name].content is not Content.MISSING
 
 
-def is_in_use(swarm: Swarm, node: Node, name: str) -> bool:
+def is_copy_in_use(swarm: Swarm, node: Node, name: str) -> bool:
     pins = (user.spec.pins.get(name) for user in swarm.users(name))
     return node in swarm.nodes_written(name) or node.copy_id(name) in pins
 
 
-def adopt(inventory: Inventory, swarm: Swarm, node: Node, name: str) -> None:
+def point_services_at_copy(inventory: Inventory, swarm: Swarm, node: Node, name: str) -> None:
     """Makes new services, and services that are waiting for the volume or path `name`, use the copy on this
     node. Also removes the prefix `held:` from the node's label values. A move adds that prefix to stop the
     services, and leaves it behind if the manager fails during the move."""
@@ -129,7 +133,7 @@ def adopt(inventory: Inventory, swarm: Swarm, node: Node, name: str) -> None:
     # a constraint, and new services require HERE.
     copy_ids = dict(group_to_move(swarm, node, name).copy_ids)
     missing_copy_ids = [copy_id for other, copy_id in missing_data(inventory.swarm) if other == name]
-    if not is_in_use(swarm, node, name):
+    if not is_copy_in_use(swarm, node, name):
         if len(missing_copy_ids) == 1:
             copy_ids[name] = missing_copy_ids[0]
         elif not swarm.writers(name) and not swarm.node_with_copy(name, HERE):
@@ -137,53 +141,57 @@ def adopt(inventory: Inventory, swarm: Swarm, node: Node, name: str) -> None:
     inventory.set_data_labels(node, copy_ids).save()
 
 
-def check(swarm: Swarm, group: Group, target: Node) -> list[str]:
+def check_move(swarm: Swarm, group: Group, target: Node) -> list[str]:
     """Runs the preflight checks of a move, and raises a Refusal if any fails. Returns the volumes and paths
     to copy, without those that are recorded in labels but do not exist on disk yet."""
-    preflight.refuse(
-        preflight.against_moving(group),
-        preflight.against_stopping(swarm, group),
-        preflight.against_target(swarm, group, target),
+    preflight.refuse_if_any(
+        preflight.reasons_not_to_move(group),
+        preflight.reasons_not_to_stop(swarm, group),
+        preflight.target_node_errors(swarm, group, target),
     )
 
     source = inspect_disk(group.node, group.data, measure=True)
-    preflight.refuse(
-        preflight.against_reading(group.node, source),
-        preflight.against_a_stopped_copy(group, source),
-        preflight.against_overwriting(target, source, inspect_disk(target, group.data, measure=True)),
+    preflight.refuse_if_any(
+        preflight.single_file_errors(group.node, source),
+        preflight.stopped_copy_errors(group, source),
+        preflight.destination_errors(target, source, inspect_disk(target, group.data, measure=True)),
     )
     return [name for name in group.data if source[name].content is not Content.MISSING]
 
 
-def switch(inventory: Inventory, group: Group, target: Node, copied: Collection[str]) -> Json:
+def switch_services_to_target(
+    inventory: Inventory, group: Group, target: Node, copied: Collection[str]
+) -> Json:
     """Starts a group's services on `target`, by moving the node labels that their constraints require.
-    Returns the outcome for the CLI.
+    Moves the labels back if the services fail there. Returns the outcome for the CLI.
 
     copied: the volumes and paths whose files were copied to the target.
     """
-    movable = [service for service in group.due if preflight.may_run_on(target, group, service)]
-    earlier_task_ids = {task.id for service in poll(movable) for task in service.tasks if task.node_id}
+    movable = [service for service in group.running_servers if preflight.may_run_on(target, group, service)]
+    earlier_task_ids = {
+        task.id for service in reload_services(movable) for task in service.tasks if task.node_id
+    }
 
     move_data_labels(inventory, group, target, group.node, copied)
     restart(movable)
     unmark_copies(COMMAND, target, group.copy_ids)
 
-    awaited = [service for service in movable if not was_failing(inventory.swarm, service)]
-    start = await_start(target, awaited, earlier_task_ids)
+    expected_to_start = [service for service in movable if not was_failing(inventory.swarm, service)]
+    outcome = await_start(target, expected_to_start, earlier_task_ids)
     # After a failure, move back only if no writer became healthy. A healthy writer may already have changed
     # the new copy.
-    writers = [service for service in awaited if service.spec.data & group.copy_ids.keys()]
-    rolls_back = bool(start.failures) and not any(
-        service.name in start.healthy for service in writers or awaited
+    writers = [service for service in expected_to_start if service.spec.data & group.copy_ids.keys()]
+    rolls_back = bool(outcome.failures) and not any(
+        service.name in outcome.healthy for service in writers or expected_to_start
     )
 
     if rolls_back:
         move_data_labels(inventory, group, group.node, target, copied)
-        restart(group.due)
+        restart(group.running_servers)
         unmark_copies(COMMAND, group.node, group.copy_ids)
     return {
-        "excluded": [service.name for service in group.due if service not in movable],
-        "failures": start.failures,
+        "excluded": [service.name for service in group.running_servers if service not in movable],
+        "failures": outcome.failures,
         "wentBack": rolls_back,
     }
 
@@ -198,19 +206,19 @@ def was_failing(swarm: Swarm, service: Service) -> bool:
 
 
 def move_data_labels(
-    inventory: Inventory, group: Group, to: Node, other: Node, copied: Collection[str]
+    inventory: Inventory, group: Group, target: Node, origin: Node, copied: Collection[str]
 ) -> None:
-    """Moves the data labels from the node `other` to the node `to`. The order ensures that the two nodes
+    """Moves the data labels from the node `origin` to the node `target`. The order ensures that the two nodes
     never both match a service's constraint, and that one of them always records the data.
 
-    copied: the volumes and paths that have files. They stay labelled on `other`, as outdated copies.
+    copied: the volumes and paths that have files. They stay labelled on `origin`, as outdated copies.
     """
     inventory.set_data_labels(
-        other, {name: f"{LOCKED}{copy_id}" for name, copy_id in group.copy_ids.items()}
+        origin, {name: f"{LOCKED}{copy_id}" for name, copy_id in group.copy_ids.items()}
     ).save()
-    inventory.set_data_labels(to, group.copy_ids).save()
+    inventory.set_data_labels(target, group.copy_ids).save()
     inventory.set_data_labels(
-        other, {name: MOVED if name in copied else None for name in group.copy_ids}
+        origin, {name: MOVED if name in copied else None for name in group.copy_ids}
     ).save()
 
 
@@ -222,11 +230,11 @@ class Start:
     failures: list[str] = field(default_factory=list)
 
 
-def await_start(node: Node, services: Sequence[Service], earlier: Collection[str]) -> Start:
+def await_start(node: Node, services: Sequence[Service], earlier_task_ids: Collection[str]) -> Start:
     """Waits until each service has failed, has timed out, or has run all its replicas on `node` for
     STEADY_SECONDS. Returns the services that had a healthy task, and the failures.
 
-    earlier: the IDs of the tasks from before the move, which are ignored.
+    earlier_task_ids: the IDs of the tasks from before the move, which are ignored.
     """
     outcome = Start()
     began = time.monotonic()
@@ -234,10 +242,12 @@ def await_start(node: Node, services: Sequence[Service], earlier: Collection[str
     running_since: dict[str, float] = {}
     while pending:
         now = time.monotonic()
-        polled = poll(pending)
+        polled = reload_services(pending)
         pending = []
         for service in polled:
-            tasks = [task for task in service.tasks if task.node_id == node.id and task.id not in earlier]
+            tasks = [
+                task for task in service.tasks if task.node_id == node.id and task.id not in earlier_task_ids
+            ]
             running = [task for task in tasks if task.is_running]
             steady = [
                 task for task in running if now - running_since.setdefault(task.id, now) >= STEADY_SECONDS
@@ -247,7 +257,7 @@ def await_start(node: Node, services: Sequence[Service], earlier: Collection[str
                 outcome.healthy.add(service.name)
             if len(steady) >= service.spec.replicas:
                 continue
-            if has_given_up(service, tasks) or now - began >= START_SECONDS:
+            if should_stop_waiting(service, tasks) or now - began >= START_SECONDS:
                 outcome.failures.append(f"{service.name}: {failure_reason(service, tasks)}")
             else:
                 pending.append(service)
@@ -255,7 +265,7 @@ def await_start(node: Node, services: Sequence[Service], earlier: Collection[str
     return outcome
 
 
-def has_given_up(service: Service, tasks: Sequence[Task]) -> bool:
+def should_stop_waiting(service: Service, tasks: Sequence[Task]) -> bool:
     """Returns whether to stop waiting for a service: it has completed, or a replica has exited too often."""
     template = service.spec.template
     attempts = (template.body.get("RestartPolicy") or {}).get("MaxAttempts") or MOST_FAILURES

@@ -20,19 +20,19 @@ MIB = 2**20
 SPARE_BYTES = 16 * MIB
 
 
-def refuse(*checks: Iterable[str]) -> None:
+def refuse_if_any(*checks: Iterable[str]) -> None:
     """Raises a Refusal with all reasons, if there are any."""
     reasons = list(dict.fromkeys(reason for reasons in checks for reason in reasons))
     if reasons:
         raise Refusal("nothing was stopped or copied:" + "".join(f"\n  - {reason}" for reason in reasons))
 
 
-def against_stopping(swarm: Swarm, group: Group) -> Iterator[str]:
+def reasons_not_to_stop(swarm: Swarm, group: Group) -> Iterator[str]:
     """Yields the reasons why a group's services cannot be stopped safely while their data is copied: the node
     is paused, a run-once service (a one-off) would be killed, a finished service would run again, or a
     service cannot be constrained to the node."""
     node = group.node
-    if group.due and node.availability is Availability.PAUSE:
+    if group.running_servers and node.availability is Availability.PAUSE:
         yield f"{node.title} is paused, so the swarm would not stop its tasks: make the node active first"
     for service in group.services:
         name, tasks = service.name, service.live_tasks
@@ -44,9 +44,9 @@ def against_stopping(swarm: Swarm, group: Group) -> Iterator[str]:
                 f" `docker service ps {name}` on a manager shows that it has completed"
             )
         elif would_run_again(group, service) and not (is_one_off and may_be_scaled_down(service)):
-            yield f"{name} has exited, and the swarm would run it again. {scale_down(name)}"
+            yield f"{name} has exited, and the swarm would run it again. {scale_down_advice(name)}"
         elif tasks and group.lacks_pin(service):
-            yield from against_pinning(swarm, group, service)
+            yield from reasons_not_to_pin(swarm, group, service)
 
 
 def may_be_scaled_down(service: Service) -> bool:
@@ -58,7 +58,7 @@ def may_be_scaled_down(service: Service) -> bool:
     return service.spec.mode.is_job or service.has_completed
 
 
-def against_pinning(swarm: Swarm, group: Group, service: Service) -> Iterator[str]:
+def reasons_not_to_pin(swarm: Swarm, group: Group, service: Service) -> Iterator[str]:
     """Yields an error message if a service may run on several nodes, and so cannot be constrained (pinned) to
     the node that has the group's data."""
     spec = service.spec
@@ -74,15 +74,15 @@ def against_pinning(swarm: Swarm, group: Group, service: Service) -> Iterator[st
         )
         yield (
             f"{spec.name} mounts {name}, and is not pinned to that data's node: {why}."
-            f" {scale_down(spec.name)}"
+            f" {scale_down_advice(spec.name)}"
         )
 
 
-def scale_down(service: str) -> str:
+def scale_down_advice(service: str) -> str:
     return f"Run `docker service scale {service}=0` on a manager first"
 
 
-def against_reading(node: Node, disk: Mapping[str, OnDisk]) -> Iterator[str]:
+def single_file_errors(node: Node, disk: Mapping[str, OnDisk]) -> Iterator[str]:
     """Yields a reason for each path that cannot be copied because it is a single file."""
     for name, on_disk in disk.items():
         if on_disk.content is Content.SINGLE_FILE:
@@ -91,7 +91,7 @@ def against_reading(node: Node, disk: Mapping[str, OnDisk]) -> Iterator[str]:
             )
 
 
-def against_a_stopped_copy(group: Group, disk: Mapping[str, OnDisk]) -> Iterator[str]:
+def stopped_copy_errors(group: Group, disk: Mapping[str, OnDisk]) -> Iterator[str]:
     """Yields the reasons why data cannot be copied with its services stopped. disk: the state of the data on
     the group's node."""
     stopped, node = {service.name for service in group.services}, group.node.title
@@ -110,19 +110,19 @@ def against_a_stopped_copy(group: Group, disk: Mapping[str, OnDisk]) -> Iterator
                 )
 
 
-def against_moving(group: Group) -> Iterator[str]:
+def reasons_not_to_move(group: Group) -> Iterator[str]:
     """Yields the reasons why a group's data cannot leave its node."""
     # The user asked for the first volume or path. The others would have to move with it.
-    first = next(iter(group.copy_ids))
+    requested = next(iter(group.copy_ids))
     for name in group.data:
-        title = name if name == first else f"{first} is used with {name}, which"
+        subject = name if name == requested else f"{requested} is used with {name}, which"
         if is_template(name):
-            yield template_refusal(title)
+            yield template_refusal(subject)
         elif is_path(name) and group.node.is_persistent(name):
             yield (
-                f"{title} is on a block volume and stays with its node. Copy the files with `volumes export`"
-                " and `volumes import`. Then, in the compose file, point the service's mount and placement"
-                " constraints at the new path and node"
+                f"{subject} is on a block volume and stays with its node. Copy the files with"
+                " `volumes export` and `volumes import`. Then, in the compose file, point the service's"
+                " mount and placement constraints at the new path and node"
             )
 
 
@@ -134,9 +134,9 @@ def template_refusal(title: str) -> str:
     )
 
 
-def against_target(swarm: Swarm, group: Group, target: Node) -> Iterator[str]:
+def target_node_errors(swarm: Swarm, group: Group, target: Node) -> Iterator[str]:
     """Yields the reasons why the target node cannot run a group's services."""
-    if group.due and not target.takes_tasks:
+    if group.running_servers and not target.takes_tasks:
         yield (
             f"{target.title} accepts no tasks, as its availability is {target.availability.value}. Make that"
             " node active, or choose another node"
@@ -146,9 +146,12 @@ def against_target(swarm: Swarm, group: Group, target: Node) -> Iterator[str]:
         copy_id = target.copy_id(name)
         users = [user.name for user in swarm.users(name) if copy_id and user.spec.pins.get(name) == copy_id]
         if users:
-            yield f"{target.title} has a separate {name}, which {users[0]} uses. Choose another node"
+            yield (
+                f"{target.title} has a separate copy of {name}, which the service {users[0]} uses."
+                " Choose another node"
+            )
 
-    specs = [service.spec for service in group.due if may_run_on(target, group, service)]
+    specs = [service.spec for service in group.running_servers if may_run_on(target, group, service)]
     other_services = (service for service in swarm.services.values() if service not in group.services)
     if reason := Capacity(other_services).shortage(specs, target):
         yield (
@@ -167,39 +170,39 @@ def may_run_on(node: Node, group: Group, service: Service) -> bool:
     return has_other_data and node.meets(service.spec.unpinned_constraints)
 
 
-def against_overwriting(
-    target: Node, source: Mapping[str, OnDisk], disk: Mapping[str, OnDisk]
+def destination_errors(
+    target: Node, on_source: Mapping[str, OnDisk], on_target: Mapping[str, OnDisk]
 ) -> Iterator[str]:
     """Yields the reasons why the target node cannot receive the data: a container writes to the destination,
     the destination has files, or the disk lacks space.
 
-    source: the state of each volume or path on the source node.
-    disk: the state of each volume or path on the target node.
+    on_source: the state of each volume or path on the source node.
+    on_target: the state of each volume or path on the target node.
     """
-    needed: Counter[str] = Counter()
-    for name, on_disk in disk.items():
+    needed_bytes: Counter[str] = Counter()
+    for name, on_disk in on_target.items():
         # An old or incomplete copy on the target may be overwritten, but only if the data exists on the
         # source node.
         is_leftover = target.data_labels.get(name) in (INCOMING, MOVED) and on_disk.content is Content.FILES
         if on_disk.writers:
             yield (
-                f"{on_disk.writers[0].title} writes to another {name} on {target.title}. Stop"
+                f"{on_disk.writers[0].title} writes to another copy of {name} on {target.title}. Stop"
                 f" {on_disk.writers[0].title} first"
             )
-        elif not on_disk.is_vacant and not (is_leftover and source[name].content is not Content.MISSING):
-            yield occupied(target, name)
-        needed[on_disk.file_system] += (source[name].size or 0) - (on_disk.size or 0)
+        elif not on_disk.is_vacant and not (is_leftover and on_source[name].content is not Content.MISSING):
+            yield existing_files_message(target, name)
+        needed_bytes[on_disk.file_system] += (on_source[name].size or 0) - (on_disk.size or 0)
 
-    for on_disk in disk.values():
-        if 0 < needed[on_disk.file_system] > on_disk.free - SPARE_BYTES:
+    for on_disk in on_target.values():
+        if 0 < needed_bytes[on_disk.file_system] > on_disk.free - SPARE_BYTES:
             yield (
-                f"the copy needs {(needed[on_disk.file_system] + SPARE_BYTES) // MIB} MiB, and"
+                f"the copy needs {(needed_bytes[on_disk.file_system] + SPARE_BYTES) // MIB} MiB, and"
                 f" {target.title} has {on_disk.free // MIB} MiB free at {on_disk.file_system}. Free some"
                 " space on that disk, or choose another node"
             )
 
 
-def occupied(node: Node, name: str) -> str:
+def existing_files_message(node: Node, name: str) -> str:
     """Returns the message that refuses to overwrite a volume or path that contains files."""
     quoted_name = shlex.quote(name)
     return (

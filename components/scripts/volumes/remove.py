@@ -5,7 +5,7 @@ from cli.dialog import COMMAND, Refusal, expect, reply
 from data.inventory import take_inventory
 from model.swarm import titles
 from shared.swarm import membership_lock
-from volumes.find_nodes import LISTED, find_node
+from volumes.find_nodes import LIST_ADVICE, find_node
 
 
 def remove(name: str, source: str) -> None:
@@ -19,7 +19,7 @@ def remove(name: str, source: str) -> None:
         swarm = inventory.swarm
         nodes = [node for node in swarm.nodes if name in node.data_labels and source in ("", node.hostname)]
         if not nodes:
-            raise Refusal(f"{name} is not known on {source or 'any node'}; {LISTED}")
+            raise Refusal(f"{name} is not known on {source or 'any node'}; {LIST_ADVICE}")
         if len(nodes) > 1:
             raise Refusal(f"{name} exists on {titles(nodes)}; choose a node with --from")
 

@@ -24,7 +24,7 @@ from volumes import preflight
 from volumes.disks import Content, inspect_disk
 from volumes.find_nodes import find_node
 from volumes.group import Group, users_of
-from volumes.lock import locked, restart
+from volumes.lock import restart, services_stopped
 
 # The names of the volumes and paths to replace, by hostname.
 Places = Mapping[str, Sequence[str]]
@@ -58,7 +58,7 @@ def users_on(swarm: Swarm, node: Node, names: Sequence[str]) -> Users:
         name: copy_id for name in node.data_labels if is_affected(name) and (copy_id := node.copy_id(name))
     }
     # These services can be stopped by changing the node's labels for the data.
-    pinned = {
+    stopped_by_labels = {
         user.name: user
         for name in copy_ids
         for user in users_of(swarm, node, name)
@@ -73,15 +73,17 @@ def users_on(swarm: Swarm, node: Node, names: Sequence[str]) -> Users:
     ]
     # Services that are tied to the node itself need an extra constraint to stop. The rest are only restarted.
     tied = [service for service in running if service.spec.mode.is_global or service.spec.pinned_to]
-    readers = [service for service in running if service not in tied and service.name not in pinned]
-    return Users(Group(node, copy_ids, list(pinned.values())), tied, readers)
+    readers = [
+        service for service in running if service not in tied and service.name not in stopped_by_labels
+    ]
+    return Users(Group(node, copy_ids, list(stopped_by_labels.values())), tied, readers)
 
 
-def against_swapping(swarm: Swarm, users: Users, names: Sequence[str]) -> Iterator[str]:
+def reasons_not_to_swap(swarm: Swarm, users: Users, names: Sequence[str]) -> Iterator[str]:
     """Yields the reasons why this data cannot be swapped with its restored backup."""
     group = users.group
     disk = inspect_disk(group.node, names)
-    yield from preflight.against_stopping(swarm, group)
+    yield from preflight.reasons_not_to_stop(swarm, group)
     for name, on_disk in disk.items():
         if on_disk.content in (Content.SINGLE_FILE, Content.DEVICE) or on_disk.file_system == name:
             yield (
@@ -89,7 +91,7 @@ def against_swapping(swarm: Swarm, users: Users, names: Sequence[str]) -> Iterat
                 " backup under another name"
             )
             return
-    yield from preflight.against_a_stopped_copy(replace(group, services=[*group.services, *users.tied]), disk)
+    yield from preflight.stopped_copy_errors(replace(group, services=[*group.services, *users.tied]), disk)
 
 
 def checked_users(swarm: Swarm, places: Places) -> list[Users]:
@@ -97,8 +99,8 @@ def checked_users(swarm: Swarm, places: Places) -> list[Users]:
     users_per_node = [
         users_on(swarm, find_node(swarm, hostname), names) for hostname, names in places.items()
     ]
-    preflight.refuse(
-        *(against_swapping(swarm, users, names) for users, names in zip(users_per_node, places.values()))
+    preflight.refuse_if_any(
+        *(reasons_not_to_swap(swarm, users, names) for users, names in zip(users_per_node, places.values()))
     )
     return users_per_node
 
@@ -121,7 +123,7 @@ def check(names: Sequence[str], places: Places) -> None:
     held_one_offs = {one_off for record in live_releases for one_off in record.hold.steps}
 
     # The data that the same services write to, or that is inside a replaced path.
-    staying = {
+    related_data = {
         other
         for service in writers
         for node in swarm.nodes
@@ -131,7 +133,7 @@ def check(names: Sequence[str], places: Places) -> None:
 
     reply(
         {
-            "staying": sorted(staying - set(names)),
+            "staying": sorted(related_data - set(names)),
             "oneOffs": [
                 service.name
                 for service in services
@@ -154,15 +156,15 @@ def stop_for_swap(places: Places) -> None:
     """
     with membership_lock(COMMAND):
         inventory = take_inventory(COMMAND)
-        users_per_node, locks = checked_users(inventory.swarm, places), {}
+        users_per_node, announcements = checked_users(inventory.swarm, places), {}
         with ExitStack() as stack:
             for users in users_per_node:
-                volume_lock = stack.enter_context(locked(inventory, users.group)).announcement
-                stack.enter_context(kept_off(users))
-                stopped = sorted({*volume_lock["stopped"], *(service.name for service in users.tied)})
-                locks[users.group.node.hostname] = {**volume_lock, "stopped": stopped}
+                announcement = stack.enter_context(services_stopped(inventory, users.group)).announcement
+                stack.enter_context(tied_services_stopped(users))
+                stopped = sorted({*announcement["stopped"], *(service.name for service in users.tied)})
+                announcements[users.group.node.hostname] = {**announcement, "stopped": stopped}
 
-            reply(locks)
+            reply(announcements)
             try:
                 expect("done")
             finally:
@@ -178,7 +180,7 @@ def stop_for_swap(places: Places) -> None:
 
 
 @contextmanager
-def kept_off(users: Users) -> Iterator[None]:
+def tied_services_stopped(users: Users) -> Iterator[None]:
     """During the `with` block, stops the services that are tied to the data's node, such as global services.
     Adds constraints that exclude the node while its labels mark the data as locked. Afterwards, removes the
     constraints and restarts the services."""
@@ -186,7 +188,7 @@ def kept_off(users: Users) -> Iterator[None]:
         f"node.labels.{key_of(name)}!={LOCKED}{copy_id}" for name, copy_id in users.group.copy_ids.items()
     ]
 
-    def constrain(more: Sequence[str]) -> None:
+    def set_lock_constraints(more: Sequence[str]) -> None:
         """Removes the lock's constraints from each service, and adds the constraints in `more`."""
         for service in users.tied:
             update_service(
@@ -198,10 +200,10 @@ def kept_off(users: Users) -> Iterator[None]:
             )
 
     try:
-        constrain(lock_constraints)
+        set_lock_constraints(lock_constraints)
         yield
     finally:
-        constrain([])
+        set_lock_constraints([])
         restart(users.tied)
 
 
