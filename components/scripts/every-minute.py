@@ -84,14 +84,14 @@ def main(node: str) -> None:
 
             update_unavailable_routes(node)
         if services_with_label(OWNER_LABEL):
-            from nodes.listening import observe_all_stacks
+            from nodes.listening import save_listening_of_all_stacks
 
             if URL_FILE.exists():
                 from checks.hosts import host_problems
 
                 # The same reports have the sockets of the other nodes.
                 fetched_problems = host_problems(node)
-            observe_all_stacks(node)
+            save_listening_of_all_stacks(node)
     finally:
         if URL_FILE.exists():
             from alerts.heartbeat import report

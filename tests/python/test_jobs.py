@@ -70,21 +70,21 @@ HOURLY = "0 * * * *"
 )
 def test_a_due_time_starts_at_most_one_run(missed, now, starts):
     triggers = Triggers(cron=HOURLY, missed_fires=missed)
-    history = History(handled=1).at(triggers, now)
+    history = History(handled=1).advanced_to(triggers, now)
     assert bool(history.started) == starts
-    assert not history.ended(0, "").at(triggers, now + 60).started
+    assert not history.ended(0, "").advanced_to(triggers, now + 60).started
 
 
 @pytest.mark.parametrize(("concurrency", "started"), [("forbid", 0), ("queue", 4000)])
 def test_a_due_time_during_a_run(concurrency, started):
     triggers = Triggers(cron=HOURLY, concurrency=concurrency, missed_fires="skip")
-    history = History(handled=1, started=1).at(triggers, 3601)
-    assert (history.started, history.ended(0, "").at(triggers, 4000).started) == (1, started)
+    history = History(handled=1, started=1).advanced_to(triggers, 3601)
+    assert (history.started, history.ended(0, "").advanced_to(triggers, 4000).started) == (1, started)
 
 
 def test_a_new_schedule_has_missed_nothing():
     triggers = Triggers(cron=HOURLY)
-    assert not History("0 0 * * * UTC", 1).under(triggers, 3700).at(triggers, 3720).started
+    assert not History("0 0 * * * UTC", 1).with_schedule(triggers, 3700).advanced_to(triggers, 3720).started
 
 
 @pytest.mark.parametrize("source", ["dumps", "/srv/dumps"])

@@ -117,7 +117,7 @@ def writing_jobs(swarm: Swarm, histories: Sequence[tuple[Job, History]]) -> Iter
             # A run also counts as failed if it was started, but its service is gone.
             has_failed = bool(history.error or (history.started and not job.run))
             # Advancing the history to now shows whether a run is in progress or about to start.
-            is_due = bool(history.at(job.triggers, swarm.now).started)
+            is_due = bool(history.advanced_to(job.triggers, swarm.now).started)
             yield WritingJob(job.name, data, has_failed, is_due, bool(history.last_started))
 
 

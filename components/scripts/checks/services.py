@@ -7,7 +7,7 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
 from checks.violation import Rule, Violation, redeploy_setting
-from model.health import crash_loop, lacks_tasks, last_error, task_counts
+from model.health import crash_loop_failures, lacks_tasks, last_error, task_counts
 from model.isolation import NameIndex, how_to_close
 from model.mounts import DISPOSABLE_LABEL, is_path
 from model.service import Lifecycle, Service, State, Task
@@ -101,7 +101,7 @@ def missing_tasks(swarm: Swarm, service: Service) -> Iterator[Violation]:
             " one-off` to its `deploy.labels`",
         )
 
-    failures = crash_loop(swarm, service)
+    failures = crash_loop_failures(swarm, service)
     if not lacks_tasks(swarm, service):
         if failures:
             yield crash_loop_violation(swarm, service, failures)

@@ -58,7 +58,7 @@ def run(name: str, force: bool = False) -> None:
     runnable = [
         service.name
         for service in services.values()
-        if service.spec.defines_job or service.is_one_off_of_a_file
+        if service.spec.defines_job or service.is_compose_one_off
     ]
     if name not in runnable:
         raise Refusal(

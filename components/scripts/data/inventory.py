@@ -35,7 +35,7 @@ class Inventory:
             # yet.
             for name in sorted(spec.data - spec.pins.keys()):
                 data_node = self.swarm.data_node(service)
-                if spec.replicas <= 1 and data_node and not service.has_not_opened(name):
+                if spec.replicas <= 1 and data_node and not service.is_stopped_and_never_mounted(name):
                     self.label_copy(data_node, name)
             # An unconstrained service may have left a copy on every node where it had a container.
             for task in service.tasks if spec.data and not spec.is_pinned else []:

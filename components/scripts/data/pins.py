@@ -7,7 +7,7 @@ from backups.history import record_deletions
 from data.inventory import Inventory, take_inventory
 from model.labels import MEMORY
 from model.mounts import DISPOSABLE_LABEL
-from model.records import is_disposable, missing_data, node_for_missing, with_pins
+from model.records import is_disposable, missing_data, node_for_lost_volumes, with_pins
 from model.service import Service
 from model.spec import ServiceSpec
 from model.swarm import Node, Swarm
@@ -133,7 +133,7 @@ def start_anew(inventory: Inventory) -> Inventory:
             continue
         # Give another node the label value (`copy_id`) that the waiting services' constraints require. Docker
         # creates the empty volume when they start there.
-        node = node_for_missing(
+        node = node_for_lost_volumes(
             swarm, waiting, [node for node in swarm.nodes if name not in node.data_labels]
         )
         if node:

@@ -47,12 +47,12 @@ from deploy.plan.versions import tags_to_look_up
 from images import store
 from images.sync import await_second_copy
 from images.usage import images_in
-from model.backups import OFF, mode_of, not_backed_up
+from model.backups import OFF, global_data_without_backups, mode_of
 from model.labels import MEMORY
 from model.mounts import DISPOSABLE_LABEL
 from model.ports import port_routes
 from model.swarm import Swarm
-from nodes.listening import observe_listening
+from nodes.listening import observe_and_save_listening
 from nodes.observed import watch_nodes
 from nodes.temporary import remove_leftovers
 from release.history import read_releases
@@ -139,7 +139,7 @@ class Preparation:
 
         running = stack.services
         self.lookups = look_up_tags(tags_to_look_up(request, running), request.registries)
-        self.listening = observe_listening(client.who, running.values())
+        self.listening = observe_and_save_listening(client.who, running.values())
 
     def run(self) -> tuple[Swarm, Facts, Plan]:
         """Plans the deployment and reserves its names. If network aliases conflict with another stack, first
@@ -240,7 +240,7 @@ def print_plan(
         )
 
     for spec in (service.spec for service in plan.services.values()):
-        for name in not_backed_up(swarm, spec):
+        for name in global_data_without_backups(swarm, spec):
             if name not in plan.locations and mode_of([spec], name) != OFF:
                 console.say(
                     f"note: {name} is not backed up, because {spec.name} is global. If its files matter,"

@@ -7,7 +7,7 @@ from client.inspect import inspect_swarm
 from client.update import update_service
 from drain.tasks import why_not_running
 from model.capacity import Capacity
-from model.health import MOST_REJECTIONS, STEADY_SECONDS, crash_loop, most_of_one_replica
+from model.health import MOST_REJECTIONS, STEADY_SECONDS, crash_loop_failures, max_tasks_per_replica
 from model.service import Lifecycle, Service
 from model.spec import Mode, ServiceSpec
 from model.swarm import Node, Swarm
@@ -25,7 +25,7 @@ def services_to_relocate(swarm: Swarm, node_ids: Collection[str]) -> list[Servic
         if spec.mode is not Mode.REPLICATED or not spec.starts_first or spec.is_pinned or spec.data:
             continue
         # A move would repeat a run-once service, and cannot succeed for a service that keeps crashing.
-        if service.lifecycle is Lifecycle.ONE_OFF or crash_loop(swarm, service):
+        if service.lifecycle is Lifecycle.ONE_OFF or crash_loop_failures(swarm, service):
             continue
 
         current_node_ids = {task.node_id for task in swarm.active_tasks(service) if task.is_running}
@@ -87,7 +87,7 @@ class Relocation:
         earlier_task_ids = {task.id for task in self.service_before_move.tasks}
         failed = (task for task in self.service.tasks if task.has_failed and task.id not in earlier_task_ids)
         is_rolled_back = self.service.spec.template.force_count < self.forced_spec.template.force_count
-        return is_rolled_back or most_of_one_replica(failed) >= MOST_REJECTIONS
+        return is_rolled_back or max_tasks_per_replica(failed) >= MOST_REJECTIONS
 
     def undo(self) -> None:
         """Reverts the forced update by restoring the service's ForceUpdate counter, and waits until the swarm

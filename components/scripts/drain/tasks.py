@@ -11,7 +11,7 @@ from model.health import (
     NO_NODE_SECONDS,
     is_starting,
     last_error,
-    most_of_one_replica,
+    max_tasks_per_replica,
     task_counts,
 )
 from model.service import Service, State
@@ -38,7 +38,7 @@ def are_starting(swarm: Swarm) -> bool:
     """Returns whether any task has been assigned to a node and is still starting. A task that replaces an
     exited task does not count, because its service may be in a crash loop."""
     return any(
-        task.node_id and is_starting(swarm, service, task) and not service.exit_before(task)
+        task.node_id and is_starting(swarm, service, task) and not service.exited_predecessor(task)
         for service in swarm.services.values()
         for task in service.waiting_tasks
     )
@@ -102,7 +102,7 @@ def left_worse_off(
         )
         no_waiting_task_has_a_node = {task.has_no_node for task in service.waiting_tasks} == {True}
         is_late = time.monotonic() - began >= NO_NODE_SECONDS
-        return most_of_one_replica(rejected) >= MOST_REJECTIONS or (no_waiting_task_has_a_node and is_late)
+        return max_tasks_per_replica(rejected) >= MOST_REJECTIONS or (no_waiting_task_has_a_node and is_late)
 
     def is_decided() -> bool:
         nonlocal swarm

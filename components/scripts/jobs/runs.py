@@ -42,7 +42,7 @@ class Job:
 
     @property
     def history(self) -> History:
-        return History(**self.state.value).under(self.triggers, self.definition.updated_at)
+        return History(**self.state.value).with_schedule(self.triggers, self.definition.updated_at)
 
 
 def name_for(job: str, kind: str) -> str:
@@ -182,7 +182,7 @@ def run_due_jobs(who: str, now: float) -> None:
                 record_outcome(who, name, job.definition.spec.data, False)
 
             # Advance the schedule to now. A new start time means that a run is due.
-            history = previous_history.at(job.triggers, now)
+            history = previous_history.advanced_to(job.triggers, now)
             if history.started == previous_history.started:
                 job.state.write(asdict(history))
                 # Somebody may remove the service of a run that is stuck, and with it the log.

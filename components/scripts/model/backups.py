@@ -55,7 +55,7 @@ def backup_targets(swarm: Swarm) -> Iterator[Target]:
                 yield Target(name, copy_id, node.hostname, mode_of(specs, name), patterns, bool(specs))
 
 
-def not_backed_up(swarm: Swarm, spec: ServiceSpec) -> list[str]:
+def global_data_without_backups(swarm: Swarm, spec: ServiceSpec) -> list[str]:
     """Returns the writable volumes and paths of a global service that get no backups, because no node tracks
     them as data. Omits what the user has labelled as disposable. Empty for other services."""
     if not spec.mode.is_global or has_disposable_label(spec.body):

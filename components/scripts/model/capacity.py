@@ -25,7 +25,7 @@ class Capacity:
     def add(self, specs: Iterable[ServiceSpec], node_id: str) -> None:
         self.specs[node_id] += [spec for spec in specs if spec.replicas and spec.needs_room]
 
-    def shortage(self, specs: Sequence[ServiceSpec], node: Node) -> str:
+    def shortage_message(self, specs: Sequence[ServiceSpec], node: Node) -> str:
         """Returns why these services' replicas do not fit on a node: a replica limit, a host port that is in
         use, or too little CPU or memory. Returns an empty string if all replicas fit."""
         present = self.specs[node.id]
@@ -52,7 +52,7 @@ class Capacity:
         return ""
 
     def with_room(self, specs: Sequence[ServiceSpec], nodes: Iterable[Node]) -> list[Node]:
-        return [node for node in nodes if not self.shortage(specs, node)]
+        return [node for node in nodes if not self.shortage_message(specs, node)]
 
     def node_for_data(self, specs: Sequence[ServiceSpec], nodes: Iterable[Node]) -> Optional[Node]:
         """Returns the best node for a new volume of these services, or None if `nodes` is empty. Prefers a
@@ -63,9 +63,9 @@ class Capacity:
 
             An empty `Capacity()` tests whether the node would be too small even without its current tasks."""
             return (
-                bool(Capacity().shortage(specs, node)),
+                bool(Capacity().shortage_message(specs, node)),
                 not node.takes_tasks,
-                bool(self.shortage(specs, node)),
+                bool(self.shortage_message(specs, node)),
                 node.is_retiring,
                 not node.has_persistent_volumes,
                 node.is_manager,

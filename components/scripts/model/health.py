@@ -80,7 +80,7 @@ def is_starting(swarm: Swarm, service: Service, task: Task) -> bool:
 
 
 def follows_failure(swarm: Swarm, service: Service, task: Task) -> bool:
-    last = service.exit_before(task)
+    last = service.exited_predecessor(task)
     return last is not None and is_failure(swarm, service, last)
 
 
@@ -113,7 +113,7 @@ def recent_exits(swarm: Swarm, service: Service, replica: str) -> list[Task]:
     ]
 
 
-def crash_loop(swarm: Swarm, service: Service) -> Sequence[Task]:
+def crash_loop_failures(swarm: Swarm, service: Service) -> Sequence[Task]:
     """Returns the recent failed tasks of the first replica that keeps crashing, oldest first, or an empty
     list. A replica keeps crashing if it has failed at least twice, and has not since survived OUTLIVE_FACTOR
     times as long as the longest of its failed restarts."""
@@ -138,17 +138,17 @@ def is_failing(swarm: Swarm, service: Service, lifecycle: Lifecycle) -> bool:
         """Returns whether a task works and was not just restarted, or is starting for the first time."""
         if service.is_serving(task, lifecycle):
             is_young = task.is_running and swarm.now - task.created_at < RECOVERY_SECONDS
-            return not (is_young and service.exit_before(task))
-        is_first = bool(task.node_id) and service.is_current(task) and not service.exit_before(task)
+            return not (is_young and service.exited_predecessor(task))
+        is_first = bool(task.node_id) and service.is_current(task) and not service.exited_predecessor(task)
         return is_first and task.is_live and not task.has_no_node
 
-    return sum(map(is_sound, service.replicas)) < service.wanted or bool(crash_loop(swarm, service))
+    return sum(map(is_sound, service.replicas)) < service.wanted or bool(crash_loop_failures(swarm, service))
 
 
 def last_error(service: Service) -> str:
     return next((task.error for task in reversed(service.tasks) if task.error), "")
 
 
-def most_of_one_replica(tasks: Iterable[Task]) -> int:
+def max_tasks_per_replica(tasks: Iterable[Task]) -> int:
     """Returns the highest number of these tasks that belong to the same replica."""
     return max(Counter(task.replica for task in tasks).values(), default=0)

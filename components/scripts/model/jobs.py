@@ -60,7 +60,7 @@ class History:
     status: int = 0
     error: str = ""
 
-    def under(self, triggers: Triggers, deployed_at: float) -> "History":
+    def with_schedule(self, triggers: Triggers, deployed_at: float) -> "History":
         """Returns the history adjusted to the job's current schedule. A new schedule counts from its
         deployment, so that a deployment starts no run."""
         if self.schedule == triggers.schedule:
@@ -69,7 +69,7 @@ class History:
             self, schedule=triggers.schedule, handled=max(self.handled, deployed_at), is_queued=False
         )
 
-    def at(self, triggers: Triggers, now: float) -> "History":
+    def advanced_to(self, triggers: Triggers, now: float) -> "History":
         """Advances a job's history to `now`, and returns the new history. If the job is idle, a due or queued
         run sets `started`, and the caller must start that run. If the job is running, a due run is queued or
         skipped, as `concurrency` says. A long overdue run counts only if `missed_fires` is "one"."""

@@ -28,7 +28,9 @@ def data_of(spec: Json) -> set[str]:
     """Returns the local volumes and host paths that a service's replicas write to."""
     if not may_have_data(spec):
         return set()
-    return names_of([mount for mount in mounts_of(spec) if not mount.get("ReadOnly") and not is_cache(mount)])
+    return names_of(
+        [mount for mount in mounts_of(spec) if not mount.get("ReadOnly") and not is_disposable_mount(mount)]
+    )
 
 
 def has_persistent_files(spec: Json) -> bool:
@@ -38,7 +40,7 @@ def has_persistent_files(spec: Json) -> bool:
     return not has_disposable_label(spec) and any(
         name_on_node(mount) if mount.get("Type") == "bind" else mount.get("Source")
         for mount in mounts_of(spec)
-        if not (mount.get("ReadOnly") or is_cache(mount) or is_in_memory(mount))
+        if not (mount.get("ReadOnly") or is_disposable_mount(mount) or is_in_memory(mount))
     )
 
 
@@ -56,7 +58,7 @@ def marked_disposable(spec: Json) -> set[str]:
     is_ingress = ":SwarmIngress$" in (spec.get("Labels") or {}).get(OWNER_LABEL, "")
     if not is_global(spec) or is_ingress:
         return disposable_of(spec)
-    return names_of([mount for mount in mounts_of(spec) if is_cache(mount)])
+    return names_of([mount for mount in mounts_of(spec) if is_disposable_mount(mount)])
 
 
 def may_have_data(spec: Json) -> bool:
@@ -93,7 +95,7 @@ def mounts_of(spec: Json) -> list[Json]:
     return list((spec["TaskTemplate"].get("ContainerSpec") or {}).get("Mounts") or [])
 
 
-def is_cache(mount: Json) -> bool:
+def is_disposable_mount(mount: Json) -> bool:
     return is_disposable(mount.get("VolumeOptions") or {})
 
 

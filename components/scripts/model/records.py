@@ -98,7 +98,7 @@ def with_pins(spec: ServiceSpec, node: Node, copy_ids: Mapping[str, str]) -> Ser
     return spec.with_constraints(list(dict.fromkeys([*spec.template.constraints, *pins]))) if pins else spec
 
 
-def node_for_missing(swarm: Swarm, waiting: Sequence[Service], nodes: Sequence[Node]) -> Optional[Node]:
+def node_for_lost_volumes(swarm: Swarm, waiting: Sequence[Service], nodes: Sequence[Node]) -> Optional[Node]:
     """Chooses the node on which to restore the lost volumes of the `waiting` services. Returns None if no
     active node among `nodes` meets the services' other constraints.
 
@@ -114,14 +114,14 @@ def node_for_missing(swarm: Swarm, waiting: Sequence[Service], nodes: Sequence[N
     # No node meets the pins to lost copies yet, and run-once services need no lasting room.
     constraints -= {pin_to_copy(*pin) for pin in missing}
     specs = [service.spec for service in group if service.lifecycle is not Lifecycle.ONE_OFF]
-    capacity = expected_capacity(swarm, {service.name for service in group})
+    capacity = occupied_capacity(swarm, {service.name for service in group})
 
     return capacity.node_for_data(
         specs, (node for node in nodes if node.takes_tasks and node.meets(constraints))
     )
 
 
-def expected_capacity(swarm: Swarm, without: Collection[str]) -> Capacity:
+def occupied_capacity(swarm: Swarm, without: Collection[str]) -> Capacity:
     """Returns the CPU, memory and host ports that are taken on each node. Includes the replicas that a
     long-running service has yet to start on the node to which its data ties ("pins") it.
 

@@ -276,7 +276,7 @@ class Service:
         running = [task.node_id for task in self.tasks if task.has_process and task.is_wanted]
         return running or [task.node_id for task in self.tasks if task.has_container][-1:]
 
-    def has_not_opened(self, name: str) -> bool:
+    def is_stopped_and_never_mounted(self, name: str) -> bool:
         """Returns whether the service is scaled to 0, and its spec mounts the volume or path `name`, but none
         of its containers ever did. A host path counts as used if the service is tied to a node by name."""
         spec = self.spec
@@ -290,7 +290,7 @@ class Service:
         past_mounts = (mount for task in self.tasks if task.has_container for mount in task.template.mounts)
         return all(mount.name != name for mount in past_mounts)
 
-    def exit_before(self, task: Task) -> Optional[Task]:
+    def exited_predecessor(self, task: Task) -> Optional[Task]:
         """Returns the task that `task` has replaced, if that task had the same settings and has exited by
         itself."""
         replica_tasks = [other for other in self.tasks if other.replica == task.replica]
@@ -324,7 +324,7 @@ class Service:
         return Lifecycle.ONE_OFF if not label and self.has_completed_quickly else Lifecycle.UNDECIDED
 
     @property
-    def is_one_off_of_a_file(self) -> bool:
+    def is_compose_one_off(self) -> bool:
         """Whether the service is a compose file's run-once service, such as a migration. Job definitions, job
         runs, hooks and a deployment's temporary services do not count."""
         spec = self.spec

@@ -12,7 +12,7 @@ from model import labels as data_labels
 from model.mounts import (
     data_of,
     disposable_of,
-    is_cache,
+    is_disposable_mount,
     is_in_memory,
     marked_disposable,
     may_have_data,
@@ -521,7 +521,7 @@ def parse_mount(mount: Json) -> Mount:
         is_read_only=bool(mount.get("ReadOnly")),
         name=name_on_node(mount) or None,
         labels=declaration.labels,
-        is_disposable=is_cache(mount),
+        is_disposable=is_disposable_mount(mount),
         is_in_memory=is_in_memory(mount),
         declaration=declaration if STACK_LABEL in declaration.labels else None,
     )

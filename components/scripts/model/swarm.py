@@ -202,7 +202,7 @@ class Swarm:
         spec = service.spec
         if name in spec.pins:
             nodes = [self.node_with_copy(name, spec.pins[name])]
-        elif service.has_not_opened(name):
+        elif service.is_stopped_and_never_mounted(name):
             nodes = []
         elif spec.pinned_to:
             nodes = [self.node_named(spec.pinned_to)]

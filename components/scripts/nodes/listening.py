@@ -31,7 +31,7 @@ def may_listen(service: Service) -> bool:
     return bool(spec.label(OWNER_LABEL)) and spec.may_listen and service.lifecycle is not Lifecycle.ONE_OFF
 
 
-def observe_all_stacks(who: str) -> None:
+def save_listening_of_all_stacks(who: str) -> None:
     """Saves which services of all stacks listen on a port. This catches the servers that start listening only
     after their first deployment.
 
@@ -47,14 +47,16 @@ def observe_all_stacks(who: str) -> None:
         else replace(service, tasks=[task for task in service.tasks if has_started_recently(task)])
         for service in parse_services(list_objects(who, "services"), tasks).values()
     ]
-    observe_listening(who, services, is_complete=True)
+    observe_and_save_listening(who, services, is_complete=True)
 
 
 def has_started_recently(task: Task) -> bool:
     return time.time() - task.state_since < STARTING_SECONDS
 
 
-def observe_listening(who: str, services: Collection[Service], is_complete: bool = False) -> dict[str, bool]:
+def observe_and_save_listening(
+    who: str, services: Collection[Service], is_complete: bool = False
+) -> dict[str, bool]:
     """Saves which services listen on a port, and returns by name whether each service listens or has
     listened. Omits a service if that is unknown.
     is_complete: whether the swarm has no other services."""

@@ -9,7 +9,7 @@ from data.inventory import take_inventory
 from data.pins import pin_services
 from model.labels import IMPORTED_LABEL, INCOMING, MOVED, key_of
 from model.mounts import ANONYMOUS, is_path
-from model.records import missing_data, node_for_missing
+from model.records import missing_data, node_for_lost_volumes
 from model.swarm import Node, Swarm
 from model.volume_templates import is_template, template_of
 from shared.service_labels import UNMOUNT_LABEL
@@ -206,17 +206,17 @@ def choose_import_node(swarm: Swarm, relabelled_swarm: Swarm, name: str) -> Node
     ]
     labelled_node_ids = {node.id for node in swarm.nodes_with(name)}
     best = (
-        node_for_missing(
+        node_for_lost_volumes(
             relabelled_swarm,
             waiting_services,
             [node for node in relabelled_swarm.nodes if node.id in labelled_node_ids],
         )
-        or node_for_missing(
+        or node_for_lost_volumes(
             relabelled_swarm,
             waiting_services,
             [node for node in relabelled_swarm.nodes if is_path(name) and node.is_persistent(name)],
         )
-        or node_for_missing(relabelled_swarm, waiting_services, relabelled_swarm.nodes)
+        or node_for_lost_volumes(relabelled_swarm, waiting_services, relabelled_swarm.nodes)
     )
     target = swarm.node(best.id) if best else None
     if not target:

@@ -8,7 +8,7 @@ from data.contents import read_origins, spare_copies
 from data.inventory import take_inventory
 from files.scan_targets import keeps_files
 from model import records
-from model.backups import not_backed_up
+from model.backups import global_data_without_backups
 from model.health import task_counts
 from model.labels import ABANDONED, INCOMING, MEMORY, MOVED
 from model.service import Service
@@ -50,7 +50,7 @@ def describe_data(swarm: Swarm, backups: Sequence[BackupState]) -> Json:
         "notBackedUp": [
             {"name": name, "service": service.name}
             for _, service in sorted(swarm.services.items())
-            for name in not_backed_up(swarm, service.spec)
+            for name in global_data_without_backups(swarm, service.spec)
         ],
         "services": [describe_service(swarm, service) for _, service in sorted(swarm.services.items())],
     }

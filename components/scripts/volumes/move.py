@@ -9,7 +9,7 @@ from cli.dialog import COMMAND, Refusal, expect, reply
 from data.abandoned import unmark_copies
 from data.inventory import Inventory, take_inventory
 from drain.prepare import prepare_drain
-from model.health import STEADY_SECONDS, follows_failure, most_of_one_replica
+from model.health import STEADY_SECONDS, follows_failure, max_tasks_per_replica
 from model.labels import HERE, INCOMING, LOCKED, MOVED
 from model.mounts import is_path
 from model.records import at_stake, missing_data
@@ -272,7 +272,7 @@ def should_stop_waiting(service: Service, tasks: Sequence[Task]) -> bool:
     limit = 1 if template.restart is Restart.NONE else min(attempts, MOST_FAILURES)
     exits = [task for task in tasks if task.has_exited]
     is_complete = service.may_exit and any(task.has_exited and not task.has_failed for task in tasks)
-    return is_complete or most_of_one_replica(exits) >= limit
+    return is_complete or max_tasks_per_replica(exits) >= limit
 
 
 def failure_reason(service: Service, tasks: Sequence[Task]) -> str:

@@ -153,7 +153,7 @@ def target_node_errors(swarm: Swarm, group: Group, target: Node) -> Iterator[str
 
     specs = [service.spec for service in group.running_servers if may_run_on(target, group, service)]
     other_services = (service for service in swarm.services.values() if service not in group.services)
-    if reason := Capacity(other_services).shortage(specs, target):
+    if reason := Capacity(other_services).shortage_message(specs, target):
         yield (
             f"the tasks do not fit on {target.title}: {reason}. Choose another node, or free resources on"
             f" {target.title}"

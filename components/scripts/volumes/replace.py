@@ -137,7 +137,7 @@ def check(names: Sequence[str], places: Places) -> None:
             "oneOffs": [
                 service.name
                 for service in services
-                if service.is_one_off_of_a_file and not is_rejected(COMMAND, service.spec)
+                if service.is_compose_one_off and not is_rejected(COMMAND, service.spec)
             ],
             "withPreStart": [
                 service.name

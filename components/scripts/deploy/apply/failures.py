@@ -10,7 +10,7 @@ from typing import Optional
 from client.update import update_service
 from deploy.apply.monitor import Health, Monitor
 from deploy.plan.operations import Action, ServicePlan
-from model.health import MOST_REJECTIONS, NO_NODE_SECONDS, most_of_one_replica
+from model.health import MOST_REJECTIONS, NO_NODE_SECONDS, max_tasks_per_replica
 from model.service import Lifecycle, Service, State, Task, UpdateState
 from model.swarm import Availability, Node
 
@@ -260,7 +260,7 @@ class FailureDetector:
         if self.is_rejected(service, exits):
             return Reason.REJECTED
         if (
-            most_of_one_replica([task for task in exits if self.counts_towards_crash_loop(task)])
+            max_tasks_per_replica([task for task in exits if self.counts_towards_crash_loop(task)])
             >= MOST_EXITS
         ):
             return Reason.CRASH_LOOP
@@ -288,7 +288,7 @@ class FailureDetector:
         count until every eligible node has been tried: another node may have the path, and the swarm tries
         the same node five times before it moves on."""
         rejected = [task for task in exits if task.state is State.REJECTED]
-        if most_of_one_replica(rejected) < MOST_REJECTIONS:
+        if max_tasks_per_replica(rejected) < MOST_REJECTIONS:
             return False
         untried = {node.id for node in self.eligible_nodes(service)} - {task.node_id for task in rejected}
         return not (untried and all(task.lacks_a_path for task in rejected))

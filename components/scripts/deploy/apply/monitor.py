@@ -309,7 +309,7 @@ class Monitor:
         """Returns how long a task must run to show that it does not crash like its predecessor. The
         predecessor may only have lacked a dependency."""
         watched = self.watched.get(service.name)
-        last = service.exit_before(task)
+        last = service.exited_predecessor(task)
         if not (watched and last and (last.has_failed or service.spec.has_clients)):
             return 0
         if last.id in watched.exits and self.running_since.get(last.id) != SINCE_BEFORE:

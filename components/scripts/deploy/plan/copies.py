@@ -299,7 +299,9 @@ class CopyFinder:
         if not node.takes_tasks:
             return "which is down or drained"
 
-        is_crowded = draft.lifecycle is not Lifecycle.ONE_OFF and Capacity().shortage([draft.spec], node)
+        is_crowded = draft.lifecycle is not Lifecycle.ONE_OFF and Capacity().shortage_message(
+            [draft.spec], node
+        )
         return "because its replicas do not fit on one node" if is_crowded else ""
 
     def may_be_apart(self, draft: Draft, name: str, node: Node) -> bool:

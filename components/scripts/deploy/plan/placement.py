@@ -23,7 +23,7 @@ from deploy.plan.placement_checks import PlacementChecks, copy_in_progress_error
 from model.capacity import Capacity
 from model.labels import MEMORY, PINNED_LABEL
 from model.mounts import is_path
-from model.records import expected_capacity, unused_copy_id, with_pins
+from model.records import occupied_capacity, unused_copy_id, with_pins
 from model.service import Lifecycle, Service
 from model.spec import ServiceSpec
 from model.swarm import Node, Swarm
@@ -90,7 +90,7 @@ def usage_before_placement(swarm: Swarm, requirements: Sequence[Requirement]) ->
     ]
 
     pinned = {requirement.draft.name for requirement in requirements if requirement.copies}
-    capacity = expected_capacity(swarm, pinned | {spec.name for spec, _ in certain})
+    capacity = occupied_capacity(swarm, pinned | {spec.name for spec, _ in certain})
     for spec, nodes in certain:
         for node in nodes:
             capacity.add([spec], node.id)

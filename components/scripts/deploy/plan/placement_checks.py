@@ -240,8 +240,8 @@ class PlacementChecks:
             drafts = [draft for draft in group.drafts if draft.spec in too_large] or group.drafts
             yield PlacementProblem(
                 f"{compose_paths(drafts)}: the tasks that share {group.copies[0].name} do not fit on one"
-                f" node: {Capacity().shortage(too_large or specs, nodes[0])}. Run fewer replicas, remove the"
-                " host port or lower the reservations, or use an NFS volume"
+                f" node: {Capacity().shortage_message(too_large or specs, nodes[0])}. Run fewer"
+                " replicas, remove the host port or lower the reservations, or use an NFS volume"
             )
 
     def full_node_problems(self, group: Group) -> Iterator[PlacementProblem]:
@@ -250,7 +250,7 @@ class PlacementChecks:
         nodes = [node for node in group.nodes or self.nodes_allowed_for_all(group) if node.takes_tasks]
         if needing_room and nodes and not self.with_room(group, nodes):
             name = group.copies[0].name
-            reason = self.usage_by_other_services(group).shortage(group.concurrent_specs, nodes[0])
+            reason = self.usage_by_other_services(group).shortage_message(group.concurrent_specs, nodes[0])
             where = f"which has {name}" if group.nodes else f"or on another node that could get {name}"
             fix = f"move the data: {MOVE} {shlex.quote(name)} NODE" if group.nodes else "add a node"
             yield PlacementProblem(
@@ -273,7 +273,9 @@ class PlacementChecks:
 
         capacity = Capacity([*self.staying, running])
         nodes = [pinned] if pinned else self.swarm.fitting(spec.user_constraints)
-        shortages = [capacity.shortage([spec.with_replicas(1)], node) for node in nodes if node.takes_tasks]
+        shortages = [
+            capacity.shortage_message([spec.with_replicas(1)], node) for node in nodes if node.takes_tasks
+        ]
         # A global service needs room on every node. Any other service needs room on one node.
         if any(shortages) and (spec.mode.is_global or all(shortages)):
             yield (
