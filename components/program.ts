@@ -57,7 +57,11 @@ export async function swarmFromConfig(options: ProgramOptions = {}): Promise<Rec
     ...config.args,
   });
 
-  const outputs = { ...outputsOf(cluster), ...createApplications(cluster, config), stateFormat: STATE_FORMAT };
+  const outputs = {
+    ...outputsOf(cluster),
+    ...createApplications(cluster, config),
+    stateFormat: STATE_FORMAT,
+  };
   return options.briefOutputs ? shortenOutputs(outputs) : outputs;
 }
 

@@ -28,6 +28,7 @@ export function skipUnusedTraces(): void {
 function framesToKeep(frames: NodeJS.CallSite[]): NodeJS.CallSite[] {
   // The SDK captures the trace of a new resource in its function `callsites`.
   const isResourceOfThisPackage =
-    frames[0]?.getFunctionName() === "callsites" && frames[CREATOR_FRAME_INDEX]?.getFileName()?.startsWith(__dirname);
+    frames[0]?.getFunctionName() === "callsites" &&
+    frames[CREATOR_FRAME_INDEX]?.getFileName()?.startsWith(__dirname);
   return isResourceOfThisPackage ? frames.slice(0, CREATOR_FRAME_INDEX + 1) : frames;
 }

@@ -102,7 +102,12 @@ function refuseSharedVariable(start: Values, changed: Values, { name, services }
  * Removes the unused definitions of a variable, and the stored lines that still have its replaced value,
  * which may have leaked. A definition stays if its removal would affect a service.
  */
-function withoutStaleDefinitions(start: Values, name: string, replaced: readonly Entry[], value: string): Values {
+function withoutStaleDefinitions(
+  start: Values,
+  name: string,
+  replaced: readonly Entry[],
+  value: string,
+): Values {
   const oldValues = replaced.flatMap(entry => entry.value ?? []).filter(other => other !== value);
   const places: Place[] = [
     ...start
@@ -169,7 +174,12 @@ export function unsetValue(start: Values, target: Target): Values {
 }
 
 /** Returns whether a variable is unchanged for all services that are not in `except`. */
-const isUnchangedExceptFor = (before: Values, after: Values, name: string, except: readonly string[]): boolean =>
+const isUnchangedExceptFor = (
+  before: Values,
+  after: Values,
+  name: string,
+  except: readonly string[],
+): boolean =>
   before.services.every(
     service =>
       except.includes(service) ||

@@ -112,7 +112,11 @@ export class Values {
   /** Returns the services that would get other values or settings. @param ignored - A name whose value may differ. */
   public changedServices(other: Values, ignored?: string): string[] {
     return [...new Set([...this.services, ...other.services])].filter(
-      service => !isDeepStrictEqual(this.deployedSettingsOf(service, ignored), other.deployedSettingsOf(service, ignored)),
+      service =>
+        !isDeepStrictEqual(
+          this.deployedSettingsOf(service, ignored),
+          other.deployedSettingsOf(service, ignored),
+        ),
     );
   }
 

@@ -221,7 +221,8 @@ class Reading {
  * another file (`--config-file`), and is not an error.
  */
 function isChangedByYaml(spelling: string, given: unknown, read: string): boolean {
-  const isPreservedByYaml = String(Number(spelling)) === spelling || spelling === "true" || spelling === "false";
+  const isPreservedByYaml =
+    String(Number(spelling)) === spelling || spelling === "true" || spelling === "false";
   const looksConverted =
     typeof given !== "string" || /^([-+.\de]+|true|false|\d{4}-\d\d-\d\d[T ].*)$/.test(given);
   return spelling !== read && !isPreservedByYaml && looksConverted;

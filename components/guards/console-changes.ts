@@ -48,7 +48,8 @@ export async function missingVolumes(
       node.volumes?.[key]?.snapshot === undefined &&
       !args.deleteData?.some(entry => names.includes(entry)),
   );
-  if (deletedWithoutReplacement.length > 0) throw new UserError(deletedWithoutReplacement.map(deletedVolumeMessage).join("\n"));
+  if (deletedWithoutReplacement.length > 0)
+    throw new UserError(deletedWithoutReplacement.map(deletedVolumeMessage).join("\n"));
   return missing;
 }
 

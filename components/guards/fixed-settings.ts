@@ -156,7 +156,8 @@ async function refuseControlIpChange(
   const configuredIp = wasArgumentRemoved ? "not set" : ((await known(network.reservedIp)) ?? assigned);
   const isHalfReplaced = (reserved ?? assigned) !== assigned;
   // Allow the update if the IP stays, or if the account no longer has the IP, which then has no region.
-  if ((!isHalfReplaced && configuredIp === assigned) || (await account.regionOf(assigned)) === undefined) return;
+  if ((!isHalfReplaced && configuredIp === assigned) || (await account.regionOf(assigned)) === undefined)
+    return;
   if (isHalfReplaced)
     throw new UserError(
       `an earlier \`pulumi up\` has begun to replace the control endpoint, ${assigned}, and this update would delete that address. Nothing was changed. Run ${TAKE_BACK_COMMAND}, then \`pulumi up\` again`,

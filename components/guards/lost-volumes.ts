@@ -110,7 +110,9 @@ export function refuseUncheckedDataLoss(
     .droplets(tag)
     .filter(droplet => droplet.volumeIds.length > 0 || !desiredNames.has(droplet.name.slice(0, -8)));
   if (dropletsAtRisk.length > 0)
-    throw unreadableStateError(`whether it would delete data on ${dropletsAtRisk.map(({ name }) => name).join(", ")}`);
+    throw unreadableStateError(
+      `whether it would delete data on ${dropletsAtRisk.map(({ name }) => name).join(", ")}`,
+    );
 }
 
 /**

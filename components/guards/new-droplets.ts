@@ -30,7 +30,9 @@ type DropletCheck = Check & { readonly of?: readonly NewDroplet[] };
 export async function checkNewDroplets(wanted: Wanted, existingCluster: ExistingCluster): Promise<void> {
   if (!existingCluster.last.isKnown || isUnitTest()) return;
 
-  const droplets = (await Promise.all(wanted.nodes.map(node => dropletToCreate(node, existingCluster)))).flat();
+  const droplets = (
+    await Promise.all(wanted.nodes.map(node => dropletToCreate(node, existingCluster)))
+  ).flat();
   if (droplets.length === 0) return;
 
   const results = await Promise.all([

@@ -29,7 +29,11 @@ export type Site = { readonly [Key in keyof ClusterSite]: pulumi.Output<pulumi.U
  * @param access - The cluster's `access` output, by which `withProgramCluster` finds the cluster.
  * @param hasBalancer - With a load balancer, the proxy runs on every manager. Otherwise it runs only on the first.
  */
-export function checkedSiteOf(access: SwarmIngressArgs["cluster"], hasBalancer: boolean, errorPrefix: string): Site {
+export function checkedSiteOf(
+  access: SwarmIngressArgs["cluster"],
+  hasBalancer: boolean,
+  errorPrefix: string,
+): Site {
   // Rejects a `cluster` argument that does not come from this program. The error is thrown inside `apply`, so that it is
   // skipped while `access` is still unknown, as in a preview of a program written in another language.
   const failingOutput = () =>

@@ -148,7 +148,11 @@ export function clusterIn(state: LastState, name: string): LastCluster {
  * Returns the droplets and volumes of a cluster. A name prefix alone cannot identify them, because one cluster's name
  * may be a prefix of another's (`prod` and `prod-eu`).
  */
-function dropletsAndVolumesOf(state: LastState, cluster: string, tag = ""): Pick<LastCluster, "droplets" | "volumes"> {
+function dropletsAndVolumesOf(
+  state: LastState,
+  cluster: string,
+  tag = "",
+): Pick<LastCluster, "droplets" | "volumes"> {
   const clusters = state.all("SwarmCluster").map(({ name }) => name);
   const droplets = state.all<DropletOutputs>("Droplet");
   const belongsToCluster = (

@@ -20,9 +20,11 @@ export async function unguardedRemovals(cluster: string): Promise<string[]> {
   const isOnCluster = (key: unknown) =>
     typeof key !== "string" || typeof clusterHostKey !== "string" || key.trim() === clusterHostKey.trim();
 
-  return undeclaredStacks(state)
-    .filter(stack => stack.removesVolumes && !stack.obeysProtection && isOnCluster(stack.hostKey))
-    // Skip the stacks whose `DeletionProtection` resource is still turned on.
-    .filter(({ namePrefix }) => !markers.includes(`${namePrefix}-stack-deletionProtection`))
-    .map(({ name }) => name);
+  return (
+    undeclaredStacks(state)
+      .filter(stack => stack.removesVolumes && !stack.obeysProtection && isOnCluster(stack.hostKey))
+      // Skip the stacks whose `DeletionProtection` resource is still turned on.
+      .filter(({ namePrefix }) => !markers.includes(`${namePrefix}-stack-deletionProtection`))
+      .map(({ name }) => name)
+  );
 }

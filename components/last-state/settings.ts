@@ -88,7 +88,11 @@ function swarmSettingsOf(commands: Commands, cluster: string): Record<string, st
  * Returns the kind of control endpoint (`reservedIp` or `firstManager`) at two times: now, and when the first manager joined
  * the swarm. The endpoint at that earlier time is the last peer address in the input of the manager's join Command.
  */
-function endpointKindsOf(commands: Commands, cluster: string, { controlEndpoint, managers }: Endpoint): string[] {
+function endpointKindsOf(
+  commands: Commands,
+  cluster: string,
+  { controlEndpoint, managers }: Endpoint,
+): string[] {
   const [first] = managers ?? [];
   if (!first || controlEndpoint === undefined) return [];
 

@@ -36,7 +36,11 @@ export function parsePools(pools: readonly string[], poolSize: number, report: R
 }
 
 /** Reports an error for each address pool that overlaps the VPC. Does nothing if the VPC's range is not known. */
-export function reportVpcOverlaps(pools: readonly string[], vpcRange: string | undefined, report: Report): void {
+export function reportVpcOverlaps(
+  pools: readonly string[],
+  vpcRange: string | undefined,
+  report: Report,
+): void {
   const vpc = parseCidr(vpcRange ?? "");
   pools.forEach((text, i) => {
     const range = parseCidr(text);

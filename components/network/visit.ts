@@ -85,7 +85,8 @@ async function visit<Result extends Exchange>(start: URL, send: Send<Result>): P
     if (redirects === MAX_REDIRECTS)
       return { ...first, page: { status, headers, isLoop: true, symptom: "redirects in a loop" } };
 
-    const target = REDIRECT_STATUSES.includes(status) && headers.location && sameOriginRedirect(url, headers.location);
+    const target =
+      REDIRECT_STATUSES.includes(status) && headers.location && sameOriginRedirect(url, headers.location);
     if (!target) {
       // The query may have a token.
       const redirectClause =

@@ -130,8 +130,14 @@ function throwError(reason: string): never {
  * Returns the daemon.json keys for a log driver and its options. The driver and its options are always set together,
  * because a driver rejects another driver's options.
  */
-function logKeys(driver = DEFAULT_LOG_DRIVER, options: Readonly<Record<string, string>> = {}): Daemon["defaults"] {
-  return { "log-driver": driver, "log-opts": { ...(ROTATING_DRIVERS.includes(driver) ? ROTATION : {}), ...options } };
+function logKeys(
+  driver = DEFAULT_LOG_DRIVER,
+  options: Readonly<Record<string, string>> = {},
+): Daemon["defaults"] {
+  return {
+    "log-driver": driver,
+    "log-opts": { ...(ROTATING_DRIVERS.includes(driver) ? ROTATION : {}), ...options },
+  };
 }
 
 /**

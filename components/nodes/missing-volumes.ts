@@ -35,7 +35,13 @@ export function deletedVolumeMessage({ node, key, names: [name] }: MissingVolume
 }
 
 /** Returns the error message for a droplet that is still running without its volume. */
-export function missingVolumeMessage({ node, id, names: [name], dropletId, isDeleted }: MissingVolume): string {
+export function missingVolumeMessage({
+  node,
+  id,
+  names: [name],
+  dropletId,
+  isDeleted,
+}: MissingVolume): string {
   return isDeleted
     ? `${node.name} gets its new block volume ${name} only with a new droplet. Give the node another \`revision\`, and run \`pulumi up --refresh\``
     : `the block volume ${name} was detached from ${node.name} outside of Pulumi, so the node's services cannot reach their data. ${reattachAdvice(id, dropletId)}`;

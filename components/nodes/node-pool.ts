@@ -18,7 +18,15 @@ import { type Disk, makeVolumes, type VolumeSite } from "./volumes";
  * Droplet properties whose changes are ignored, because a change would replace or reboot the droplet, or detach a
  * volume.
  */
-const IGNORED_PROPERTIES = ["region", ...KEPT, "vpcUuid", "sshKeys", "userData", "volumeIds", "publicNetworking"];
+const IGNORED_PROPERTIES = [
+  "region",
+  ...KEPT,
+  "vpcUuid",
+  "sshKeys",
+  "userData",
+  "volumeIds",
+  "publicNetworking",
+];
 
 /** Arguments of {@link NodePool}. */
 export interface NodePoolArgs extends VolumeSite {

@@ -129,7 +129,9 @@ function privateKeyOrError(text: string, path = "ssh.privateKey"): Sshpk.Private
 
   try {
     const key = sshpk().parsePrivateKey(text, "auto");
-    return TYPES.includes(key.type) ? key : `is of type ${key.type.toUpperCase()}: expected ${PRIVATE_FORMATS}`;
+    return TYPES.includes(key.type)
+      ? key
+      : `is of type ${key.type.toUpperCase()}: expected ${PRIVATE_FORMATS}`;
   } catch (error) {
     return error instanceof Error && error.name === "KeyEncryptedError"
       ? "has a passphrase, which Pulumi cannot prompt for: use a copy without a passphrase (`ssh-keygen -p -N '' -f COPY`), or omit both keys to have a pair generated"

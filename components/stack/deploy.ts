@@ -198,7 +198,11 @@ function logServices({ name, parent }: StackContext, { file }: Compose): void {
  * @param attempt - Identifies this deployment's inputs. The stack is unchanged if the last successful deployment had
  * the same trigger.
  */
-async function attemptAfterUpload(context: StackContext, planned: Plan["upload"], attempt: string): Promise<string> {
+async function attemptAfterUpload(
+  context: StackContext,
+  planned: Plan["upload"],
+  attempt: string,
+): Promise<string> {
   const upload = await planned;
   if (!upload || (await context.history).deployedFor?.includes(attempt)) return attempt;
   // An Output would make the stack depend on the node pools.
@@ -296,6 +300,11 @@ function copyScripts(
       remotePath: `${folderOf(name)}/${ARCHIVE}`,
       triggers: [attempt],
     },
-    { parent, protect: false, dependsOn: cluster?.dependencies(), replaceOnChanges: replaceOnNewSwarm(cluster) },
+    {
+      parent,
+      protect: false,
+      dependsOn: cluster?.dependencies(),
+      replaceOnChanges: replaceOnNewSwarm(cluster),
+    },
   );
 }

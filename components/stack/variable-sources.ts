@@ -81,7 +81,9 @@ export class VariableSources {
     const { environment, env_file } = treeOf(this.services.get(service));
     const written = getOwnProperty(treeOf(environment), name);
     if (written === undefined)
-      return this.definitionIn(listOf(env_file) as EnvFile[], name) ?? { source: COMPOSE_FILE, references: [] };
+      return (
+        this.definitionIn(listOf(env_file) as EnvFile[], name) ?? { source: COMPOSE_FILE, references: [] }
+      );
 
     const template = typeof written === "string" ? written : `\${${name}}`;
     return { source: COMPOSE_FILE, references: referencedNames(template), variable: onlyVariable(template) };
@@ -90,7 +92,9 @@ export class VariableSources {
   /** Returns what gives `${NAME}` its value in the compose files. */
   public ofVariable(name: string): Source | undefined {
     const files = this.loaded.files.variableFiles.map(file => ({ path: file }));
-    return Object.hasOwn(this.sources.variables, name) ? inVariables(name) : this.definitionIn(files, name)?.source;
+    return Object.hasOwn(this.sources.variables, name)
+      ? inVariables(name)
+      : this.definitionIn(files, name)?.source;
   }
 
   /** Returns the variables that the compose files use anywhere but in a service's `environment`. */

@@ -230,7 +230,10 @@ test("the report says if nodes with the same engine version have different build
     engine: { ServerVersion: "28.5.2", ContainerdCommit: { ID } },
   });
   const text = (first: string, second: string) =>
-    formatReport(buildReport(CLUSTER, found({}, { "web-0": built(first), "web-1": built(second) }), NOW), NOW);
+    formatReport(
+      buildReport(CLUSTER, found({}, { "web-0": built(first), "web-1": built(second) }), NOW),
+      NOW,
+    );
   expect(text("05044ec", "ed07455")).toMatch(
     /different builds of containerd\. To update all nodes to the newest build, change the value of `maintenance`/,
   );
@@ -256,7 +259,9 @@ test("a service's usage is the sum of its tasks, and unknown if one of them was 
   const sampled = (id: string, end: string) =>
     `sample\t${id} 2027-01-01T00:00:00Z 1000000000 1\nsample\t${id} ${end} 1300000000 ${2 ** 20}\n`;
   const later = "2027-01-01T00:00:00.500000001Z";
-  const usage = parseUsage(sampled("a", later) + sampled("b", later) + sampled("gone", "0001-01-01T00:00:00Z"));
+  const usage = parseUsage(
+    sampled("a", later) + sampled("b", later) + sampled("gone", "0001-01-01T00:00:00Z"),
+  );
   const running = (name: string, ContainerID: string) =>
     task(name, "running", {
       NodeID: "id-of-web-0",
@@ -264,7 +269,9 @@ test("a service's usage is the sum of its tasks, and unknown if one of them was 
     });
   const tasks = [running("api", "a"), running("api", "b"), running("db", "a"), running("db", "gone")];
   const view = found({ services: [service("api"), service("db")], tasks }, { "web-0": { ...HOST, usage } });
-  expect(formatReport(buildReport(CLUSTER, view, NOW))).toMatch(/^api .* 120 % +2.0 MiB\ndb .* unknown +unknown$/m);
+  expect(formatReport(buildReport(CLUSTER, view, NOW))).toMatch(
+    /^api .* 120 % +2.0 MiB\ndb .* unknown +unknown$/m,
+  );
 });
 
 test("replicas on one node are a warning, which does not fail `status`", () => {

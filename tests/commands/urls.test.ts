@@ -180,9 +180,7 @@ test.each(CASES)(
     const { port } = plain.address() as AddressInfo;
     const status = await (isPort ? checkPort({ ...route, port }, "127.0.0.1") : checkUrl(route, address()));
     plain.close();
-    const causes = urlProblems(status ? [status] : []).filter(
-      ({ what }) => !what.includes("does not trust"),
-    );
+    const causes = urlProblems(status ? [status] : []).filter(({ what }) => !what.includes("does not trust"));
     const error = causes.find(({ mayBeMeant }) => !mayBeMeant);
     if (error) expect(`${error.what}. ${error.todo}`).toContain(given.result);
     expect(error ? "error" : causes.length > 0 ? "warning" : "ok").toBe(

@@ -1,5 +1,9 @@
 import { entriesOf } from "../../components/stack/build/context";
-import { passwordArgWarnings, privateFileWarnings, secretLeakErrors } from "../../components/stack/build/leaks";
+import {
+  passwordArgWarnings,
+  privateFileWarnings,
+  secretLeakErrors,
+} from "../../components/stack/build/leaks";
 import { readCompose } from "../../components/stack/compose/compose";
 import { HIDDEN } from "../../components/stack/compose/load/variables";
 import { type Contents, inFolder, read } from "./folder";

@@ -116,7 +116,9 @@ describe("fixed settings", () => {
   test("the configuration's name is that of a cluster which an `up` has completed", async () => {
     await startRecording({ answers: after(await sharedCluster(ONE_NODE)) });
     await refuseClusterRename("demo");
-    await expect(refuseClusterRename("prod")).rejects.toThrow("name: is prod, and the running cluster is demo");
+    await expect(refuseClusterRename("prod")).rejects.toThrow(
+      "name: is prod, and the running cluster is demo",
+    );
     await startRecording();
     await refuseClusterRename("prod");
   });

@@ -76,7 +76,10 @@ async function checkStack(source: Source, { config, address }: DoctorOptions): P
     // With a bastion, the nodes see the bastion's address, so this machine's address is not checked.
     ...(wanted.ssh.proxy || !wanted.sshFrom ? [] : await checkAddress(wanted.sshFrom, address)),
     ...(cluster
-      ? await checkCluster(cluster, await accountChecker(cluster, stack.state, () => Promise.resolve(values))())
+      ? await checkCluster(
+          cluster,
+          await accountChecker(cluster, stack.state, () => Promise.resolve(values))(),
+        )
       : []),
   ];
 }

@@ -118,7 +118,10 @@ export class ConfiguredStack {
       )
       .map(change => {
         const variable = variablesByPath.get(change.path);
-        return { ...change, isPlain: variable !== undefined && this.shouldStoreUnencrypted(variable, values) };
+        return {
+          ...change,
+          isPlain: variable !== undefined && this.shouldStoreUnencrypted(variable, values),
+        };
       });
     if (changes.length > 0) await this.config.change(changes);
     return changes;

@@ -97,7 +97,11 @@ async function reviewValues(
   if (earlierWarnings.length === 0) return { draft, open: valueWarnings };
 
   // A value that was set meanwhile may have ended an earlier warning.
-  const remaining = [...review(draft, () => false).open, ...dataLossWarnings(draft), ...emptyPasswordWarnings(draft)];
+  const remaining = [
+    ...review(draft, () => false).open,
+    ...dataLossWarnings(draft),
+    ...emptyPasswordWarnings(draft),
+  ];
   const open = earlierWarnings.filter(suggestion => remaining.map(titleOf).includes(titleOf(suggestion)));
   return { draft, open: [...open, ...valueWarnings] };
 }

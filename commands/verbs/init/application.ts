@@ -33,7 +33,9 @@ export async function promptForApplication(questions: Questions): Promise<Review
     flags.name !== undefined &&
     (!/^[a-z\d][\w-]{0,39}$/i.test(flags.name) || RESERVED.includes(flags.name))
   )
-    refuse(`--name: use at most 40 letters, digits, "-" and "_", and none of ${RESERVED.join(", ")}. Start with a letter or a digit`);
+    refuse(
+      `--name: use at most 40 letters, digits, "-" and "_", and none of ${RESERVED.join(", ")}. Start with a letter or a digit`,
+    );
 
   for (const file of flags.envFile ?? []) if (!isFile(file)) refuse(`--env-file: ${file} is not a file`);
 

@@ -23,7 +23,9 @@ export interface Backend {
 }
 
 export const parseStackName = (typed: string): string =>
-  /^\w[\w.-]*$/.test(typed) ? typed : refuse('--stack: use only letters, digits, "-", "_" and ".". Do not start with "-" or "."');
+  /^\w[\w.-]*$/.test(typed)
+    ? typed
+    : refuse('--stack: use only letters, digits, "-", "_" and ".". Do not start with "-" or "."');
 
 /**
  * Returns the URL of the backend that Pulumi is logged in to. Returns `undefined` without a login, or with

@@ -82,7 +82,9 @@ function projectMountErrors(draft: Draft): ComposeError[] {
       .filter(mount => isLocal(mount) && willContainProject(within(draft.folder, mount.source ?? ""), draft))
       .map(mount => {
         const removal = service.build ? REMOVE_SOURCE : "Mount only the files that the service needs";
-        const advice = undeployableCodeMounts(service, draft).includes(mount) ? adviceToCopyIntoImage(mount) : removal;
+        const advice = undeployableCodeMounts(service, draft).includes(mount)
+          ? adviceToCopyIntoImage(mount)
+          : removal;
         return {
           path: `${service.keys.join(".")}.volumes`,
           reason: `${displayPathOf(mount)} cannot be mounted on a swarm. ${advice}`,

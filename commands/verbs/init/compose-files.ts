@@ -81,7 +81,9 @@ function findFiles(): string[] {
     file.endsWith("/compose.swarm.yaml") && existsSync(path.join(path.dirname(file), "Pulumi.yaml"));
   return pathsIn(".", 3)
     .filter(file => /\.ya?ml$/.test(file) && hasComposeName(file) && !isGeneratedOverride(file))
-    .filter(file => /^(services:(?!\s*-)|include:)/m.test(readWithoutComments(file)) && !file.includes("gitlab"))
+    .filter(
+      file => /^(services:(?!\s*-)|include:)/m.test(readWithoutComments(file)) && !file.includes("gitlab"),
+    )
     .sort((a, b) => a.split("/").length - b.split("/").length || a.length - b.length);
 }
 
@@ -154,7 +156,9 @@ function baseOf(file: string, repositoryFiles: readonly string[]): string | unde
   // Otherwise an overlay adds no service, and either completes the candidate or relies on the candidate's
   // ports.
   const addsNoService = inFile.names.every(name => inBase.names.includes(name));
-  return addsNoService && (!inBase.isDeployable || (inBase.exposedCount && !inFile.exposedCount)) ? base : undefined;
+  return addsNoService && (!inBase.isDeployable || (inBase.exposedCount && !inFile.exposedCount))
+    ? base
+    : undefined;
 }
 
 const withBase = (file: string, repositoryFiles: readonly string[]): string[] =>

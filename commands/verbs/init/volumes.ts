@@ -38,7 +38,8 @@ export async function promptForVolumes(questions: Questions, start: Draft): Prom
   const unmountedCode = unmountedFolders(start);
   const lacksVolume = (code: CodeFolder) =>
     foldersWithoutVolume(code.service, start).length > 0 || databaseFolderOf(code, start) !== undefined;
-  const mayAddVolumes = questions.mayChange || Boolean(questions.flags.volumes ?? questions.flags.applyChanges);
+  const mayAddVolumes =
+    questions.mayChange || Boolean(questions.flags.volumes ?? questions.flags.applyChanges);
   const builtCode = start.view.services
     .filter(service => service.keys[0] !== "jobs" && !unmountedCode.some(code => code.service === service))
     .flatMap(service => codeFolderOf(service) ?? [])
@@ -64,7 +65,10 @@ export async function promptForVolumes(questions: Questions, start: Draft): Prom
     dataFoldersIn(code, draft)
       .filter(local => unmountedCode.includes(code) || hasSamePathInImage(local, code))
       .filter(
-        local => !hasTrackedContent(local) && !containsSourceCode(local) && !/[\s,;"']/.test(inContainer(local, code)),
+        local =>
+          !hasTrackedContent(local) &&
+          !containsSourceCode(local) &&
+          !/[\s,;"']/.test(inContainer(local, code)),
       )
       .map(local => `${hasOneCodeFolder ? "" : `${code.service.name}:`}${inContainer(local, code)}`),
   );

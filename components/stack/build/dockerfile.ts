@@ -170,7 +170,8 @@ export function isNamedInDockerfile(file: string, { copies, inputs, runs }: Stag
 
 /** Returns whether a build names a local file, or runs a command that could open it. */
 export const buildMayRead = (file: string, stage: Stage): boolean =>
-  isNamedInDockerfile(file, stage) || stage.runs.some(({ copies }) => copies.some(({ from }) => isInside(file, from)));
+  isNamedInDockerfile(file, stage) ||
+  stage.runs.some(({ copies }) => copies.some(({ from }) => isInside(file, from)));
 
 /**
  * Returns the platform arguments that BuildKit defines automatically:

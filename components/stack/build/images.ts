@@ -194,7 +194,11 @@ function setImages({ file: { services } }: Compose, images: ReadonlyMap<string, 
  * progress. Several services may share an image.
  * @param images - Maps each service to the name of its image.
  */
-function buildRunsOf(real: Compose, images: ReadonlyMap<string, string>, settings: BuildSettings): BuildRun[] {
+function buildRunsOf(
+  real: Compose,
+  images: ReadonlyMap<string, string>,
+  settings: BuildSettings,
+): BuildRun[] {
   const { redeploy, secrets, parent } = settings;
   const runs = new Map<string, BuildRun>();
   for (const [service, build] of Object.entries(real.builds)) {

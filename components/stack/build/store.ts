@@ -36,7 +36,10 @@ export class Store {
     for (;;) {
       const program = new RemoteProgram(login, command);
       try {
-        const { missing } = await request(program, { action: "lacks-images", names: images.map(nameInStore) });
+        const { missing } = await request(program, {
+          action: "lacks-images",
+          names: images.map(nameInStore),
+        });
         return new Store(
           program,
           missing.map(name => STORE_PREFIX + name),

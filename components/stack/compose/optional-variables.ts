@@ -23,7 +23,10 @@ export function emptyOptionalVariables(tree: Tree, translation: TranslationConte
     if (isTree(environment))
       changed.environment = emptyAndWarn(environment, `services.${name}.environment`, translation);
     if (isTree(build) && isTree(build.args))
-      changed.build = { ...build, args: emptyAndWarn(build.args, `services.${name}.build.args`, translation) };
+      changed.build = {
+        ...build,
+        args: emptyAndWarn(build.args, `services.${name}.build.args`, translation),
+      };
     return changed;
   });
   return { ...tree, services };

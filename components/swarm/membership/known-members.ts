@@ -58,7 +58,10 @@ export function knownMembers(
   return ({ name, host }) =>
     pulumi
       .all([list, host])
-      .apply(([[text, paths], { hostname }]) => ({ KNOWN: matchingNodesText(text, hostname, name), ...paths }));
+      .apply(([[text, paths], { hostname }]) => ({
+        KNOWN: matchingNodesText(text, hostname, name),
+        ...paths,
+      }));
 }
 
 /** Extracts the host paths in which services store data from the output of `members.py`. */

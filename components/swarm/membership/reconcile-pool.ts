@@ -49,7 +49,9 @@ export function reconcilePool(
 
   const stdin = parameters.apply(async values => {
     const last = await context.last;
-    return reusableLegacyStdin(last.sentTo(name), last.savedSettings(`${name}-pool`), values) ?? input(values);
+    return (
+      reusableLegacyStdin(last.sentTo(name), last.savedSettings(`${name}-pool`), values) ?? input(values)
+    );
   });
 
   return context.apply(

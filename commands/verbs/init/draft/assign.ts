@@ -123,7 +123,8 @@ export function replacePart(setting: Setting, from: string, to: string, draft: D
       changes: [{ kind: "edit-line", file: line.file, name: line.name, text: replace(line.written) }],
       values,
     };
-  if (!line && template.includes(from)) return { changes: [overrideChange(setting, replace(template))], values };
+  if (!line && template.includes(from))
+    return { changes: [overrideChange(setting, replace(template))], values };
 
   // Otherwise set the whole value. Encrypt it, unless the repository has the old value as plain text.
   const isPublic = line ? isCommitted(line.file) && !line.written.includes("$") : references.length === 0;

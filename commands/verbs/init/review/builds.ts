@@ -87,7 +87,8 @@ function suggestBuild(service: ServiceView, file: string, target?: string, isCho
   const gainsHealthCheck = !stage?.hasHealthCheck && newStage?.hasHealthCheck;
   const isWorker = declared.command && !(written.ports ?? written.expose ?? written["x-ports"]);
   const disablesHealthCheck = gainsHealthCheck && isWorker && !declared.healthcheck && !isChosen;
-  if (disablesHealthCheck) changes.push({ kind: "set", keys: [...keys, "healthcheck", "disable"], value: true });
+  if (disablesHealthCheck)
+    changes.push({ kind: "set", keys: [...keys, "healthcheck", "disable"], value: true });
 
   return {
     where: name,

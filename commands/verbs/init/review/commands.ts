@@ -44,7 +44,9 @@ function withScripts(command: string, service: ServiceView, readsFiles = true, d
 
   return [
     command,
-    ...[...scripts, ...files.map(readWithoutComments)].map(text => withScripts(text, service, readsFiles, depth - 1)),
+    ...[...scripts, ...files.map(readWithoutComments)].map(text =>
+      withScripts(text, service, readsFiles, depth - 1),
+    ),
   ].join("\n");
 }
 
@@ -97,7 +99,12 @@ export function* developmentCommands(draft: Draft): Generator<Suggestion> {
     const command = lineOf(declared.command ?? declared.entrypoint);
     const server =
       developmentServerIn(line, service, command) ?? developmentServerIn(line, original, command);
-    if (!server || !imageStartsServer || !isImagesMainService || developmentServerIn(imageCommand, service, stage?.command))
+    if (
+      !server ||
+      !imageStartsServer ||
+      !isImagesMainService ||
+      developmentServerIn(imageCommand, service, stage?.command)
+    )
       continue;
 
     const doesOtherWork = /&&|;|\n/.test(line) || withScripts(line, original).includes("migrat");

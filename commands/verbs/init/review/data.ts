@@ -221,7 +221,8 @@ function findSqliteUse(service: ServiceView, draft: Draft): { source: string; fi
 
   const hasDatabaseServer = draft.view.services.some(({ software }) => DATABASE.test(software));
   const databases = hasDatabaseServer ? [] : databasesIn(code.folder);
-  const database = databases.find(local => !isInWritableMount(inContainer(local, code), service)) ?? databases[0];
+  const database =
+    databases.find(local => !isInWritableMount(inContainer(local, code), service)) ?? databases[0];
   if (database) return { source: displayPath(database), file: inContainer(database, code) };
 
   // With a database server, a settings file that reads the environment probably has SQLite only as a default.

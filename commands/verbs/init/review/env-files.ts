@@ -176,7 +176,8 @@ function mountStoredFile(file: string, draft: Draft): { fix: string; changes: Ch
   const getsFileOutsideImage = ({ service }: { service: ServiceView }) => {
     const { declared, build } = original.view.services.find(({ name }) => name === service.name) ?? service;
     return (
-      declaredEnvFilesOf(service, draft).includes(file) || sourceMountsOf(declared, build, draft.folder).size > 0
+      declaredEnvFilesOf(service, draft).includes(file) ||
+      sourceMountsOf(declared, build, draft.folder).size > 0
     );
   };
 

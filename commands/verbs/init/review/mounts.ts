@@ -62,7 +62,8 @@ function suggestUnmount(service: ServiceView, sources: SourceMounts, draft: Draf
 
   // Decide which mounts are removed, and which mounts only get a new target.
   const removed = volumes.filter(
-    mount => sources.has(mount) || isDependencyVolume(mount, sources) || mountsFileInImage(mount, service, draft),
+    mount =>
+      sources.has(mount) || isDependencyVolume(mount, sources) || mountsFileInImage(mount, service, draft),
   );
   const moved = volumes.filter(
     mount =>
@@ -74,7 +75,8 @@ function suggestUnmount(service: ServiceView, sources: SourceMounts, draft: Draf
 
   // The change is required if a deployment could not upload a mounted folder.
   const cannotUpload = (folder: string) =>
-    willContainProject(folder, draft) || Object.values(folders).some(({ absolutePath }) => absolutePath === folder);
+    willContainProject(folder, draft) ||
+    Object.values(folders).some(({ absolutePath }) => absolutePath === folder);
 
   // Describe the changes for the user.
   const targets = [...removed, ...moved].map(({ target }) => target).join(", ");

@@ -69,7 +69,8 @@ export function weakPasswords(draft: Draft): Password[] {
   const isSafeToReplace = (login: Setting) =>
     passwords.some(
       ({ server, reachesAllClients }) =>
-        reachesAllClients && (server === login || (server.service === login.service && login.name.includes("ROOT"))),
+        reachesAllClients &&
+        (server === login || (server.service === login.service && login.name.includes("ROOT"))),
     );
   const withSamePassword = ({ value, name }: Setting) =>
     serverSettings.filter(other => other.value === value && (value || other.name === name));
@@ -78,7 +79,10 @@ export function weakPasswords(draft: Draft): Password[] {
     .filter(
       ({ server }) => (server.value === "" || isWeak(server.value)) && withSamePassword(server)[0] === server,
     )
-    .map(password => ({ ...password, reachesAllClients: withSamePassword(password.server).every(isSafeToReplace) }));
+    .map(password => ({
+      ...password,
+      reachesAllClients: withSamePassword(password.server).every(isSafeToReplace),
+    }));
 }
 
 /**
@@ -143,7 +147,9 @@ function usesPassword({ name, value, variable }: Setting, server: Setting, { vie
 function allClientsGetPassword(server: Setting, uses: readonly Setting[], draft: Draft): boolean {
   // An application may ignore a line of an env file that it shares with the database.
   const isReadByApplication = ({ service: { build }, name, template }: Setting) =>
-    name !== server.name || template !== undefined || (build && sourceFilesMatching(build.context, name).length > 0);
+    name !== server.name ||
+    template !== undefined ||
+    (build && sourceFilesMatching(build.context, name).length > 0);
   const connects = ({ declared, environment }: ServiceView) =>
     server.service.name in (declared.depends_on ?? {}) ||
     Object.values(environment).some(value => namesHost(value, server.service));
@@ -164,7 +170,8 @@ function allClientsGetPassword(server: Setting, uses: readonly Setting[], draft:
   const clients = draft.view.services.filter(
     service =>
       connects(service) &&
-      (applications.includes(service) || (hasPasswordVariable(service) && !servicesOf(uses).includes(service))),
+      (applications.includes(service) ||
+        (hasPasswordVariable(service) && !servicesOf(uses).includes(service))),
   );
   return applications.some(getsPassword) && clients.every(getsPassword);
 }

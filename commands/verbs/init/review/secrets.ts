@@ -52,7 +52,8 @@ export function weakSecretPredicate(draft: Draft): (value: string) => boolean {
   const typed = [...draft.variables.values()].map(({ value }) => value);
 
   return value =>
-    !typed.includes(value) && (isShortOrPlaceholder(value) || (!NO_SECRET.test(value) && text.includes(value)));
+    !typed.includes(value) &&
+    (isShortOrPlaceholder(value) || (!NO_SECRET.test(value) && text.includes(value)));
 }
 
 /**

@@ -42,7 +42,9 @@ export async function promptForAddresses(
   const host = hostOf(mainRoute.url);
 
   const settings = settingsOf(start).filter(({ service }) => !isDataStore(service));
-  const allCandidates = groupByNameAndValue(settings).flatMap(group => proposeReplacement(group, routes, start) ?? []);
+  const allCandidates = groupByNameAndValue(settings).flatMap(
+    group => proposeReplacement(group, routes, start) ?? [],
+  );
 
   // A variable that refers to another candidate changes with that candidate, so it is not listed.
   const isDerived = ({ group: [{ name, references }] }: Candidate) =>
@@ -125,7 +127,9 @@ function proposeReplacement(group: Group, routes: readonly Route[], draft: Draft
 
   // In a URL, replace the origin. The URL's port selects the route.
   for (const [from, scheme, host = "", port] of value.matchAll(ORIGIN)) {
-    const route = port ? routes.find(other => developmentPortsOf(other, draft).includes(Number(port))) : routes[0];
+    const route = port
+      ? routes.find(other => developmentPortsOf(other, draft).includes(Number(port)))
+      : routes[0];
     const to = `${scheme}s://${hostOf(route?.url ?? mainHost)}`;
     // Any host but a service may be the site's former one.
     if (!draft.view.services.flatMap(hostNamesOf).includes(host))

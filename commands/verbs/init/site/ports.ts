@@ -128,7 +128,10 @@ export async function promptForFurtherPorts(
         entrances = await promptForServicePorts(questions, { service, ports: group }, entrances, ingress);
     else if (start.routes.some(route => route.service.name === service.name)) {
       const { draft } = entrances;
-      entrances = { ...entrances, draft: printNewChanges(draft, apply(draft, suggestClosingPorts(service, ports))) };
+      entrances = {
+        ...entrances,
+        draft: printNewChanges(draft, apply(draft, suggestClosingPorts(service, ports))),
+      };
     } else if (takesProxyPort) refuseProxyPort(service, ports, start);
   }
   return entrances;

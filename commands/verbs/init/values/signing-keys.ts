@@ -42,7 +42,9 @@ async function offerNewKey(
 ): Promise<Draft> {
   const settings = settingsOf(draft);
   // The key may have changed together with an earlier key.
-  const [group] = groupByNameAndValue(settings.filter(setting => setting.name === name && setting.value === value));
+  const [group] = groupByNameAndValue(
+    settings.filter(setting => setting.name === name && setting.value === value),
+  );
   if (!group) return draft;
 
   const where = namesOf(servicesOf(group));

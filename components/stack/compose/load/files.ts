@@ -163,8 +163,7 @@ export class Files {
     const sources = [includedPaths].flat().map(source => within(folder, source));
     if (sources.length === 0) return parsed === undefined ? {} : refuse("needs a `path`");
     const isCircular = sources.some(source => chain.includes(path.resolve(source)));
-    if (isCircular)
-      return refuse("is circular: it leads back to this file; remove one of the includes");
+    if (isCircular) return refuse("is circular: it leads back to this file; remove one of the includes");
     if (chain.length > MAX_DEPTH)
       return refuse(
         `is nested in more than ${MAX_DEPTH} other included files; use fewer levels of \`include\``,

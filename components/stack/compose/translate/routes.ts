@@ -66,7 +66,9 @@ export class Routes {
     const written = Object.entries(service.labels ?? {}).filter(
       ([key, value]) => /^traefik\./i.test(key) && !isNeedless(key, value),
     );
-    const used = written.filter(([key]) => configuresRoute(key) && service.deploy?.labels?.[key] === undefined);
+    const used = written.filter(
+      ([key]) => configuresRoute(key) && service.deploy?.labels?.[key] === undefined,
+    );
     const [first, ...more] = written.filter(label => !used.includes(label)).map(([key]) => key);
     const at = `services.${name}.labels`;
 

@@ -56,7 +56,8 @@ export function withLoopbackHostEntry(
   const aliases = Object.values(networks).flatMap(attachment => attachment.aliases ?? []);
   // Select the service's names that the check calls. Names in `hostname` or `extra_hosts` already resolve.
   const called = [...new Set([name, `${translation.stack}_${name}`, container_name, aliases].flat())].filter(
-    host => host !== hostname && !extra_hosts.some(line => line.startsWith(`${host}:`)) && usesHost(check, host),
+    host =>
+      host !== hostname && !extra_hosts.some(line => line.startsWith(`${host}:`)) && usesHost(check, host),
   );
   if (called.length === 0) return service;
 
