@@ -8,7 +8,7 @@ import { type Inventory, parseInventory } from "../remote/inventory";
 import type { Ssh } from "../remote/ssh";
 import type { EngineInfo } from "./engine-objects";
 import { parseTaskSockets, type TaskView } from "./listeners";
-import { type Usage, parseUsage } from "./usage";
+import { parseUsage, type Usage } from "./usage";
 
 const SCRIPT = [
   "../../components/scripts/shared/whole.sh",

@@ -5,7 +5,7 @@ import { createInterface } from "node:readline";
 import { CommandFailed, type ExitStatus, waitForExit } from "../common/process";
 import { Disk } from "./disk";
 import { IMPORTER, packModules } from "./python";
-import { toPythonCall, type Request } from "./requests";
+import { type Request, toPythonCall } from "./requests";
 import type { Session } from "./session";
 import { CONTROL } from "./ssh-files";
 

@@ -14,7 +14,7 @@ import { CommandFailed } from "../common/process";
 import type { Source } from "../pulumi/cli";
 import { readConfig } from "../pulumi/config";
 import { clusterOf } from "../pulumi/current-cluster";
-import { readStack, readState, clusterTags } from "../pulumi/state";
+import { clusterTags, readStack, readState } from "../pulumi/state";
 import { parseSettings } from "../pulumi/wanted";
 
 /** The longest wait for DigitalOcean to apply a firewall, in seconds. */

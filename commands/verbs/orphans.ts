@@ -7,7 +7,7 @@ import { EXIT_PROBLEM, type Json, show } from "../common/print";
 import { CommandFailed } from "../common/process";
 import type { Source } from "../pulumi/cli";
 import { readConfig } from "../pulumi/config";
-import { DROPLET, readState, type StateResource, clusterTags } from "../pulumi/state";
+import { clusterTags, DROPLET, readState, type StateResource } from "../pulumi/state";
 import { parseSettings } from "../pulumi/wanted";
 
 /** A droplet that is not in the stack's state. */

@@ -6,9 +6,9 @@ import { CommandFailed } from "../common/process";
 import { confirm, prompt } from "../common/prompt";
 import {
   describeRelease,
-  rollbackNotice,
   partialRollbackProblems,
   type Release,
+  rollbackNotice,
   type Summary,
 } from "../inspect/releases";
 import { withView } from "../inspect/swarm";

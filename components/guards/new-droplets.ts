@@ -1,8 +1,8 @@
 /** Checks that the account can create this update's new droplets, before any droplet is created or deleted. */
 import {
   type Check,
-  checkNewClusterFits,
   checkImage,
+  checkNewClusterFits,
   checkRoom,
   checkSizes,
   checkStatus,

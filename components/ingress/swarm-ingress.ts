@@ -17,8 +17,8 @@ import { makeCertificate } from "./certificate";
 import { checkNameServers, makeRecords, zoneOf } from "./dns";
 import { BEHIND_BALANCER, type Form, proxyFile } from "./proxy";
 import { resolveIngress } from "./resolve";
-import { type Site, checkedSiteOf } from "./site";
-import { switchWarning, switchOf, untilProxySwitches } from "./switch";
+import { checkedSiteOf, type Site } from "./site";
+import { switchOf, switchWarning, untilProxySwitches } from "./switch";
 
 /**
  * Serves a cluster's services over HTTPS. To give a service a host name, add `x-ports: [shop.example.com:8000/https]` to it

@@ -7,8 +7,8 @@ import { reportVpcOverlaps } from "./address-pools";
 import { ControlEndpoint, type FirewallOptions, type FirewallRule, type VpcOptions } from "./args";
 import { isWorld } from "./cidr";
 import {
-  type ConfiguredRule,
   checkRuleCount,
+  type ConfiguredRule,
   type Firewall,
   inboundRules,
   outboundRules,

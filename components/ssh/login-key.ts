@@ -7,7 +7,7 @@ import { raise } from "../common/errors";
 import { isUnitTest } from "../common/run";
 import { ifCreated } from "../common/skipped";
 import type { SshOptions } from "./args";
-import { isFingerprint, keyErrors, type KnownKeys, accountKeyErrors } from "./keys";
+import { accountKeyErrors, isFingerprint, keyErrors, type KnownKeys } from "./keys";
 
 /** The private key with which this program logs in, and its fingerprint in the account. */
 export interface LoginKey {

@@ -1,7 +1,7 @@
 import type { AddressInfo } from "node:net";
 
 import { Api } from "../../commands/common/api";
-import { type Wanted, parseSettings } from "../../commands/pulumi/wanted";
+import { parseSettings, type Wanted } from "../../commands/pulumi/wanted";
 import { checkAccount } from "../../commands/verbs/doctor/account";
 import { checkAddress } from "../../commands/verbs/doctor/machine";
 import { Lab } from "../../lab/tests/api/helpers";

@@ -1,7 +1,7 @@
 import { existsSync, rmSync } from "node:fs";
 
 import { readState } from "../../commands/pulumi/state";
-import { batchesOf, PLAN_FILE, resumeOrCreatePlan, replace } from "../../commands/verbs/replace/plan";
+import { batchesOf, PLAN_FILE, replace, resumeOrCreatePlan } from "../../commands/verbs/replace/plan";
 import { FakePrograms } from "./fake-programs";
 import { CLUSTER } from "./fixtures";
 

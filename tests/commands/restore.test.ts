@@ -1,11 +1,11 @@
 import { parseTime } from "../../commands/usage/time";
 import { type Backup, backupsText } from "../../commands/verbs/volumes/backups";
 import {
-  chooseBackup,
-  restoreCutoffTime,
-  reasonToSkip,
-  type RestoreOptions,
   backupWarnings,
+  chooseBackup,
+  reasonToSkip,
+  restoreCutoffTime,
+  type RestoreOptions,
 } from "../../commands/verbs/volumes/choose-backup";
 
 test.each([

@@ -56,7 +56,7 @@ def test_a_day_of_random_failures_does_not_flap(share, changes):
     dice, problems, heard = random.Random(1), {}, [False]
     for _ in range(1440):
         found = urls.UrlCheck(failing=failing_urls(problems)).sample(
-            "url", lambda: urls.failure("url", "fails", "web") if dice.random() < share else None
+            "url", lambda: urls.url_violation("url", "fails", "web") if dice.random() < share else None
         )
         problems = advance(problems, Swarm([]), list(found))
         heard.append(bool(alerted(problems)))

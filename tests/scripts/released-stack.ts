@@ -2,7 +2,7 @@
 import { createHash } from "node:crypto";
 
 import type { Release } from "../../commands/inspect/releases";
-import { toPythonCall, type Request } from "../../commands/remote/requests";
+import { type Request, toPythonCall } from "../../commands/remote/requests";
 import type { Services } from "../layouts";
 import { stackInput } from "../stack-input";
 import { swarmWith } from "./data-host";

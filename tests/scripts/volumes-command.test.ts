@@ -1,7 +1,7 @@
 /** The manager's part of the command `volumes`. Each run gets all that the command would say, at once. */
 import type { SwarmView } from "../../commands/inspect/swarm";
 import type { OnDisk } from "../../commands/remote/disk";
-import { toPythonCall, type Request } from "../../commands/remote/requests";
+import { type Request, toPythonCall } from "../../commands/remote/requests";
 import { DATA, PIN, records, ROWS, swarmWith } from "./data-host";
 import type { NodeState } from "./engine-objects";
 import { type FakeHost, SCRIPTS } from "./fake-host";

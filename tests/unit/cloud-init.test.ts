@@ -2,7 +2,7 @@ import { execFileSync } from "node:child_process";
 
 import { parse } from "yaml";
 
-import { parseCloudInit, mergeCloudConfigs } from "../../components/nodes/cloud-init";
+import { mergeCloudConfigs, parseCloudInit } from "../../components/nodes/cloud-init";
 import { parseDaemon } from "../../components/nodes/daemon";
 import { userData } from "../../components/nodes/user-data";
 import { CLUSTER, faultsOf, makeCluster, ONE_NODE } from "./cluster";

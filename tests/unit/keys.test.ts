@@ -1,7 +1,7 @@
 import type * as pulumi from "@pulumi/pulumi";
 import { output } from "@pulumi/pulumi";
 
-import { keyErrors, accountKeyErrors } from "../../components/ssh/keys";
+import { accountKeyErrors, keyErrors } from "../../components/ssh/keys";
 import { asText, CLUSTER, faultsOf, makeCluster, ONE_NODE } from "./cluster";
 import { UNUSABLE, USABLE } from "./key-forms";
 import { ECDSA, ED25519, OTHER } from "./key-pairs";

@@ -7,7 +7,7 @@ import { CommandFailed } from "../../common/process";
 import { confirm } from "../../common/prompt";
 import { promptIfPassphraseMissing, type Source } from "../../pulumi/cli";
 import { adviceForLogin } from "../../pulumi/login";
-import { discardHashes, readCachedHash, cacheHashes } from "./baseline";
+import { cacheHashes, discardHashes, readCachedHash } from "./baseline";
 import { runEngine } from "./engine";
 import { Narrator } from "./narrator";
 import { PromptingNarrator } from "./question";

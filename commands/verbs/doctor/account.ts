@@ -1,7 +1,7 @@
 import {
   type Check,
-  checkNewClusterFits,
   checkImage,
+  checkNewClusterFits,
   checkRoom,
   checkSameName,
   checkSizes,

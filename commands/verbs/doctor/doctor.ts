@@ -6,7 +6,7 @@ import { inspectCluster } from "../../inspect/inspect";
 import type { Source } from "../../pulumi/cli";
 import type { Cluster } from "../../pulumi/cluster";
 import { readConfig } from "../../pulumi/config";
-import { readStack, clusterTags } from "../../pulumi/state";
+import { clusterTags, readStack } from "../../pulumi/state";
 import { parseSettings } from "../../pulumi/wanted";
 import { Ssh } from "../../remote/ssh";
 import { accountChecker, type AccountView } from "../status/account";

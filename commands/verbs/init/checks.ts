@@ -18,7 +18,7 @@ import { mayBePublic } from "../../values/secrecy";
 import type { Draft } from "./draft/draft";
 import { displayPath, samplesIn } from "./local-files";
 import { refuse } from "./questions";
-import { adviceToCopyIntoImage, willContainProject, undeployableCodeMounts } from "./review/mounts";
+import { adviceToCopyIntoImage, undeployableCodeMounts, willContainProject } from "./review/mounts";
 
 /**
  * Validates a draft as a preview would.

@@ -8,7 +8,7 @@ import { getOwnProperty, listOf, treeOf } from "../../../components/stack/compos
 import { offerComposeFile } from "./dockerfile";
 import type { ComposeFiles } from "./draft/draft";
 import { COMPOSE_FOLDER, DEVELOPMENT, PRODUCTION } from "./guesses";
-import { readWithoutComments, displayPath, pathsIn } from "./local-files";
+import { displayPath, pathsIn, readWithoutComments } from "./local-files";
 import { itemsOf, type Questions, refuse, say, warn } from "./questions";
 
 /** In the order in which Docker Compose looks for them. */

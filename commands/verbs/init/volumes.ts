@@ -17,12 +17,12 @@ import {
   codeFolderOf,
   databaseFolderOf,
   dataFoldersIn,
+  foldersWithoutVolume,
   hasSamePathInImage,
   hasTrackedContent,
   inContainer,
-  trackedFilesIn,
-  foldersWithoutVolume,
   sqliteLossWarnings,
+  trackedFilesIn,
 } from "./review/data";
 import { pathInImage } from "./review/mounts";
 import { printNewChanges } from "./review/review";

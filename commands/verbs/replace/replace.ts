@@ -7,7 +7,7 @@ import type { Cluster } from "../../pulumi/cluster";
 import { clusterOf, refuseNewerFormat } from "../../pulumi/current-cluster";
 import { readStack, readState, type StateResource } from "../../pulumi/state";
 import { describeMove, moveToSuccessors, pendingMoves } from "./moves";
-import { batchesOf, resumeOrCreatePlan, replace } from "./plan";
+import { batchesOf, replace, resumeOrCreatePlan } from "./plan";
 
 /** `replace`: prints the planned batches and data moves, prompts for confirmation, and replaces the nodes. */
 export async function main(

@@ -10,7 +10,7 @@ import { CommandFailed } from "../../common/process";
 import type { Cluster } from "../../pulumi/cluster";
 import type { Config } from "../../pulumi/config";
 import type { StateResource } from "../../pulumi/state";
-import { type Wanted, parseSettings } from "../../pulumi/wanted";
+import { parseSettings, type Wanted } from "../../pulumi/wanted";
 
 /** The problems found in the account, or the reason why the account was not checked. */
 export interface AccountView {

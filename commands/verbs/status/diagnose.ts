@@ -2,7 +2,7 @@
 import { ALLOW_ACCESS } from "../../../components/common/advice";
 import type { Problem } from "../../../components/common/problem";
 import type { NodeOutput } from "../../../components/nodes/node";
-import { hostnameOf, hasLessFreeThan, percentUsed } from "../../inspect/facts";
+import { hasLessFreeThan, hostnameOf, percentUsed } from "../../inspect/facts";
 import type { HostView } from "../../inspect/host";
 import type { ClusterView } from "../../inspect/inspect";
 import { partialRollbackProblems } from "../../inspect/releases";

@@ -13,7 +13,7 @@ import type { Cluster } from "../../pulumi/cluster";
 import { type AnonymousVolume, expandNameTemplates } from "../../remote/inventory";
 import { anonymousTable, dataTable } from "../volumes/list";
 import type { AccountView } from "./account";
-import { findAnonymousVolumes, diskUsageOf, inventoriesOf } from "./data";
+import { diskUsageOf, findAnonymousVolumes, inventoriesOf } from "./data";
 import { diagnose } from "./diagnose";
 import type { PortStatus, ReachabilityProblem } from "./ports";
 import { urlProblems, urlTable } from "./urls";

@@ -7,8 +7,8 @@ import { Disk } from "../../remote/disk";
 import {
   type AnonymousVolume,
   anonymousVolumes,
-  type Inventory,
   expandNameTemplates,
+  type Inventory,
 } from "../../remote/inventory";
 import { Manager } from "../../remote/manager";
 import type { Session } from "../../remote/session";

@@ -6,18 +6,18 @@ import { hostsOf, nodeOf } from "../../pulumi/cluster";
 import { Disk } from "../../remote/disk";
 import { Manager } from "../../remote/manager";
 import type { Session } from "../../remote/session";
-import { type Backup, type BackupList, listBackups, formatSize } from "./backups";
+import { type Backup, type BackupList, formatSize, listBackups } from "./backups";
 import {
+  backupWarnings,
   chooseBackup,
-  restoreCutoffTime,
   reasonToSkip,
   restoreCommand,
+  restoreCutoffTime,
   type RestoreOptions,
-  backupWarnings,
 } from "./choose-backup";
 import { type Contents, reportingContents } from "./contents";
 import { inspectData } from "./list";
-import { download, isInside, namesByHostname, planSwap, replaceData, type Swap, backupTitle } from "./swap";
+import { backupTitle, download, isInside, namesByHostname, planSwap, replaceData, type Swap } from "./swap";
 
 /** A backup, the name that it is restored as, and the hostname of its node, if the user has chosen one. */
 interface Item {

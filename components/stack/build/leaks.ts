@@ -11,7 +11,7 @@ import type { Build } from "../compose/translate/builds";
 import { unlessUnreadable } from "../compose/translate/folders";
 import { listOf, treeOf } from "../compose/tree";
 import { type Entry, ignoreFileOf } from "./context";
-import { buildMayRead, isNamedInDockerfile, destinationsOf, imageOf } from "./dockerfile";
+import { buildMayRead, destinationsOf, imageOf, isNamedInDockerfile } from "./dockerfile";
 import { lineFor } from "./dockerignore";
 
 /** Shorter secrets are not searched for, because they could occur in any text by chance. */

@@ -14,7 +14,7 @@ import { proxyStacks } from "../program-ingress";
 import { VariableSources } from "../variable-sources";
 import { Changes } from "./changes";
 import { checkoutWarnings } from "./checkout";
-import { passwordWarnings, latestTagWarnings } from "./ineffective";
+import { latestTagWarnings, passwordWarnings } from "./ineffective";
 import { type LiveRelease, liveRelease, type Planner, startPlanner } from "./live";
 import { baselineOf } from "./snapshot";
 

@@ -7,7 +7,7 @@ import { onlyVariable, referencedNames } from "../../../../components/stack/comp
 import { getOwnProperty, treeOf } from "../../../../components/stack/compose/tree";
 import { LOADED_FILES } from "../guesses";
 import type { Draft } from "./draft";
-import { declaredEnvFilesOf, containerEnvFilesOf } from "./env-files";
+import { containerEnvFilesOf, declaredEnvFilesOf } from "./env-files";
 import type { ServiceView } from "./view";
 
 /** An environment variable or a build argument of one service, with the origin of its value. */

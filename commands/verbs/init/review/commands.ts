@@ -9,7 +9,7 @@ import type { ServiceView } from "../draft/view";
 import { DELETES_DATA, DEVELOPMENT_SERVER, IDLE_COMMAND } from "../guesses";
 import { readWithoutComments, textOf } from "../local-files";
 import { imagePorts } from "../site/fronts";
-import { productionBuildOf, describeDevelopmentBuild } from "./builds";
+import { describeDevelopmentBuild, productionBuildOf } from "./builds";
 
 const lineOf = (command?: string | readonly string[]): string => [command ?? []].flat().join(" ");
 

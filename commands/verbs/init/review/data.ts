@@ -18,7 +18,7 @@ import { settingsOf } from "../draft/settings";
 import type { Suggestion } from "../draft/suggestion";
 import type { ServiceView } from "../draft/view";
 import { DATA_FOLDER, DATABASE, DEVELOPMENT, PROXY, SETTINGS_FILE } from "../guesses";
-import { readWithoutComments, sourceFilesMatching, displayPath, pathsIn } from "../local-files";
+import { displayPath, pathsIn, readWithoutComments, sourceFilesMatching } from "../local-files";
 import { isDataStore } from "../site/fronts";
 import { startScriptOf } from "./commands";
 

@@ -10,7 +10,7 @@ import { isFile } from "../../../../components/stack/compose/load/files";
 import { isLocal } from "../../../../components/stack/compose/translate/folder-kinds";
 import { sourceMountsOf } from "../../../../components/stack/compose/translate/source-mounts";
 import type { Draft } from "../draft/draft";
-import { envFilesOf, declaredEnvFilesOf, containerEnvFilesOf } from "../draft/env-files";
+import { containerEnvFilesOf, declaredEnvFilesOf, envFilesOf } from "../draft/env-files";
 import { isUnset, settingsOf } from "../draft/settings";
 import { type Change, namesOf, type Suggestion } from "../draft/suggestion";
 import type { ServiceView } from "../draft/view";

@@ -13,7 +13,7 @@ import {
 import { hasCode, isFolder, isInside } from "../../../../components/stack/compose/translate/folders";
 import { sourceMountsOf } from "../../../../components/stack/compose/translate/source-mounts";
 import type { Draft } from "../draft/draft";
-import { type OpenedFile, containerEnvFilesOf } from "../draft/env-files";
+import { containerEnvFilesOf, type OpenedFile } from "../draft/env-files";
 import { type Change, mountText, type Suggestion } from "../draft/suggestion";
 import type { ServiceView } from "../draft/view";
 import { ASSET_FOLDER, DEPENDENCY_FOLDER, PROXY } from "../guesses";

@@ -7,9 +7,9 @@ import {
   isInStoredFileReadByApp,
   newSetting,
   newValue,
-  storedFilesReadByApp,
   overrideChange,
   reference,
+  storedFilesReadByApp,
   variableFor,
 } from "../draft/assign";
 import type { Draft } from "../draft/draft";
@@ -20,7 +20,7 @@ import { DATA_STORE, DATABASE, LOCAL_ADDRESS, NO_PASSWORD, PROXY, SERVER_PASSWOR
 import { sourceFilesMatching } from "../local-files";
 import { isDataStore } from "../site/fronts";
 import { hasPassword, replacePassword, WORD_BREAK } from "./password-text";
-import { weakSecretPredicate, randomSecret } from "./secrets";
+import { randomSecret, weakSecretPredicate } from "./secrets";
 
 /** MySQL's replication allows no more than 32 characters. */
 const PASSWORD_BYTES = 16;

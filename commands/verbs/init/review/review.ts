@@ -5,12 +5,12 @@ import { type Suggestion, titleOf } from "../draft/suggestion";
 import { tryToApply } from "../draft/verify";
 import { isYes, itemsOf, type Questions, refuse, say, warn } from "../questions";
 import { developmentBuilds } from "./builds";
-import { developmentCommands, developmentMode, dataDeletionWarnings, suggestImagePorts } from "./commands";
+import { dataDeletionWarnings, developmentCommands, developmentMode, suggestImagePorts } from "./commands";
 import { missingEnvFiles, uncommittedEnvFiles } from "./env-files";
-import { staleAssetWarnings, missingCodeWarnings, sourceMounts } from "./mounts";
+import { missingCodeWarnings, sourceMounts, staleAssetWarnings } from "./mounts";
 import { suggestNewPasswords } from "./passwords";
 import { signingKeys } from "./secrets";
-import { suggestRestartPolicy, privatePorts, profiles, tools, unsupportedKeys } from "./services";
+import { privatePorts, profiles, suggestRestartPolicy, tools, unsupportedKeys } from "./services";
 import { switches } from "./switches";
 
 /**

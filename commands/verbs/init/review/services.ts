@@ -8,7 +8,7 @@ import type { Draft } from "../draft/draft";
 import { type Change, namesOf, type Suggestion } from "../draft/suggestion";
 import type { ServiceView, View } from "../draft/view";
 import { DEVELOPMENT, DEVELOPMENT_PROFILE, DISPENSABLE_KEY, PRODUCTION, PROXY } from "../guesses";
-import { readWithoutComments, pathsIn } from "../local-files";
+import { pathsIn, readWithoutComments } from "../local-files";
 import { isDataStore, isTool, publishedPortsOf } from "../site/fronts";
 
 /** Without `profiles`, a stack follows this variable, which `.env` may set. */

@@ -25,7 +25,7 @@ import type { Site } from "../site/site";
 import { startScriptOf } from "./commands";
 import { passwordIn } from "./password-text";
 import { weakPasswords } from "./passwords";
-import { weakSecretPredicate, isShortOrPlaceholder } from "./secrets";
+import { isShortOrPlaceholder, weakSecretPredicate } from "./secrets";
 
 interface Rule {
   readonly what: string;

@@ -8,10 +8,10 @@ import { groupByNameAndValue, servicesOf, type Setting, settingsOf } from "../dr
 import { namesOf } from "../draft/suggestion";
 import { tryToApply } from "../draft/verify";
 import { PRODUCTION, SIGNING_KEY } from "../guesses";
-import { readWithoutComments, displayPath } from "../local-files";
+import { displayPath, readWithoutComments } from "../local-files";
 import { type Questions, say, warn } from "../questions";
 import { printNewChanges } from "../review/review";
-import { isReplaceableKey, weakSecretPredicate, NO_SECRET, randomKeyFor } from "../review/secrets";
+import { isReplaceableKey, NO_SECRET, randomKeyFor, weakSecretPredicate } from "../review/secrets";
 
 /** Offers a new value for each signing key that production would share with a file for development. */
 export async function promptForSigningKeys(questions: Questions, start: Draft): Promise<Draft> {

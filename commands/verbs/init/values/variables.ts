@@ -2,7 +2,7 @@
 import { quoted } from "../../../../components/stack/compose/load/env-lines";
 import { isOptional } from "../../../../components/stack/compose/load/variables";
 import { isSecret, mayBePublic } from "../../../values/secrecy";
-import { storedFilesReadByApp, QUOTE_IN_FILE, type Value } from "../draft/assign";
+import { QUOTE_IN_FILE, storedFilesReadByApp, type Value } from "../draft/assign";
 import type { Draft } from "../draft/draft";
 import { allSettingsOf, servicesOf } from "../draft/settings";
 import { type Change, namesOf } from "../draft/suggestion";
