@@ -248,7 +248,7 @@ function responseProblems(route: Route, { response, page }: Visit<HttpResult>): 
     return problem(
       `responds with ${statusCode}, and the request does not reach ${service}`,
       statusCode === 404
-        ? "The proxy has no route for this URL. Check that the service has a task; the proxy's log names invalid labels"
+        ? "The proxy has no route for this URL. Check that the service has a task, and look for invalid labels in the proxy's log"
         : "Check that the ingress proxy is running and passes the load balancer's health check",
     );
 
@@ -257,7 +257,7 @@ function responseProblems(route: Route, { response, page }: Visit<HttpResult>): 
   if (id === "unavailable")
     return problem(
       `responds with ${statusCode}, because the proxy has no route to ${service}`,
-      "Check that the service has a task; the proxy's log names invalid labels",
+      "Check that the service has a task, and look for invalid labels in the proxy's log",
     );
   if (id === undefined ? ids.length > 0 : !ids.includes(String(id)))
     return problem(

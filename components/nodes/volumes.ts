@@ -290,7 +290,7 @@ function warnIfSmaller(path: string, volume: digitalocean.Volume, size: pulumi.I
   pulumi.all([volume.size, size]).apply(([actualSize, desiredSize]) => {
     if (actualSize < desiredSize)
       void log.warn(
-        `${path} has the ${actualSize} GiB of its snapshot. Run \`pulumi up\` again to resize the volume to ${desiredSize} GiB; its file system grows with the next \`revision\``,
+        `${path} was created with the size of its snapshot, ${actualSize} GiB. Run \`pulumi up\` again to resize the volume to ${desiredSize} GiB. To grow the file system afterwards, change \`revision\`, which replaces the node`,
         volume,
       );
   });

@@ -84,7 +84,7 @@ async function checkPulumi(): Promise<Check> {
   return isOld
     ? {
         ...check,
-        todo: `Install ${MIN_PULUMI} or newer: this version does not replace a node when its \`revision\` changes`,
+        todo: `Install ${MIN_PULUMI} or newer: the installed version does not replace a node when its \`revision\` changes`,
       }
     : check;
 }

@@ -290,7 +290,7 @@ describe("builds", () => {
       { "Which stage of Dockerfile.prod builds web: site, worker or none": [answer] },
     );
     expect([builds.web?.dockerfile, builds.web?.target]).toEqual([{ path: file }, target]);
-    expect(printed.includes("may be for production: site, worker")).toBe(!target);
+    expect(printed.includes("look like production stages: site, worker")).toBe(!target);
   });
 
   test("the proposal of another stage shows both commands", async () => {

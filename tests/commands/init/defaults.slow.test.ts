@@ -148,7 +148,7 @@ describe("advice", () => {
     expect(builds.web?.target).toBe(target);
     expect(printed).toContain(`Service  web:${port}`);
     expect(printed).not.toContain("NO PRODUCTION MODE");
-    expect(printed.includes("may be for production: hosted-production")).toBe(!answer);
+    expect(printed.includes("look like production stages: hosted-production")).toBe(!answer);
   });
 
   test.each(['{ KEY: "${AUTH_SECRET}" }', "[AUTH_SECRET]"])(

@@ -49,9 +49,9 @@ export const VOLUME_SNAPSHOTS: readonly Scenario[] = [
       };
       assert.match(
         (await world.up(cluster(all, "r2"))).log,
-        /larger has the 1 GiB of its snapshot. Run `pulumi up` again/,
+        /larger was created with the size of its snapshot, 1 GiB. Run `pulumi up` again/,
       );
-      assert.doesNotMatch((await world.up(cluster(all, "r2"))).log, /GiB of its snapshot/);
+      assert.doesNotMatch((await world.up(cluster(all, "r2"))).log, /size of its snapshot/);
       const sizes = (await ask<{ volumes: { size_gigabytes: number }[] }>(world, "GET", "volumes")).volumes;
       assert.equal(Math.max(...sizes.map(one => one.size_gigabytes)), 3);
       assert.equal(await onDb("cat /mnt/{data,yesterday,old}/note"), "today\nyesterday\nyesterday");

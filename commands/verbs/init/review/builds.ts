@@ -36,7 +36,7 @@ export function* developmentBuilds({ view }: Draft): Generator<Suggestion> {
     if (needsChoice)
       yield {
         where: service.name,
-        what: `is not built from a stage of ${file} that may be for production: ${targets.join(", ")}`,
+        what: `uses none of the stages of ${file} that look like production stages: ${targets.join(", ")}`,
         fix: `If such a stage is for this service, set \`build.target\` to that stage${file === dockerfileOf(service.build) ? "" : `, and \`build.dockerfile\` to ${file}`}`,
       };
     else if (targets.length > 0) yield suggestBuild(service, file, targets[0]);

@@ -157,7 +157,7 @@ def fill_volumes_and_unblock(client: StackClient, spec: ServiceSpec, sources: Se
             client.console.fail(
                 f"{paths} could not be copied into {volume}: {printable(str(error))}.\n"
                 f"{spec.name} stays stopped, and its files are in the container {container[:12]}, so do not"
-                " prune containers or restart Docker. Fix that cause, and run `pulumi up` again, which"
+                " prune containers or restart Docker. Fix the error above, and run `pulumi up` again, which"
                 " repeats the copy. To cancel the copy instead, first save the files with `docker cp`, and"
                 f" run `docker rm {container[:12]}`"
             )

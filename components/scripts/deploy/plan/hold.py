@@ -233,8 +233,8 @@ def hold_warnings(request: Request, live: ReleaseRecord, hold: KeptHold) -> Iter
     yield PlanWarning(
         f"this deployment keeps the rollback of {request.name} to release {live.summary.original}"
         f" ({parts}){steps}. Your files still describe the version that was rolled back. Your other changes"
-        " are applied. The next change to a listed image or setting ends the rollback, so make that change"
-        f" a fix. {undo}"
+        " are applied. The next change to a listed image or setting ends the rollback, so that change must"
+        f" fix the fault. {undo}"
     )
 
 

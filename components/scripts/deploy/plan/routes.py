@@ -125,7 +125,7 @@ def label_warnings(swarm: Swarm, specs: Mapping[str, ServiceSpec]) -> Iterator[P
         for name in unmatched_routers(spec):
             yield PlanWarning(
                 f"{at}: {name} has no effect, because it has no rule and is not one of the service's routers"
-                f" ({routers}). If the name depends on the stack, put a variable into the name"
+                f" ({routers}). Use the name of one of those routers, or give {name} a rule"
             )
         if has_routes and objects_of(spec) and not option(spec.labels, "traefik.enable"):
             yield PlanWarning(

@@ -108,7 +108,7 @@ def plan_copies(
         if not problem and (reason := next(reasons_not_to_copy(swarm, chosen, specs, placement), "")):
             problem = manual_copy_instructions(swarm, chosen, reason, placement.locations.get(volume, []))
         if not problem and size > chosen[0].room:
-            problem = f"The disk has no room for a copy of {size // 2**20 + 1} MiB. Free some space."
+            problem = f"The node has no room for a copy of {size // 2**20 + 1} MiB. Free some disk space."
 
         if not problem:
             copies += [files.source for files in chosen]

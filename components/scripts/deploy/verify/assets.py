@@ -64,7 +64,7 @@ class AssetCheck:
         return [
             Finding(
                 f"{url.text} {assets.symptom}",
-                details=["  The page's scripts and styles loaded before this release."],
+                details=["  The page's scripts and styles worked before this release."],
                 advice=f"Check that the image has these files, and that no volume hides them."
                 f" {how_to_allow_status(url)}.",
                 url=url.text,
