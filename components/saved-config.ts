@@ -33,6 +33,9 @@ export function savedConfig(file: string): Record<string, unknown> {
   });
 
   visit(document, {
+    // The YAML library calls this for each scalar (a node such as a string or a number). Each value except null
+    // becomes a SavedValue, which keeps the text as written, so that `1.10` does not turn into `1.1`.
+    // `role` is "key" for a map's key. The type "PLAIN" means that the scalar is neither quoted nor a block.
     Scalar(role, scalar) {
       const { source = "", type, value } = scalar;
       // Pulumi's YAML parser, written in Go, also reads `089`, `1e3` and `0o17` as numbers.

@@ -130,9 +130,12 @@ function withoutStaleDefinitions(
 }
 
 /**
- * Returns the stack's values with a variable removed from the target's services. Other services keep their
- * value.
- * @throws CommandFailed if the stack's settings do not have the value.
+ * Returns a copy of the stack's values in which the target's variable is removed from the target's services.
+ * Removes each definition that `env` can edit. Another service that shared a removed definition gets its
+ * former value in its `environment`.
+ * @param start - The values before the change.
+ * @throws CommandFailed if the target lacks the variable, if no definition can be removed, or if the change
+ * affects a `${NAME}` that other services use.
  */
 export function unsetValue(start: Values, target: Target): Values {
   const { name } = target;
@@ -143,7 +146,7 @@ export function unsetValue(start: Values, target: Target): Values {
       `${target.services?.join(", ") ?? "the stack"} has no ${name}: see \`digitalocean-swarm env list\``,
     );
 
-  // Removing one definition may uncover another.
+  // Removing a definition (a "place") may reveal a definition that it overrode, so repeat until all are tried.
   let values = start;
   const triedPlaces: Place[] = [];
 

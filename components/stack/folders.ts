@@ -37,8 +37,13 @@ export function describeFolders(
 }
 
 /**
- * Describes the stack's mounted local folders, as input for scripts/deploy/plan/folders.py. `filled` lists the
- * folders that have local files, and `nested` lists the folders inside another mounted folder.
+ * Describes the stack's bind mounts of local folders for scripts/deploy/plan/folders.py, which runs on a
+ * manager and cannot read those folders. In the result, `key` is a volume's key, and `at` is the mount's
+ * location in the compose file.
+ * - `folders`: the keys of the volumes that replace local folders.
+ * - `filled`: the folders whose local files the volume does not get, with the command that imports the files.
+ * - `nested`: the folders inside another mounted folder, whose volume has the key `outer`.
+ * - `uploaded`: the mounts of folders whose files are uploaded.
  */
 export function foldersForManager(
   stack: string,

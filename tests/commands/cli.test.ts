@@ -54,7 +54,7 @@ test("if an output that is needed to reach the cluster is missing, no Docker con
 });
 
 needing("ssh")(
-  "if no host answers, status blames the connection from this machine, not the cluster",
+  "if no host responds, status blames the connection from this machine, not the cluster",
   async () => {
     fake = new FakePrograms({});
     // A port that nobody listens on.

@@ -61,7 +61,7 @@ describe("in a terminal", () => {
     expect(output).toMatch(/it has no backup[^]*yes\/no/);
   });
 
-  test("a failed preview shows its cause, asks nothing, and has Pulumi's exit status", async () => {
+  test("a failed preview shows its cause, shows no prompt, and has Pulumi's exit status", async () => {
     pulumiDoes("preview", diagnostic("error", "the region is unknown"), "exit 255");
     const { status, output } = await runCli("deploy", YES);
 

@@ -85,7 +85,7 @@ test("a missing passphrase is prompted for before the question", async () => {
   expect([status, output]).toEqual([0, expect.stringMatching(/Passphrase[^]*it stops first[^]*yes\/no/)]);
 });
 
-test("an unanswered question ends the update", async () => {
+test("an unanswered prompt ends the update", async () => {
   const { confirm } = prompts;
   jest.useFakeTimers({ advanceTimers: true, doNotFake: ["nextTick", "setImmediate"] });
   jest.spyOn(prompts, "confirm").mockImplementation(signal => {

@@ -173,7 +173,7 @@ test("the table and the picture count tasks as the checks do", () => {
   );
 });
 
-test("a swarm without a leader is reported with the managers that are down; if no host answers, `looked` is false", () => {
+test("a swarm without a leader is reported with the managers that are down; if no host responds, `looked` is false", () => {
   const swarm = { error: "the swarm has no leader" };
   const names = CLUSTER.nodes.map(({ name }) => name);
   const two = { "manager-1": "No route to host", "manager-2": "No route to host" };

@@ -84,7 +84,7 @@ test.each([500, 503])("the service's own %d is a problem, unless the route allow
   expect(await problems("status", allowing)).toBe("");
 });
 
-test("a service of an earlier version answers without an ID", async () => {
+test("a service of an earlier version responds without an ID", async () => {
   const route = { ...ROUTE, ids: [] };
   expect(await problems("answer", route)).toMatch(/a service other than/);
   answer = { status: 200, headers: { via: "1.1 traefik" } };

@@ -84,7 +84,7 @@ test.each([...PAGES.keys()].filter(page => /^(README|docs\/(?!architecture)|exam
     expect(pageAt(page).match(/`[\da-f]{7}`|\btests\/(?!PROMISES)\S*|npx digitalocean-swarm/g)).toBeNull(),
 );
 
-test("no block uses `$(pulumi ...)`: without a terminal Pulumi asks for no passphrase, and prints nothing", () => {
+test("no block uses `$(pulumi ...)`: without a terminal Pulumi prompts for no passphrase, and prints nothing", () => {
   const made = [...PAGES].flatMap(([page, text]) =>
     fencesOf(text)
       .filter(({ language, text: commands }) => language === "console" && /\$\([^)]*pulumi /.test(commands))

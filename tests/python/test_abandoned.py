@@ -89,7 +89,7 @@ def test_a_node_that_was_down_is_marked_when_it_returns_even_if_the_stack_is_gon
     assert hosts.marks() == {"n0": "shop_rows"}
 
 
-def test_an_interruption_leaves_no_mark_on_a_current_copy(hosts):
+def test_an_interruption_leaves_no_current_copy_marked_as_abandoned(hosts):
     hosts.start_on("rows", "shop_rows", "n0", "n1")
     hosts.is_interrupted = True
     with suppress(InterruptedError):
@@ -100,7 +100,7 @@ def test_an_interruption_leaves_no_mark_on_a_current_copy(hosts):
     assert hosts.marks() == {"n1": "shop_rows"}
 
 
-def test_a_manual_label_or_a_command_removes_a_mark_before_any_service_runs(hosts):
+def test_a_manual_label_or_a_command_removes_the_abandoned_label_before_any_service_runs(hosts):
     hosts.set_data_label("n0", "rows", "abandoned")
     assert hosts.marks() == {"n0": "rows"}
     hosts.set_data_label("n0", "rows", "here")
@@ -126,7 +126,7 @@ def test_a_removed_stack_is_exported_from_its_current_copy_and_returns_to_that_c
 
 @KINDS
 @pytest.mark.parametrize("command", [archive, replace])
-def test_an_import_or_a_restore_removes_a_mark(hosts, monkeypatch, command, source, name):
+def test_an_import_or_a_restore_removes_the_abandoned_label(hosts, monkeypatch, command, source, name):
     hosts.start_on(source, name, "n0", "n1")
     assert hosts.marks() == {"n0": name}
     hosts.services.clear()
@@ -158,14 +158,14 @@ def test_each_abandoned_copy_is_saved_to_a_separate_file():
 
 
 @KINDS
-def test_volumes_remove_keeps_only_the_mark_of_a_path_whose_files_stay(hosts, source, name):
+def test_volumes_remove_keeps_only_the_abandoned_label_of_a_path_whose_files_stay(hosts, source, name):
     hosts.start_on(source, name, "n0", "n1")
     hosts.marks()
     hosts.set_data_label("n0", name, None)
     assert hosts.marks() == ({"n0": name} if name == source else {})
 
 
-def test_a_path_that_two_stacks_use_on_two_nodes_is_not_marked(hosts):
+def test_a_path_that_two_stacks_use_on_two_nodes_is_not_marked_as_abandoned(hosts):
     hosts.deploy(request({"db": service("/srv", on="n0")}))
     hosts.deploy(request({"db": service("/srv", on="n1")}, name="blog"))
     hosts.exit("blog_db")
@@ -182,7 +182,7 @@ def test_the_old_pin_of_a_completed_one_off_keeps_no_copy_current(hosts):
     assert hosts.marks() == {"n0": "shop_rows"}
 
 
-def test_only_the_original_is_marked_while_the_current_copy_is_missing(hosts):
+def test_only_the_original_is_marked_as_abandoned_while_the_current_copy_is_missing(hosts):
     hosts.start_on("rows", "shop_rows", "n0", "n1")
     del hosts.nodes["n1"]
     hosts.set_data_label("n2", "shop_rows", "n2")

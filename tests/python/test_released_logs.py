@@ -115,7 +115,7 @@ def test_the_keeper_links_no_log_under_a_second_name(stored, commit, tmp_path, m
 
 
 @for_each_commit
-def test_the_keeper_compresses_linked_logs_and_expires_all_under_the_same_marks(
+def test_the_keeper_compresses_linked_logs_and_expires_all_under_the_same_marker_files(
     stored, tmp_path, monkeypatch
 ):
     store = Store(tmp_path)

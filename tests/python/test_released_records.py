@@ -92,7 +92,7 @@ def released_fields(commit):
 
 
 @for_each_commit
-def test_every_key_of_a_record_arrives_in_a_field_of_its_name(load, commit):
+def test_every_key_of_a_release_record_arrives_in_a_field_of_its_name(load, commit):
     for stored, record in read_records(load, commit):
         summary = {key: value for key, value in stored["label"].items() if key not in INDEX_KEYS}
         assert lost({**stored["body"], "summary": summary}, as_json(record)) == []
@@ -123,7 +123,7 @@ def test_a_field_that_a_released_commit_lacks_has_a_default(commit):
 
 
 @for_each_commit
-def test_a_record_is_written_again_with_the_same_name_and_keys(load, configs, commit):
+def test_a_release_record_is_written_again_with_the_same_name_and_keys(load, configs, commit):
     """A rollback copies records, and compares the hashes in old labels with those in new labels."""
     for stored, record in read_records(load, commit):
         load()

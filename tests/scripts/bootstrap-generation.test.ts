@@ -77,7 +77,7 @@ describe("a later generation, on a worker of a lost swarm", () => {
     expect(host.read("membership")).toBe("2\n");
   });
 
-  test("stays in it while another manager's port answers", async () => {
+  test("stays in it while another manager's port responds", async () => {
     const host = worker();
     const peer = await listen();
     const { code, stderr } = await bootstrap(host, { OTHERS: `manager-1 ${peer.address}` });
@@ -215,7 +215,7 @@ describe("the first generation", () => {
     expect(host.engine.changes).toEqual([]);
   });
 
-  test("asks no other manager, and is noted", async () => {
+  test("contacts no other manager, and is noted", async () => {
     const host = new FakeHost();
     const peer = await listen();
     expect(await bootstrap(host, { GENERATION: 0, OTHERS: `manager-1 ${peer.address}` })).toMatchObject({

@@ -67,7 +67,7 @@ describe("the rotations that the swarm was initialised with", () => {
     expect(stderr).toMatch(/error: the engine did not give the workers' join token/);
   });
 
-  test("are those that the swarm has seen already, whatever is asked for now", async () => {
+  test("are those that the swarm has seen already, whatever is requested now", async () => {
     const host = new FakeHost().manager();
     host.engine.swarm.Spec.Labels = { ...LABELS, mine: "1" };
     const { stdout } = await report(host, { ...REPORT, WORKER_ROTATION: 9, CA_ROTATION: 0 });

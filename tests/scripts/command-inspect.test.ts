@@ -117,13 +117,13 @@ test("behind a bastion a late banner is not awaited, because a host that is off 
   expect(findings.find(({ about }) => about === "web-1")?.what).toMatch(/^web-1 does not respond to SSH/);
 });
 
-test("a host without a certificate answers like any other", async () => {
+test("a host without a certificate responds like any other", async () => {
   cluster(SWARM);
   rmSync(fake.at("web-1/swarm/certificates/swarm-node.crt"));
   expect((await status()).nodes.at(-1)).toMatchObject({ name: "web-1", answers: true });
 });
 
-test("if the control endpoint leads to no manager, the next one is asked", async () => {
+test("if the control endpoint leads to no manager, the next one is queried", async () => {
   cluster({});
   for (const [path, answer] of Object.entries(SWARM)) fake.write(`manager-2/${path}`, JSON.stringify(answer));
   const { findings, raft } = await status();
@@ -156,7 +156,7 @@ test("the manager gets the report or the error of each other node, and its resul
   expect((await status()).files.unchecked.join()).toContain("were not checked");
 });
 
-test("unlock gives the key to the locked managers, only on stdin, and names those that do not answer", async () => {
+test("unlock gives the key to the locked managers, only on stdin, and names those that do not respond", async () => {
   cluster(SWARM);
   for (const [name, state] of Object.entries({ "manager-0": "locked", "manager-1": "active" }))
     fake.write(`${name}/state`, state);

@@ -165,7 +165,7 @@ test.each<[object, RegExp]>([
   expect(host.engine.specs.constraintsOf("shop_db")).toEqual([]);
 });
 
-test("a first deployment that has started no container leaves no record", async () => {
+test("a first deployment that has started no container leaves no data label", async () => {
   const host = swarmWith();
   host.engine.specs.rejecting.add("web-0");
   expect([(await deploy(host, PLAIN)).code, records(host)]).toEqual([1, []]);

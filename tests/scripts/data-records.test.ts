@@ -28,7 +28,7 @@ const record = (host: FakeHost, more: Partial<Inputs["record-data"]> = {}) =>
 const DB = { mounts: ["shop_rows"], stack: "shop" };
 const LOST = { State: "down", labels: { [ROWS]: "here" } } as const;
 
-test("a running service of a stack is pinned where it runs; a job and a service made by hand are only recorded", async () => {
+test("a running service of a stack is pinned where it runs; a job and a service made by hand only get data labels", async () => {
   const host = swarmWith();
   const { specs } = host.engine;
   specs.add("shop_db", { ...DB, on: ["web-1"] });
@@ -90,7 +90,7 @@ test("what a join has found counts once, and not if it is a cache", async () => 
   expect(JSON.stringify(host.engine.node("web-0").Spec.Labels)).not.toContain(ROWS);
 });
 
-test("a host that has joined again gets the records of the node that it was", async () => {
+test("a host that has joined again gets the data labels of the node that it was", async () => {
   const host = addNode(swarmWith(), "old", { ...LOST, Hostname: "host-web-1" });
   await record(host);
   expect([records(host), host.hasNode("old")]).toEqual([["web-1 shop_rows=here"], false]);
@@ -99,7 +99,7 @@ test("a host that has joined again gets the records of the node that it was", as
 test.each([
   [[], true],
   [["web-2"], false],
-])("a node that is down keeps its record unless its droplet is gone: %j", async (GONE, stays) => {
+])("a node that is down keeps its data label unless its droplet is gone: %j", async (GONE, stays) => {
   const host = swarmWith({ "web-2": LOST });
   host.engine.specs.add("shop_db", { ...DB, constraints: [PIN] });
   const { stderr } = await record(host, { GONE });

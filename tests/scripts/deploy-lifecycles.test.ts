@@ -145,7 +145,7 @@ test.each<[string, Record<string, Fate>, string, RegExp]>([
   expect([imageOf(host, "db"), imageOf(host, "web")]).toEqual([image, "web:1@sha256:1"]);
 });
 
-test("a failed deployment keeps the record of a volume that a task has had, and of no other", async () => {
+test("a failed deployment keeps the data label of a volume that a task has had, and of no other", async () => {
   const host = swarmWith();
   const services = {
     db: { image: "db:1", command: "unhealthy", volumes: ["rows:/data"] },

@@ -28,7 +28,7 @@ test("a join reports named volumes, and paths with content on a host that has be
   expect(await join()).toContain("kept");
 });
 
-test("a join reports a manager's recorded data, also if its containers are gone", async () => {
+test("a join reports a manager's labelled data, also if its containers are gone", async () => {
   const host = new FakeHost().is({ state: "active", nodeId: "me" }).write("full/file", "");
   mkdirSync(host.path("empty"));
   host.engine.volumes = ["idle", "read"].map(name => `${name}\t${host.path("empty")}\t\t`);

@@ -80,7 +80,7 @@ test("a manager that comes back in time is waited for", async () => {
 });
 
 test.each(["node ls --filter", "node inspect", "info --format {{.Swarm.NodeID"])(
-  "the engine is not restarted if `docker %s` does not answer",
+  "the engine is not restarted if `docker %s` does not respond",
   async what => {
     const host = among(healthy);
     host.engine.when(new RegExp(`^docker ${what}`), () => refuse("no leader"));

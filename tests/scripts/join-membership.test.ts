@@ -71,7 +71,7 @@ describe("a host whose engine cannot start its swarm", () => {
     expect(await join(host, { KNOWN: "nothing" })).toMatchObject({ code: 0, stdout: "joined-node\n" });
   });
 
-  test("fails with the engine's answer if it cannot leave, and is checked again by the next run", async () => {
+  test("fails with the engine's response if it cannot leave, and is checked again by the next run", async () => {
     const host = broken();
     host.engine.when(/^docker swarm leave/, () => refuse("timed out"));
     const { code, stderr } = await join(host, { KNOWN: "nothing" }, 1);
@@ -91,7 +91,7 @@ describe("a host whose certificate expired", () => {
   const expired = () =>
     new FakeHost().is({ state: "error", error: "certificate (1 - me) not valid after Thu, 01 Jan 2026" });
 
-  test("joins again, if the managers were asked", async () => {
+  test("joins again, if the managers were queried", async () => {
     const host = expired();
     const { code, stderr } = await join(host, { KNOWN: "me:worker" });
     expect(code).toBe(0);
@@ -102,7 +102,7 @@ describe("a host whose certificate expired", () => {
   });
 
   test.each(["", "manager"])(
-    "stays as it is if the managers were not asked, and says what to do: %j",
+    "stays as it is if the managers were not queried, and says what to do: %j",
     async KNOWN => {
       const host = expired();
       const { code, stderr } = await join(host, { KNOWN });
@@ -147,7 +147,7 @@ describe("a host whose engine looks for its swarm", () => {
 });
 
 describe("the note of the last check", () => {
-  test("does not keep a host that was in another swarm from answering the port checks of this one", async () => {
+  test("does not keep a host that was in another swarm from responding to the port checks of this one", async () => {
     const host = new FakeHost().write("membership", "0 again\n");
     expect((await join(host)).code).toBe(0);
     expect(host.read("port-checks")).toMatch(/the-cluster\nPORT=4789$/m);

@@ -34,7 +34,7 @@ describe("an inactive host", () => {
     );
   });
 
-  test("gives up in time when no peer answers, and names them", async () => {
+  test("gives up in time when no peer responds, and names them", async () => {
     const host = new FakeHost();
     const MANAGERS = `${await nobody()} ${await nobody()}`;
     const { code, stdout, stderr } = await join(host, { JOIN_SECONDS: 1, MANAGERS });

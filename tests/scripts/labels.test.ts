@@ -130,7 +130,7 @@ describe("while labels are set", () => {
     expect(stderr).toMatch(/web-0: error: other changes of the nodes did not end\n$/);
   });
 
-  test("an update that gets no answer is an error", async () => {
+  test("an update that gets no response is an error", async () => {
     const host = new FakeHost().manager().node("w");
     host.engine.when(/^POST/, () => CUT);
     const { code, stderr } = await run(host);
@@ -167,7 +167,7 @@ describe("many nodes", () => {
   });
 });
 
-test("an availability that was set by hand stays until the program asks for another one, or `reconcile` changes", async () => {
+test("an availability that was set by hand stays until the program requests another one, or `reconcile` changes", async () => {
   const host = new FakeHost().manager().node("n");
   /** Sets an availability by hand, reconciles the node, and returns its availability. */
   async function after(byHand: Availability, availability: Availability, RECONCILE = "") {

@@ -13,7 +13,7 @@ describe("a node that leaves", () => {
   test.each([
     [/^GET \/services/, "could not be drained: the swarm does not answer"],
     [/^GET \/nodes\/gone/, "the swarm has no leader: more than half"],
-  ])("waits if the swarm does not answer to %s, and says so when it gives up", async (asked, why) => {
+  ])("waits if the swarm does not respond to %s, and says so when it gives up", async (asked, why) => {
     const host = new FakeHost().manager().node("gone");
     host.engine.when(asked, times => (times === 1 ? NO_LEADER : undefined));
     expect(await host.run("leave", VARIABLES)).toMatchObject({ code: 0 });

@@ -150,7 +150,7 @@ describe("a node that was given a certificate, and has not reported", () => {
     expect(await reconcile(host)).toEqual({ code: 0, stdout: ROLE_REPORT, stderr: "" });
   });
 
-  test("stays if the swarm does not answer", async () => {
+  test("stays if the swarm does not respond", async () => {
     const host = cluster({ left: UNHEARD });
     host.engine.when(/^GET \/nodes$/, times => (times > 3 ? NO_LEADER : undefined));
     expect((await reconcile(host)).code).toBe(1);

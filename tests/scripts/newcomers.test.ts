@@ -42,7 +42,7 @@ function look(host: FakeHost, gossip: number, dataPath: number) {
   );
 }
 
-test("a new node passes if its ports answer; the manager itself and nodes with a name are not checked", async () => {
+test("a new node passes if its ports respond; the manager itself and nodes with a name are not checked", async () => {
   const gossip = await tcp();
   await udp(gossip);
   expect(await look(new FakeHost(), gossip, await udp())).toEqual({
@@ -67,7 +67,7 @@ describe("a closed port is an error that names node and port", () => {
     expect(await refused(gossip, await udp())).toBe(`node-2 (${NEW}) ${gossip}/tcp`);
   });
 
-  test("by UDP, whether nobody answers or the kernel refuses", async () => {
+  test("by UDP, whether nobody responds or the kernel refuses", async () => {
     const gossip = await tcp();
     await udp(gossip, true);
     const port = await udp();

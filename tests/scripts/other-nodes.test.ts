@@ -65,7 +65,7 @@ test("the advice saves all replicas before it removes their service", async () =
   expect(stderr.match(/docker (cp|service rm)/g)).toEqual(["docker cp", "docker cp", "docker service rm"]);
 });
 
-test("without an answer, a release may not delete containers, but a rollback may", async () => {
+test("without a response, a release may not delete containers, but a rollback may", async () => {
   // A service that has a volume and stops slowly is scaled down before its update.
   const slow = (version: number) =>
     web(version, {
@@ -81,7 +81,7 @@ test("without an answer, a release may not delete containers, but a rollback may
   expect(shop.images).toEqual({ web: "built/app:1" });
 });
 
-test("an ordinary release goes on without an answer, and leaves nothing temporary, also of a killed one", async () => {
+test("an ordinary release goes on without a response, and leaves nothing temporary, also of a killed one", async () => {
   const shop = await shopWhoseWorker("leaves the container out");
   const { existing } = shop.host.engine.asks;
   const Name = "digitalocean-swarm-ask-killed";

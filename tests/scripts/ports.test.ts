@@ -24,7 +24,7 @@ print("open" if "${word}" == "the-cluster" or ask("${word}") else "closed")`;
 }
 
 describe("a UDP port of a new node", () => {
-  test("is open if the host answers, whether or not a process has bound the port", async () => {
+  test("is open if the host responds, whether or not a process has bound the port", async () => {
     const taken = createSocket("udp4");
     await new Promise<void>(resolve => taken.bind(0, "127.0.0.1", resolve));
     expect(check("the-cluster", String(taken.address().port))).toEqual({ status: 0, stdout: "open\n" });
@@ -34,7 +34,7 @@ describe("a UDP port of a new node", () => {
     expect(check("the-cluster", String(port))).toEqual({ status: 0, stdout: "open\n" });
   });
 
-  test("answers only its own cluster", () => {
+  test("responds to only its own cluster", () => {
     expect(check("another-cluster", "47890").stdout).toBe("closed\n");
     // This ID is as long as the responder's own, so it passes the kernel's filter.
     expect(check("one-cluster", "47890").stdout).toBe("closed\n");

@@ -132,7 +132,7 @@ describe("stages", () => {
     ],
     ["do not run before one that stays", 1, "true", 0, []],
     ["keep the old version if one fails", 2, "fails", 1, ["api-pre-start-1 starts", "api-pre-start-1 fails"]],
-  ])("the steps of `pre_start` %s", async (_, V, command, code, events) => {
+  ])("the `pre_start` hooks %s", async (_, V, command, code, events) => {
     const file = (version: number, step: string) => ({
       services: { api: service(version, { ports: ["80:80"], pre_start: [{ command: step }] }) },
     });

@@ -10,7 +10,7 @@ const db = (version: number, more: object = {}) => ({
 });
 
 test.each(Object.entries(LAYOUTS))(
-  "%s goes back whole, at most with an answer",
+  "%s goes back whole, after at most one confirmation",
   async (_, { services, unclear }) => {
     const shop = await released(services(1, SITE));
     const before = shop.images;

@@ -143,7 +143,7 @@ describe("the next nodes", () => {
   });
 
   test.each(["host-mode port already in use", "scheduling constraints not satisfied"])(
-    "are not held up by a task that fits only there: %s",
+    "are not blocked by a task that fits only there: %s",
     async shortage => {
       const host = new FakeHost().manager().node("w0", named("web-0"));
       host.engine.specs.add("web");
@@ -164,7 +164,7 @@ describe("nodes that were changed", () => {
     expect(host.labels("w0").join()).not.toContain("rollout");
   });
 
-  test("keep an availability that the program has asked for since", async () => {
+  test("keep an availability that the program has requested since", async () => {
     const asked = { "digitalocean-swarm.availability": "drain" };
     const host = new FakeHost().manager().node("w0", changed({ ...drainedFor(), ...asked }));
     expect((await roll(host, { NAMES: "" })).code).toBe(0);

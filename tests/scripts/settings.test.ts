@@ -7,7 +7,7 @@ describe("the swarm's settings", () => {
     host.run("reconcile-pool", { ...variables(role), ...settings });
   const ca = (URL: string) => ({ Protocol: "cfssl", URL });
 
-  test("that already match are left alone, and so are external CAs that the program did not ask for", async () => {
+  test("that already match are left alone, and so are external CAs that the program did not configure", async () => {
     const host = new FakeHost().manager();
     host.engine.swarm.Spec.CAConfig.ExternalCAs = [ca("https://by-hand/sign")];
     expect((await reconcile(host, {})).code).toBe(0);

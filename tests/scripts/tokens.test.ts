@@ -55,7 +55,7 @@ describe("a rotation of a join token", () => {
     expect(host.engine.changes).toEqual(["locked update swarm Labels rotateWorkerToken"]);
   });
 
-  test("rotates once if the answer was lost", async () => {
+  test("rotates once if the response was lost", async () => {
     const host = seen();
     host.engine.when(/^POST/, () => {
       host.engine.swarm.Spec.Labels = { [`${LABEL}.worker-token`]: "1" };
@@ -66,7 +66,7 @@ describe("a rotation of a join token", () => {
     expect(host.engine.count(/^POST/)).toBe(1);
   });
 
-  test("gives up when conflicts do not end, or the engine does not answer, and reports no token", async () => {
+  test("gives up when conflicts do not end, or the engine does not respond, and reports no token", async () => {
     const host = seen();
     host.engine.when(/^POST/, () => host.engine.swarm.Version.Index++);
     const { code, stdout, stderr } = await rotate(host);

@@ -62,7 +62,7 @@ test("a host whose first boot was interrupted continues its preparation before a
 });
 
 describe("the engine", () => {
-  test("is installed in the version that is asked for, held, and started", async () => {
+  test("is installed in the desired version, held in apt, and started", async () => {
     const host = member();
     const { code, stdout, stderr } = await update(host, NEW);
     expect([code, stdout, stderr]).toEqual([
@@ -222,7 +222,7 @@ describe("maintenance", () => {
     expect(host.read("log")).not.toContain("gave up");
   });
 
-  test("reboots a host that asks for it, and first stops its engine and SSH", async () => {
+  test("reboots a host that requires a reboot, and first stops its engine and SSH", async () => {
     const host = maintained().write("run/reboot-required", "");
     expect((await update(host, SPRING)).code).toBe(0);
     const all = calls(host);
@@ -256,7 +256,7 @@ describe("a manager that is locked after its restart", () => {
   const locked = () =>
     member({ state: "locked", manager: true }).node("this", { Role: "manager", Reachability: "reachable" });
 
-  test("is unlocked, even if its engine answers late", async () => {
+  test("is unlocked, even if its engine responds late", async () => {
     const host = locked();
     host.engine.when(/^docker info/, times => (host.engine.down = times < 3) || undefined);
     expect(await host.run("unlock", input)).toMatchObject({ code: 0 });

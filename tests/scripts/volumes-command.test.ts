@@ -145,7 +145,7 @@ test("all data of the services goes along, and a service that was made by hand i
   expect(host.engine.specs.placesOf("own")).toEqual(["web-1"]);
 });
 
-test("a volume that was made by hand is moved, although it has no record yet", async () => {
+test("a volume that was made by hand is moved, although it has no data label yet", async () => {
   const host = swarmWith();
   expect(await talk(host, MOVE, "go", "done")).toMatchObject({ code: 0 });
   expect(records(host)).toEqual(["web-0 shop_rows=moved", "web-1 shop_rows=here"]);
@@ -188,7 +188,7 @@ test.each<[string, NodeState]>([
   expect(state(host).slice(-2)).toEqual(["web-1 shop_rows=here", "runs on web-1"]);
 });
 
-test("a look changes nothing, and has what is not recorded yet", async () => {
+test("an inspection changes nothing, and lists volumes that have no data label yet", async () => {
   const host = swarmWith();
   host.engine.specs.add("own", { mounts: ["rows"] });
   const copy = {
@@ -358,7 +358,7 @@ test.each<[string, object, string]>([
   ["a move", MOVE, "web-1"],
   ["an import", IMPORT, "web-0"],
   ["an import to another node", { ...IMPORT, to: "host-web-1" }, "web-1"],
-])("a record without a volume does not block %s", async (_, request, node) => {
+])("a data label without a volume does not block %s", async (_, request, node) => {
   const host = withDisks(withDatabase(), { "web-0": { content: "missing" } });
   expect(await talk(host, request, "go", "done")).toMatchObject({ code: 0 });
   expect(state(host)).toEqual([`${node} shop_rows=here`, `runs on ${node}`]);
@@ -414,7 +414,7 @@ test.each<[string, ServiceState, number, RegExp | undefined]>([
     0,
     /has passed its data to another service/,
   ],
-])("a look counts the tasks of %s, once none runs", async (_, user, desired, what) => {
+])("an inspection counts the tasks of %s, once none runs", async (_, user, desired, what) => {
   const host = swarmWith();
   addUser(
     host,

@@ -42,7 +42,7 @@ test("nothing is added if `cloudInit` is empty", () => {
   expect(read("#cloud-config\n# Nothing yet.\n")).toEqual(plain);
 });
 
-test("`write_files` and `bootcmd` come after the program's own, and other keys are added", () => {
+test("`write_files` and `bootcmd` come after the program's entries, and other keys are added", () => {
   const config = read(
     [
       "#cloud-config",

@@ -84,7 +84,7 @@ test("the output of a host's login shell is not part of a script's result", asyn
 });
 
 test.each(["", "SECRET", '{"worker": "SECRET', "$(id)", "id\nother worker"])(
-  "if there is no answer, the error says what to do, and quotes nothing: %j",
+  "if there is no response, the error says what to do, and quotes nothing: %j",
   printed => {
     const read = () => resultIn(printed, "node ID", "swarm-web-0-join");
     expect(read).toThrow(

@@ -1,6 +1,6 @@
 import { firstError } from "../e2e/faults/first-error";
 
-test("the first error is the script's own", () => {
+test("the first error comes from the script", () => {
   const log = ["error: Process exited with status 1", "  worker-1: error: is down in the swarm"].join("\n");
   expect(firstError(log)).toBe("worker-1: error: is down in the swarm");
 });

@@ -142,7 +142,7 @@ describe("new droplets", () => {
       ONE_NODE,
       { ...ONE_NODE, managers: { count: 1, size: "c-4" } },
     ],
-  ])("%s asks for nothing but the droplets", async (_, before, edited) => {
+  ])("%s requests nothing but the droplets", async (_, before, edited) => {
     const { calls } = await guarded(edited, after(await sharedCluster(before)));
     expect(calls).toEqual(["getDroplets", "readStackResourceOutputs"]);
   });

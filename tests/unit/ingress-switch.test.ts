@@ -24,7 +24,7 @@ beforeEach(async () => {
 afterEach(() => jest.restoreAllMocks());
 
 test.each([true, false])(
-  "the records change when the health check turns %s, before the deployment ends",
+  "the DNS records change when the health check turns %s, before the deployment ends",
   async turnsOn => {
     const check = jest.spyOn(urls, "respondsOk").mockResolvedValueOnce(!turnsOn).mockResolvedValue(turnsOn);
     expect(await wait(turnsOn, run.deferred<pulumi.Resource>()[0])).toEqual([]);
@@ -32,7 +32,7 @@ test.each([true, false])(
   },
 );
 
-test("if this machine cannot reach the new load balancer, the records depend on the deployment", async () => {
+test("if this machine cannot reach the new load balancer, the DNS records depend on the deployment", async () => {
   jest.spyOn(urls, "respondsOk").mockResolvedValue(false);
   expect(await wait(true, Promise.resolve(proxy))).toEqual([proxy]);
 });

@@ -47,7 +47,7 @@ test("the load balancer alone reaches the proxy, and the names lead to it", asyn
   expect(world.warnings).toEqual([]);
 });
 
-test("the certificate has all domains and deeper records, but no name that a wildcard covers", async () => {
+test("the certificate has all domains and deeper DNS records, but no name that a wildcard covers", async () => {
   const world = await withIngress({ domains: ["stage.example.org"], records: ["@", "shop", "api.eu"] });
   expect(world.get("ingress", "Certificate").inputs.domains).toEqual(
     ["", "*.", "*.stage.", "api.eu.", "api.eu.stage."].map(start => `${start}example.org`),
@@ -75,7 +75,7 @@ test("a URL is refused in the preview if the ingress cannot serve it", async () 
   await quiet();
 });
 
-test("with DNS elsewhere it takes an uploaded certificate, and makes no records", async () => {
+test("with DNS elsewhere it takes an uploaded certificate, and makes no DNS records", async () => {
   const world = await withIngress({ dns: "elsewhere", certificate: "mine" });
   expect([...ofType(world, "Certificate"), ...ofType(world, "DnsRecord")]).toEqual([]);
   expect(JSON.stringify(ofType(world, "LoadBalancer"))).toContain('"certificateName":"mine"');
@@ -98,7 +98,7 @@ describe.each([
 ])("turning the load balancer %s", (word, loadBalancer) => {
   const announced = ({ warnings }: Recording) => warnings.filter(text => text.startsWith("turning")).join();
 
-  test("opens the firewall, then deploys the proxy, then changes the records, and is announced once", async () => {
+  test("opens the firewall, then deploys the proxy, then changes the DNS records, and is announced once", async () => {
     const answers = after(await withIngress({ loadBalancer: !loadBalancer }));
     const world = await withIngress({ loadBalancer }, { answers, slow: ["ingress", "ingress-stack-deploy"] });
     const [firewall, proxy] = [world.get("ingress", "Firewall"), world.get("ingress-stack-deploy")];
@@ -111,7 +111,7 @@ describe.each([
     expect(announced(await withIngress({ loadBalancer }, { answers: after(world) }))).toBe("");
   });
 
-  test("is resumed if a failed update has left the records unchanged", async () => {
+  test("is resumed if a failed update has left the DNS records unchanged", async () => {
     const { state } = await withIngress({ loadBalancer: !loadBalancer });
     const failed = await withIngress({ loadBalancer });
     for (const [urn, old] of Object.entries(state))
@@ -121,7 +121,7 @@ describe.each([
     );
   });
 
-  test("tells the user to change records that are elsewhere", async () => {
+  test("tells the user to change DNS records that are elsewhere", async () => {
     const args = (isOn: boolean) =>
       ({ dns: "elsewhere", loadBalancer: isOn, ...(isOn && { certificate: "mine" }) }) as const;
     const answers = after(await withIngress(args(!loadBalancer)));

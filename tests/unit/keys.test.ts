@@ -14,7 +14,7 @@ describe("private keys", () => {
   });
 
   test.each(Object.entries(UNUSABLE))(
-    "%s is one fault, which quotes no line of the key",
+    "%s is one validation error, which quotes no line of the key",
     (_, [key, reason]) => {
       const faults = keyErrors({ publicKey, privateKey: key });
       expect(faults).toEqual([{ path: "ssh.privateKey", reason: expect.stringMatching(reason) as string }]);

@@ -151,7 +151,7 @@ describe("backups", () => {
     }
   });
 
-  test("the bootstrap restores a backup if that is asked for, and keeps its key secret", async () => {
+  test("the bootstrap restores a backup if that is requested, and keeps its key secret", async () => {
     const plain = await makeCluster({ ...ONE_NODE, backup: BACKUP });
     expect(sentTo(plain, "demo-bootstrap").RESTORE).toBe("");
     expect(plain.get("demo-bootstrap").secrets).not.toContain("stdin");
@@ -169,7 +169,7 @@ describe("backups", () => {
 test.each([
   ["docker-api", { UNLOCK_KEY: "" }, true],
   ["backup", {}, false],
-])("while %s is not asked for, a change runs its script to turn it off", async (script, more, isHidden) => {
+])("while %s is not requested, a change runs its script to turn it off", async (script, more, isHidden) => {
   const world = await sharedCluster();
   for (const node of ["manager-0", "manager-1", "manager-2"]) {
     const { name, inputs, secrets } = world.get(`demo-${node}-${script}`);

@@ -74,7 +74,7 @@ describe("the region's default VPC", () => {
   test.each([
     ["another stack's, of the same name", state("demo", "another")],
     ["another cluster's", state("other-demo", DEFAULT.id)],
-  ])("is %s: the cluster's own VPC is deleted with the cluster", async (_, answer) => {
+  ])("is %s: the managed VPC is deleted with the cluster", async (_, answer) => {
     const world = await makeCluster({ ...ONE_NODE, vpc: {} }, { answers: { getVpc, ...answer } });
     expect([world.get("demo", "Vpc").deletedWith, world.warnings]).toEqual(["", []]);
   });

@@ -80,7 +80,7 @@ test("the reserved IP's assignment blocks nothing on a new cluster", async () =>
 });
 
 test.each(["demo-control", "demo-bootstrap"])(
-  "resources that use controlEndpoint or dockerHost wait until the swarm answers there, if %s is slow",
+  "resources that use controlEndpoint or dockerHost wait until the swarm responds there, if %s is slow",
   async slow => {
     const world = await startRecording({ slow: [slow] });
     const cluster = new SwarmCluster("demo", { ...CLUSTER, ...ONE_NODE });

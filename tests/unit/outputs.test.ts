@@ -80,7 +80,7 @@ test("a node's IPv6 address is in the outputs if it has one", () => {
   ]);
 });
 
-test("the unlock key, the Docker API and the bastion are outputs if they are asked for, and secret", () => {
+test("the unlock key, the Docker API and the bastion are outputs if they are requested, and secret", () => {
   expect(Object.keys(everything).sort()).toEqual(
     [...STACK_OUTPUTS, "dockerApi", "sshProxy", "unlockKey"].sort(),
   );

@@ -123,7 +123,7 @@ describe("the managers' view of a host", () => {
     expect(matchingNodesText(list, hostname, name)).toBe(expected);
   });
 
-  test("is not asked for in a new cluster", async () => {
+  test("is not requested in a new cluster", async () => {
     const fresh = await sharedCluster();
     for (const node of NODES.slice(1)) expect(sent(fresh, `${node}-join`).KNOWN).toBe("");
   });

@@ -12,15 +12,18 @@ test.each([
   ["off", RAISED, /is powered off/],
   ["off", { ...RAISED, deleteData: ["demo-manager-0-0000000"] }, /^$/],
   ["active", RAISED, /^$/],
-])("if the only manager is %s, the preflight checks answer %j with %s", async (status, args, expected) => {
-  const world = await sharedCluster(ONE_NODE);
-  const droplets = status === "deleted" ? [] : dropletsOf(world).map(droplet => ({ ...droplet, status }));
-  const { refusal = "" } = await guarded(
-    { ...ONE_NODE, ...args },
-    { ...after(world), getDroplets: () => ({ droplets }) },
-  );
-  expect(refusal).toMatch(expected);
-});
+])(
+  "if the only manager is %s, the preflight checks respond to %j with %s",
+  async (status, args, expected) => {
+    const world = await sharedCluster(ONE_NODE);
+    const droplets = status === "deleted" ? [] : dropletsOf(world).map(droplet => ({ ...droplet, status }));
+    const { refusal = "" } = await guarded(
+      { ...ONE_NODE, ...args },
+      { ...after(world), getDroplets: () => ({ droplets }) },
+    );
+    expect(refusal).toMatch(expected);
+  },
+);
 
 test("one deleted manager of three is only a warning", async () => {
   const world = await sharedCluster();

@@ -185,7 +185,7 @@ test("the preview says that a rollback holds, and what ends it", async () => {
   expect((await preview(first)).warnings).toEqual([]);
 });
 
-test("a silent manager is asked once for all stacks, for 3 s", async () => {
+test("a silent manager is queried once for all stacks, for 3 s", async () => {
   const names = ["shop", "blog", "wiki"];
   response.mockRejectedValue(new Error("it did not respond"));
   const { warnings } = await preview(await up(undefined, {}, names), {}, names);
@@ -261,7 +261,7 @@ test("the preview names the uncommitted and git-ignored files that an image copi
   ]);
 });
 
-test("the ingress's own stack has no summary", async () => {
+test("the ingress's stack has no summary", async () => {
   said = [];
   await startRecording({ preview: true });
   new SwarmIngress("ingress", {

@@ -80,7 +80,7 @@ async function sentTo(options: () => pulumi.ComponentResourceOptions) {
   return { made, calls };
 }
 
-test("providers that are given by `providers` make everything, and answer every call", async () => {
+test("providers that are given by `providers` make everything, and respond to every call", async () => {
   const { made, calls } = await sentTo(() => ({ providers: Object.values(PROVIDERS).map(make => make()) }));
   expect(made.map(({ type, name, provider }) => [type, name, provider])).toEqual(
     made.map(({ type, name }) => [type, name, `${packageOf(type)} mine`]),

@@ -37,7 +37,7 @@ test("a change goes through the managers one by one, then through the workers; e
 });
 
 test.each([{ dockerVersion: "any" }, { dockerVersion: "distribution", swarm: { autolock: true } }])(
-  "if no change is asked for, there are no Commands of a rollout: %j",
+  "if no change is requested, there are no Commands of a rollout: %j",
   async args => {
     expect((await commandsOf(args, USED)).rolls).toEqual([]);
   },
@@ -122,7 +122,7 @@ describe("settings of the engine", () => {
   });
 });
 
-test("when no change is asked for any more, nodes that a rollout left drained get their availability back", async () => {
+test("when no change is requested any more, nodes that a rollout left drained get their availability back", async () => {
   const { world } = await commandsOf({ maintenance: "spring" });
   expect(sentTo(world, "demo-rollout")).toMatchObject({ VERSION: "any", MAINTENANCE: "", NAMES: "" });
 });
@@ -162,7 +162,7 @@ const pool = (role: "manager" | "worker", count: number) => ({
 const sizes = (count: number, parallel?: number) =>
   batches([pool("worker", count)], parallel).map(({ length }) => length);
 
-test("managers come first, one by one, whatever is asked for", () => {
+test("managers come first, one by one, whatever is requested", () => {
   expect(batches([pool("manager", 3), pool("worker", 3)], 2)).toEqual([
     ["manager-0"],
     ["manager-1"],
@@ -172,7 +172,7 @@ test("managers come first, one by one, whatever is asked for", () => {
   ]);
 });
 
-test("a large pool has at most twenty batches, unless another number is asked for", () => {
+test("a large pool has at most twenty batches, unless another number is requested", () => {
   expect(sizes(0)).toEqual([]);
   expect(sizes(20)).toEqual(Array(20).fill(1));
   expect(sizes(21)).toEqual([...(Array(10).fill(2) as number[]), 1]);

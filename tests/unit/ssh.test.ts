@@ -36,7 +36,7 @@ test.each([undefined, ""])("`SSH_AUTH_SOCK` that is %j is accepted", socket => {
   expect(sshAgentErrors()).toEqual([]);
 });
 
-test("an agent that answers is accepted", async () => {
+test("an agent that responds is accepted", async () => {
   const agent = createServer().listen(at("live"));
   await once(agent, "listening");
   process.env.SSH_AUTH_SOCK = at("live");
@@ -197,7 +197,7 @@ describe("a watch", () => {
     expect(warnings).toEqual([]);
   });
 
-  test("does not ask a host whose Command has ended", async () => {
+  test("does not contact a host whose Command has ended", async () => {
     expect(await watch(["a"], ["a"], ["a"])).toEqual([]);
     expect(warnings).toEqual([]);
   });

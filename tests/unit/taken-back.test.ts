@@ -38,7 +38,7 @@ function does({ inputs }: Recorded): string {
 }
 
 test.each(CHANGES)(
-  "a change of %s runs again when it is taken back, even if it failed and Pulumi did not record it",
+  "a change of %s runs again when it is taken back, even if it failed and Pulumi did not save it",
   async (_, earlier, later) => {
     const [before, after] = [await sharedCluster(earlier), await sharedCluster(later)];
     const inputsOf = (world: Recording, name: string) => world.get(name).inputs;

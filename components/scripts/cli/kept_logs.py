@@ -26,17 +26,20 @@ def kept_logs(
     until: str,
     sent: Mapping[str, tuple[Mapping[str, str], int]],
 ) -> None:
-    """Sends the CLI the log lines that this node has archived and that Docker has not sent, and then a
-    summary.
+    """Sends the CLI older log lines from this node's log archive. The CLI has already read the lines that
+    Docker still has, so those lines are left out. Raises a Refusal if the node has no archive.
 
-    The summary says when archiving began, when each service's first archived container was created, until
-    when its logs were trimmed, and which names were recognized.
+    The last message is a summary: when archiving began (`began`), when each service's first archived
+    container was created (`first`), until when each service's logs were deleted (`trimmed`), and the stack
+    and service names that were found (`known`).
 
     names: the requested names, under the keys `services`, `stacks` and `unknown`. An unknown name may belong
     to a removed service.
-    sent: for each task, the time of each stream's oldest line that Docker has sent, and the number of lines.
-    tail: the number of lines for each task, or `all`.
-    since, until: the period, as a Unix time and as a timestamp."""
+    tail: the most lines for each task, including the lines from Docker, or `all`.
+    since: the start of the period, as a Unix time.
+    until: the end of the period, as a log timestamp.
+    sent: what the CLI has from Docker, by task ID: the timestamp of the oldest line of stdout and of stderr,
+    and the number of lines."""
     exit_with_cli()
     info = ask("GET", "/info")
     store = Store(info["DockerRootDir"])

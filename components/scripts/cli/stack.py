@@ -84,8 +84,13 @@ class LiveStack:
 
 
 def inspect_stack(stack: str, defaults: Optional[Settings] = None) -> LiveStack:
-    """Reads a deployed stack's services, settings and releases from the swarm. Call this in the stack's
-    folder. defaults: the settings of a stack without a release record."""
+    """Reads a deployed stack's state, so that a CLI command can plan a change without a compose file.
+
+    Returns the swarm's state, the stack's releases, what is known from earlier deployments (`facts`), and a
+    deployment request with the latest release's settings. Also starts to watch the stack's containers on
+    other nodes. The working directory must be the stack's folder on the manager.
+
+    defaults: the settings to use if the stack has no release. Raises a Refusal if both are missing."""
     history = read_releases(COMMAND, stack)
     live = history[-1] if history else None
     settings = live.settings if live else defaults

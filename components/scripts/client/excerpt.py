@@ -108,11 +108,12 @@ def rank_of(text: str) -> Rank:
 
 
 def without_traces(log: Sequence[str]) -> list[Line]:
-    """Returns a log's lines, ranked by how well they explain a failure, with each stack trace reduced to its
-    innermost frame and its message.
+    """Shortens each stack trace in a log to its message and its innermost frame. Returns the remaining lines
+    in their original order, each with a rank that says how well the line explains a failure.
 
-    Languages other than Python print the message first, and the innermost frame next. `trace_end` is the
-    position after the last such frame that was kept, so the frames that directly follow are dropped."""
+    Python prints the innermost frame last, and then the message. Other languages print the message, and then
+    the innermost frame. For those languages, `trace_end` is the length of the result after a frame was kept.
+    Further frames are dropped until another kind of line has been added."""
     lines: list[Line] = []
     trace_end = -1
     in_python_trace = False

@@ -48,8 +48,11 @@ def abandoned_copies(swarm: Swarm, node: Node, saved_copies: Mapping[str, str]) 
 
 
 def is_replaced(swarm: Swarm, node: Node, name: str, writers: list[Service]) -> bool:
-    """Returns whether a node's unused copy of the volume or path `name` is obsolete, because placement
-    constraints ("pins") tie its services to another copy. False for an incomplete or in-memory copy.
+    """Returns whether another copy has replaced the unused copy of the volume or path `name` on `node`.
+
+    That is so if a placement constraint ("pin") ties a writer to a copy on a known node. If the writers
+    require a copy that no node has, only the original copy (whose ID is HERE) counts as replaced. A copy that
+    has no data label, is incomplete (INCOMING) or is a tmpfs (MEMORY) never counts as replaced.
 
     writers: the services that write to a volume or path of this name."""
     if node.data_labels.get(name) in (None, INCOMING) or node.copy_id(name) == MEMORY:

@@ -123,7 +123,7 @@ describe("set", () => {
     expect((await runCli("env set API_KEY", { piped: "\n\n" })).error).toContain("got no value");
   });
 
-  test("in a terminal, it asks for the services and the value, and does not echo the value", async () => {
+  test("in a terminal, it prompts for the services and the value, and does not echo the value", async () => {
     const { output } = await env("set MAIL_KEY", { typed: ["web\r", `${SECRET}\r`] });
 
     expect(stored()).toEqual({ shop: { ...SHOP, ...withLine("MAIL_KEY") } });

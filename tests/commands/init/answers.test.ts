@@ -45,7 +45,7 @@ test("a login that fails is reported before any question", async () => {
   expect(printed).toBe("");
 });
 
-test("a wrong flag is asked again, and the checks of Docker and the registry can be skipped", async () => {
+test("a wrong flag is prompted for again, and the checks of Docker and the registry can be skipped", async () => {
   await interview(
     { ...PLAIN, "no-version": "" },
     { "Your answers": ["skip", "retry", "S"], Region: ["ams3"] },

@@ -37,7 +37,7 @@ describe("compose files", () => {
     expect(printed).toContain("which `docker compose` would use");
   });
 
-  test("--env-file replaces .env, --profile adds a service, and a missing variable is asked for", async () => {
+  test("--env-file replaces .env, --profile adds a service, and a missing variable is prompted for", async () => {
     const compose = built(
       'profiles: [site], environment: ["A=${A}", "B=${B:-default}", "API_KEY=${API_KEY}"]',
     );
@@ -103,7 +103,7 @@ volumes: { modules: , logs: }`,
     expect(plainText()).not.toMatch(/Zq8|[\da-f]{64}/);
   });
 
-  test("a change can be left out, but a volume may not cover the code", async () => {
+  test("a change can be left out, but a volume may not shadow the code", async () => {
     const { services } = await interview(DEVELOPMENT, {
       Apply: ["99", "no", "1"],
       "Which folders": ["/srv", "db.sqlite3", "./media/"],
@@ -201,7 +201,7 @@ volumes: { modules: , logs: }`,
     ],
   ])("%j is refused with %s", (files, error) => expect(interview(files)).rejects.toThrow(error));
 
-  test("a variable in a mount beside the source mount is asked for, and refused with --yes", async () => {
+  test("a variable in a mount beside the source mount is prompted for, and refused with --yes", async () => {
     const files = { "compose.yaml": built('volumes: [.:/app, "${DATA}:/data"]') };
     await expect(interview(files, {}, { yes: true })).rejects.toThrow("DATA has no value");
 

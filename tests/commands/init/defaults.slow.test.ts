@@ -63,7 +63,7 @@ describe("the site's address", () => {
     expect(containers.web?.environment).toEqual({ ADDRESS: "http://localhost", LINK: expected });
   });
 
-  test.each([{}, { SERVER_NAME: "localhost, web:80" }])("is not asked for with %j", async environment => {
+  test.each([{}, { SERVER_NAME: "localhost, web:80" }])("is not prompted for with %j", async environment => {
     const { containers } = await interview({
       "compose.yaml": built(`environment: ${JSON.stringify(environment)}`),
     });

@@ -38,7 +38,7 @@ test.each<[Typed, Partial<Flags>, string | undefined, string[], string]>([
   [{ "The proxy": ["http"] }, {}, "edge", [], "X-Forwarded-Proto"],
   [{}, { yes: true, service: "edge:80" }, "edge", [], "X-Forwarded-Proto"],
 ])(
-  "with an own TLS proxy, %j and %j route to %s, and open %j",
+  "with the project's TLS proxy, %j and %j route to %s, and open %j",
   async (typed, flags, front, ports, message) => {
     const compose = built("depends_on: [edge]", 'edge: { image: caddy, ports: ["80:80", "443:443"] },');
     const { urls, open, services, config } = await interview({ "compose.yaml": compose }, typed, flags);

@@ -85,15 +85,18 @@ const publicServices = ({ view }: Draft, { services, open }: Site): ServiceView[
   );
 
 /**
- * Returns the rules that detect values which do not suit production, such as sample secrets and local
- * addresses.
+ * Returns the rules that detect environment variables which do not suit production. Each rule has a `test`
+ * for a service's variable, the problem's name (`what`), and a `fix`. Two rules depend on the project, and
+ * are added to the fixed RULES: weak secrets of services that the internet may reach, and local addresses.
+ * @param draft - The compose project, with the changes that `init` has made so far.
+ * @param site - The project's host names, routed services and open ports.
  */
 function rulesFor(draft: Draft, site: Site): Rule[] {
   const isWeak = weakSecretPredicate(draft);
   const fronts = publicServices(draft, site);
   const hasProxy = fronts.some(({ name, software }) => PROXY.test(`${name} ${software}`));
 
-  // A password that nobody outside can use may stay, and its clients may have it built in.
+  // Do not report the password of a server that the internet cannot reach: clients may have it hard-coded.
   const isReachable = ({ service }: Setting) =>
     fronts.includes(service) || (!isDataStore(service) && (hasProxy || service.build !== undefined));
   const internalPasswords = settingsOf(draft)
@@ -102,7 +105,7 @@ function rulesFor(draft: Draft, site: Site): Rule[] {
     .filter(server => !isReachable(server));
 
   const secretOf = ({ name, value }: Setting) => (SECRET.test(name) ? value : (passwordIn(value) ?? ""));
-  // A new password in only the URL of a service would lock its client out.
+  // Skip URLs that point to the stack's services: changing the password only there would lock the client out.
   const hosts = draft.view.services.flatMap(hostNamesOf);
   const isServiceUrl = ({ value }: Setting) => hosts.includes(/:\/\/.*@([\w.-]+)/.exec(value)?.[1] ?? "");
   const exposedSecrets = settingsOf(draft)

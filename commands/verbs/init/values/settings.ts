@@ -59,10 +59,12 @@ function suggestValue(typedName: string, typed: string, draft: Draft): Suggestio
 }
 
 /**
- * Returns each service's variable with the typed name. For a new name, returns an empty variable for the
- * named service, or else for each service that seems to run the application. Throws if the name is invalid or
- * ambiguous.
- * @param typed - `[SERVICE:]NAME`
+ * Returns the environment variables that the user selects by typing a name: one Setting for each matching
+ * service that has the variable. If there is no match, returns a new, empty variable for SERVICE, or without
+ * SERVICE for each service that seems to run the application.
+ * @param typed - `[SERVICE:]NAME`. `y` and `yes` are refused, because they are confirmations and not names.
+ * @throws if the name is invalid, if no service fits, or if SERVICE is omitted and the services' values
+ * differ.
  */
 export function settingsNamed(typed: string, draft: Draft): [Setting, ...Setting[]] {
   const [, service, name] = /^(?:([\w-]+):)?([a-z_][\w.]*)$/i.exec(typed) ?? [];

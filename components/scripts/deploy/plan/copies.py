@@ -100,8 +100,12 @@ class CopyFinder:
         return service.spec.stack != self.request.name
 
     def requirement(self, draft: Draft) -> Requirement:
-        """Returns the volumes and paths that tie a service to a node, with a warning for each mount that is
-        exempt."""
+        """Returns the volumes and host paths that a service needs on its node, and where each of them is.
+
+        A mount with local data is left out, with a warning, if it cannot tie the service to one node. For
+        example, the service's replicas may be spread over several nodes.
+
+        draft: the service's desired spec, and the running service if there is one."""
         names = self.node_bound_mounts(draft)
         reason = self.reason_to_spread(draft) if names else ""
         if reason:

@@ -79,9 +79,14 @@ class WrittenFiles:
         return self.plan.kind is Kind.UP or name not in self.plan.services
 
     def loses_containers(self, service: Service) -> bool:
-        """Returns whether the plan makes the swarm delete containers of a service, instead of keeping them
-        stopped. That happens if the service is removed, gets fewer replicas or is scaled to 0 to release a
-        volume, and if the swarm keeps no task history."""
+        """Returns whether the deployment may delete containers of a service, and with them their files
+        outside volumes. An ordinary update keeps the old containers, stopped.
+
+        Containers are deleted if the service is removed, or if its tasks change in one of these cases:
+        - The service gets fewer replicas.
+        - The service is first scaled to 0, so that an old and a new task never write to the same data.
+        - The service no longer mounts some of its data, and may be scaled to 0 to release that data.
+        - The swarm's task history limit is too low to keep a replaced task."""
         old = service.spec
         new = self.plan.services.get(service.name)
         if new is None:

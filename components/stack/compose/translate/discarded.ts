@@ -141,7 +141,12 @@ function runsAnotherStage({ build, discarded }: DeployedService): boolean {
   return build !== undefined && build.target !== treeOf(earlier?.build).target;
 }
 
-/** Returns the public ports that an override file discards, except those that another port or a route replaces. */
+/**
+ * Returns the ports that an earlier compose file publishes, and that an override file discards without a
+ * replacement. A replacement is a route to the container port, or a new port with the same protocol and the
+ * same container port or published port. Ignores ports on a loopback address, which were never public.
+ * @param project - The project's folder.
+ */
 function lostPorts(service: DeployedService, project: string): Port[] {
   const { ports = [] } = service.declared;
   const discarded = SERVICE_KEYS.ports(discardedItems(service, "ports"), "", ignore) ?? [];
