@@ -152,3 +152,18 @@ def test_a_stack_that_shares_a_volume_cannot_become_its_second_owner():
     assert "the stack blog writes to files" in said(
         cluster.plan(request(services, volumes={"files": declared}))
     )
+
+
+def test_an_unpinned_reader_without_replicas_blocks_nothing_until_it_is_scaled_up():
+    def with_readers(replicas, image="app:2"):
+        reader = service("rows:ro", replicas=replicas, on="n0", image=image)
+        return request({"db": service("rows", image=image), "dump": reader})
+
+    cluster = Cluster()
+    cluster.deploy(with_readers(0, "app:1"))
+    cluster.as_released("shop_db", ["n1"])
+    cluster.as_released("shop_dump", [])
+    cluster.set_data_label("n1", "shop_rows", "n1")
+
+    assert cluster.plan(with_readers(0)).refusals == []
+    assert "which its constraints exclude" in cluster.plan(with_readers(1)).refusals[0]
