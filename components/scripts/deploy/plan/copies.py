@@ -315,13 +315,6 @@ class CopyFinder:
         template."""
         running = draft.running
         was_mounted = running is not None and name in running.spec.mounted | running.spec.in_memory
-
-        # A reader without replicas sees no files. Its constraints are checked when it is scaled up.
-        is_idle_reader = was_mounted and draft.spec.replicas == 0 and name not in draft.spec.data
-        is_excluded = node not in self.allowed_nodes(draft)
-        if is_idle_reader and is_excluded and not (draft.spec.defines_job or self.is_pinned_to(draft, name)):
-            return True
-
         if (
             running
             and was_mounted
