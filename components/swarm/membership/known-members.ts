@@ -56,12 +56,10 @@ export function knownMembers(
 
   const list = pulumi.all([resultOf(query, "list of nodes"), query.stdout.apply(parseDataPaths)]);
   return ({ name, host }) =>
-    pulumi
-      .all([list, host])
-      .apply(([[text, paths], { hostname }]) => ({
-        KNOWN: matchingNodesText(text, hostname, name),
-        ...paths,
-      }));
+    pulumi.all([list, host]).apply(([[text, paths], { hostname }]) => ({
+      KNOWN: matchingNodesText(text, hostname, name),
+      ...paths,
+    }));
 }
 
 /** Extracts the host paths in which services store data from the output of `members.py`. */
