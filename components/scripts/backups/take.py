@@ -301,7 +301,7 @@ class Run:
             if not after.size:
                 raise BackupError(
                     "the data has become empty. Its last backups with files are kept. If the files were"
-                    " lost, restore them with `digitalocean-swarm volumes restore`"
+                    f" lost, restore them with `digitalocean-swarm volumes restore {source.name}`"
                 )
             self.log(
                 f"warning: {source.name} has shrunk by more than half, so the backup taken at"
