@@ -3,6 +3,19 @@
  * of DigitalOcean's API. Restarting the server resets them to the defaults.
  */
 
+/**
+ * The ways in which the assignment of a reserved IP can go wrong:
+ * - `refused`: the request gets 422, "pending event", although the droplet lists no action in progress.
+ * - `errored`: the action ends as `errored`, and the IP stays where it was.
+ * - `action-missing`: the IP is assigned, but its action is never found.
+ * - `stale-read`: the IP is assigned, but the next read of the IP shows no droplet.
+ */
+export const ASSIGNMENT_FAILURES = ["refused", "errored", "action-missing", "stale-read"] as const;
+export type AssignmentFailure = (typeof ASSIGNMENT_FAILURES)[number];
+
+/** The settings that say for how long the API lags behind a change of one resource. */
+export type Lag = "reservedIpLagMs" | "addressLagMs" | "releaseLagMs" | "keyLagMs";
+
 /** The settings that a test can change. */
 export interface BehaviourSettings {
   /** Time that is added to each response, in milliseconds. @default 0 */
@@ -39,6 +52,20 @@ export interface BehaviourSettings {
   readonly certificatesFail: boolean;
   /** Domains that the lab treats as not delegated to DigitalOcean's name servers. @default [] */
   readonly undelegated: readonly string[];
+  /** How long a new reserved IP is neither found nor listed, in milliseconds. @default 0 */
+  readonly reservedIpLagMs: number;
+  /** How long a droplet that has become active is reported without addresses, in milliseconds. @default 0 */
+  readonly addressLagMs: number;
+  /** How long a reserved IP cannot be released after it has lost its droplet, in milliseconds. @default 0 */
+  readonly releaseLagMs: number;
+  /** How long every second read of a new SSH key gets 404, in milliseconds. @default 0 */
+  readonly keyLagMs: number;
+  /** Whether new droplets are accepted, and then disappear without booting. @default false */
+  readonly dropletsVanish: boolean;
+  /** Whether new load balancers get the status `errored`, and no address. @default false */
+  readonly balancersFail: boolean;
+  /** How the next assignments of reserved IPs go wrong. Each assignment uses up the first entry. @default [] */
+  readonly assignmentFailures: readonly AssignmentFailure[];
 }
 
 const DEFAULTS: BehaviourSettings = {
@@ -53,6 +80,13 @@ const DEFAULTS: BehaviourSettings = {
   certificateMs: 3000,
   certificatesFail: false,
   undelegated: [],
+  reservedIpLagMs: 0,
+  addressLagMs: 0,
+  releaseLagMs: 0,
+  keyLagMs: 0,
+  dropletsVanish: false,
+  balancersFail: false,
+  assignmentFailures: [],
 };
 
 /** Holds the settings that tests can change while the lab runs, and implements the configured delays. */
@@ -63,6 +97,8 @@ export class Behaviour {
   private settings: BehaviourSettings;
   /** The number of droplets created since the last call of {@link change}. It is the position in `creationMs`. */
   private created = 0;
+  /** When each lag ends, in milliseconds since the epoch, by its setting and its resource. */
+  private readonly lags = new Map<string, number>();
 
   /** @param overrides - Settings that replace the defaults for as long as the server runs. */
   public constructor(overrides: Partial<BehaviourSettings> = {}) {
@@ -79,10 +115,27 @@ export class Behaviour {
     this.created = 0;
   }
 
-  /** Restores the default settings, and cuts all pending pauses short. */
+  /** Restores the default settings, and cuts all pending pauses and lags short. */
   public reset(): void {
     this.settings = this.defaults;
+    this.lags.clear();
     for (const wake of this.sleepers) wake();
+  }
+
+  /** Notes that a resource has just changed, so that {@link isLagging} is true for as long as the setting says. */
+  public startLag(lag: Lag, id: string | number): void {
+    if (this.settings[lag] > 0) this.lags.set(`${lag}/${id}`, Date.now() + this.settings[lag]);
+  }
+
+  public isLagging(lag: Lag, id: string | number): boolean {
+    return Date.now() < (this.lags.get(`${lag}/${id}`) ?? 0);
+  }
+
+  /** Removes the first entry of `assignmentFailures`, and returns that entry. */
+  public nextAssignmentFailure(): AssignmentFailure | undefined {
+    const [failure, ...assignmentFailures] = this.settings.assignmentFailures;
+    this.settings = { ...this.settings, assignmentFailures };
+    return failure;
   }
 
   /** Waits for the next delay in `creationMs`, to simulate the time that DigitalOcean needs to create a droplet. */

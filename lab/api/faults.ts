@@ -17,12 +17,15 @@ export interface FaultSpec {
   readonly message?: string;
   /** The number of matching requests that succeed before requests start to fail; 0 by default. */
   readonly after?: number;
+  /** Whether the request takes effect although it gets the error, as after a gateway's timeout; false by default. */
+  readonly executed?: boolean;
 }
 
-/** The injected error response for a request. The request itself is not executed. */
+/** The injected error response for a request. */
 export interface Fault {
   readonly status: number;
   readonly message: string;
+  readonly executed: boolean;
 }
 
 interface Armed extends Fault {
@@ -49,6 +52,7 @@ export class Faults {
       pattern,
       status: spec.status,
       message: spec.message ?? "The lab was told to fail this request.",
+      executed: spec.executed ?? false,
       skip: spec.after ?? 0,
       left: spec.times ?? 1,
     });
@@ -78,6 +82,6 @@ export class Faults {
     }
     fault.left--;
     if (fault.left <= 0) this.armed = this.armed.filter(armed => armed !== fault);
-    return { status: fault.status, message: fault.message };
+    return { status: fault.status, message: fault.message, executed: fault.executed };
   }
 }

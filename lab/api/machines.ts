@@ -42,6 +42,15 @@ export class Machines {
   public boot(droplet: DropletRecord, action: ActionRecord): void {
     const { hosts, firewalls, behaviour } = this.parts;
     firewalls.changed();
+    if (behaviour.current.dropletsVanish) {
+      droplet.deleting = true;
+      this.run(droplet, action, () => {
+        this.forget(droplet);
+        return Promise.reject(new Error("the lab was told to lose this droplet"));
+      });
+      return;
+    }
+
     const created = behaviour.creation();
     this.run(droplet, action, async () => {
       await created;
@@ -49,6 +58,7 @@ export class Machines {
       try {
         await hosts.create(this.spec(droplet));
         droplet.status = "active";
+        behaviour.startLag("addressLagMs", droplet.id);
         recordMounted(this.parts.store, droplet.id);
       } catch (error) {
         droplet.status = "errored";
@@ -83,7 +93,7 @@ export class Machines {
     const { store, addresses, firewalls } = this.parts;
     store.droplets.delete(droplet.id);
     for (const reserved of store.reservedIps.all()) {
-      if (reserved.dropletId === droplet.id) reserved.dropletId = null;
+      if (reserved.dropletId === droplet.id) this.unassign(reserved);
     }
     for (const volume of store.volumes.all()) {
       if (volume.dropletId === droplet.id) volume.dropletId = null;
@@ -101,6 +111,11 @@ export class Machines {
     if (vpc !== undefined) vpc.memberLeftAt = Date.now();
     firewalls.forget(droplet.id);
     firewalls.changed();
+  }
+
+  private unassign(reserved: ReservedIpRecord): void {
+    if (reserved.dropletId !== null) this.parts.behaviour.startLag("releaseLagMs", reserved.ip);
+    reserved.dropletId = null;
   }
 
   public async powerOff(droplet: DropletRecord, gracefully = false): Promise<void> {
@@ -161,7 +176,7 @@ export class Machines {
       if (from?.status === "active" && from.id !== to?.id) {
         await this.onLane(from.id, () => hosts.detachAddress(from.id, reserved.ip));
       }
-      reserved.dropletId = null;
+      this.unassign(reserved);
       if (to === null) return;
       await this.onLane(to.id, async () => {
         if (!store.droplets.get(to.id) || to.deleting) throw new Error(`droplet ${to.id} was deleted`);

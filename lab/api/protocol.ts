@@ -7,6 +7,7 @@ import type { FastifyError, FastifyReply, FastifyRequest } from "fastify";
 import { messageOf } from "../engine/errors";
 import type { App, Context } from "./context";
 import { ApiError, errorId } from "./errors";
+import type { Fault } from "./faults";
 import type { RateLimit } from "./rate-limit";
 import type { Shape } from "./shapes";
 
@@ -27,6 +28,8 @@ function errorBody(status: number, message: string, requestId: string): Shape {
 /** Installs the hooks and handlers. Call it before you add any route. */
 export function installProtocol(app: App, context: Context, options: ProtocolOptions): void {
   const { rate, log } = options;
+  /** The injected failures that replace the responses of requests which are still executed. */
+  const lateFaults = new WeakMap<FastifyRequest, Fault>();
 
   acceptEmptyJson(app);
 
@@ -47,14 +50,19 @@ export function installProtocol(app: App, context: Context, options: ProtocolOpt
       throw new ApiError(429, "API rate limit exceeded.");
     }
     const fault = context.faults.hit(request.method, request.url);
-    if (fault !== undefined) throw new ApiError(fault.status, fault.message);
+    if (fault?.executed) lateFaults.set(request, fault);
+    else if (fault !== undefined) throw new ApiError(fault.status, fault.message);
     await context.behaviour.pause(context.behaviour.current.responseMs);
   });
 
-  app.addHook("onSend", async (_request, _reply, payload) => {
+  app.addHook("onSend", async (request, reply, payload) => {
     // Save the state before responding, so that a crash cannot lose a change that was confirmed to the client.
     await context.store.flush();
-    return payload;
+
+    const fault = lateFaults.get(request);
+    if (fault === undefined) return payload;
+    void reply.code(fault.status).type("application/json");
+    return JSON.stringify(errorBody(fault.status, fault.message, request.id));
   });
 
   app.addHook("onResponse", (request, reply, done) => {

@@ -171,7 +171,7 @@ function assemble(settings: Settings, options: ApiOptions, log: (line: string) =
   const addresses = new AddressPools(store, behaviour);
   const lanes = new Lanes();
   const actions = new Actions(store);
-  const balancers = new Balancers({ store, hosts, lanes, addresses, settings, log });
+  const balancers = new Balancers({ store, hosts, lanes, addresses, behaviour, settings, log });
   const firewalls = new FirewallSync(store, hosts, lanes, log, () => balancers.changed());
   const machines = new Machines({
     store,

@@ -101,6 +101,7 @@ function networksShape(context: Context, droplet: DropletRecord): Shape {
   // As on DigitalOcean, the API reports no addresses for a droplet until it has started.
   if (droplet.status === "new" || droplet.status === "errored" || vpc === undefined)
     return { v4: [], v6: [] };
+  if (context.behaviour.isLagging("addressLagMs", droplet.id)) return { v4: [], v6: [] };
   const { publicRange } = context.settings;
   const v4 = [
     {

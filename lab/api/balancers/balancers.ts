@@ -2,6 +2,7 @@
 import { messageOf } from "../../engine/errors";
 import type { HostBalancer, Hosts } from "../../hosts/hosts";
 import { type AddressPools, PUBLIC_POOL } from "../address-pools";
+import type { Behaviour } from "../behaviour";
 import type { Lanes } from "../lanes";
 import { networksOf } from "../networks-of";
 import type { Settings } from "../settings";
@@ -14,6 +15,7 @@ export interface BalancerParts {
   readonly hosts: Hosts;
   readonly lanes: Lanes;
   readonly addresses: AddressPools;
+  readonly behaviour: Behaviour;
   readonly settings: Settings;
   readonly log: (line: string) => void;
 }
@@ -27,9 +29,11 @@ export class Balancers {
 
   /** Boots the machine of a new load balancer. */
   public boot(balancer: LoadBalancerRecord): void {
-    const { store, hosts, settings, log } = this.parts;
+    const { store, hosts, behaviour, settings, log } = this.parts;
+    const { balancersFail } = behaviour.current;
     this.enqueue(balancer, async hostId => {
       try {
+        if (balancersFail) throw new Error("the lab was told to fail this load balancer");
         await hosts.create({
           id: hostId,
           hostname: balancer.name,

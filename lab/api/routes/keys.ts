@@ -4,7 +4,7 @@ import { createHash } from "node:crypto";
 import { Type } from "@fastify/type-provider-typebox";
 
 import type { App, Context } from "../context";
-import { existing, unprocessable } from "../errors";
+import { existing, notFound, unprocessable } from "../errors";
 import { PageQuery, paginate } from "../paging";
 import type { KeyRecord } from "../records";
 import { keyShape } from "../shapes";
@@ -35,10 +35,12 @@ export function findKey(store: Store, key: string | number): KeyRecord | undefin
 }
 
 /** Serves SSH keys: create, list, get, rename, delete. */
-export function keyRoutes(app: App, { store }: Context): void {
+export function keyRoutes(app: App, { store, behaviour }: Context): void {
   const params = Type.Object({ key: Type.String() });
   const Name = Type.String({ minLength: 1, maxLength: 255 });
   const find = (key: string): KeyRecord => existing(findKey(store, key));
+  /** The keys whose last read succeeded. While a key lags, reads alternate between a replica with it and one without. */
+  const justRead = new Set<number>();
 
   app.post(
     "/v2/account/keys",
@@ -51,6 +53,7 @@ export function keyRoutes(app: App, { store }: Context): void {
       }
       const record: KeyRecord = { id: store.newId(), name, publicKey: public_key, fingerprint };
       store.keys.put(record);
+      behaviour.startLag("keyLagMs", record.id);
       store.changed();
       return reply.code(201).send({ ssh_key: keyShape(record) });
     },
@@ -60,9 +63,14 @@ export function keyRoutes(app: App, { store }: Context): void {
     paginate(request, "ssh_keys", store.keys.all(), keyShape),
   );
 
-  app.get("/v2/account/keys/:key", { schema: { params } }, request => ({
-    ssh_key: keyShape(find(request.params.key)),
-  }));
+  app.get("/v2/account/keys/:key", { schema: { params } }, request => {
+    const record = find(request.params.key);
+    if (behaviour.isLagging("keyLagMs", record.id)) {
+      if (justRead.delete(record.id)) throw notFound();
+      justRead.add(record.id);
+    }
+    return { ssh_key: keyShape(record) };
+  });
 
   app.put("/v2/account/keys/:key", { schema: { params, body: Type.Object({ name: Name }) } }, request => {
     const record = find(request.params.key);

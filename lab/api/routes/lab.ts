@@ -2,7 +2,7 @@
  * `/lab`: the lab's control routes, which DigitalOcean does not have. They need no token, return no secrets, and are not
  * rate limited.
  *
- * - `POST /lab/faults` injects a failure: `{method, path, status, times?, message?, after?}`, see `faults.ts`.
+ * - `POST /lab/faults` injects a failure: `{method, path, status, times?, message?, after?, executed?}`, see `faults.ts`.
  * - `DELETE /lab/faults` removes all injected failures.
  * - `POST /lab/behaviour` makes the lab slower or less reliable, see `behaviour.ts`. `DELETE` restores the defaults.
  * - `GET /lab/requests?count=` returns the most recent requests, oldest first.
@@ -14,6 +14,7 @@
 import { Type } from "@fastify/type-provider-typebox";
 
 import { PUBLIC_POOL, type Source, takenAddresses } from "../address-pools";
+import { ASSIGNMENT_FAILURES } from "../behaviour";
 import type { App, Context } from "../context";
 import type { SeededKind } from "../records";
 import { seed } from "../seed";
@@ -28,6 +29,7 @@ const FaultBody = Type.Object({
   times: Type.Optional(Type.Integer({ minimum: 1 })),
   message: Type.Optional(Type.String()),
   after: Type.Optional(Type.Integer({ minimum: 0 })),
+  executed: Type.Optional(Type.Boolean()),
 });
 
 const Milliseconds = Type.Integer({ minimum: 0, maximum: 3_600_000 });
@@ -44,6 +46,13 @@ const BehaviourBody = Type.Partial(
     certificateMs: Milliseconds,
     certificatesFail: Type.Boolean(),
     undelegated: Type.Array(Type.String()),
+    reservedIpLagMs: Milliseconds,
+    addressLagMs: Milliseconds,
+    releaseLagMs: Milliseconds,
+    keyLagMs: Milliseconds,
+    dropletsVanish: Type.Boolean(),
+    balancersFail: Type.Boolean(),
+    assignmentFailures: Type.Array(Type.Enum(ASSIGNMENT_FAILURES)),
   }),
   { additionalProperties: false },
 );

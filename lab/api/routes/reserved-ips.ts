@@ -16,11 +16,19 @@ const CreateBody = Type.Object({ region: Type.String() });
 
 const ActionBody = Type.Object({ type: Type.String(), droplet_id: Type.Optional(Type.Integer()) });
 
+const DROPLET_IS_BUSY = "Droplet already has a pending event.";
+const IP_IS_BUSY = "The reserved IP already has a pending event.";
+
 /** Serves reserved IPs and their actions. */
 export function reservedIpRoutes(app: App, context: Context): void {
-  const { store, actions, machines, settings, addresses } = context;
+  const { store, actions, machines, settings, addresses, behaviour } = context;
   const params = Type.Object({ ip: Type.String() });
-  const find = (ip: string): ReservedIpRecord => existing(store.reservedIps.get(ip));
+  const isVisible = (ip: string): boolean => !behaviour.isLagging("reservedIpLagMs", ip);
+  const find = (ip: string): ReservedIpRecord =>
+    existing(isVisible(ip) ? store.reservedIps.get(ip) : undefined);
+  /** The ids of the actions that are never found, and the IPs whose next read with a droplet is stale. */
+  const missingActions = new Set<number>();
+  const staleIps = new Set<string>();
   const target = (reserved: ReservedIpRecord) => ({
     resourceType: "reserved_ip" as const,
     resourceId: toNumber(reserved.ip),
@@ -29,6 +37,22 @@ export function reservedIpRoutes(app: App, context: Context): void {
     const type = to === null ? "unassign_ip" : "assign_ip";
     const action = actions.start(type, { ...target(reserved), region: reserved.region });
     machines.assign(reserved, to, action);
+    return action;
+  };
+
+  /** Starts an assignment, which goes wrong if `assignmentFailures` says so. */
+  const assign = (reserved: ReservedIpRecord, to: DropletRecord): ActionRecord => {
+    const failure = behaviour.nextAssignmentFailure();
+    if (failure === "refused") throw unprocessable(DROPLET_IS_BUSY);
+    if (failure === "errored") {
+      const failed = actions.start("assign_ip", { ...target(reserved), region: reserved.region });
+      actions.finish(failed, "errored");
+      return failed;
+    }
+
+    const action = start(reserved, to);
+    if (failure === "action-missing") missingActions.add(action.id);
+    if (failure === "stale-read") staleIps.add(reserved.ip);
     return action;
   };
 
@@ -47,22 +71,26 @@ export function reservedIpRoutes(app: App, context: Context): void {
       project: assignment(store),
     };
     store.reservedIps.put(reserved);
+    behaviour.startLag("reservedIpLagMs", ip);
     store.changed();
     return reply.code(202).send({ reserved_ip: reservedIpShape(context, reserved), links: {} });
   });
 
   app.get("/v2/reserved_ips", { schema: { querystring: PageQuery } }, request => {
-    const all = store.reservedIps.all();
+    const all = store.reservedIps.all().filter(({ ip }) => isVisible(ip));
     return paginate(request, "reserved_ips", all, reserved => reservedIpShape(context, reserved));
   });
 
   app.get("/v2/reserved_ips/:ip", { schema: { params } }, request => {
-    return { reserved_ip: reservedIpShape(context, find(request.params.ip)) };
+    const reserved = find(request.params.ip);
+    const isStale = reserved.dropletId !== null && staleIps.delete(reserved.ip);
+    return { reserved_ip: reservedIpShape(context, isStale ? { ...reserved, dropletId: null } : reserved) };
   });
 
   app.delete("/v2/reserved_ips/:ip", { schema: { params } }, async (request, reply) => {
     const reserved = find(request.params.ip);
     checkUnlocked(reserved);
+    if (behaviour.isLagging("releaseLagMs", reserved.ip)) throw unprocessable(IP_IS_BUSY);
     if (reserved.dropletId !== null) {
       start(reserved, null);
       await context.lanes.run(`reserved_ip/${reserved.ip}`, () => Promise.resolve());
@@ -90,7 +118,9 @@ export function reservedIpRoutes(app: App, context: Context): void {
     } else if (reserved.dropletId === null) {
       throw unprocessable("The reserved IP is not assigned to a Droplet.");
     }
-    return reply.code(201).send({ action: actionShape(start(reserved, to)) });
+    return reply
+      .code(201)
+      .send({ action: actionShape(to === null ? start(reserved, null) : assign(reserved, to)) });
   });
 
   const actionParams = Type.Object({ ...params.properties, actionId: Type.Integer() });
@@ -98,12 +128,13 @@ export function reservedIpRoutes(app: App, context: Context): void {
     const { resourceType, resourceId } = target(find(request.params.ip));
     const action = store.actions.get(request.params.actionId);
     if (action?.resourceType !== resourceType || action.resourceId !== resourceId) throw notFound();
+    if (missingActions.has(action.id)) throw notFound();
     return { action: actionShape(action) };
   });
 }
 
 function checkUnlocked(reserved: ReservedIpRecord): void {
-  if (reserved.locked) throw unprocessable("The reserved IP already has a pending event.");
+  if (reserved.locked) throw unprocessable(IP_IS_BUSY);
 }
 
 /**
@@ -114,7 +145,7 @@ function assignable({ store, actions }: Context, id: number, reserved: ReservedI
   const droplet = store.droplets.get(id);
   if (droplet === undefined || droplet.deleting) throw unprocessable("The Droplet does not exist.");
   if (actions.pending({ resourceType: "droplet", resourceId: id })) {
-    throw unprocessable("Droplet already has a pending event.");
+    throw unprocessable(DROPLET_IS_BUSY);
   }
   if (reserved.region !== droplet.region) {
     throw unprocessable("The Droplet and the reserved IP must be in the same region.");
