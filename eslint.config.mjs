@@ -34,6 +34,7 @@ export default tseslint.config(
       "node_modules",
       ".lab",
       ".demo",
+      ".smoke",
       ".e2e",
       ".rehearsal",
       ".bench",

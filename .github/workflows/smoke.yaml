@@ -27,3 +27,10 @@ jobs:
         run: npm run smoke -- --cleanup
         env:
           DIGITALOCEAN_TOKEN: ${{ secrets.DIGITALOCEAN_TOKEN }}
+      - name: Save the logs
+        if: always()
+        uses: actions/upload-artifact@v4
+        with:
+          name: smoke-logs
+          path: .smoke-logs
+          include-hidden-files: true

@@ -123,7 +123,7 @@ export class Reader {
   }
 
   /** Pastes commands into the terminal, and answers their prompts. */
-  public paste(commands: string, more: Answers = []): Promise<string> {
+  public paste(commands: string, more: Answers = [], longestMs = LONGEST): Promise<string> {
     const answers: Answers = [
       ...more,
       [/Passphrase: |New passphrase.*: |Type it again: /, PASSPHRASE],
@@ -133,7 +133,7 @@ export class Reader {
       [VALUE, this.world.lab.token],
       [/Do you want to perform this \w+\?|Continue.*\? \(yes\/no\)/, "yes"],
     ];
-    return this.terminal.paste(commands, answers, LONGEST * this.world.labs);
+    return this.terminal.paste(commands, answers, longestMs * this.world.labs);
   }
 
   /** Types into the terminal, while a command runs. */

@@ -8,8 +8,8 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { CommandFailed, messageOf } from "../../commands/common/process";
 import { lookUp } from "../../components/network/name-lookup";
 
-/** The longest wait, in seconds. It includes the time that a new DNS record takes. */
-const PAGE_SECONDS = 600;
+/** The longest wait, in seconds. It includes a second attempt to get a certificate, if the DNS record was late. */
+const PAGE_SECONDS = 900;
 
 /** @throws CommandFailed if the page does not have this text in time. */
 export async function awaitPage(url: string, wanted: string, signal: AbortSignal): Promise<void> {

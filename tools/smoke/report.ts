@@ -1,53 +1,71 @@
 /** Runs the steps of a smoke test, and writes their results in Markdown, for a bug report. */
+import * as path from "node:path";
+
 import { messageOf } from "../../commands/common/process";
 import type { Step } from "./steps";
+import type { Transcript } from "./transcript";
 
-/** The most lines of an error that the report shows. */
+/** The most lines of one output that the report shows. */
 const MOST_LINES = 60;
 
 export class Report {
+  public hasFailed = false;
   private readonly rows: string[] = [];
-  private readonly errors: string[] = [];
+  /** The paragraphs below the table. */
+  private readonly notes: string[] = [];
 
-  /** @param say - Shows the progress. */
-  public constructor(private readonly say: (line: string) => void) {}
-
-  public get hasFailed(): boolean {
-    return this.errors.length > 0;
-  }
+  public constructor(private readonly transcript: Transcript) {}
 
   /** Runs a step, and returns whether it has succeeded. */
-  public async run([title, act]: Step, signal?: AbortSignal): Promise<boolean> {
-    this.say(`${title} ...`);
+  public run([title, act]: Step, signal?: AbortSignal): Promise<boolean> {
     const start = Date.now();
-    const add = (result: string) =>
+    const addRow = (result: string) =>
       this.rows.push(`| ${title} | ${result} | ${Math.round((Date.now() - start) / 1000)} |`);
-    try {
-      const remark = await act();
-      add(remark ? `ok (${remark})` : "ok");
-      return true;
-    } catch (error) {
-      add(signal?.aborted ? "interrupted" : "FAILED");
-      this.errors.push(
-        signal?.aborted ? "The test was interrupted." : `${title}:\n\n${excerptOf(messageOf(error))}`,
-      );
-      return false;
-    }
+
+    return this.transcript.during(title, async () => {
+      try {
+        const remark = await act();
+        addRow(remark ? `ok (${remark})` : "ok");
+        const warnings = warningsIn(this.transcript.lines);
+        if (warnings.length > 0) this.quote(`Warnings of "${title}"`, warnings);
+        return true;
+      } catch (error) {
+        this.hasFailed = true;
+        addRow(signal?.aborted ? "interrupted" : "FAILED");
+        for (const line of messageOf(error).split("\n")) this.transcript.add(line);
+        this.quote(`"${title}" ${signal?.aborted ? "was interrupted" : "failed"}`, this.transcript.lines);
+        return false;
+      }
+    });
   }
 
-  /** @param facts - Versions and settings. */
+  public note(paragraph: string): void {
+    this.notes.push(paragraph);
+  }
+
+  /** Adds the last lines of an output. */
+  public quote(heading: string, lines: readonly string[]): void {
+    this.note([`${heading}:`, "", "```text", ...lines.slice(-MOST_LINES), "```"].join("\n"));
+  }
+
+  /**
+   * Returns the report, without secrets.
+   * @param facts - Versions and settings.
+   */
   public text(facts: readonly string[]): string {
-    return [
+    const logs = `the full output is in ${path.relative(".", this.transcript.folder)}`;
+    const paragraphs = [
       `## Smoke test: ${this.hasFailed ? "failed" : "passed"}`,
-      facts.map(fact => `- ${fact}`).join("\n"),
+      [...facts, logs].map(fact => `- ${fact}`).join("\n"),
       ["| step | result | seconds |", "| --- | --- | ---: |", ...this.rows].join("\n"),
-      ...this.errors,
-    ].join("\n\n");
+      ...this.notes,
+    ];
+    return paragraphs.map(paragraph => this.transcript.redact(paragraph)).join("\n\n");
   }
 }
 
-/** Pulumi's last diagnostics have its errors. */
-function excerptOf(output: string): string {
-  const lines = output.slice(Math.max(0, output.lastIndexOf("Diagnostics:"))).split("\n");
-  return ["```text", ...lines.slice(-MOST_LINES), "```"].join("\n");
+/** Returns the warnings in a step's output, each with the further indented lines that continue it. */
+function warningsIn(lines: readonly string[]): string[] {
+  const warnings = lines.join("\n").match(/^( *).*\bwarning: .*(\n\1 .*)*/gim) ?? [];
+  return warnings.flatMap(warning => warning.split("\n"));
 }

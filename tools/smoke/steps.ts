@@ -1,11 +1,13 @@
-/** What a smoke test does with its cluster. It uses the product as a user does: by Pulumi, the outputs and the commands. */
+/** What a smoke test does with its cluster. It takes the README's path: `init`, `deploy`, and then the other commands. */
 import { randomBytes } from "node:crypto";
-import * as path from "node:path";
 
 import { CommandFailed } from "../../commands/common/process";
 import { awaitPage } from "./page";
 import type { Project } from "./project";
 
+/** The name of the Pulumi project, and of the Docker stack. */
+export const APPLICATION = "app";
+/** The port that app/compose.yaml publishes. */
 const PORT = 8080;
 
 export interface Settings {
@@ -15,6 +17,7 @@ export interface Settings {
   /** The address by which this machine reaches the internet. */
   readonly address: string;
   readonly domain?: string;
+  readonly loadBalancer?: boolean;
   /** Further keys of the configuration, each as `PATH=VALUE`. */
   readonly set: readonly string[];
 }
@@ -22,103 +25,132 @@ export interface Settings {
 /** A title, and a function that may return a remark for the report. */
 export type Step = readonly [title: string, act: () => Promise<string | undefined>];
 
+/** Returns the steps in their order. Each step continues with the cluster that the previous step has left. */
 export function stepsOf(project: Project, settings: Settings, signal: AbortSignal): Step[] {
-  const { name } = project.run;
-  const pulumi = (...args: string[]) => project.pulumi(args, signal);
-  const swarm = (...args: string[]) => project.swarm(args, signal);
-  const set = (...pairs: string[]) =>
-    pulumi("config", "set-all", "--path", ...pairs.map(pair => `--plaintext=${pair}`));
-  const up = (...flags: string[]) =>
-    pulumi("up", "--yes", "--suppress-outputs", "--suppress-progress", ...flags);
-  const sql = (command: string) =>
-    swarm(
-      "exec",
-      "app_db",
-      "psql",
-      "--username",
-      "postgres",
-      "--tuples-only",
-      "--no-align",
-      "--command",
-      command,
-    );
-  const host = settings.domain && `${name}.${settings.domain}`;
-  const release = async (page: string) => {
-    await set(`stacks.app.variables.PAGE=${page}`);
-    await up();
-    await awaitPage(`http://${await pulumi("stack", "output", "controlEndpoint")}:${PORT}/`, page, signal);
-    return undefined;
-  };
+  const user = new User(project, settings, signal);
+  const page = settings.domain ? "the page over HTTPS" : "the page";
+  return [
+    ["Write the project with `init`", () => user.init()],
+    ["Deploy a built image and PostgreSQL to two nodes", () => user.createCluster()],
+    [`Request ${page}`, () => user.awaitPage("first release")],
+    ["Write a row", () => user.writeRow()],
+    ["Release a new image", () => user.release("second release")],
+    ["Request the new page", () => user.awaitPage("second release")],
+    ["Replace the database's node", () => user.replaceWorker()],
+    ["Read the row", () => user.readRow()],
+    ["Check the status", () => user.checkStatus()],
+    ["Check that nothing is left to change", () => user.expectNoChanges()],
+  ];
+}
 
-  const create = async () => {
-    await pulumi("stack", "init", name);
-    await set(
-      `name=${name}`,
-      ...clusterKeys(settings),
-      ...settings.set.filter(pair => !pair.startsWith("stacks.")),
+/** What a user does in the application's folder. */
+class User {
+  public constructor(
+    private readonly project: Project,
+    private readonly settings: Settings,
+    private readonly signal: AbortSignal,
+  ) {}
+
+  /** Runs `init`, and adds a worker to the configuration. */
+  public async init(): Promise<undefined> {
+    const { project, host, signal } = this;
+    const { region, size, image, address, loadBalancer, set } = this.settings;
+    const password = randomBytes(16).toString("hex");
+    project.transcript.mask(password);
+    project.write(".env", `PASSWORD=${password}\n`);
+    project.write("web/index.html", "first release");
+
+    const site = host ? [`--domain=${host}`, "--service=web:80"] : [`--port=${PORT}`];
+    await project.init(
+      [
+        ...["--yes", "--apply-changes", `--name=${APPLICATION}`, `--stack=${project.run.name}`],
+        ...[`--region=${region}`, `--size=${size}`, `--address=${address}`],
+        ...site,
+        ...(loadBalancer ? ["--load-balancer"] : []),
+      ],
+      { signal },
     );
-    await up();
-    return `Docker ${await swarm("ssh", "manager-0", "docker", "version", "--format", "{{.Server.Version}}")}`;
-  };
-  const deploy = async () => {
-    const password = ["config", "set", "--secret", "--path", "stacks.app.variables.PASSWORD"];
-    await project.pulumi(password, signal, randomBytes(16).toString("hex"));
-    await set(
-      `stacks.app.compose=${path.join(__dirname, "compose.yaml")}`,
-      ...(host ? ingressKeys(host) : []),
-      ...settings.set,
+
+    // The passphrase is saved beside the configuration, so the token must stay in the environment only.
+    await this.pulumi("config", "rm", "digitalocean:token");
+    await this.configure(
+      `name=${project.run.name}`,
+      `managers.image=${image}`,
+      "workers.worker.count=1",
+      `workers.worker.size=${size}`,
+      `workers.worker.image=${image}`,
+      ...set,
     );
-    return release("first release");
-  };
-  const replace = async () => {
-    const before = await pulumi("stack", "output", "--json", "workers");
-    await swarm("replace", "worker", "--yes");
-    if ((await pulumi("stack", "output", "--json", "workers")) === before)
-      throw new CommandFailed("the output `workers` is the same as before");
-    return undefined;
-  };
-  const read = async () => {
-    const rows = await sql("TABLE notes");
+  }
+
+  public async createCluster(): Promise<string> {
+    await this.swarm("deploy", "--yes");
+    return `Docker ${await this.swarm("ssh", "manager-0", "docker", "version", "--format", "{{.Server.Version}}")}`;
+  }
+
+  /** Changes the page in the image's sources, and deploys. */
+  public async release(page: string): Promise<undefined> {
+    this.project.write("web/index.html", page);
+    await this.swarm("deploy", "--yes");
+  }
+
+  public async awaitPage(page: string): Promise<undefined> {
+    const url = this.host ? `https://${this.host}/` : `http://${await this.output("controlEndpoint")}:${PORT}/`;
+    this.project.transcript.add(`Waiting for ${url} to answer "${page}".`);
+    await awaitPage(url, page, this.signal);
+  }
+
+  public async writeRow(): Promise<undefined> {
+    await this.sql(`INSERT INTO notes VALUES ('${this.project.run.name}')`);
+  }
+
+  public async readRow(): Promise<undefined> {
+    const { name } = this.project.run;
+    const rows = await this.sql("TABLE notes");
     if (rows !== name) throw new CommandFailed(`the table has "${rows}", not "${name}"`);
-    return undefined;
-  };
-  const silent = (act: () => Promise<unknown>) => () => act().then(() => undefined);
-  const https: Step = [
-    "Request the page over HTTPS",
-    silent(() => awaitPage(`https://${host}/`, "second release", signal)),
-  ];
-  return [
-    ["Create a manager and a worker", create],
-    ["Deploy PostgreSQL and a web service", deploy],
-    ["Write a row", silent(() => sql(`INSERT INTO notes VALUES ('${name}')`))],
-    ["Release again", () => release("second release")],
-    ["Replace the database's node", replace],
-    ["Read the row", read],
-    ...(host ? [https] : []),
-    ["Check the status", silent(() => swarm("status"))],
-    ["Check that nothing is left to change", silent(() => up("--expect-no-changes"))],
-  ];
-}
+  }
 
-function clusterKeys({ region, size, image, address }: Settings): string[] {
-  return [
-    `region=${region}`,
-    `firewall.sshFrom[0]=${address}`,
-    `firewall.publish[0]=${PORT}/tcp`,
-    ...["managers", "workers.worker"].flatMap(pool => [
-      `${pool}.count=1`,
-      `${pool}.size=${size}`,
-      `${pool}.image=${image}`,
-    ]),
-  ];
-}
+  public async replaceWorker(): Promise<undefined> {
+    const before = await this.output("workers");
+    await this.swarm("replace", "worker", "--yes");
+    if ((await this.output("workers")) === before)
+      throw new CommandFailed("the output `workers` is the same as before");
+  }
 
-/** The ingress gets a name of its own below the domain, so that it touches no record that exists. */
-function ingressKeys(host: string): string[] {
-  return [
-    `ingress.domain=${host}`,
-    "ingress.records[0]=@",
-    `stacks.app.variables.HOST=${host}`,
-    `stacks.app.overrides[0]=${path.join(__dirname, "https.yaml")}`,
-  ];
+  public async checkStatus(): Promise<undefined> {
+    await this.swarm("status");
+  }
+
+  public async expectNoChanges(): Promise<undefined> {
+    await this.pulumi("up", "--yes", "--suppress-outputs", "--suppress-progress", "--expect-no-changes");
+  }
+
+  /** The site gets a name of its own below the domain, so that the test touches no record that exists. */
+  private get host(): string | undefined {
+    const { domain } = this.settings;
+    return domain && `${this.project.run.name}.${domain}`;
+  }
+
+  /** Sets keys of the configuration, each given as `PATH=VALUE`. */
+  private configure(...pairs: readonly string[]): Promise<string> {
+    return this.pulumi("config", "set-all", "--path", ...pairs.map(pair => `--plaintext=${pair}`));
+  }
+
+  private output(name: string): Promise<string> {
+    const options = { signal: this.signal, isQuiet: true };
+    return this.project.pulumi(["stack", "output", name, "--show-secrets"], options);
+  }
+
+  private sql(command: string): Promise<string> {
+    const flags = ["--username", "postgres", "--tuples-only", "--no-align", "--command", command];
+    return this.swarm("exec", `${APPLICATION}_db`, "psql", ...flags);
+  }
+
+  private pulumi(...args: readonly string[]): Promise<string> {
+    return this.project.pulumi(args, { signal: this.signal });
+  }
+
+  private swarm(...args: readonly string[]): Promise<string> {
+    return this.project.swarm(args, { signal: this.signal });
+  }
 }

@@ -55,7 +55,7 @@ async function collectSections(cluster: Cluster, ssh: Ssh, lines: number): Promi
 }
 
 /** Returns a host's logs and state, or the reason why they could not be read. */
-async function collectHostLogs(ssh: Ssh, name: string, lines: number): Promise<string> {
+export async function collectHostLogs(ssh: Ssh, name: string, lines: number): Promise<string> {
   try {
     const { stdout, stderr } = await ssh.bash(name, SCRIPT, [String(lines)], { seconds: SECONDS });
     return stdout + stderr;

@@ -24,9 +24,11 @@ main() {
   show docker service ls
   show docker ps --all
   show cat /etc/docker/daemon.json
+  show cat /var/lib/digitalocean-swarm/prepared
   show cat /var/log/digitalocean-swarm-prepare.log
   show cat /var/lib/digitalocean-swarm/membership
   show cloud-init status --long
+  show cat /var/log/cloud-init-output.log
   show journalctl --no-pager --unit=docker --lines="$lines"
   show journalctl --no-pager --unit=digitalocean-swarm-guard --lines="$lines"
   show journalctl --no-pager --dmesg --priority=warning --lines="$lines"

@@ -1,12 +1,10 @@
 # The application of `npm run smoke`.
 services:
+  # It runs on both nodes, so that each node gets the built image from the image store.
   web:
-    image: busybox:1.37
-    command: [httpd, -f, -p, "80", -h, /www]
-    # httpd does not end on SIGTERM.
-    stop_signal: SIGKILL
-    configs: [{ source: page, target: /www/index.html }]
+    build: web
     ports: ["8080:80"]
+    deploy: { mode: global }
     depends_on: { migrate: { condition: service_completed_successfully } }
 
   # It runs on another node than the database, to test the overlay network.
@@ -28,5 +26,3 @@ services:
     deploy: { endpoint_mode: dnsrr, placement: { constraints: [node.role == worker] } }
 
 volumes: { rows }
-configs:
-  page: { content: "${PAGE}" }

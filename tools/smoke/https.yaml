@@ -1,4 +1,0 @@
-# Is added to compose.yaml with `--domain`.
-services:
-  web:
-    x-ports: ["${HOST}:80/https"]
