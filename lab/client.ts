@@ -73,7 +73,7 @@ export class ApiClient {
     for (let page = 1; ; page++) {
       const response = await this.call<Record<string, T[]> & { links?: { pages?: { next?: string } } }>(
         "GET",
-        `${path}?page=${page}&per_page=200`,
+        `${path}${path.includes("?") ? "&" : "?"}page=${page}&per_page=200`,
       );
       found.push(...(response[key] ?? []));
       if (!response.links?.pages?.next) return found;

@@ -109,7 +109,10 @@ export class Api {
 
   /** Lists the account's droplets. @throws CommandFailed on an error response. */
   public async droplets(): Promise<AccountDroplet[]> {
-    return (await this.list<Droplet>("droplets", "droplets")).map(droplet => ({
+    // The API lists GPU droplets only on request, and then no others:
+    // https://docs.digitalocean.com/reference/api/digitalocean/#tag/Droplets/operation/droplets_list
+    const lists = ["droplets", "droplets?type=gpus"].map(path => this.list<Droplet>(path, "droplets"));
+    return (await Promise.all(lists)).flat().map(droplet => ({
       id: String(droplet.id),
       name: droplet.name,
       status: droplet.status,

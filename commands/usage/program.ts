@@ -236,10 +236,12 @@ program
   .action(verb("bundle/bundle"));
 program
   .command("orphans")
-  .summary("lists droplets that Pulumi's state lacks")
-  .description("lists droplets that have the cluster's tag but are not in Pulumi's state")
+  .summary("lists billed resources that Pulumi's state lacks")
+  .description(
+    "lists droplets, volumes, load balancers and unassigned reserved IPs that are not in Pulumi's state; works after `pulumi destroy` too",
+  )
   .option(...JSON_FLAG)
-  .action(verb("orphans"));
+  .action(verb("orphans/orphans"));
 program.helpCommand("help [command]", "prints the options of a command");
 // An error of `pulumi up` names this verb when it is needed.
 program

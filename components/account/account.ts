@@ -22,13 +22,18 @@ export class Account {
 
   /** Lists all droplets of the account, or returns `undefined` if the request fails. */
   public droplets(): Promise<AccountDroplet[] | undefined> {
-    return optionalQuery("the account's droplets", "droplet:read", async () =>
-      (await digitalocean.getDroplets({}, this.opts)).droplets.map(droplet => ({
+    return optionalQuery("the account's droplets", "droplet:read", async () => {
+      // The API lists GPU droplets separately. A test's mock may answer both requests with the same droplets.
+      const list = async (args: digitalocean.GetDropletsArgs) =>
+        (await digitalocean.getDroplets(args, this.opts)).droplets;
+      const [ordinary, withGpus] = await Promise.all([list({}), list({ gpus: true })]);
+      const ids = new Set(ordinary.map(({ id }) => id));
+      return [...ordinary, ...withGpus.filter(({ id }) => !ids.has(id))].map(droplet => ({
         ...droplet,
         id: String(droplet.id),
         vpcId: droplet.vpcUuid,
-      })),
-    );
+      }));
+    });
   }
 
   /** Lists the droplet sizes that DigitalOcean offers, or returns `undefined` if the request fails. */

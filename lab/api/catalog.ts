@@ -88,6 +88,7 @@ const SIZE_TABLE: readonly (readonly [string, number, number, number, number, nu
   ["g-2vcpu-8gb", 8192, 2, 25, 4, 63, "General Purpose"],
   ["g-4vcpu-16gb", 16384, 4, 50, 5, 126, "General Purpose"],
   ["m-2vcpu-16gb", 16384, 2, 50, 4, 84, "Memory-Optimized"],
+  ["gpu-4000adax1-20gb", 32768, 8, 500, 10, 510.72, "RTX 4000 Ada GPU Droplet"],
 ];
 
 /** The distributions: slug, id, distribution, name. */

@@ -28,12 +28,14 @@ export function functions(api: ApiClient): Record<string, Function> {
       const { ip_range: ipRange, ...vpc } = found;
       return { ...vpc, ipRange };
     },
-    "digitalocean:index/getDroplets:getDroplets": async () => ({
-      droplets: (await api.list<Droplet>("droplets", "droplets")).map(droplet => ({
-        ...droplet,
-        vpcUuid: droplet.vpc_uuid,
-        volumeIds: droplet.volume_ids,
-      })),
+    "digitalocean:index/getDroplets:getDroplets": async ({ gpus }) => ({
+      droplets: (await api.list<Droplet>(gpus ? "droplets?type=gpus" : "droplets", "droplets")).map(
+        droplet => ({
+          ...droplet,
+          vpcUuid: droplet.vpc_uuid,
+          volumeIds: droplet.volume_ids,
+        }),
+      ),
     }),
     "digitalocean:index/getTag:getTag": ({ name }) => api.call<Props>("GET", `tags/${asString(name) ?? ""}`),
     "digitalocean:index/getSizes:getSizes": async () => ({ sizes: await api.list("sizes", "sizes") }),

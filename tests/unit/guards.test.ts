@@ -144,7 +144,7 @@ describe("new droplets", () => {
     ],
   ])("%s requests nothing but the droplets", async (_, before, edited) => {
     const { calls } = await guarded(edited, after(await sharedCluster(before)));
-    expect(calls).toEqual(["getDroplets", "readStackResourceOutputs"]);
+    expect(calls).toEqual(["getDroplets", "getDroplets", "readStackResourceOutputs"]);
   });
 
   test.each<[string, Partial<SwarmClusterArgs>, string]>([

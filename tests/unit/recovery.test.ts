@@ -25,6 +25,15 @@ test.each([
   },
 );
 
+test("a GPU droplet, which the API lists separately, does not count as deleted", async () => {
+  const world = await sharedCluster(ONE_NODE);
+  const getDroplets = ({ gpus }: { gpus?: unknown }) => ({ droplets: gpus ? dropletsOf(world) : [] });
+  expect(await guarded(ONE_NODE, { ...after(world), getDroplets })).toMatchObject({
+    refusal: undefined,
+    warnings: [],
+  });
+});
+
 test("one deleted manager of three is only a warning", async () => {
   const world = await sharedCluster();
   const droplets = dropletsOf(world).filter(({ id }) => id !== 7010);

@@ -1,5 +1,5 @@
 /** Asks all questions of `init`, in order. */
-import { type AccountDroplet, checkSameName } from "../../../components/account/checks";
+import { checkSameName } from "../../../components/account/checks";
 import type { Api } from "../../common/api";
 import { parseSettings } from "../../pulumi/wanted";
 import { checkAccount } from "../doctor/account";
@@ -111,7 +111,7 @@ async function reviewValues(
  * A duplicate name would look like a cluster whose state was lost.
  */
 async function nameCluster(api: Api, project: string, stack: string): Promise<string> {
-  const droplets = await api.list<AccountDroplet>("droplets", "droplets");
+  const droplets = await api.droplets();
   if (checkSameName(DEFAULT_CLUSTER, droplets).length === 0) return DEFAULT_CLUSTER;
 
   const words = `${project.slice(0, 15)} ${stack.slice(0, 8)}`.toLowerCase().match(/[a-z\d]+/g) ?? [];

@@ -2,7 +2,7 @@
 import { Type } from "@fastify/type-provider-typebox";
 
 import type { App, Context } from "../context";
-import { existing } from "../errors";
+import { existing, unprocessable } from "../errors";
 import { PageQuery, paginate } from "../paging";
 import type { DropletRecord } from "../records";
 import { dropletShape } from "../shapes";
@@ -22,6 +22,7 @@ export function dropletRoutes(app: App, context: Context): void {
   const ListQuery = Type.Object({
     ...PageQuery.properties,
     tag_name: Type.Optional(Type.String()),
+    type: Type.Optional(Type.Union([Type.Literal("droplets"), Type.Literal("gpus")])),
   });
   const withTag = (tag: string): DropletRecord[] =>
     store.droplets.all().filter(droplet => droplet.tags.includes(tag));
@@ -31,8 +32,14 @@ export function dropletRoutes(app: App, context: Context): void {
   };
 
   app.get("/v2/droplets", { schema: { querystring: ListQuery } }, request => {
-    const { tag_name } = request.query;
-    const all = tag_name === undefined ? store.droplets.all() : withTag(tag_name);
+    const { tag_name, type } = request.query;
+    if (tag_name !== undefined && type !== undefined)
+      throw unprocessable("type cannot be combined with tag_name");
+
+    // DigitalOcean lists GPU droplets only with `type=gpus`, and then lists no other droplets.
+    const all = (tag_name === undefined ? store.droplets.all() : withTag(tag_name)).filter(
+      ({ size }) => size.startsWith("gpu-") === (type === "gpus"),
+    );
     return paginate(request, "droplets", all, droplet => dropletShape(context, droplet));
   });
 

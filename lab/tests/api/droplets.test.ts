@@ -14,6 +14,19 @@ interface Created {
 }
 
 describe("droplets", () => {
+  test("GPU droplets are listed only with type=gpus, which cannot be combined with a tag", async () => {
+    const lab = await Lab.start();
+    await lab.droplet({ name: "plain" });
+    await lab.droplet({ name: "gpu", size: "gpu-4000adax1-20gb" });
+    const names = async (query: string) =>
+      (await lab.get<{ droplets: DropletBody[] }>(`/v2/droplets${query}`)).body.droplets.map(
+        ({ name }) => name,
+      );
+
+    expect([await names(""), await names("?type=gpus")]).toEqual([["plain"], ["gpu"]]);
+    expect((await lab.get("/v2/droplets?type=gpus&tag_name=web")).status).toBe(422);
+  });
+
   test("a droplet whose host does not boot is errored, and can be deleted", async () => {
     const lab = await Lab.start();
     lab.hosts.failure = ({ method }) => (method === "create" ? new Error("no image") : undefined);
