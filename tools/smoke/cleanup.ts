@@ -19,7 +19,7 @@ const INGRESS_LISTS = { load_balancers: "load_balancers", certificates: "certifi
 /** How long a deleted resource may stay in its list, in seconds. */
 const REMOVAL_SECONDS = 120;
 /** How often a failed `destroy` is repeated, and the pause before each repetition, in seconds. */
-const REPETITIONS = 2;
+const REPETITIONS = 3;
 const PAUSE_SECONDS = 20;
 
 interface Resource {

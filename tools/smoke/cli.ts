@@ -87,7 +87,12 @@ async function main(options: Options): Promise<boolean> {
 }
 
 /** Runs the steps until one fails. After a failure or an interruption, collects the nodes' logs. */
-async function test(project: Project, settings: Settings, report: Report, signal: AbortSignal): Promise<void> {
+async function test(
+  project: Project,
+  settings: Settings,
+  report: Report,
+  signal: AbortSignal,
+): Promise<void> {
   signal.addEventListener("abort", () =>
     say("Interrupted. Please wait: Pulumi ends its steps, and then the test cleans up."),
   );

@@ -41,7 +41,8 @@ export async function collectLogs(project: Project, report: Report): Promise<str
     project.transcript.save(`${name}.log`, logs);
     if (result === undefined) problems.push(`${name}: ${logs.trim()}`);
     else if (result.join() !== "ok")
-      for (const log of BOOT_LOGS) report.quote(`${log} of ${name}`, fileIn(logs, log)?.slice(-QUOTED_LINES) ?? []);
+      for (const log of BOOT_LOGS)
+        report.quote(`${log} of ${name}`, fileIn(logs, log)?.slice(-QUOTED_LINES) ?? []);
   };
   if (withAddress[0]) {
     const login = await loginOf(project, state);

@@ -57,7 +57,11 @@ export class Project {
   }
 
   /** Creates the folder with the application's files. The Pulumi project does not exist until {@link init}. */
-  public static create(folder: string, known: Pick<Run, "before" | "domain">, transcript: Transcript): Project {
+  public static create(
+    folder: string,
+    known: Pick<Run, "before" | "domain">,
+    transcript: Transcript,
+  ): Project {
     fs.rmSync(folder, { recursive: true, force: true });
     fs.mkdirSync(folder, { mode: 0o700 });
     fs.cpSync(path.join(__dirname, "app"), folder, { recursive: true });

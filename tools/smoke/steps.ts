@@ -95,7 +95,9 @@ class User {
   }
 
   public async awaitPage(page: string): Promise<undefined> {
-    const url = this.host ? `https://${this.host}/` : `http://${await this.output("controlEndpoint")}:${PORT}/`;
+    const url = this.host
+      ? `https://${this.host}/`
+      : `http://${await this.output("controlEndpoint")}:${PORT}/`;
     this.project.transcript.add(`Waiting for ${url} to answer "${page}".`);
     await awaitPage(url, page, this.signal);
   }

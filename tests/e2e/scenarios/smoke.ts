@@ -59,23 +59,37 @@ export const SMOKE: readonly Scenario[] = [
       assert.deepEqual(await world.lab.leftovers(), before);
     }),
   ),
-  ofItsOwnCluster("smoke: the report has the cause of a failed first boot, and the first error of destroy", world =>
-    withReader(world, async reader => {
-      const before = await world.lab.leftovers();
-      await world.lab.setFault({ method: "DELETE", path: "^/v2/firewalls/", status: 422, message: "not yet" });
-      const report = await smoke(world, reader, 1, [...FAST, "--set", `cloudInit=${FAILING_BOOT}`]);
+  ofItsOwnCluster(
+    "smoke: the report has the cause of a failed first boot, and the first error of destroy",
+    world =>
+      withReader(world, async reader => {
+        const before = await world.lab.leftovers();
+        await world.lab.setFault({
+          method: "DELETE",
+          path: "^/v2/firewalls/",
+          status: 422,
+          message: "not yet",
+        });
+        const report = await smoke(world, reader, 1, [...FAST, "--set", `cloudInit=${FAILING_BOOT}`]);
 
-      assert.ok(report.includes(`| ${DEPLOY} | FAILED |`));
-      assert.match(report, /prepare\.log of smoke-\w+-manager-0-[^`]*```text[^`]*[^]*lacks 42 packages for \[secret\]/);
-      assert.match(report, /\| Destroy the cluster \| ok \(at attempt 2\)[^]*first `pulumi destroy` failed[^]*not yet/);
-      assert.match(await reader.run("cat .smoke-logs/*/smoke-*-worker-0-*.log"), /lacks 42 packages/);
-      assert.deepEqual(await world.lab.leftovers(), before);
-    }),
+        assert.ok(report.includes(`| ${DEPLOY} | FAILED |`));
+        assert.match(
+          report,
+          /prepare\.log of smoke-\w+-manager-0-[^`]*```text[^`]*[^]*lacks 42 packages for \[secret\]/,
+        );
+        assert.match(
+          report,
+          /\| Destroy the cluster \| ok \(at attempt 2\)[^]*first `pulumi destroy` failed[^]*not yet/,
+        );
+        assert.match(await reader.run("cat .smoke-logs/*/smoke-*-worker-0-*.log"), /lacks 42 packages/);
+        assert.deepEqual(await world.lab.leftovers(), before);
+      }),
   ),
   ofItsOwnCluster("smoke: nothing is left after Ctrl-C, and what destroy leaves is reported", world =>
     withReader(world, async reader => {
       const before = await world.lab.leftovers();
-      const droplets = async () => (await world.lab.droplets()).filter(({ hostname }) => hostname.startsWith("smoke-"));
+      const droplets = async () =>
+        (await world.lab.droplets()).filter(({ hostname }) => hostname.startsWith("smoke-"));
 
       // The terminal gets Ctrl-C while DigitalOcean creates the droplets, and again when they boot.
       await world.lab.behave({ creationMs: [15_000] });
@@ -86,12 +100,15 @@ export const SMOKE: readonly Scenario[] = [
         assert.ok((await droplets()).some(({ status }) => status === "active")),
       );
       reader.type(CTRL_C);
-      assert.match(await interrupted, /\| interrupted [^]*was interrupted:\s+```text\n\$ digitalocean-swarm deploy/);
+      assert.match(
+        await interrupted,
+        /\| interrupted [^]*was interrupted:\s+```text\n\$ digitalocean-swarm deploy/,
+      );
       assert.deepEqual(await world.lab.leftovers(), before);
 
       const message = `no capacity for ${TOKEN}`;
       await world.lab.setFault({ method: "POST", path: "^/v2/droplets$", status: 422, times: 2, message });
-      await world.lab.setFault({ method: "DELETE", path: "^/v2/tags/", status: 403, times: 3 });
+      await world.lab.setFault({ method: "DELETE", path: "^/v2/tags/", status: 403, times: 4 });
       const failed = await smoke(world, reader, 1, FAST);
       assert.match(failed, /no capacity for \[secret\][^]*These are new in the account.*\ntags: smoke-/);
       assert.match(await reader.run("npm run smoke 2>&1 || true"), /the earlier cluster is destroyed/);
@@ -101,7 +118,10 @@ export const SMOKE: readonly Scenario[] = [
 ];
 
 /** Calls `act` with a user who has an engine that builds, a domain, and room for 3 droplets. */
-async function withReader(world: World, act: (reader: Reader, outside: Outside) => Promise<void>): Promise<void> {
+async function withReader(
+  world: World,
+  act: (reader: Reader, outside: Outside) => Promise<void>,
+): Promise<void> {
   provideBusybox(world);
   await ask(world, "POST", "domains", { name: "example.org" });
   await Outside.with(world, async outside => {
@@ -132,7 +152,12 @@ async function passes(world: World, reader: Reader, flags: readonly string[]): P
 }
 
 /** Runs the smoke test, asserts its exit status and that it has saved no secret, and returns its report. */
-async function smoke(world: World, reader: Reader, status: number, flags: readonly string[]): Promise<string> {
+async function smoke(
+  world: World,
+  reader: Reader,
+  status: number,
+  flags: readonly string[],
+): Promise<string> {
   const args = ["--address", await ownAddress(world), ...flags].map(quote).join(" ");
   // The test's `init` packs the working tree.
   await whilePacking(() =>
