@@ -11,6 +11,7 @@ import { lastSwarm } from "./last-state/swarm";
 import { openPorts } from "./network/firewall";
 import { Network } from "./network/network";
 import { httpRanges } from "./network/ports";
+import { createTags, type UserTags } from "./network/tags";
 import type { SwarmNode } from "./nodes/node";
 import { NodePool } from "./nodes/node-pool";
 import { assignToProject } from "./nodes/project";
@@ -35,13 +36,18 @@ export interface Pools {
   readonly firstManager: SwarmNode;
 }
 
+/** Creates the tags in the `tags` arguments of the cluster and of its pools. */
+export function createUserTags({ name, settings, child }: ClusterContext): UserTags {
+  return createTags(name, [settings.tags, ...Object.values(settings.poolTags)], child);
+}
+
 /** Creates the cluster's tag and firewall, and its VPC and reserved IP if the arguments ask for them. */
-export function createNetwork({ name, settings, gates, child }: ClusterContext): Network {
+export function createNetwork({ name, settings, gates, child }: ClusterContext, userTags: UserTags): Network {
   const { errorPrefix, region, swarm } = settings;
   const { ports, addressPools } = swarm;
   const network = new Network(
     name,
-    { ...settings.network, errorPrefix, region, ports, addressPools, found: gates.found },
+    { ...settings.network, errorPrefix, region, ports, addressPools, found: gates.found, userTags },
     child,
   );
 
@@ -66,6 +72,7 @@ export function createPools(context: ClusterContext, network: Network, key: Logi
       .apply(([fingerprint, additionalKeys]) => [fingerprint, ...additionalKeys.map(String)]),
     ports: settings.swarm.ports,
     user: settings.ssh.user,
+    bootSeconds: settings.swarm.timeouts.boot,
     firewall: network.firewall,
     last: gates.last,
     missing: gates.preflight.then(({ missing }) => missing),

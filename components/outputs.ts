@@ -18,6 +18,7 @@ export const OUTPUTS = {
   dockerHost: "always",
   dockerApi: "sometimes",
   tag: "always",
+  tags: "always",
   firewallId: "always",
   openPorts: "always",
   vpcId: "always",

@@ -19,6 +19,7 @@ const UNNEEDED_OUTPUTS = [
   "managerToken",
   "services",
   "tag",
+  "tags",
   "vpcId",
   "vpcRange",
   "workerToken",

@@ -2,7 +2,14 @@ import * as pulumi from "@pulumi/pulumi";
 
 import type { SwarmClusterArgs } from "./args";
 import { ClusterGates } from "./cluster-gates";
-import { assignWorkerAddresses, createNetwork, createPools, createSwarm, type Pools } from "./cluster-parts";
+import {
+  assignWorkerAddresses,
+  createNetwork,
+  createPools,
+  createSwarm,
+  createUserTags,
+  type Pools,
+} from "./cluster-parts";
 import { ClusterResources } from "./cluster-resources";
 import { warnOfUnknownKeys } from "./common/arguments";
 import { log } from "./common/log";
@@ -77,6 +84,11 @@ export class SwarmCluster extends pulumi.ComponentResource {
    * firewalls.
    */
   public readonly tag: pulumi.Output<string>;
+  /**
+   * The tags in the `tags` arguments of the cluster and of its pools, by name. The output resolves once these tags
+   * exist. Give `tags.web` instead of `"web"` to your own load balancer or firewall, so that Pulumi creates the tag first.
+   */
+  public readonly tags: pulumi.Output<Record<string, string>>;
   /** Id of the cluster's firewall. */
   public readonly firewallId: pulumi.Output<string>;
   /**
@@ -107,7 +119,8 @@ export class SwarmCluster extends pulumi.ComponentResource {
     // Create the SSH key, the network, the droplets and the swarm.
     const context = { name, settings, gates, child: { parent: this } };
     const key = loginKey(name, settings.args.ssh, context.child);
-    const network = createNetwork(context);
+    const userTags = createUserTags(context);
+    const network = createNetwork(context, userTags);
     const pools = createPools(context, network, key);
     const swarm = createSwarm(context, network, key, pools);
     assignWorkerAddresses(context, pools, swarm);
@@ -136,6 +149,7 @@ export class SwarmCluster extends pulumi.ComponentResource {
     this.dockerHost = pulumi.interpolate`ssh://${user}@${this.controlEndpoint}${port === 22 ? "" : `:${port}`}`;
     if (swarm.dockerApi) this.dockerApi = swarm.dockerApi;
     this.tag = network.tag.name;
+    this.tags = orLast("tags", userTags.created);
     this.firewallId = orLast("firewallId", network.firewall.id);
     this.openPorts = openPorts(settings.network.firewall);
     this.vpcId = orLast("vpcId", vpc.id);

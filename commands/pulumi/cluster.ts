@@ -1,6 +1,7 @@
 import type { OpenPortsOutput } from "../../components/network/ports";
 import type { NodeOutput } from "../../components/nodes/node";
 import { CommandFailed } from "../common/process";
+import { textsIn } from "../common/redact";
 
 /** A jump host for SSH connections to the nodes. */
 export interface Bastion {
@@ -155,12 +156,15 @@ const PUBLIC_OUTPUTS =
  * are included, because they may be secret too.
  */
 export function secretsIn(outputs: Values): string[] {
-  return nestedObjects(outputs)
+  const objects = nestedObjects(outputs);
+  const tags = objects.flatMap(object => textsIn(object.tags));
+  return objects
     .filter(object => !isNode(object))
     .flatMap(object => Object.entries(object))
     .filter(([key]) => !PUBLIC_OUTPUTS.test(key))
     .flatMap(([, value]) => [value].flat())
-    .filter(value => typeof value === "string");
+    .filter(value => typeof value === "string")
+    .filter(value => !tags.includes(value));
 }
 
 /**

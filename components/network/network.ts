@@ -2,14 +2,14 @@ import * as digitalocean from "@pulumi/digitalocean";
 import * as pulumi from "@pulumi/pulumi";
 
 import type { ExistingCluster } from "../account/existing-cluster";
-import { raise } from "../common/errors";
-import { isPlain, map } from "../common/reader";
+import { map } from "../common/reader";
 import { known } from "../common/run";
 import { ControlEndpoint } from "./args";
 import { controlAddress } from "./control-address";
-import { type Firewall, inboundRules, outboundRules, type Peers, type Rule } from "./firewall";
+import { inboundRules, outboundRules, type Peers, type Rule } from "./firewall";
 import type { SwarmPorts } from "./ports";
 import type { NetworkSettings } from "./resolve";
+import { onceCreated, requireTags, type UserTags } from "./tags";
 import { type FoundVpc, keepManagedVpc, vpcFor } from "./vpc";
 
 /** Arguments of {@link Network}. */
@@ -21,6 +21,8 @@ export interface NetworkArgs extends NetworkSettings {
   /** Ranges from which overlay networks get their addresses. */
   readonly addressPools: pulumi.Input<readonly string[]>;
   readonly found: Promise<ExistingCluster>;
+  /** The tags that the cluster creates for its droplets, which firewall rules may select. */
+  readonly userTags: UserTags;
 }
 
 /**
@@ -74,18 +76,20 @@ export class Network extends pulumi.ComponentResource {
     if (args.controlEndpoint === ControlEndpoint.ReservedIp)
       this.reservedIp = controlAddress(`${name}-control`, args, this);
 
-    const { firewall, ports } = args;
+    const { firewall, ports, userTags } = args;
     const control = this.reservedIp && pulumi.interpolate`${this.reservedIp.ipAddress}/32`;
-    requireTags(args.errorPrefix, firewall, child);
+    requireTags(args.errorPrefix, firewall, userTags, child);
 
     this.firewall = new digitalocean.Firewall(
       name,
       {
         tags: [this.tag.name],
         inboundRules: map(firewall.publish, publish =>
-          inboundRules(firewall, publish, ports).map(rule => this.rule(rule, "source")),
+          inboundRules(firewall, publish, ports).map(rule => this.rule(rule, "source", userTags)),
         ),
-        outboundRules: outboundRules(firewall, ports, control).map(rule => this.rule(rule, "destination")),
+        outboundRules: outboundRules(firewall, ports, control).map(rule =>
+          this.rule(rule, "destination", userTags),
+        ),
       },
       child,
     );
@@ -99,7 +103,7 @@ export class Network extends pulumi.ComponentResource {
   }
 
   /** Returns a rule in the provider's form, with keys such as `sourceTags` and `destinationAddresses`. */
-  private rule({ peers, ...rule }: Rule, side: "source" | "destination") {
+  private rule({ peers, ...rule }: Rule, side: "source" | "destination", userTags: UserTags) {
     const { addresses, tags, loadBalancers }: Peers = peers === "members" ? { tags: [this.tag.name] } : peers;
     const peersByKind = Object.entries({ Addresses: addresses, Tags: tags, LoadBalancerUids: loadBalancers });
     return {
@@ -107,33 +111,11 @@ export class Network extends pulumi.ComponentResource {
       ...Object.fromEntries(
         peersByKind
           .filter(([, values]) => values !== undefined && !(Array.isArray(values) && values.length === 0))
-          .map(([kind, values]) => [`${side}${kind}`, values]),
+          .map(([kind, values]) => [
+            `${side}${kind}`,
+            kind === "Tags" && peers !== "members" ? onceCreated(values ?? [], userTags) : values,
+          ]),
       ),
     };
   }
-}
-
-/**
- * Refuses firewall rules that refer to nonexistent tags, before the firewall is created. Tag names that are Outputs are
- * not checked: they come from tags that the program creates, which exist by the time the Output resolves.
- */
-function requireTags(
-  errorPrefix: string,
-  { inbound, outbound = [] }: Firewall,
-  opts: pulumi.InvokeOptions,
-): void {
-  for (const [direction, rules] of Object.entries({ inbound, outbound }))
-    rules.forEach(({ peers: { tags = [] } }, i) => {
-      if (!isPlain(tags)) return;
-      for (const name of tags as readonly string[])
-        pulumi.output(digitalocean.getTag({ name }, opts).then(undefined, String)).apply(tagOrError => {
-          if (typeof tagOrError === "string" && /not found|404/i.test(tagOrError))
-            raise(errorPrefix, [
-              {
-                path: `firewall.${direction}[${i}].tags`,
-                reason: `there is no tag "${name}": create it, or, if your program creates the tag, pass the output \`name\` of the Tag resource`,
-              },
-            ]);
-        });
-    });
 }

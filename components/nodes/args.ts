@@ -110,8 +110,9 @@ export interface PoolOptions extends NodeOptions {
   readonly nodes?: Record<string, NodeOptions>;
   /**
    * DigitalOcean tags for this pool's droplets, in addition to the cluster's `tags`. A load balancer, a firewall or a
-   * database can select the pool by such a tag. A tag has at most 255 letters, digits, `_`, `:` and `-`. Tags belong to
-   * the whole account, so give the pools of different clusters different tags. A change is applied to running droplets.
+   * database can select the pool by such a tag: see the output `tags`. A tag has at most 255 letters, digits, `_`, `:`
+   * and `-`. Tags belong to the whole account, so give the pools of different clusters different tags. The cluster
+   * creates the tags, and never deletes them. A change is applied to running droplets.
    * @default []
    * @change applied
    */

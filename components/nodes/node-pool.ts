@@ -40,6 +40,8 @@ export interface NodePoolArgs extends VolumeSite {
   readonly ports: SwarmPorts;
   /** The SSH user. */
   readonly user: pulumi.Input<string>;
+  /** The argument `timeouts.boot`. */
+  readonly bootSeconds: number;
   /**
    * The cluster's firewall. It is created before the droplets and deleted after them, so no droplet ever runs
    * unprotected.
@@ -99,6 +101,7 @@ export class NodePool extends pulumi.ComponentResource {
             userData({
               ...software,
               ports: args.ports,
+              bootSeconds: args.bootSeconds,
               user,
               hostPrivateKey,
               hostPublicKey,

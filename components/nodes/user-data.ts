@@ -32,6 +32,8 @@ export interface UserData extends Omit<pulumi.Unwrap<HostSoftware>, "daemon" | "
   readonly ports: SwarmPorts;
   /** The SSH user. */
   readonly user: string;
+  /** How long a deployment waits for the first boot, in seconds. @default 600 */
+  readonly bootSeconds?: number;
   /** The droplet's volumes, each as `FOLDER=VOLUME`. @default none */
   readonly volumes?: readonly string[];
   /** The mount folder of the block volume that stores Docker's volumes. @default none */
@@ -145,6 +147,7 @@ export function userData(args: UserData): string {
           EXTRA: script && EXTRA,
           VOLUMES: volumes.join(" "),
           DOCKER_VOLUMES: args.dockerVolumes ?? "",
+          BOOT_SECONDS: args.bootSeconds ?? "",
           LISTEN_PORT: args.ports.listen,
           DATA_PATH_PORT: args.ports.dataPath,
         }),

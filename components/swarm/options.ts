@@ -136,7 +136,8 @@ export interface Timeouts {
    */
   readonly ssh?: number;
   /**
-   * Time from the first SSH login until the Docker engine responds. Also the time for a node to come back after an update.
+   * Time from the first SSH login until the Docker engine responds. A higher value also extends a new node's wait for
+   * apt's locks and mirrors. Also the time for a node to come back after an update.
    * @default 600
    * @change for new nodes
    */

@@ -71,7 +71,7 @@ export class MockCloud {
       case "digitalocean:index/volumeSnapshot:VolumeSnapshot":
         return { minDiskSize: 10 };
       case "digitalocean:index/tag:Tag":
-        return { name: `${name}-tag` };
+        return { name: inputs.name ?? `${name}-tag` };
       case "digitalocean:index/certificate:Certificate":
         return { name };
       case "digitalocean:index/vpc:Vpc":

@@ -33,6 +33,7 @@ export function referencedCluster(name: string): Values {
     sshPort: 22,
     sshHostKey,
     tag: "swarm-tag",
+    tags: {},
     firewallId: "swarm-firewall-id",
     openPorts: { toAll: ["1-65535/tcp", "1-65535/udp"], toSome: [] },
     vpcId: "swarm-vpc-id",

@@ -37,6 +37,18 @@ describe("a temporary error is waited out", () => {
   });
 
   test.each([
+    ["600", 700, /gave up after \d+ s: E: Could not get lock/],
+    ["1800", 700, /^ok$/m],
+    ["1800", 1750, /gave up after \d+ s: E: Could not get lock/],
+    ["30", 100, /^ok$/m],
+  ])("with a `timeouts.boot` of %s s, and a lock after %d s", async (boot, elapsed, result) => {
+    const host = stockHost().write("troubles/1", "E: Could not get lock /var/lib/dpkg/lock-frontend\n");
+    // bash counts on from the value of SECONDS in its environment.
+    await prepare(host, "any", { BOOT_SECONDS: boot, SECONDS: String(elapsed) });
+    expect(host.read("marker")).toMatch(result);
+  });
+
+  test.each([
     ["curl: (6) Could not resolve host: mirror.example", true],
     ["curl: (22) The requested URL returned error: 404", false],
     ["curl: (60) SSL certificate problem: self-signed certificate", false],

@@ -104,19 +104,44 @@ describe("a pool's tags", () => {
     });
   });
 
+  test("exist before a firewall rule that selects them, and are never deleted", async () => {
+    const getTag = () => Promise.reject(new Error("tag not found"));
+    const firewall = { sshFrom: ["192.0.2.0/24"], inbound: [{ ports: "5432/tcp", tags: ["Web", "prod"] }] };
+    const world = await makeCluster(
+      { ...tagged, firewall, tags: ["prod", "WEB", "a::b"] },
+      { answers: { getTag } },
+    );
+
+    const tags = world.resources.filter(({ name }) => name.startsWith("demo-tag."));
+    expect(tags.map(({ name }) => name.slice(9)).sort()).toEqual(["a..b", "control", "front", "prod", "web"]);
+    expect(tags.every(({ retainOnDelete }) => retainOnDelete)).toBe(true);
+    expect(world.get("demo", "Firewall").dependencies).toEqual(
+      expect.arrayContaining(["Tag demo-tag.web", "Tag demo-tag.prod"]),
+    );
+    expect(world.calls.map(({ name }) => name)).not.toContain("getTag");
+  });
+
   test("change no other input of any resource, and replace no droplet", async () => {
     const withoutDropletTags = ({ resources }: Recording) =>
       Object.fromEntries(
-        resources.map(({ type, name, inputs, replacementTrigger, replaceOnChanges }) => [
-          `${type} ${name}`,
-          [type === DROPLET ? { ...inputs, tags: [] } : inputs, replacementTrigger, replaceOnChanges],
-        ]),
+        resources
+          .filter(({ name }) => !name.startsWith("demo-tag."))
+          .map(({ type, name, inputs, replacementTrigger, replaceOnChanges }) => [
+            `${type} ${name}`,
+            [type === DROPLET ? { ...inputs, tags: [] } : inputs, replacementTrigger, replaceOnChanges],
+          ]),
       );
     const before = await makeCluster(plain);
     const after = await makeCluster(tagged);
     expect(withoutDropletTags(after)).toEqual(withoutDropletTags(before));
     expect(after.get("demo-web-0").replaceOnChanges).toEqual([]);
   });
+});
+
+test("a new droplet gets `timeouts.boot`, and a running droplet ignores the changed user data", async () => {
+  const droplet = (await makeCluster({ timeouts: { boot: 1800 } })).get("demo-web-0");
+  expect(droplet.inputs.userData).toContain("BOOT_SECONDS=1800");
+  expect(droplet.ignoreChanges).toContain("userData");
 });
 
 describe("warnings", () => {

@@ -15,6 +15,7 @@ export const OUTPUTS: readonly string[] = [
   "sshPrivateKey",
   "sshUser",
   "tag",
+  "tags",
   "vpcId",
   "vpcRange",
   "workerToken",

@@ -64,6 +64,7 @@ describe("stack outputs", () => {
       sshHostKey: "ssh-ed25519 PUBLIC-swarm-manager-host-key",
       dockerHost: "ssh://root@198.51.100.1",
       tag: "swarm-tag",
+      tags: {},
       firewallId: "swarm-id",
       openPorts: { toAll: [], toSome: [] },
       stateFormat: 9,

@@ -12,8 +12,8 @@
 #     DAEMON: file with the wanted daemon.json, in the input format of daemon.py.
 #     EXTRA: the user's `cloudInit` script, or empty. It runs before Docker is installed, until it has succeeded once.
 #     VOLUMES, DOCKER_VOLUMES: the host's block volumes, in the input format of volumes.sh; empty for none.
-#     PATIENCE: for how many seconds after the start temporary failures are retried. Examples are an unreachable repository,
-#       and apt's locks, which DigitalOcean's agents and apt-daily hold during the first boot.
+#     BOOT_SECONDS: the argument `timeouts.boot`, which limits how long temporary failures are retried. Examples are an
+#       unreachable repository, and apt's locks, which DigitalOcean's agents and apt-daily hold during the first boot.
 # Out: the file MARKER contains "ok" or the reason for the failure; `pulumi up` waits for it. Until then, the file PROGRESS
 #     names the current step.
 set -Eeuo pipefail
@@ -25,8 +25,10 @@ RESTART=${RESTART:-/var/lib/digitalocean-swarm/restart}
 # Folder of the other scripts.
 SBIN=${SBIN:-/usr/local/sbin}
 APT_CONF=${APT_CONF:-/etc/apt/apt.conf.d/52digitalocean-swarm}
-# Less than `timeouts.boot`, so that this script records its failure before `pulumi up` stops waiting for the host.
-PATIENCE=${PATIENCE:-540}
+BOOT_SECONDS=${BOOT_SECONDS:-600}
+# Retries end a minute before `timeouts.boot`, so that this script records its failure while `pulumi up` still waits.
+# A short `timeouts.boot` does not shorten them, so that the host can be ready for the next `pulumi up`.
+PATIENCE=${PATIENCE:-$((BOOT_SECONDS > 600 ? BOOT_SECONDS - 60 : 540))}
 PAUSE=${PAUSE:-3}
 MAINTAINED=${MAINTAINED:-/var/lib/digitalocean-swarm/maintenance}
 # cloud-init's result at this boot.

@@ -71,6 +71,7 @@ import { CONTAINERS } from "./security-containers";
 import { CONTROL_PLANE } from "./security-control-plane";
 import { CREDENTIALS } from "./security-credentials";
 import { DOCKER_API } from "./security-docker-api";
+import { LEFTOVERS } from "./leftovers";
 import { LIFETIME } from "./security-lifetime";
 import { PLANES } from "./security-planes";
 import { SECRETS } from "./security-secrets";
@@ -190,6 +191,7 @@ export const GROUPS: readonly (readonly Scenario[])[] = [
   SECRETS,
   PREPARED_IMAGE,
   DESTROY,
+  [LEFTOVERS],
   [DELETION_PROTECTION],
   [PROTECTED_REMOVAL],
   FIRST_BOOTS,

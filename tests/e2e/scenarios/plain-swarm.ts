@@ -98,13 +98,16 @@ async function poolTags(reader: Reader, world: World): Promise<void> {
   };
 
   await reader.configure({ "managers.tags": ["control"], "workers.worker.tags": ["web", "front", "web"] });
-  assert.match(await reader.run("pulumi preview"), /~ 4 to update\n +\d+ unchanged/);
-  assert.deepEqual(await changedTypes(), Array(4).fill("update Droplet"));
+  assert.match(await reader.run("pulumi preview"), /\+ 3 to create\n +~ 4 to update\n.*\d+ unchanged/);
+  assert.deepEqual((await changedTypes()).sort(), [
+    ...Array<string>(3).fill("create Tag"),
+    ...Array<string>(4).fill("update Droplet"),
+  ]);
   assert.deepEqual(await poolsWith("control"), ["manager", "manager", "manager"]);
   assert.deepEqual(await poolsWith("web"), ["worker"]);
 
   await reader.configure({ "workers.worker.tags": ["front"] });
-  assert.deepEqual(await changedTypes(), ["update Droplet"]);
+  assert.deepEqual(await changedTypes(), ["update Droplet", "delete Tag"]);
   assert.deepEqual([await poolsWith("web"), await poolsWith("front")], [[], ["worker"]]);
   assert.match(await reader.paste("digitalocean-swarm orphans"), /The stack knows every droplet/);
   assert.match(await reader.paste("digitalocean-swarm status"), /Nothing is wrong/);
