@@ -4,9 +4,10 @@
  */
 import { CommandFailed } from "../../commands/common/process";
 import type { Cluster } from "../../commands/pulumi/cluster";
-import { DROPLET, parseAndAnnounceState, type StateResource } from "../../commands/pulumi/state";
+import { type Deployment, DROPLET, type StateResource } from "../../commands/pulumi/state";
 import { Ssh } from "../../commands/remote/ssh";
 import { collectHostLogs } from "../../commands/verbs/bundle/bundle";
+import { revealSecrets } from "../../components/last-state/secrets";
 import type { NodeOutput } from "../../components/nodes/node";
 import type { Project } from "./project";
 import type { Report } from "./report";
@@ -26,9 +27,7 @@ type Login = Partial<Pick<Cluster, "user" | "port" | "privateKey">>;
  * @throws CommandFailed if a droplet cannot be reached, after the logs of the other droplets are saved.
  */
 export async function collectLogs(project: Project, report: Report): Promise<string> {
-  const state = (await project.hasStack())
-    ? parseAndAnnounceState(await project.pulumi(["stack", "export", "--show-secrets"], { isQuiet: true }))
-    : [];
+  const state = (await project.hasStack()) ? await stateOf(project) : [];
   const nodes = state.filter(({ type }) => type === DROPLET).map(droplet => nodeOf(droplet, state));
   const withAddress = nodes.filter(({ publicAddress }) => publicAddress);
   const problems = nodes
@@ -54,6 +53,12 @@ export async function collectLogs(project: Project, report: Report): Promise<str
 
   if (problems.length > 0) throw new CommandFailed(problems.join("\n"));
   return nodes.length === 1 ? "1 droplet" : `${nodes.length} droplets`;
+}
+
+async function stateOf(project: Project): Promise<readonly StateResource[]> {
+  const exported = await project.pulumi(["stack", "export", "--show-secrets"], { isQuiet: true });
+  const { deployment } = JSON.parse(exported, revealSecrets) as { deployment?: Deployment };
+  return deployment?.resources ?? [];
 }
 
 /** Returns the lines of a file in the output of collect.sh, or `undefined` if the script has not got that far. */
