@@ -88,6 +88,7 @@ test("a program's other outputs count as secrets, too", () => {
     dockerApi: API,
     database: { password: "correct horse" },
     pins: ["0123456"],
+    tags: { production: "production" },
   });
   expect(found.sort()).toEqual(
     [sshPrivateKey, workerToken, managerToken, unlockKey, KEY, "correct horse", "0123456"].sort(),
