@@ -74,6 +74,7 @@ export function createPools(context: ClusterContext, network: Network, key: Logi
     user: settings.ssh.user,
     bootSeconds: settings.swarm.timeouts.boot,
     firewall: network.firewall,
+    addressSeconds: settings.swarm.timeouts.ssh,
     last: gates.last,
     missing: gates.preflight.then(({ missing }) => missing),
     deletionPermitted: gates.deleteDataSaved,

@@ -72,6 +72,8 @@ export interface LastCluster {
    */
   readonly control: { readonly reserved?: string; readonly assigned?: string; readonly named?: string };
   readonly addresses: readonly LastAddress[];
+  /** The nodes in the cluster's outputs. */
+  readonly nodes: readonly NodeOutputs[];
   readonly settings: RunningSettings;
 }
 
@@ -79,6 +81,8 @@ interface NodeOutputs {
   readonly name: string;
   readonly dropletId?: string;
   readonly publicAddress: string;
+  readonly privateAddress?: string;
+  readonly publicIpv6?: string;
   readonly reservedIp?: string;
 }
 
@@ -140,6 +144,7 @@ export function clusterIn(state: LastState, name: string): LastCluster {
       assigned: assignments.get(`${name}-control`)?.ipAddress,
     },
     addresses: reservedAddressesOf(outputs, [...assignments.values()]),
+    nodes: [outputs.managers ?? [], outputs.workers ?? []].flat(),
     settings: runningSettings(state, name, managers, outputs),
   };
 }

@@ -5,18 +5,20 @@ import type { ExistingCluster } from "../account/existing-cluster";
 import { raise } from "../common/errors";
 import { formerly } from "../common/former-urns";
 import { isUnitTest } from "../common/run";
+import { reservedIpProvider } from "./reserved-ip-provider";
 
 interface ControlArgs {
   readonly errorPrefix: string;
   readonly region: pulumi.Input<string>;
   readonly reservedIp?: pulumi.Input<string>;
   readonly found: Promise<ExistingCluster>;
+  readonly tag: digitalocean.Tag;
 }
 
 /** Creates the reserved IP that points to the first manager, or reads the existing IP given in `reservedIp`. */
 export function controlAddress(
   name: string,
-  { errorPrefix, region, reservedIp, found: existingCluster }: ControlArgs,
+  { errorPrefix, region, reservedIp, found: existingCluster, tag }: ControlArgs,
   parent: pulumi.Resource,
 ): digitalocean.ReservedIp {
   if (reservedIp === undefined)
@@ -25,7 +27,12 @@ export function controlAddress(
       { region },
       // A separate `ReservedIpAssignment` assigns the IP to a droplet. Ignoring `dropletId` keeps this resource from
       // undoing that.
-      { parent, ignoreChanges: ["dropletId"], aliases: [formerly("reservedIp", name, parent)] },
+      {
+        parent,
+        provider: reservedIpProvider(tag),
+        ignoreChanges: ["dropletId"],
+        aliases: [formerly("reservedIp", name, parent)],
+      },
     );
 
   const validatedIp = pulumi.all([reservedIp, region]).apply(async ([ipAddress, clusterRegion]) => {

@@ -74,7 +74,7 @@ export class Network extends pulumi.ComponentResource {
       .all([currentVpc, pulumi.output(keptVpcs).apply(vpcs => vpcs[0]?.id)])
       .apply(([id]) => id) as pulumi.Output<string>;
     if (args.controlEndpoint === ControlEndpoint.ReservedIp)
-      this.reservedIp = controlAddress(`${name}-control`, args, this);
+      this.reservedIp = controlAddress(`${name}-control`, { ...args, tag: this.tag }, this);
 
     const { firewall, ports, userTags } = args;
     const control = this.reservedIp && pulumi.interpolate`${this.reservedIp.ipAddress}/32`;

@@ -2,7 +2,7 @@ import type * as digitalocean from "@pulumi/digitalocean";
 import * as pulumi from "@pulumi/pulumi";
 
 import { log } from "../common/log";
-import { lookUpNode, type WantedNode } from "./node";
+import { type HostFacts, lookUpNode, type WantedNode } from "./node";
 import { DROPLET } from "./table";
 import type { VolumeSite } from "./volumes";
 
@@ -18,7 +18,7 @@ type Settings = Readonly<Record<string, string | boolean | readonly string[] | u
 /** Warns about edits that are not applied to a running droplet, because they would replace or reboot the droplet. */
 export function warnOfIgnoredEdits(
   node: WantedNode,
-  droplet: digitalocean.Droplet,
+  { droplet, host }: { readonly droplet: digitalocean.Droplet; readonly host: pulumi.Output<HostFacts> },
   disks: readonly digitalocean.Volume[],
   site: VolumeSite,
 ): void {
@@ -42,7 +42,7 @@ export function warnOfIgnoredEdits(
     .all([
       {
         ...keptSettingsOf(droplet),
-        publicAddress: droplet.ipv4Address.apply(Boolean),
+        publicAddress: host.apply(({ publicAddress }) => publicAddress !== ""),
         ...(attached ? { volumes: attached } : {}),
       },
       {

@@ -7,9 +7,10 @@ import { ifCreated } from "../common/skipped";
 import { SLOW_DELETES } from "../common/slow-deletes";
 import type { SavedNode } from "../last-state/cluster";
 import type { SwarmPorts } from "../network/ports";
+import { type AddressSearch, hostOf } from "./addresses";
 import { KEPT, revisionOf, warnOfIgnoredEdits } from "./ignored-edits";
 import { missingVolumeMessage } from "./missing-volumes";
-import { lookUpNode, type SwarmNode, type WantedNode } from "./node";
+import { type HostFacts, lookUpNode, type SwarmNode, type WantedNode } from "./node";
 import { reserveAddress, type ReservedAddress, withAddress } from "./reserved-ips";
 import { type HostSoftware, userData } from "./user-data";
 import { type Disk, makeVolumes, type VolumeSite } from "./volumes";
@@ -29,7 +30,7 @@ const IGNORED_PROPERTIES = [
 ];
 
 /** Arguments of {@link NodePool}. */
-export interface NodePoolArgs extends VolumeSite {
+export interface NodePoolArgs extends VolumeSite, AddressSearch {
   readonly nodes: readonly WantedNode[];
   /** @default the region's default VPC */
   readonly vpcId?: pulumi.Input<string>;
@@ -123,6 +124,9 @@ export class NodePool extends pulumi.ComponentResource {
         disks,
       );
 
+      const host = hostOf(node, droplet, args);
+      warnOfIgnoredEdits(node, { droplet, host }, volumes, args);
+
       const address = node.hasReservedIp
         ? reserveAddress(`${name}-${node.index}`, args.region, droplet, {
             parent: this,
@@ -130,11 +134,11 @@ export class NodePool extends pulumi.ComponentResource {
           })
         : undefined;
 
-      return { node, disks, volumes, droplet, address };
+      return { node, disks, volumes, droplet, host, address };
     });
 
-    this.nodes = droplets.map(({ node, droplet, disks, address }) =>
-      withAddress(this.swarmNodeOf(node, droplet, disks), address),
+    this.nodes = droplets.map(({ node, droplet, host, disks, address }) =>
+      withAddress(this.swarmNodeOf(node, droplet, host, disks), address),
     );
     this.volumes = droplets.flatMap(({ volumes }) => volumes);
     this.addresses = droplets.flatMap(({ address }) => address ?? []);
@@ -160,7 +164,12 @@ export class NodePool extends pulumi.ComponentResource {
   }
 
   /** Combines a node's settings with its droplet's ID and addresses, in the form that `Swarm` takes. */
-  private swarmNodeOf(node: WantedNode, droplet: digitalocean.Droplet, disks: readonly Disk[]): SwarmNode {
+  private swarmNodeOf(
+    node: WantedNode,
+    droplet: digitalocean.Droplet,
+    host: pulumi.Output<HostFacts>,
+    disks: readonly Disk[],
+  ): SwarmNode {
     const { name, formerName, role, pool, labels, availability, volumes } = node;
     return {
       name,
@@ -172,22 +181,7 @@ export class NodePool extends pulumi.ComponentResource {
       ...(volumes ? { leavesFirst: true, lastingPaths: mountPointsOf(node, droplet, disks) } : {}),
       hostKey: this.hostKey,
       identity: droplet.id,
-      host: droplet.id.apply(dropletId =>
-        droplet.name.apply(hostname =>
-          droplet.ipv4Address.apply(publicAddress =>
-            droplet.ipv4AddressPrivate.apply(privateAddress =>
-              droplet.ipv6Address.apply(publicIpv6 => ({
-                hostname,
-                publicAddress,
-                // The provider returns an empty string if the droplet has no IPv6 address.
-                ...(publicIpv6 ? { publicIpv6 } : {}),
-                privateAddress,
-                dropletId,
-              })),
-            ),
-          ),
-        ),
-      ),
+      host,
     };
   }
 
@@ -206,7 +200,7 @@ export class NodePool extends pulumi.ComponentResource {
     disks: readonly Disk[],
   ): digitalocean.Droplet {
     const hasVolumes = disks.length > 0;
-    const droplet = new digitalocean.Droplet(
+    return new digitalocean.Droplet(
       `${args.cluster}-${node.name}`,
       {
         region: args.region,
@@ -229,15 +223,6 @@ export class NodePool extends pulumi.ComponentResource {
         ...(hasVolumes ? { deleteBeforeReplace: true } : {}),
       },
     );
-
-    warnOfIgnoredEdits(
-      node,
-      droplet,
-      disks.map(({ volume }) => volume),
-      args,
-    );
-
-    return droplet;
   }
 }
 

@@ -1,6 +1,8 @@
 import * as digitalocean from "@pulumi/digitalocean";
 import * as pulumi from "@pulumi/pulumi";
 
+import { assignmentRetries } from "../network/assignment-retries";
+import { reservedIpProvider } from "../network/reserved-ip-provider";
 import type { SwarmNode } from "./node";
 
 /**
@@ -27,7 +29,7 @@ export function reserveAddress(
   const { ipAddress } = new digitalocean.ReservedIp(
     name,
     { region },
-    { ...opts, ignoreChanges: ["dropletId", "region"] },
+    { ...opts, provider: reservedIpProvider(droplet), ignoreChanges: ["dropletId", "region"] },
   );
   return {
     ip: ipAddress,
@@ -37,7 +39,7 @@ export function reserveAddress(
         { ipAddress, dropletId: droplet.id.apply(Number) },
         // Never delete the assignment, because that would fail if the droplet no longer exists. It ends anyway when the
         // IP is reassigned or released.
-        { ...opts, dependsOn: [...after], retainOnDelete: true },
+        { ...opts, ...assignmentRetries(name), dependsOn: [...after], retainOnDelete: true },
       );
     },
   };

@@ -4,7 +4,8 @@
  * Pulumi's engine restart the operation with a new connection.
  */
 import * as pulumi from "@pulumi/pulumi";
-import * as sdkState from "@pulumi/pulumi/runtime/state";
+
+import { supportsErrorHooks } from "../common/error-hooks";
 
 const ROUND_SECONDS = 60;
 /** The Pulumi CLI versions that pass every provider error to an error hook. */
@@ -26,13 +27,7 @@ export interface Redial {
  * there the provider gets the whole time in a single attempt.
  */
 export function redial(name: string, seconds: number): Redial | undefined {
-  // Unit tests run with mocks instead of a Pulumi engine, so they cannot register hooks.
-  if (!pulumi.runtime.getEngine()) return undefined;
-
-  // Read the SDK's internal state to detect whether the CLI supports error hooks. There is no public API for that, and
-  // registering a hook without that support would fail the program.
-  const { getStore } = sdkState as { getStore?: () => { supportsErrorHooks?: boolean } };
-  if (!getStore?.().supportsErrorHooks) return undefined;
+  if (!supportsErrorHooks()) return undefined;
 
   const cliSupportsRetry = pulumi.output(
     pulumi.requirePulumiVersion(CLI).then(

@@ -130,7 +130,7 @@ export interface SwarmOptions {
 export interface Timeouts {
   /**
    * Time for a host to accept an SSH connection. The limit is approximate: `pulumi up` gives up earlier if the host refuses
-   * connections, and later if the host does not respond at all.
+   * connections, and later if the host does not respond at all. Also the time for a new droplet to get its addresses.
    * @default 300
    * @change applied
    */

@@ -56,8 +56,8 @@ function found(pattern: RegExp): string[] {
   return [...new Set(names)].sort();
 }
 
-/** Returns the kinds of resources that the component's sources make: `Droplet`. */
-const resourceKinds = () => found(/\bnew (?:digitalocean|tls|remote)\.(\w+)\(/g);
+/** Returns the kinds of resources that the component's sources make, except providers: `Droplet`. */
+const resourceKinds = () => found(/\bnew (?:digitalocean|tls|remote)\.(?!Provider)(\w+)\(/g);
 /** Returns the provider functions that the component's sources call: `getVpc`. */
 const functionNames = () => found(/\b(?:digitalocean|tls)\s*\.(get\w+?)(?:Output)?\(/g);
 
@@ -88,8 +88,8 @@ test("providers that are given by `providers` make everything, and respond to ev
   expect([...new Set(made.map(({ type }) => type.split(":").at(-1)))].sort()).toEqual(resourceKinds());
   expect(calls.filter(({ provider }) => provider !== "digitalocean mine")).toEqual([]);
   expect([...new Set(calls.map(({ name }) => name))].sort()).toEqual(
-    // A new cluster has lost no volume and has no earlier certificate, and these name no tag of others.
-    functionNames().filter(name => !["getVolume", "getCertificate", "getTag"].includes(name)),
+    // A new cluster has lost no volume and has no earlier certificate, these name no tag of others, and no address is late.
+    functionNames().filter(name => !["getVolume", "getCertificate", "getTag", "getDroplet"].includes(name)),
   );
 });
 

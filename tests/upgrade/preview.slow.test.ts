@@ -39,8 +39,12 @@ const PROXY = ["ingress-stack-deploy", "ingress-stack-scripts"];
 /** It is updated in place, for its timeout and the PROXY protocol, and keeps its address. */
 const BALANCER = "LoadBalancer ingress";
 
+/** The provider that takes over the reserved IPs, which stay the same. */
+const IP_PROVIDER = "digitalocean-swarm-reserved-ips";
+
 /** The resources that are new. A preview assumes that all workers are on; `up` leaves out those that are off. */
 const MADE = [
+  IP_PROVIDER,
   ...["default", "docker-api", "managers-settings", "rotation", "data", "delete-data"],
   ...NODES.flatMap(node => [`${node}-scripts`, `${node}-image-cleanup`]),
   ...["shop-stack-mounts", "ingress-stack-mounts"],
@@ -242,6 +246,9 @@ describe.each(RECENT_STATES)("the cluster of %s", (_title, kept) => {
 
     expect(steps).toEqual({
       same: expect.any(Array) as string[],
+      ...(named(/^ReservedIp /).length > 0 && named(/-reserved-ips$/).length === 0
+        ? { create: [IP_PROVIDER] }
+        : {}),
       "create-replacement": replaced,
       replace: replaced,
       "delete-replaced": replaced,

@@ -2,6 +2,7 @@ import * as digitalocean from "@pulumi/digitalocean";
 import * as pulumi from "@pulumi/pulumi";
 
 import { formerly } from "../../common/former-urns";
+import { assignmentRetries } from "../../network/assignment-retries";
 import type { HostFacts } from "../../nodes/node";
 import type { SwarmContext } from "../commands/context";
 
@@ -30,6 +31,7 @@ export function assignToFirstManager(
     // IP is deleted, and a delete request would then fail.
     {
       parent,
+      ...assignmentRetries(name),
       retainOnDelete: true,
       deletedWith: reservedIp,
       aliases: [formerly("reservedIpAssignment", name, parent)],
