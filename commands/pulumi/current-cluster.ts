@@ -102,8 +102,8 @@ export function withUnlistedDroplets(cluster: Cluster, state: readonly StateReso
         pool,
         nodeId: "",
         dropletId: id,
-        publicAddress: String(outputs.ipv4Address),
-        privateAddress: String(outputs.ipv4AddressPrivate),
+        publicAddress: (outputs.ipv4Address as string | undefined) ?? "",
+        privateAddress: (outputs.ipv4AddressPrivate as string | undefined) ?? "",
         sshHostKey: (hostKey?.outputs?.publicKeyOpenssh as string | undefined)?.trim(),
       };
     });

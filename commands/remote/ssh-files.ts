@@ -23,11 +23,13 @@ export function writeSshFiles(dir: string, cluster: Cluster, prefix = ""): strin
   const managers = cluster.nodes.filter(({ role }) => role === "manager");
   const hosts = [
     { alias: CONTROL, address: cluster.controlEndpoint, hostKeys: keysOf(managers) },
-    ...hostsOf(cluster).map(node => ({
-      alias: node.name,
-      address: loginAddress(node),
-      hostKeys: keysOf([node]),
-    })),
+    ...hostsOf(cluster)
+      .filter(loginAddress)
+      .map(node => ({
+        alias: node.name,
+        address: loginAddress(node),
+        hostKeys: keysOf([node]),
+      })),
   ];
   return writeClientFiles(dir, cluster, hosts, prefix);
 }

@@ -3,10 +3,12 @@ import { constants } from "node:os";
 
 import { ALLOW_ACCESS } from "../../components/common/advice";
 import { quote } from "../../components/common/quote";
+import { loginAddress } from "../../components/nodes/node";
 import { PrivateFolder } from "../../components/ssh/private-folder";
 import { NO_CONNECTION } from "../../components/ssh/remote-program";
 import { report } from "../common/print";
 import {
+  CommandFailed,
   type Result,
   run,
   runInTerminal,
@@ -15,7 +17,7 @@ import {
   TERMINATION_SIGNALS,
   waitForExit,
 } from "../common/process";
-import type { Cluster } from "../pulumi/cluster";
+import { type Cluster, hostsOf } from "../pulumi/cluster";
 import { Logins } from "./logins";
 import { shareConnection, writeSshFiles } from "./ssh-files";
 
@@ -115,9 +117,9 @@ export class Ssh {
 
   /** Opens a shell on a host in this terminal, or runs a command there. @returns the exit status. */
   public async shell(host: string, command: readonly string[]): Promise<number> {
-    const code = await runInTerminal("ssh", [...LONG_TIMEOUT, "-F", this.config, host, ...command]);
+    const code = await runInTerminal("ssh", [...LONG_TIMEOUT, ...this.hostArgs(host), ...command]);
     // The reason went to the terminal, so a second, short login has to find it out.
-    if (code === NO_CONNECTION) this.logins.addResult(await run("ssh", ["-F", this.config, host, "true"]));
+    if (code === NO_CONNECTION) this.logins.addResult(await run("ssh", [...this.hostArgs(host), "true"]));
     return code;
   }
 
@@ -143,6 +145,16 @@ export class Ssh {
   /** Returns the `ssh` arguments that run a program on a host as root. */
   private rootArgs(host: string, words: readonly string[]): string[] {
     const sudo = this.cluster.user === "root" ? [] : ["sudo", "-n"];
-    return ["-F", this.config, host, [...sudo, ...words].map(quote).join(" ")];
+    return [...this.hostArgs(host), [...sudo, ...words].map(quote).join(" ")];
+  }
+
+  /**
+   * Returns the `ssh` arguments that select a host.
+   * @throws CommandFailed if a failed update has left the host's droplet in the state without addresses.
+   */
+  private hostArgs(host: string): string[] {
+    if (hostsOf(this.cluster).some(node => node.name === host && !loginAddress(node)))
+      throw new CommandFailed(`Pulumi's state has no address for ${host}: run \`pulumi refresh\``);
+    return ["-F", this.config, host];
   }
 }

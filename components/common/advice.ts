@@ -10,6 +10,10 @@ export const ALLOW_ACCESS =
  */
 export const toFile = (name: string): string => `>${name}.part && mv ${name}.part ${name}`;
 
+/** Returns the advice for a load balancer that has not started. */
+export const replaceBalancerAdvice = (urn: string): string =>
+  `To replace the load balancer, run \`pulumi up --replace ${quote(urn)}\``;
+
 /** The subcommands of Pulumi that act on one stack. */
 const PULUMI_VERBS = [
   "up|preview|refresh|destroy|cancel",

@@ -1,7 +1,10 @@
 /** The DigitalOcean load balancer in front of the Traefik proxies. */
 import * as digitalocean from "@pulumi/digitalocean";
-import type * as pulumi from "@pulumi/pulumi";
+import * as pulumi from "@pulumi/pulumi";
 
+import { replaceBalancerAdvice } from "../common/advice";
+import { UserError } from "../common/errors";
+import { ifCreated } from "../common/skipped";
 import { BEHIND_BALANCER, CHECK_PATH } from "./proxy";
 import type { Site } from "./site";
 
@@ -47,4 +50,17 @@ export function makeBalancer(
     },
     opts,
   );
+}
+
+/**
+ * Returns the load balancer's address. The Output fails if the load balancer has none: Pulumi keeps a load balancer that
+ * has failed to start, and the provider accepts that load balancer in the next update.
+ */
+export function addressOf(balancer: digitalocean.LoadBalancer): pulumi.Output<string> {
+  return pulumi.all([ifCreated(balancer, balancer.ip), balancer.urn]).apply(([address, urn]) => {
+    if (address) return address;
+    throw new UserError(
+      `the load balancer has not started, and has no address. No DNS record was changed. ${replaceBalancerAdvice(urn)}`,
+    );
+  });
 }

@@ -5,14 +5,14 @@ import { readArguments, warnOfUnknownKeys } from "../common/arguments";
 import { log } from "../common/log";
 import { Reader } from "../common/reader";
 import { deferred, known } from "../common/run";
-import { ifCreated, orLastValue, wasSkipped } from "../common/skipped";
+import { orLastValue, wasSkipped } from "../common/skipped";
 import { balancerWithoutProxyProtocol } from "../last-state/ingress";
 import { lastOutput } from "../last-state/outputs";
 import { type AccessOutput, registerIngressAccess, withProgramCluster } from "../ssh/access";
 import { proxyStacks, registerIngress } from "../stack/program-ingress";
 import { SwarmStack } from "../stack/swarm-stack";
 import { INGRESS, type SwarmIngressArgs } from "./args";
-import { makeBalancer } from "./balancer";
+import { addressOf, makeBalancer } from "./balancer";
 import { makeCertificate } from "./certificate";
 import { checkNameServers, makeRecords, zoneOf } from "./dns";
 import { BEHIND_BALANCER, type Form, proxyFile } from "./proxy";
@@ -78,7 +78,7 @@ export class SwarmIngress extends pulumi.ComponentResource {
       certificateName === undefined
         ? undefined
         : makeBalancer(name, site, { certificateName, timeoutSeconds }, { parent: this, dependsOn });
-    const balancerAddress = balancer && ifCreated(balancer, balancer.ip);
+    const balancerAddress = balancer && addressOf(balancer);
     const wantedAddress = balancerAddress ?? site.controlAddress;
     this.address = orLastValue(wantedAddress, lastOutput("SwarmIngress", name, "address"));
 

@@ -163,3 +163,9 @@ test("no wait is silent for 15 seconds", async () => {
   );
   expect(printed).toContain("10 s: creating a droplet");
 });
+
+test("the error of an attempt that Pulumi repeats is not printed", () => {
+  const urn = urnOf("digitalocean-swarm:index:Swarm$digitalocean:index/a:ReservedIpAssignment", "control");
+  const retry = diagnostic("warning", "retrying create due to on-error hook request (1/100)", urn);
+  expect(narrate(diagnostic("error", "pending event", urn), retry)).toBe("  trying control again\n");
+});

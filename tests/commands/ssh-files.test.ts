@@ -3,6 +3,7 @@ import { mkdtempSync, readFileSync, rmSync, statSync } from "node:fs";
 import { tmpdir } from "node:os";
 import * as path from "node:path";
 
+import { Ssh } from "../../commands/remote/ssh";
 import { writeSshFiles } from "../../commands/remote/ssh-files";
 import { needing } from "../needs";
 import { CLUSTER, KEY } from "./fixtures";
@@ -74,4 +75,15 @@ test("a bastion has its own key, user and port, and all nodes are behind it", ()
     identityfile: path.join(dir, "bastion-key"),
   });
   expect(understood(config, "prod-bastion")).not.toHaveProperty("proxyjump");
+});
+
+test("a droplet that the state has without addresses is never dialled, and the other nodes stay reachable", async () => {
+  const unlisted = CLUSTER.nodes
+    .slice(-1)
+    .map(node => ({ ...node, name: "web-9", publicAddress: "", privateAddress: "" }));
+  const cluster = { ...CLUSTER, unlisted };
+  expect(understood(writeSshFiles(dir, cluster), "web-1").hostname).toBe("203.0.113.61");
+  await expect(Ssh.within(cluster, ssh => ssh.bash("web-9", "true"))).rejects.toThrow(
+    "Pulumi's state has no address for web-9: run `pulumi refresh`",
+  );
 });

@@ -12,6 +12,7 @@ import {
 import { briefly } from "../../../components/stack/preview/brief";
 import { announcedStack, announceStack } from "../../common/print";
 import type { Listener } from "./engine";
+import { ProviderAdvice } from "./provider-advice";
 import { RunSummary } from "./run-summary";
 import type { Screen } from "./screen";
 import { Stacks } from "./stacks";
@@ -56,6 +57,7 @@ const PROGRESS_VERBS: Readonly<Record<string, string>> = {
 const MAX_LISTED_STEPS = 8;
 /** Pulumi's warning has no code by which to recognize it. */
 const PENDING_OPERATIONS = /^Attempting to deploy or update resources with \d+ pending operations/;
+const RETRY = /^retrying \w+ due to on-error hook request/;
 
 const withStackFlag = (text: string): string => addStackFlag(text, announcedStack());
 /** Whether a step only runs a script or makes a new key. */
@@ -93,6 +95,7 @@ export class Narrator implements Listener {
   /** The messages of each script so far, by its URN. */
   private readonly messages = new Map<string, Message[]>();
   private readonly stacks = new Stacks();
+  private readonly providerAdvice = new ProviderAdvice();
   private readonly runSummary: RunSummary;
   private readonly scripts = new Set<string>();
   private readonly replaced = new Set<string>();
@@ -110,6 +113,7 @@ export class Narrator implements Listener {
   public onEvent(event: EngineEvent & { readonly progressEvent?: ProgressEvent }): void {
     this.hasBegun = true;
     this.stacks.onEvent(event);
+    this.providerAdvice.onEvent(event);
 
     const { diagnosticEvent, policyEvent, progressEvent, resourcePreEvent, stdoutEvent } = event;
     if (progressEvent) this.onDownload(progressEvent);
@@ -221,11 +225,18 @@ export class Narrator implements Listener {
 
     const parsed = parseMessage(text);
     if (severity === "error") this.onError(urn, text);
+    else if (severity === "warning" && RETRY.test(text)) this.onRetry(urn);
     else if (severity === "warning") this.onWarning(urn, text);
     else if (parsed.kind === "declared-stack") this.stacks.declare(parsed.text);
     else if (!isInPackage(urn)) this.screen.verbatim(isProgram(urn) ? text : `${nameOf(urn)}: ${text}`);
     else if (isScript(urn)) this.onScriptLine(urn, withStackFlag(text));
     else this.onProgramMessage(urn, parsed, ephemeral);
+  }
+
+  /** Drops the errors that a provider has logged for an attempt which Pulumi now repeats. */
+  private onRetry(urn: string): void {
+    this.runSummary.removeErrorsOf(urn);
+    this.screen.line(`  trying ${nameOf(urn)} again`);
   }
 
   /** Saves the warning of a stack or a script for the summary. Prints any other warning at once. */
@@ -251,7 +262,8 @@ export class Narrator implements Listener {
     const errors = isScript(urn)
       ? messagesIn(withStackFlag(text)).filter(({ kind }) => kind === "error")
       : [];
-    if (errors.length === 0) this.runSummary.add(urn, { kind: "error", text });
+    if (errors.length === 0)
+      this.runSummary.add(urn, { kind: "error", text: this.providerAdvice.addTo(urn, text) });
     else this.runSummary.removeErrorsOf(urn);
     for (const error of errors) this.onScriptError(urn, error);
   }
