@@ -56,6 +56,7 @@ import { PLANS } from "./plans";
 import { POOLS } from "./pools";
 import { PREPARED_IMAGE } from "./prepared-image";
 import { PROJECTS } from "./projects";
+import { REAL_API } from "./real-api";
 import { RECONCILE } from "./reconcile";
 import { RECOVERY } from "./recovery";
 import { RELEASE_FAILURES } from "./release-failures";
@@ -163,6 +164,7 @@ export const GROUPS: readonly (readonly Scenario[])[] = [
   ...inParts(SURVIVED, 1),
   WALKS,
   ACCOUNT,
+  ...inParts(REAL_API, 1),
   ...inParts(ACCESS, 1),
   PROJECTS,
   INSTALLED,
