@@ -24,6 +24,7 @@ export const LEFTOVERS: Scenario = ofItsOwnCluster(
     // The other cluster has the same name. DigitalOcean creates its first droplet twice.
     const other = await world.beside("other");
     await world.lab.setFault({ method: "POST", path: "^/v2/droplets$", status: 504, executed: true });
+    await other.up({ managers: managers(1), workers: {} });
     await other.up({ managers: managers(1), workers: workers(1, { volumes: { data: { size: 1 } } }) });
     const found = await run(other, "orphans", "other");
     assert.equal(found.exitCode, 1);
