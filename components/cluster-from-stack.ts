@@ -14,8 +14,10 @@ import { completePlainMocks } from "./testing/mocks";
  */
 export interface ClusterOutputs extends Omit<
   SwarmCluster,
-  keyof pulumi.ComponentResource | "dockerApi" | "sshProxy" | "unlockKey"
+  keyof pulumi.ComponentResource | "dockerApi" | "sshProxy" | "tags" | "unlockKey"
 > {
+  /** The tags that the cluster has created, by name. `undefined` unless the stack exports this output. */
+  readonly tags: pulumi.Output<Record<string, string> | undefined>;
   /** Key that unlocks a manager after its Docker engine restarts. Secret. `undefined` unless `swarm.autolock` is set. */
   readonly unlockKey: pulumi.Output<string | undefined>;
   /** The bastion that SSH connections go through. The whole object is secret. `undefined` unless `ssh.proxy` is set. */

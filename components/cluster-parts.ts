@@ -11,7 +11,7 @@ import { lastSwarm } from "./last-state/swarm";
 import { openPorts } from "./network/firewall";
 import { Network } from "./network/network";
 import { httpRanges } from "./network/ports";
-import { createTags, type UserTags } from "./network/tags";
+import { UserTags } from "./network/tags";
 import type { SwarmNode } from "./nodes/node";
 import { NodePool } from "./nodes/node-pool";
 import { assignToProject } from "./nodes/project";
@@ -38,7 +38,9 @@ export interface Pools {
 
 /** Creates the tags in the `tags` arguments of the cluster and of its pools. */
 export function createUserTags({ name, settings, child }: ClusterContext): UserTags {
-  return createTags(name, [settings.tags, ...Object.values(settings.poolTags)], child);
+  const { args } = settings;
+  const lists = [args, args.managers, ...Object.values(args.workers ?? {})].map(({ tags }) => tags);
+  return new UserTags(name, lists, child);
 }
 
 /** Creates the cluster's tag and firewall, and its VPC and reserved IP if the arguments ask for them. */

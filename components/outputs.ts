@@ -18,7 +18,8 @@ export const OUTPUTS = {
   dockerHost: "always",
   dockerApi: "sometimes",
   tag: "always",
-  tags: "always",
+  // The stacks of earlier releases lack this output.
+  tags: "sometimes",
   firewallId: "always",
   openPorts: "always",
   vpcId: "always",

@@ -87,6 +87,7 @@ export class SwarmCluster extends pulumi.ComponentResource {
   /**
    * The tags in the `tags` arguments of the cluster and of its pools, by name. The output resolves once these tags
    * exist. Give `tags.web` instead of `"web"` to your own load balancer or firewall, so that Pulumi creates the tag first.
+   * A tag that you have passed as an Output is not included.
    */
   public readonly tags: pulumi.Output<Record<string, string>>;
   /** Id of the cluster's firewall. */
@@ -149,7 +150,7 @@ export class SwarmCluster extends pulumi.ComponentResource {
     this.dockerHost = pulumi.interpolate`ssh://${user}@${this.controlEndpoint}${port === 22 ? "" : `:${port}`}`;
     if (swarm.dockerApi) this.dockerApi = swarm.dockerApi;
     this.tag = network.tag.name;
-    this.tags = orLast("tags", userTags.created);
+    this.tags = orLast("tags", userTags.names);
     this.firewallId = orLast("firewallId", network.firewall.id);
     this.openPorts = openPorts(settings.network.firewall);
     this.vpcId = orLast("vpcId", vpc.id);

@@ -9,7 +9,7 @@ import { controlAddress } from "./control-address";
 import { inboundRules, outboundRules, type Peers, type Rule } from "./firewall";
 import type { SwarmPorts } from "./ports";
 import type { NetworkSettings } from "./resolve";
-import { onceCreated, requireTags, type UserTags } from "./tags";
+import { requireTags, type UserTags } from "./tags";
 import { type FoundVpc, keepManagedVpc, vpcFor } from "./vpc";
 
 /** Arguments of {@link Network}. */
@@ -113,7 +113,7 @@ export class Network extends pulumi.ComponentResource {
           .filter(([, values]) => values !== undefined && !(Array.isArray(values) && values.length === 0))
           .map(([kind, values]) => [
             `${side}${kind}`,
-            kind === "Tags" && peers !== "members" ? onceCreated(values ?? [], userTags) : values,
+            kind === "Tags" && peers !== "members" ? userTags.inRule(values ?? []) : values,
           ]),
       ),
     };

@@ -4,69 +4,55 @@ import * as pulumi from "@pulumi/pulumi";
 
 import { raise } from "../common/errors";
 import { isPlain } from "../common/reader";
-import { known } from "../common/run";
 import { ifCreated } from "../common/skipped";
 import type { Firewall } from "./firewall";
 
-/** Maps each tag as the user has written it to its name in the account, once the tag exists. */
-export type CreatedTags = pulumi.Output<Record<string, string>>;
-
-/** The tags in the `tags` arguments of a cluster and of its pools. */
-export interface UserTags {
-  /** Is known in a preview, unless an argument is unknown. */
-  readonly written: pulumi.Output<string[]>;
-  readonly created: CreatedTags;
-}
+type TagList = pulumi.Input<readonly pulumi.Input<string>[]>;
 
 /**
- * Creates the user's tags. A new droplet would create its tags too, but a firewall or a load balancer can select only a
- * tag that exists, and the droplets wait for the cluster's firewall.
+ * The tags in the `tags` arguments of a cluster and of its pools. A new droplet would create its tags too, but a firewall
+ * or a load balancer can select only a tag that exists, and the droplets wait for the cluster's firewall.
  *
  * Tags belong to the whole account. Creating a tag that exists succeeds, so another cluster or the user's own program
  * may declare the same tag. The tags are never deleted, because that would remove them from all other resources.
  */
-export function createTags(
-  cluster: string,
-  lists: readonly pulumi.Input<readonly string[]>[],
-  opts: pulumi.CustomResourceOptions,
-): UserTags {
-  const resources = new Map<string, digitalocean.Tag>();
-  const create = (name: string): pulumi.Output<string> => {
-    // DigitalOcean ignores case here, and answers with the capitalization of the existing tag. Two colons would end a part of the URN.
-    const resource = `${cluster}-tag.${name.toLowerCase().replaceAll(":", ".")}`;
-    const tag =
-      resources.get(resource) ??
-      new digitalocean.Tag(
-        resource,
-        { name },
-        { ...opts, protect: false, retainOnDelete: true, ignoreChanges: ["name"] },
-      );
-    resources.set(resource, tag);
-    return ifCreated(tag, tag.name);
-  };
+export class UserTags {
+  /** Maps each tag as the user has written it to its name in the account, once the tag exists. */
+  public readonly names: pulumi.Output<Record<string, string>>;
+  /** The tags by their names in lower case. DigitalOcean answers with the capitalization of a tag that exists. */
+  private readonly resources = new Map<string, digitalocean.Tag>();
 
-  // Each list is handled separately, so that a list that is unknown in a preview does not hide the other lists' tags.
-  const entries = lists.map(list =>
-    pulumi
-      .output(list)
-      .apply(names => pulumi.all(names.map(name => create(name).apply(actual => [name, actual] as const)))),
-  );
-  return {
-    written: pulumi.output(lists).apply(names => names.flat()),
-    created: pulumi.all(entries).apply(pairs => Object.fromEntries(pairs.flat())),
-  };
-}
+  /**
+   * Creates a Tag for each plain string in the lists. Outputs are left out, because a preview may not know them, and an
+   * update with `--plan` may create only what its preview has shown.
+   */
+  public constructor(cluster: string, lists: readonly (TagList | undefined)[], opts: pulumi.CustomResourceOptions) {
+    const names = lists.flat().filter(name => typeof name === "string");
+    const options = { ...opts, protect: false, retainOnDelete: true, ignoreChanges: ["name"] };
+    for (const name of names) {
+      const key = name.toLowerCase();
+      // Two colons would end a part of the URN.
+      const resource = `${cluster}-tag.${key.replaceAll(":", ".")}`;
+      if (!this.resources.has(key)) this.resources.set(key, new digitalocean.Tag(resource, { name }, options));
+    }
 
-/** Returns the tags of a firewall rule, in a form that makes the firewall wait for those that the cluster creates. */
-export function onceCreated(
-  tags: pulumi.Input<readonly pulumi.Input<string>[]>,
-  { created }: UserTags,
-): pulumi.Output<string[]> {
-  return pulumi
-    .all([pulumi.output(tags), created])
-    .apply(([names, actual]) =>
-      names.map(name => actual[Object.keys(actual).find(isSameTag(name)) ?? ""] ?? name),
-    );
+    this.names = pulumi.output(Object.fromEntries(names.map(name => [name, this.onceCreated(name)])));
+  }
+
+  public has(name: string): boolean {
+    return this.resources.has(name.toLowerCase());
+  }
+
+  /** Returns the tags of a firewall rule, in a form that makes the firewall wait for the tags that the cluster creates. */
+  public inRule(tags: TagList): TagList {
+    if (!Array.isArray(tags)) return tags;
+    return tags.map((tag: pulumi.Input<string>) => (typeof tag === "string" ? this.onceCreated(tag) : tag));
+  }
+
+  private onceCreated(name: string): pulumi.Input<string> {
+    const tag = this.resources.get(name.toLowerCase());
+    return tag ? ifCreated(tag, tag.name) : name;
+  }
 }
 
 /**
@@ -76,35 +62,21 @@ export function onceCreated(
 export function requireTags(
   errorPrefix: string,
   { inbound, outbound = [] }: Firewall,
-  { written }: UserTags,
+  userTags: UserTags,
   opts: pulumi.InvokeOptions,
 ): void {
-  const isMissing = async (name: string): Promise<boolean> => {
-    // If the cluster's own tags are unknown in a preview, any tag may be among them.
-    if ((await known(written))?.some(isSameTag(name)) ?? true) return false;
-    return digitalocean.getTag({ name }, opts).then(
-      () => false,
-      (error: unknown) => /not found|404/i.test(String(error)),
-    );
-  };
-
   for (const [direction, rules] of Object.entries({ inbound, outbound }))
     rules.forEach(({ peers: { tags = [] } }, i) => {
       if (!isPlain(tags)) return;
-      for (const name of tags as readonly string[])
-        pulumi.output(isMissing(name)).apply(missing => {
-          if (missing)
+      for (const name of (tags as readonly string[]).filter(tag => !userTags.has(tag)))
+        pulumi.output(digitalocean.getTag({ name }, opts).then(undefined, String)).apply(tagOrError => {
+          if (typeof tagOrError === "string" && /not found|404/i.test(tagOrError))
             raise(errorPrefix, [
               {
                 path: `firewall.${direction}[${i}].tags`,
-                reason: `there is no tag "${name}": create it, or add it to a pool's \`tags\`. If your program creates the tag, pass the output \`name\` of the Tag resource`,
+                reason: `there is no tag "${name}": create it, or add it to a pool's \`tags\` as a plain string. If your program creates the tag, pass the output \`name\` of the Tag resource`,
               },
             ]);
         });
     });
 }
-
-const isSameTag =
-  (name: string) =>
-  (other: string): boolean =>
-    name.toLowerCase() === other.toLowerCase();

@@ -112,8 +112,9 @@ describe("a pool's tags", () => {
       { answers: { getTag } },
     );
 
+    // "front" is an Output, which a preview may not know.
     const tags = world.resources.filter(({ name }) => name.startsWith("demo-tag."));
-    expect(tags.map(({ name }) => name.slice(9)).sort()).toEqual(["a..b", "control", "front", "prod", "web"]);
+    expect(tags.map(({ name }) => name.slice(9)).sort()).toEqual(["a..b", "control", "prod", "web"]);
     expect(tags.every(({ retainOnDelete }) => retainOnDelete)).toBe(true);
     expect(world.get("demo", "Firewall").dependencies).toEqual(
       expect.arrayContaining(["Tag demo-tag.web", "Tag demo-tag.prod"]),

@@ -155,6 +155,12 @@ test("an optional output is undefined if the cluster does not have it", async ()
   expect(missing.sort()).toEqual(["dockerApi", "sshProxy", "unlockKey"]);
 });
 
+test("all outputs can be read from a stack of a release without the output `tags`", async () => {
+  const released = Object.fromEntries(Object.entries(up.outputs).filter(([name]) => name !== "tags"));
+  const seen = await lookIntoAll(await consume(STACK, released));
+  expect([seen.tag?.value, seen.tags?.value]).toEqual(["swarm-tag", undefined]);
+});
+
 test("an output that the stack does not have is an error when it is used, which names the stack and the output", () => {
   const script = path.join(__dirname, "missing-output.ts");
   const out = execFileSync(
