@@ -91,7 +91,8 @@ export class Network extends pulumi.ComponentResource {
           this.rule(rule, "destination", userTags),
         ),
       },
-      child,
+      // A rule with an Output is resolved as a whole, so its tags carry no dependency.
+      { ...child, dependsOn: userTags.all },
     );
 
     this.registerOutputs({

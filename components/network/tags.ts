@@ -26,24 +26,33 @@ export class UserTags {
    * Creates a Tag for each plain string in the lists. Outputs are left out, because a preview may not know them, and an
    * update with `--plan` may create only what its preview has shown.
    */
-  public constructor(cluster: string, lists: readonly (TagList | undefined)[], opts: pulumi.CustomResourceOptions) {
+  public constructor(
+    cluster: string,
+    lists: readonly (TagList | undefined)[],
+    opts: pulumi.CustomResourceOptions,
+  ) {
     const names = lists.flat().filter(name => typeof name === "string");
     const options = { ...opts, protect: false, retainOnDelete: true, ignoreChanges: ["name"] };
     for (const name of names) {
       const key = name.toLowerCase();
       // Two colons would end a part of the URN.
       const resource = `${cluster}-tag.${key.replaceAll(":", ".")}`;
-      if (!this.resources.has(key)) this.resources.set(key, new digitalocean.Tag(resource, { name }, options));
+      if (!this.resources.has(key))
+        this.resources.set(key, new digitalocean.Tag(resource, { name }, options));
     }
 
     this.names = pulumi.output(Object.fromEntries(names.map(name => [name, this.onceCreated(name)])));
+  }
+
+  public get all(): digitalocean.Tag[] {
+    return [...this.resources.values()];
   }
 
   public has(name: string): boolean {
     return this.resources.has(name.toLowerCase());
   }
 
-  /** Returns the tags of a firewall rule, in a form that makes the firewall wait for the tags that the cluster creates. */
+  /** Returns the tags of a firewall rule, with the account's capitalization for the tags that the cluster creates. */
   public inRule(tags: TagList): TagList {
     if (!Array.isArray(tags)) return tags;
     return tags.map((tag: pulumi.Input<string>) => (typeof tag === "string" ? this.onceCreated(tag) : tag));

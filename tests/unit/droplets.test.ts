@@ -106,7 +106,11 @@ describe("a pool's tags", () => {
 
   test("exist before a firewall rule that selects them, and are never deleted", async () => {
     const getTag = () => Promise.reject(new Error("tag not found"));
-    const firewall = { sshFrom: ["192.0.2.0/24"], inbound: [{ ports: "5432/tcp", tags: ["Web", "prod"] }] };
+    const inbound = [
+      { ports: "5432/tcp", tags: ["Web"] },
+      { ports: pulumi.output("6379/tcp"), tags: ["prod"] },
+    ];
+    const firewall = { sshFrom: ["192.0.2.0/24"], inbound };
     const world = await makeCluster(
       { ...tagged, firewall, tags: ["prod", "WEB", "a::b"] },
       { answers: { getTag } },
