@@ -17,16 +17,21 @@ import { say, withWorlds } from "../e2e/make-world";
 import type { World } from "../e2e/world";
 import { KEPT_STATES, toKeep } from "./kept-state";
 import { type Cluster, clustersOf } from "./released-clusters";
-import { programFor, releasedProgram } from "./released-program";
+import { isBefore, programFor, releasedProgram } from "./released-program";
 import { hasSamples } from "./samples";
+import { keepAbandoned } from "./sampling/keep-abandoned";
 import { keepSamples } from "./sampling/keep-samples";
 
-const SAMPLES_CLUSTER = "samples";
+/** Returns the functions that keep a commit's samples, by the name of their cluster. */
+const samplersOf = (commit: string): Record<string, typeof keepSamples> => ({
+  ...(hasSamples(commit) && { samples: keepSamples }),
+  ...(!isBefore(commit, "52a2b0a6") && { abandoned: keepAbandoned }),
+});
 
 async function main(): Promise<void> {
   const command = new Command("keep-state")
     .argument("<commit>")
-    .argument("[clusters...]", `the names of the clusters, or "${SAMPLES_CLUSTER}"; default: all`)
+    .argument("[clusters...]", 'the names of the clusters, "samples" or "abandoned"; default: all')
     .option("--lab <name>", "the lab to make the clusters on, which is removed", "keep-state")
     .parse();
   const [commit = "", ...names] = command.args;
@@ -43,13 +48,14 @@ async function keep(world: World, commit: string, names: readonly string[]): Pro
   const dir = path.join(world.dir, "released");
   releasedProgram(commit, dir);
   const clusters = clustersOf(commit);
-  const all = [...Object.keys(clusters), ...(hasSamples(commit) ? [SAMPLES_CLUSTER] : [])];
+  const samplers = samplersOf(commit);
+  const all = Object.keys({ ...clusters, ...samplers });
   for (const name of names)
     assert.ok(all.includes(name), `${commit} has no cluster "${name}". It has: ${all.join(", ")}`);
 
   for (const name of names.length > 0 ? names : all) {
     const cluster = clusters[name];
-    await (cluster ? keepState(world, commit, dir, name, cluster) : keepSamples(world, commit, dir));
+    await (cluster ? keepState(world, commit, dir, name, cluster) : samplers[name]?.(world, commit, dir));
   }
 }
 

@@ -18,6 +18,7 @@ export const RELEASED = [
   "b64a5605",
   "3fa4e2bd",
   "a15101f3",
+  "52a2b0a6",
 ] as const;
 
 /** Returns whether a commit was released before a release. A commit that is not in `RELEASED` yet counts as the newest. */

@@ -57,7 +57,13 @@ export function applicationFiles(version: number, hangs = false): Contents {
       db: { condition: "service_started" },
       migrate: { condition: "service_completed_successfully" },
     },
-    deploy: { labels: { "digitalocean-swarm.move-files": "/www/notes.db:/notes" } },
+    deploy: {
+      labels: {
+        "digitalocean-swarm.move-files": "/www/notes.db:/notes",
+        // A rollback would otherwise leave `web` on its new version, because the database has the same image.
+        "digitalocean-swarm.role": "application",
+      },
+    },
   };
   return {
     "compose.yaml": stringify({

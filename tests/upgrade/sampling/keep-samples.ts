@@ -48,7 +48,8 @@ export async function keepSamples(world: World, commit: string, dir: string): Pr
     Object.assign(samples, await recordSamples(world), await logSamples(world), await fieldsOf(dir));
 
     const folder = path.join(SAMPLES, commit);
-    await rm(folder, { recursive: true, force: true });
+    // The other files have fixed names, and are overwritten.
+    await rm(path.join(folder, "records"), { recursive: true, force: true });
     save(folder, samples);
     say(`The samples are kept in ${path.relative(process.cwd(), folder)}`);
     await project.pulumi("destroy --yes --skip-preview");
