@@ -3,13 +3,11 @@ import * as assert from "node:assert/strict";
 
 import { ask, type Balancer } from "../account-api";
 import { command } from "../data";
-import { PROXY } from "../https";
-import { awaiting } from "../images/images";
+import { loadImage } from "../images/images";
 import { DOMAIN } from "../ingress/app";
 import type { World } from "../world";
 import { configure, deployFails, follow, HOUR, inAccount, ONE_NODE, row } from "./user";
 
-const CLUSTER = { ...ONE_NODE, cloudInit: awaiting(...PROXY) };
 const KEY_ADVICE = /doctl compute ssh-key delete ([\da-f:]{47})/;
 
 export const FAILED_CREATIONS = { keyAndIp, droplets, balancer };
@@ -36,7 +34,7 @@ function shortenWaitForDroplet(world: World, except = 0): Promise<void> {
 }
 
 async function keyAndIp(world: World): Promise<void> {
-  await configure(world, CLUSTER);
+  await configure(world, ONE_NODE);
   await world.lab.behave({ keyLagMs: HOUR, reservedIpLagMs: HOUR });
   const first = await deployFails(world, 2);
   assert.match(first, /may have reserved an IP[^]*orphans/);
@@ -76,7 +74,7 @@ async function droplets(world: World): Promise<void> {
   assert.equal((await world.lab.droplets()).length, 1);
   row("a droplet vanishes", "fails with advice", "`pulumi up --refresh`", "nothing");
 
-  await configure(world, { ...CLUSTER, timeouts: { ssh: 10 } });
+  await configure(world, { ...ONE_NODE, timeouts: { ssh: 10 } });
   const stuck = await deployFails(world);
   const [, id] = /has not reported the addresses[^]*doctl compute droplet delete (\d+)/.exec(stuck) ?? [];
   await ask(world, "DELETE", `droplets/${id}`);
@@ -85,13 +83,16 @@ async function droplets(world: World): Promise<void> {
     assert.deepEqual(await world.lab.droplets(), []),
   );
 
-  await configure(world, CLUSTER);
+  await configure(world, ONE_NODE);
   await timeOutNextCreation(world, "droplets");
   await follow(world, stuck);
   row("a droplet stays `new`", "fails with advice", "delete the droplet, `pulumi up --refresh`", "nothing");
 
   const [, orphan] = /\/v2\/(droplets\/\d+)/.exec(await command(world, "orphans", 1)) ?? [];
   await ask(world, "DELETE", String(orphan));
+  await world.eventually(60, "the second droplet to be gone", async () =>
+    assert.equal((await world.lab.droplets()).length, 1),
+  );
   row("504 after a droplet was created", "succeeds", "none", "a second droplet, which `orphans` lists");
 }
 
@@ -104,7 +105,10 @@ async function balancer(world: World): Promise<void> {
     return [...new Set(answer.domain_records.filter(({ type }) => type === "A").map(({ data }) => data))];
   };
 
-  await configure(world, { ...CLUSTER, ingress: { domain: DOMAIN } });
+  const nodes = await world.lab.droplets();
+  await loadImage(world, "traefik", "v3.7", nodes);
+  await loadImage(world, "haproxy", "3.0-alpine", nodes);
+  await configure(world, { ...ONE_NODE, ingress: { domain: DOMAIN } });
   await world.lab.behave({ balancersFail: true });
   await timeOutNextCreation(world, "load_balancers");
   assert.match(await deployFails(world), /must be unique[^]*orphans/);

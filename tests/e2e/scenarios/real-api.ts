@@ -5,11 +5,10 @@ import * as path from "node:path";
 import type { StateResource } from "../../../commands/pulumi/state";
 import { CliDriver } from "../../../lab/drivers/cli";
 import { ask } from "../account-api";
-import { provideProxy } from "../https";
 import { DOMAIN } from "../ingress/app";
 import { FAILED_CREATIONS } from "../real-api/failed-creations";
 import { assertNothingLeft, countRequests, HOUR, inAccount, ONE_NODE, row, shell } from "../real-api/user";
-import type { Scenario } from "../scenario";
+import { needs, type Scenario } from "../scenario";
 import { wellFormed } from "../swarm";
 import type { World } from "../world";
 
@@ -94,7 +93,7 @@ async function lagsTogether(world: World): Promise<void> {
 
 /** One cluster meets each failure in turn, in the order in which its resources are created. */
 async function afterFailedCreations(world: World): Promise<void> {
-  await provideProxy(world);
+  needs("traefik");
   await world.selection.once(DOMAIN, () => ask(world, "POST", "domains", { name: DOMAIN }));
   await world.selection.runSteps(FAILED_CREATIONS, step => step(world));
 
