@@ -69,6 +69,8 @@ function printUndeliveredErrors(): void {
     void pulumi.log.debug("The error was logged.").then(() => undelivered.delete(error));
   };
   process.on("uncaughtException", watch).on("unhandledRejection", watch);
+  // Without a listener, Node.js warns whenever a resource starts to wait for an Output that has failed already.
+  process.on("rejectionHandled", () => undefined);
   process.on("exit", () => {
     for (const error of undelivered) writeSync(process.stderr.fd, `error: ${textOf(error)}\n`);
   });

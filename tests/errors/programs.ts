@@ -19,6 +19,10 @@ const PROGRAMS = {
   guardAfterWarning: () => cluster({ ...REFUSED, firewall: { sshFrom: ["0.0.0.0/0"] } }),
   guardAfterOwnWarning: () => pulumi.log.warn("the program's own warning", cluster(REFUSED)),
   guardAfterProgram: () => process.once("beforeExit", () => cluster(REFUSED)),
+  guardAwaitedLate() {
+    const refusal = Promise.reject(new pulumi.RunError("a late refusal"));
+    process.once("unhandledRejection", () => setImmediate(() => void refusal.catch(() => undefined)));
+  },
   ownErrorInApply: () =>
     new SwarmStack("shop", { cluster: cluster().access, compose: pulumi.output(1).apply(fail) }),
   ownErrorInPromise: () => cluster({ region: Promise.resolve().then(fail) }),

@@ -57,12 +57,13 @@ test.each<[Program, string]>([
   ["guardAfterWarning", "no droplets of the size s-no-such-size"],
   ["guardAfterOwnWarning", "no droplets of the size s-no-such-size"],
   ["guardAfterProgram", "no droplets of the size s-no-such-size"],
+  ["guardAwaitedLate", "a late refusal"],
   ["failedLookup", "403 no scope for domains"],
 ])("a refusal is printed once, without a trace: %s", async (program, message) => {
   const { exitCode, all = "" } = await runLibrary(program);
   expect({ exitCode, all }).toEqual({ exitCode: FAILED, all: expect.stringMatching(/^error: /) as string });
   expect(all.split(message)).toHaveLength(2);
-  expect(all).not.toContain("    at ");
+  expect(all).not.toMatch(/ {4}at |PromiseRejectionHandledWarning/);
 });
 
 test.each<Program>(["ownErrorInApply", "ownErrorInPromise"])(
