@@ -25,16 +25,24 @@ const NEW_IP_ADVICE =
   "Run `pulumi refresh --target '**:ReservedIp::*'`, then `pulumi up`, which creates a new reserved IP. Point your DNS records to the new address";
 
 /**
- * Returns an API client with the token of the DigitalOcean provider in Pulumi's state, if the state has
- * exactly one such provider.
+ * Returns an API client with the token of the DigitalOcean providers in Pulumi's state, if all of them have the same
+ * token and endpoint. A cluster has a second provider for its reserved IPs.
  */
 function apiWithStoredToken(state: readonly StateResource[]): Api | undefined {
-  const [provider, second] = state.filter(({ type }) => type === "pulumi:providers:digitalocean");
-  const config = Object.entries(provider?.inputs ?? {}).map(
-    ([key, value]) => [`digitalocean:${key}`, { value, secret: true }] as const,
+  const [first, ...others] = state
+    .filter(({ type }) => type === "pulumi:providers:digitalocean")
+    .map(({ inputs = {} }) => {
+      const config = Object.entries(inputs).map(
+        ([key, value]) => [`digitalocean:${key}`, { value, secret: true }] as const,
+      );
+      return parseSettings(Object.fromEntries(config));
+    });
+  if (!first?.token) return undefined;
+
+  const isOneAccount = others.every(
+    ({ token, endpoint }) => token === first.token && endpoint === first.endpoint,
   );
-  const { token, endpoint } = parseSettings(Object.fromEntries(config));
-  return token && provider && !second ? new Api(token, endpoint) : undefined;
+  return isOneAccount ? new Api(first.token, first.endpoint) : undefined;
 }
 
 /**
