@@ -114,6 +114,12 @@ test.each([
   },
 );
 
+test("the load balancer of another Pulumi stack's ingress on the same cluster gets no command", async () => {
+  await balancer("ingress-1111111", TAG);
+  const { ours, possiblyOurs } = await search(stateWith().filter(({ type }) => type !== INGRESS));
+  expect([ours, possiblyOurs]).toEqual([[], ["ingress-1111111"]]);
+});
+
 test("a resource whose deletion is pending, and a reserved IP that the stack reads, are no orphans", async () => {
   const { id } = await lab.droplet({ name: "swarm-manager-0-1111111", tags: [TAG] });
   const state = [

@@ -89,7 +89,7 @@ export async function findOrphans(api: Api, owner: Owner): Promise<Search> {
     const hasName = isNamedLikeIngress(name, owner);
     if (!owner.tags.includes(tag)) {
       if (hasName && !otherTags.includes(tag)) possiblyOurs.push({ ...balancer, reason: BY_NAME });
-    } else if (hasName && owner.ingressNames) ours.push({ ...balancer, tag });
+    } else if (hasName && owner.ingressesInState.length > 0) ours.push({ ...balancer, tag });
     else possiblyOurs.push({ ...balancer, reason: "it sends requests to the cluster's droplets" });
   }
 

@@ -9,6 +9,8 @@ export interface Owner {
   readonly tags: readonly string[];
   /** The IDs of all resources in the state, even those that are pending deletion, or that Pulumi only reads. */
   readonly ids: ReadonlySet<string>;
+  /** The names of the ingresses in the state. Another Pulumi stack can give the same cluster an ingress too. */
+  readonly ingressesInState: readonly string[];
   readonly clusterNames?: readonly string[];
   readonly ingressNames?: readonly string[];
   readonly regions?: readonly string[];
@@ -36,6 +38,7 @@ export function ownerOf(state: readonly StateResource[], config: Config): Owner 
   return {
     tags: clusterTags(state),
     ids: new Set(state.flatMap(({ id }) => id ?? [])),
+    ingressesInState: namesOf("SwarmIngress"),
     clusterNames: orElse(namesOf("SwarmCluster"), settings?.name),
     ingressNames: orElse(namesOf("SwarmIngress"), settings && "ingress"),
     regions: orElse(regionsInState, settings?.region),
