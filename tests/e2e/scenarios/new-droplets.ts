@@ -37,10 +37,12 @@ export const NEW_DROPLETS: readonly Scenario[] = [
 
       await limitDroplets(world, 0);
       const asked = await requestsOf(world, () => world.unchanged(cluster()));
-      assert.deepEqual(
-        asked.map(line => /\/v2\/(\w+)/.exec(line)?.[1]),
-        ["droplets", "vpcs"],
-      );
+      // GPU droplets have a list of their own.
+      assert.deepEqual(asked.map(line => /\/v2\/(\w+)/.exec(line)?.[1]).sort(), [
+        "droplets",
+        "droplets",
+        "vpcs",
+      ]);
       assert.match(
         await command(world, "replace manager --yes", 2),
         /droplets are in use, and the cluster needs 1 more/,
