@@ -63,14 +63,20 @@ export async function command(
   return all;
 }
 
-/** Runs a command of the Pulumi CLI on the world's stack. It must succeed. */
-export async function pulumi(world: World, args: readonly string[]): Promise<void> {
+/** Runs a command of the Pulumi CLI on the world's stack. It must succeed. Returns its output. */
+export async function pulumi(
+  world: World,
+  args: readonly string[],
+  env: Readonly<Record<string, string>> = {},
+): Promise<string> {
   assert.ok(world.driver instanceof CliDriver);
   const { all = "" } = await execa("pulumi", [...args, "--stack", "lab"], {
     ...world.driver.place,
+    env: { ...world.driver.place.env, ...env },
     all: true,
   });
   world.report(all);
+  return all;
 }
 
 /** Runs the `volumes move` that an error advises. `node` takes the place of NODE. */

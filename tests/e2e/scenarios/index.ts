@@ -80,6 +80,7 @@ import { SPECS } from "./specs";
 import { SPREAD } from "./spread";
 import { STACK_CHANGES } from "./stack-changes";
 import { STACKS } from "./stacks";
+import { STATUS } from "./status";
 import { STOCK } from "./stock";
 import { TEAM } from "./team";
 import { TRUTHFUL_ALERTS } from "./truthful-alerts";
@@ -119,6 +120,7 @@ export const GROUPS: readonly (readonly Scenario[])[] = [
   ],
   ...inParts([...GUIDES, ...FIRST_EXAMPLE, ...DEVELOPMENT_FILES, ...DOCS], 1),
   [SHORT_GATE],
+  [STATUS],
   FORMS,
   ...inParts(LEDGERS, 1),
   MESH,

@@ -1,0 +1,24 @@
+import { ask } from "../account-api";
+import { hasFile } from "../data";
+import { DOMAIN } from "../ingress/app";
+import { lastOfItsCluster, type Scenario } from "../scenario";
+import { ACCOUNT_FAULTS } from "../status/account-faults";
+import { runTables } from "../status/cases";
+import { Cluster } from "../status/cluster";
+import { FALSE_ALARMS, grow } from "../status/false-alarms";
+import { HOST_FAULTS } from "../status/host-faults";
+
+export const STATUS: Scenario = lastOfItsCluster({
+  name: "status: each fault is named, its advice works, and there is no false alarm",
+  account: "new",
+  async run(world) {
+    const cluster = await Cluster.create(world);
+    await world.selection.once("growth", () => grow(cluster));
+
+    await runTables(cluster, { quiet: FALSE_ALARMS, account: ACCOUNT_FAULTS, hosts: HOST_FAULTS });
+    await hasFile(world, "shop_db");
+
+    await world.destroy();
+    await ask(world, "DELETE", `domains/${DOMAIN}`);
+  },
+});
