@@ -146,6 +146,11 @@ export class Lab {
     await this.request("DELETE", "/lab/behaviour");
   }
 
+  /** Renews all certificates, which gives each certificate a new id. */
+  public async renewCertificates(): Promise<void> {
+    await this.request("POST", "/lab/renew-certificates");
+  }
+
   /** Adds resources that simulate another user of the account, or restores them if they were added before. */
   public async seed(): Promise<void> {
     await this.request("POST", "/lab/seed");

@@ -5,6 +5,8 @@
 
 /** The settings that a test can change. */
 export interface BehaviourSettings {
+  /** The API tokens that get the status 401. The lab accepts all other tokens. @default [] */
+  readonly expiredTokens: readonly string[];
   /** Time that is added to each response, in milliseconds. @default 0 */
   readonly responseMs: number;
   /** How long each action stays `in-progress` before the lab starts the operation, in milliseconds. @default 0 */
@@ -42,6 +44,7 @@ export interface BehaviourSettings {
 }
 
 const DEFAULTS: BehaviourSettings = {
+  expiredTokens: [],
   responseMs: 0,
   actionMs: 0,
   creationMs: [],

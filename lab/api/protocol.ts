@@ -39,7 +39,8 @@ export function installProtocol(app: App, context: Context, options: ProtocolOpt
       "ratelimit-remaining": state.remaining,
       "ratelimit-reset": state.reset,
     });
-    if (!/^Bearer +\S+$/i.test(request.headers.authorization ?? "")) {
+    const [, token] = /^Bearer +(\S+)$/i.exec(request.headers.authorization ?? "") ?? [];
+    if (token === undefined || context.behaviour.current.expiredTokens.includes(token)) {
       throw new ApiError(401, "Unable to authenticate you");
     }
     if (state.retryAfter !== undefined) {

@@ -12,8 +12,8 @@ import type { Shape } from "../shapes";
 
 const DAYS = 90;
 
-/** Serves certificates: create, list, get, delete. */
-export function certificateRoutes(app: App, { store, behaviour }: Context): void {
+/** Serves certificates: create, list, get, delete, and the control route that renews them. */
+export function certificateRoutes(app: App, { store, behaviour, balancers }: Context): void {
   const params = Type.Object({ id: Type.String() });
   const find = (id: string): CertificateRecord => existing(store.certificates.get(id));
 
@@ -70,6 +70,24 @@ export function certificateRoutes(app: App, { store, behaviour }: Context): void
       throw new ApiError(403, "Make sure the certificate is not in use before deleting it");
     store.certificates.delete(id);
     store.changed();
+    return reply.code(204).send();
+  });
+
+  // As on DigitalOcean, a renewed certificate keeps its name, and its load balancers get its new id.
+  app.post("/lab/renew-certificates", (_request, reply) => {
+    for (const old of store.certificates.all()) {
+      const id = randomUUID();
+      store.certificates.delete(old.id);
+      store.certificates.put({ ...old, id, hasFailed: false, createdAt: timestamp() });
+      for (const balancer of store.loadBalancers.all()) {
+        const rules = balancer.content.forwarding_rules.map(rule =>
+          rule.certificate_id === old.id ? { ...rule, certificate_id: id } : rule,
+        );
+        balancer.content = { ...balancer.content, forwarding_rules: rules };
+      }
+    }
+    store.changed();
+    balancers.changed();
     return reply.code(204).send();
   });
 }

@@ -33,6 +33,7 @@ const FaultBody = Type.Object({
 const Milliseconds = Type.Integer({ minimum: 0, maximum: 3_600_000 });
 const BehaviourBody = Type.Partial(
   Type.Object({
+    expiredTokens: Type.Array(Type.String()),
     responseMs: Milliseconds,
     actionMs: Milliseconds,
     creationMs: Type.Array(Milliseconds),
