@@ -67,6 +67,7 @@ export function createPools(context: ClusterContext, network: Network, key: Logi
     ports: settings.swarm.ports,
     user: settings.ssh.user,
     firewall: network.firewall,
+    found: gates.found,
     last: gates.last,
     missing: gates.preflight.then(({ missing }) => missing),
     deletionPermitted: gates.deleteDataSaved,

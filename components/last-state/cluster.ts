@@ -12,6 +12,7 @@ export interface DropletOutputs {
   readonly vpcUuid: string;
   readonly size: string;
   readonly image: string;
+  readonly backups: boolean;
   readonly tags: readonly string[];
   readonly volumeIds: readonly string[];
 }

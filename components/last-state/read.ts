@@ -12,7 +12,14 @@ import { reasonOf, UserError } from "../common/errors";
 import { log } from "../common/log";
 import { isStartedByCli, oncePerRun } from "../common/run";
 import { revealSecrets } from "./secrets";
-import { byUrn, type ExportedState, type LastResource, LastState, type OutputsByUrn } from "./state";
+import {
+  byUrn,
+  type Exported,
+  type ExportedState,
+  type LastResource,
+  LastState,
+  type OutputsByUrn,
+} from "./state";
 
 const MAX_ATTEMPTS = 100;
 const PAUSE_MS = 100;
@@ -61,6 +68,17 @@ export const pendingCommands = oncePerRun(async (): Promise<readonly LastResourc
     return [];
   }
 });
+
+/**
+ * Returns the inputs that a resource had in the last update, with their secrets encrypted. The engine's function has
+ * only outputs, so the inputs are read from an export. Returns `undefined` if the state cannot be exported.
+ */
+export async function lastInputs(type: string, id: string): Promise<Exported["inputs"]> {
+  if (!isStartedByCli()) return undefined;
+  // `pendingCommands` reports why the export fails.
+  const { resources } = await encryptedState().catch((): ExportedState => ({}));
+  return resources?.find(resource => resource.type === type && resource.id === id)?.inputs;
+}
 
 const STATE_ADVICE =
   "Make `pulumi stack export --show-secrets` work without a prompt, for example by setting PULUMI_CONFIG_PASSPHRASE";

@@ -6,6 +6,8 @@ export type OutputsByUrn = Readonly<Record<string, { readonly outputs?: object }
 export interface Exported {
   readonly urn: string;
   readonly delete?: boolean;
+  readonly type?: string;
+  readonly inputs?: Readonly<Record<string, unknown>>;
   readonly outputs?: object;
   readonly id?: string;
   /** When an update or a refresh has last changed the resource. */
@@ -71,6 +73,12 @@ export class LastState {
 
   public has(urn: string): boolean {
     return urn in this.resources;
+  }
+
+  /** The API tokens that the DigitalOcean providers have stored. */
+  public get apiTokens(): string[] {
+    const providers: readonly LastResource<{ token: string }>[] = this.byType.get("digitalocean") ?? [];
+    return providers.flatMap(({ outputs }) => outputs.token ?? []);
   }
 
   /** The outputs of the stack. */

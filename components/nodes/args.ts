@@ -48,7 +48,8 @@ export interface NodeOptions {
   readonly monitoring?: pulumi.Input<boolean>;
   /**
    * Whether DigitalOcean backs up the droplet's disk every day and keeps each backup for a week. Backups cost an
-   * additional percentage of the droplet's price. A change is applied to running droplets. @default false
+   * additional percentage of the droplet's price. A change is applied to running droplets. Without this setting, backups
+   * that you turn on in the control panel stay on. @default false
    * @change applied
    */
   readonly backups?: pulumi.Input<boolean>;

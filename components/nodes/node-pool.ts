@@ -2,11 +2,13 @@ import * as digitalocean from "@pulumi/digitalocean";
 import * as pulumi from "@pulumi/pulumi";
 import * as tls from "@pulumi/tls";
 
+import type { ExistingCluster } from "../account/existing-cluster";
 import { UserError } from "../common/errors";
 import { ifCreated } from "../common/skipped";
 import { SLOW_DELETES } from "../common/slow-deletes";
 import type { SavedNode } from "../last-state/cluster";
 import type { SwarmPorts } from "../network/ports";
+import { ignoreUnsetBackups, warnOfAddedTags } from "./console-settings";
 import { KEPT, revisionOf, warnOfIgnoredEdits } from "./ignored-edits";
 import { missingVolumeMessage } from "./missing-volumes";
 import { lookUpNode, type SwarmNode, type WantedNode } from "./node";
@@ -31,6 +33,7 @@ const IGNORED_PROPERTIES = [
 /** Arguments of {@link NodePool}. */
 export interface NodePoolArgs extends VolumeSite {
   readonly nodes: readonly WantedNode[];
+  readonly found: Promise<ExistingCluster>;
   /** @default the region's default VPC */
   readonly vpcId?: pulumi.Input<string>;
   readonly tags: pulumi.Input<pulumi.Input<string>[]>;
@@ -203,6 +206,7 @@ export class NodePool extends pulumi.ComponentResource {
     disks: readonly Disk[],
   ): digitalocean.Droplet {
     const hasVolumes = disks.length > 0;
+    const { transformations, isDecided } = ignoreUnsetBackups(node, args.found);
     const droplet = new digitalocean.Droplet(
       `${args.cluster}-${node.name}`,
       {
@@ -216,9 +220,12 @@ export class NodePool extends pulumi.ComponentResource {
       },
       {
         parent: this,
-        dependsOn: hasVolumes ? dependenciesWithVolumes(node, args) : [args.firewall],
+        dependsOn: isDecided.then<pulumi.Resource[]>(() =>
+          hasVolumes ? dependenciesWithVolumes(node, args) : [args.firewall],
+        ),
         aliases: node.formerName ? [{ name: `${args.cluster}-${node.formerName}` }] : [],
         ignoreChanges: IGNORED_PROPERTIES,
+        transformations,
         customTimeouts: SLOW_DELETES,
         // Replace the droplet when `revision` changes. Only nodes with volumes need this trigger: the other nodes have
         // the revision in their resource name, so Pulumi replaces them anyway.
@@ -227,6 +234,7 @@ export class NodePool extends pulumi.ComponentResource {
       },
     );
 
+    void warnOfAddedTags(node, args.tags, args.found);
     warnOfIgnoredEdits(
       node,
       droplet,

@@ -116,6 +116,7 @@ describe("resource options", () => {
         ...["region", "size", "image", "monitoring", "ipv6", "vpcUuid", "sshKeys", "userData"],
         "volumeIds",
         "publicNetworking",
+        "backups",
       ]);
     }
   });
