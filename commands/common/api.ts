@@ -5,6 +5,7 @@ import { text as readText } from "node:stream/consumers";
 import { setTimeout as sleep } from "node:timers/promises";
 
 import type { AccountDroplet } from "../../components/account/checks";
+import { RENEW_TOKEN, TOKEN_EXPIRED } from "../../components/account/token";
 import { CommandFailed, messageOf } from "./process";
 
 /** A response of the API, which may be an error response. */
@@ -32,6 +33,19 @@ const BACKOFF_SECONDS = [1, 2, 4, 8, 16, 32];
 const MAX_PAUSE_SECONDS = 60;
 
 type Method = "GET" | "POST" | "DELETE";
+
+/** An error response of the API. */
+export class ApiRefusal extends CommandFailed {
+  public constructor(
+    action: string,
+    public readonly status: number,
+    reason: string,
+  ) {
+    super(
+      `DigitalOcean refused to ${action}: ${status} ${status === 401 ? `(${TOKEN_EXPIRED}). ${RENEW_TOKEN}` : reason}`,
+    );
+  }
+}
 
 /** Calls DigitalOcean's API with the token of one account. */
 export class Api {
@@ -146,8 +160,7 @@ export class Api {
    * @throws CommandFailed, which names `action`, on an error response.
    */
   private unwrap({ status, body }: ApiResponse, action: string, key = ""): unknown {
-    if (status >= 300)
-      throw new CommandFailed(`DigitalOcean refused to ${action}: ${status} ${String(body.message)}`);
+    if (status >= 300) throw new ApiRefusal(action, status, String(body.message));
     return body[key];
   }
 }

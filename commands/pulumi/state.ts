@@ -10,6 +10,10 @@ export interface StateResource {
   readonly parent?: string;
   readonly deletedWith?: string;
   readonly id?: string;
+  /** The URN and the ID of the resource's provider, joined by `::`. */
+  readonly provider?: string;
+  /** Whether Pulumi has begun an operation on the resource, and has not saved its result. */
+  readonly isPending?: boolean;
   /** Whether the resource was replaced and is pending deletion. */
   readonly delete?: boolean;
   /** Whether Pulumi only reads the resource, and never deletes it. */
@@ -45,6 +49,7 @@ export async function readStack(source: Source): Promise<Stack> {
 
 export interface Deployment {
   readonly resources?: readonly StateResource[];
+  readonly pending_operations?: readonly { readonly resource: StateResource }[];
   /** `owner` is the stack's organization, if Pulumi Cloud encrypts its secrets. */
   readonly secrets_providers?: { readonly state?: { readonly owner?: string } };
 }
@@ -58,7 +63,10 @@ export function parseAndAnnounceState(state: string): readonly StateResource[] {
     deployment?: Deployment;
   };
   announceStackOf(deployment);
-  return deployment?.resources ?? [];
+  const pending = new Set(deployment?.pending_operations?.map(({ resource }) => resource.urn));
+  return (deployment?.resources ?? []).map(resource =>
+    pending.has(resource.urn) ? { ...resource, isPending: true } : resource,
+  );
 }
 
 /** Calls {@link announceStack} with the stack's name from an exported state, which saves a run of Pulumi. */

@@ -4,6 +4,7 @@ import type * as pulumi from "@pulumi/pulumi";
 import { reasonOf, UserError } from "../common/errors";
 import { log } from "../common/log";
 import type { AccountDroplet, Image, Size } from "./checks";
+import { RENEW_TOKEN, TOKEN_EXPIRED } from "./token";
 
 /** The limits and the status of an account. */
 export interface Limits {
@@ -97,12 +98,19 @@ export class Account {
   }
 }
 
+/** Explains the provider's error if its status is 401. Otherwise returns `undefined`. */
+export function expiredTokenReason(error: unknown): string | undefined {
+  return /: 401 /.test(reasonOf(error))
+    ? `DigitalOcean responded with 401: ${TOKEN_EXPIRED}. ${RENEW_TOKEN}`
+    : undefined;
+}
+
 /** Awaits an API request that must succeed. @throws UserError with DigitalOcean's error message if the request fails. */
 export async function requiredQuery<Result>(response: Promise<Result>): Promise<Result> {
   try {
     return await response;
   } catch (error) {
-    throw new UserError(reasonOf(error));
+    throw new UserError(expiredTokenReason(error) ?? reasonOf(error));
   }
 }
 
@@ -120,8 +128,9 @@ async function optionalQuery<Result>(
   try {
     return await query();
   } catch (error) {
+    const reason = expiredTokenReason(error) ?? `The token needs the scope \`${scope}\` (${reasonOf(error)})`;
     void log.warn(
-      `could not read ${what} from DigitalOcean, so droplets will be created or deleted without the checks that need this information. The token needs the scope \`${scope}\` (${reasonOf(error)})`,
+      `could not read ${what} from DigitalOcean, so droplets will be created or deleted without the checks that need this information. ${reason}`,
     );
     return undefined;
   }

@@ -55,5 +55,12 @@ export function addStackFlag(message: string, stack: string | undefined): string
     .replaceAll(NOT_ADVICE, "");
 }
 
+/**
+ * Adds `--run-program` to each refresh that a message advises. Without that flag, Pulumi refreshes with the token
+ * in its state, even if the configuration has a new token.
+ */
+export const withNewToken = (message: string): string =>
+  message.replaceAll(/(?<=`pulumi (?:up --refresh|refresh))(?=[ `])(?! --run-program)/g, " --run-program");
+
 /** `deploy --yes` has no preview, and sets this variable so that the update says what a preview would. */
 export const DESCRIBE_VARIABLE = "DIGITALOCEAN_SWARM_DESCRIBE";

@@ -1,7 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 
-import { addStackFlag } from "./advice";
-import { stackForAdvice } from "./log";
+import { withFlags } from "./log";
 
 /** A validation error in one argument. */
 export interface ValidationError {
@@ -14,7 +13,7 @@ export interface ValidationError {
 /** An error that the user can fix. It is a `RunError`, so that the CLI prints the message without a stack trace. */
 export class UserError extends pulumi.RunError {
   public constructor(text: string) {
-    const message = addStackFlag(text, stackForAdvice());
+    const message = withFlags(text);
     super(message);
     // Make the message read-only. An error thrown in an `apply` passes through every resource that waits for the value,
     // and Pulumi would prefix the message with the name of each resource.

@@ -3,10 +3,10 @@ import * as path from "node:path";
 
 import * as pulumi from "@pulumi/pulumi";
 
-import { addStackFlag, DESCRIBE_VARIABLE } from "./advice";
+import { addStackFlag, DESCRIBE_VARIABLE, withNewToken } from "./advice";
 import { formatMessage, type Message, MESSAGES_VARIABLE } from "./messages";
 import { hasOtherStacks } from "./pulumi-stacks";
-import { hasEngine } from "./run";
+import { hasEngine, oncePerRun } from "./run";
 
 /** The organization of every stack whose state is not in Pulumi Cloud. */
 const NO_ORGANIZATION = "organization";
@@ -22,12 +22,20 @@ export function stackForAdvice(): string | undefined {
   return organization === NO_ORGANIZATION ? pulumi.getStack() : `${organization}/${pulumi.getStack()}`;
 }
 
+/** `isNew` is set once the program has found that Pulumi's state has another API token than the configuration. */
+export const apiToken = oncePerRun(() => ({ isNew: false }));
+
+/** Adds the flags that the commands in a message need in this Pulumi stack. */
+export function withFlags(message: string): string {
+  return addStackFlag(apiToken().isNew ? withNewToken(message) : message, stackForAdvice());
+}
+
 /** Returns whether this run prints the messages of a preview. */
 export const describesChanges = (): boolean => pulumi.runtime.isDryRun() || DESCRIBE_VARIABLE in process.env;
 
 export const log: Pick<typeof pulumi.log, "info" | "warn"> = {
-  info: (message, ...rest) => pulumi.log.info(addStackFlag(message, stackForAdvice()), ...rest),
-  warn: (message, ...rest) => pulumi.log.warn(addStackFlag(message, stackForAdvice()), ...rest),
+  info: (message, ...rest) => pulumi.log.info(withFlags(message), ...rest),
+  warn: (message, ...rest) => pulumi.log.warn(withFlags(message), ...rest),
 };
 
 /**

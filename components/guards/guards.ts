@@ -20,6 +20,7 @@ import { refuseToDropImages } from "./image-store";
 import { checkManagers } from "./lost-managers";
 import { type CheckedVolumes, checkVolumes } from "./lost-volumes";
 import { checkNewDroplets } from "./new-droplets";
+import { noteNewToken } from "./new-token";
 import { previewIfClusterChanged } from "./only-releases";
 import { refuseNewerState } from "./state-format";
 import type { Wanted } from "./wanted";
@@ -48,6 +49,7 @@ export async function runPreflightChecks(
     lastSwarm(name),
     account.droplets(),
     refuseNewerState(),
+    noteNewToken(),
   ]);
 
   const existingCluster = new ExistingCluster(name, account, last, droplets);

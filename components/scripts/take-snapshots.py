@@ -23,6 +23,10 @@ SNAPSHOTS_LABEL = "digitalocean-swarm.snapshots"
 # https://docs.digitalocean.com/products/snapshots/details/limits/
 MOST_SNAPSHOTS, LEAST_GAP_SECONDS = 25, 600
 TOO_SOON = "DigitalOcean takes one snapshot of a volume in 10 minutes, and the last one is younger"
+ADVICE_BY_STATUS = {
+    401: "; volumeSnapshots.token has expired or was revoked: set a new token, and deploy",
+    403: "; check volumeSnapshots.token and its scopes",
+}
 
 
 class Api(NamedTuple):
@@ -42,7 +46,7 @@ class Api(NamedTuple):
                 return dict(json.loads(answer.read() or "{}"))
         except urllib.error.HTTPError as error:
             said = f"{method} {path}: {error.code} {error.read(300).decode(errors='replace')}"
-            advice = "; check volumeSnapshots.token and its scopes" if error.code in (401, 403) else ""
+            advice = ADVICE_BY_STATUS.get(error.code, "")
             raise OSError(said if "limit" in said else said + advice) from None
 
 

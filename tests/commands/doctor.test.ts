@@ -54,7 +54,7 @@ test("a refused token and a read-only token are reported as such", async () => {
   ]);
   await refuse(lab, "account", 401);
   expect(await account(lab)).toEqual([
-    expect.stringMatching(/^DigitalOcean refuses the API token: Create a token/),
+    expect.stringMatching(/^the API token has expired or was revoked: Create a token/),
   ]);
 });
 

@@ -8,6 +8,7 @@ import {
   checkStatus,
   type Size,
 } from "../../../components/account/checks";
+import { RENEW_TOKEN, TOKEN_EXPIRED } from "../../../components/account/token";
 import { keyErrors } from "../../../components/ssh/keys";
 import type { Api, ApiResponse } from "../../common/api";
 import type { Wanted } from "../../pulumi/wanted";
@@ -35,13 +36,7 @@ interface Account {
  */
 export async function checkAccount(api: Api, wanted: Wanted, tag?: string): Promise<Check[]> {
   const { status, body } = await api.request("GET", "account");
-  if (status === 401)
-    return [
-      {
-        what: "DigitalOcean refuses the API token",
-        todo: "Create a token with read and write access at https://cloud.digitalocean.com/account/api/tokens, then run `pulumi config set --secret digitalocean:token`",
-      },
-    ];
+  if (status === 401) return [{ what: TOKEN_EXPIRED, todo: RENEW_TOKEN }];
 
   const account = body.account as Account | undefined;
   const [scopeChecks, availabilityChecks] = await Promise.all([

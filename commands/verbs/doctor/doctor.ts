@@ -78,7 +78,10 @@ async function checkStack(source: Source, { config, address }: DoctorOptions): P
     ...(cluster
       ? await checkCluster(
           cluster,
-          await accountChecker(cluster, stack.state, () => Promise.resolve(values))(),
+          await accountChecker(cluster, stack.state, {
+            readConfig: () => Promise.resolve(values),
+            readState: async () => (await readStack(source)).state,
+          })(),
         )
       : []),
   ];

@@ -37,7 +37,9 @@ export function promptForToken(questions: Questions, isRepeated = false): Promis
       if (!token) return "";
       // fetch would quote an invalid header in its error.
       if (!/^[!-~]+$/.test(token) || (await apiOf(token).request("GET", "account")).status === 401)
-        refuse(`DigitalOcean refuses this token. Create a token with full access at ${TOKENS}`);
+        refuse(
+          `DigitalOcean refuses this token: it is mistyped, has expired or was revoked. Create a token with full access at ${TOKENS}`,
+        );
       return token;
     },
   });

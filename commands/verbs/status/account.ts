@@ -5,79 +5,65 @@ import type { Problem } from "../../../components/common/problem";
 import { clusterIn, type LastCluster } from "../../../components/last-state/cluster";
 import { byUrn, LastState } from "../../../components/last-state/state";
 import { reattachAdvice } from "../../../components/nodes/missing-volumes";
-import { Api } from "../../common/api";
-import { CommandFailed } from "../../common/process";
+import type { Api } from "../../common/api";
 import type { Cluster } from "../../pulumi/cluster";
 import type { Config } from "../../pulumi/config";
 import type { StateResource } from "../../pulumi/state";
-import { parseSettings, type Wanted } from "../../pulumi/wanted";
+import { REFRESH } from "./drift/difference";
+import { findDrift, type Part } from "./drift/drift";
+import { withWorkingToken } from "./tokens";
 
-/** The problems found in the account, or the reason why the account was not checked. */
+/** The problems found in the account, and the reason why the account or a part of it was not checked. */
 export interface AccountView {
   readonly findings: readonly Problem[];
   readonly unasked?: string;
   /** The names of the nodes whose droplets are known to be running. */
   readonly running?: readonly string[];
+  /** The parts that lack a rule or a resource which traffic needs. The findings explain why probes through them fail. */
+  readonly blocked?: readonly Part[];
 }
 
-const REFRESH = "Run `pulumi up --refresh`";
 const NEW_IP_ADVICE =
   "Run `pulumi refresh --target '**:ReservedIp::*'`, then `pulumi up`, which creates a new reserved IP. Point your DNS records to the new address";
 
-/**
- * Returns an API client with the token of the DigitalOcean provider in Pulumi's state, if the state has
- * exactly one such provider.
- */
-function apiWithStoredToken(state: readonly StateResource[]): Api | undefined {
-  const [provider, second] = state.filter(({ type }) => type === "pulumi:providers:digitalocean");
-  const config = Object.entries(provider?.inputs ?? {}).map(
-    ([key, value]) => [`digitalocean:${key}`, { value, secret: true }] as const,
-  );
-  const { token, endpoint } = parseSettings(Object.fromEntries(config));
-  return token && provider && !second ? new Api(token, endpoint) : undefined;
+/** Reads what `status` needs from Pulumi only in some cases. */
+export interface PulumiReaders {
+  readonly readConfig: () => Promise<Config>;
+  readonly readState: () => Promise<readonly StateResource[]>;
 }
 
 /**
- * Returns a function that compares the DigitalOcean account with Pulumi's state. The function tries the API
- * token in the state first, and then the token in the configuration. If neither works, `unasked` in its
- * result says why. Without a state, the function reports no problems.
+ * Returns a function that compares the DigitalOcean account with Pulumi's state. Without a state, the function reports
+ * no problems.
  */
 export function accountChecker(
   cluster: Cluster,
-  state: readonly StateResource[],
-  readConfig: () => Promise<Config>,
+  firstState: readonly StateResource[],
+  { readConfig, readState }: PulumiReaders,
 ): () => Promise<AccountView> {
-  let settings: Promise<Wanted> | undefined;
-  return async () => {
-    if (state.length === 0) return { findings: [] };
-    // The configuration would have to be decrypted too, so it is read only if the last update's token does not work.
-    const apiFromState = settings ? undefined : apiWithStoredToken(state);
-    try {
-      if (apiFromState) return await compareAccount(cluster, state, apiFromState);
-    } catch (error) {
-      if (!(error instanceof CommandFailed)) throw error;
-    }
-
-    try {
-      const { token, endpoint } = await (settings ??= readConfig().then(parseSettings));
-      if (!token)
-        return { findings: [], unasked: "there is no API token in the configuration or the environment" };
-      return await compareAccount(cluster, state, new Api(token, endpoint));
-    } catch (error) {
-      if (!(error instanceof CommandFailed)) throw error;
-      return { findings: [], unasked: error.message };
-    }
-  };
+  // `status --watch` calls the function repeatedly, and keeps what it has read from Pulumi.
+  let state = firstState;
+  let config: Promise<Config> | undefined;
+  const readStateAgain = async () => (state = await readState());
+  return async () =>
+    state.length === 0
+      ? { findings: [] }
+      : withWorkingToken(
+          state,
+          () => (config ??= readConfig()),
+          api => compareAccount(cluster, state, readStateAgain, api),
+        );
 }
 
 /**
- * Finds the droplets, block volumes, firewall and reserved IPs that differ between the DigitalOcean account
- * and Pulumi's state.
+ * Finds the droplets, block volumes, reserved IPs, firewalls and parts of the ingress that differ between the
+ * DigitalOcean account and Pulumi's state.
  * @throws CommandFailed if DigitalOcean refuses a request.
  */
 async function compareAccount(
   cluster: Cluster,
   resources: readonly StateResource[],
+  readStateAgain: PulumiReaders["readState"],
   api: Api,
 ): Promise<AccountView> {
   const state = new LastState(byUrn(resources));
@@ -132,26 +118,18 @@ async function compareAccount(
     todo: REFRESH,
   };
 
-  const others = await Promise.all([
-    firewallProblems(saved, api),
+  const deletedDroplets = nodes.flatMap(({ droplet, dropletId = "" }) => (droplet ? [] : dropletId));
+  const [drift, ...others] = await Promise.all([
+    findDrift(cluster, resources, readStateAgain, { api, deletedDroplets }),
     reservedIpProblems(saved, api, droplets),
     ...nodeProblems,
   ]);
   return {
     running: nodes.filter(({ droplet }) => droplet?.status === "active").map(node => node.name),
-    findings: [...outages, ...(untagged.length > 0 ? [tagProblem] : []), ...others.flat()],
+    findings: [...outages, ...(untagged.length > 0 ? [tagProblem] : []), ...drift.problems, ...others.flat()],
+    blocked: drift.blocked,
+    unasked: drift.unchecked.join("; ") || undefined,
   };
-}
-
-/** Returns a problem if the cluster's firewall was deleted, or no longer applies to the cluster's tag. */
-async function firewallProblems({ firewallId, tag }: LastCluster, api: Api): Promise<Problem[]> {
-  if (firewallId === undefined || tag === undefined) return [];
-  const firewall = await api.find<{ tags: readonly string[] }>(`firewalls/${firewallId}`, "firewall");
-  if (firewall?.tags.includes(tag)) return [];
-  const what = firewall ? `no longer applies to the tag ${tag}` : "was deleted";
-  return [
-    { about: "firewall", what: `the firewall ${what}, so all ports of the nodes are open`, todo: REFRESH },
-  ];
 }
 
 /**

@@ -15,7 +15,7 @@ const DAMAGED = /WAL|wal:|walpb:|snap:|snapshot/;
  */
 export function sshOutageProblems(
   { hosts }: ClusterView,
-  { findings, running }: AccountView,
+  { findings, running, blocked }: AccountView,
 ): Problem[] | undefined {
   const errors = [...hosts].flatMap(([name, host]) =>
     "error" in host && host.error !== TOO_SLOW ? { name, ...host } : [],
@@ -24,7 +24,8 @@ export function sshOutageProblems(
   const first = errors.find(({ name }) => running?.includes(name)) ?? errors[0];
   const isAnyHostReachable = errors.length < hosts.size;
   if (!first || isAnyHostReachable) return undefined;
-  const isExplainedByAccount = running?.length === 0 && findings.length > 0;
+  const isExplainedByAccount =
+    (running?.length === 0 && findings.length > 0) || blocked?.includes("firewall");
   if (isExplainedByAccount) return [];
 
   const what = `this machine cannot connect to any node over SSH (${first.name}: ${first.error})`;

@@ -90,9 +90,13 @@ export function buildReport(
 ): StatusReport {
   const swarm = "view" in inspection.swarm ? inspection.swarm.view : undefined;
   const nodes = cluster.nodes.map(node => nodeStatus(node, swarm, inspection));
+  const unexplained = {
+    ports: account?.blocked?.includes("firewall") ? [] : ports,
+    urls: account?.blocked?.includes("ingress") ? [] : urls,
+  };
   const findings = [
     ...diagnose(cluster, inspection, now, account),
-    ...reachabilityProblems({ ports, urls }).filter(({ mayBeMeant }) => !mayBeMeant),
+    ...reachabilityProblems(unexplained).filter(({ mayBeMeant }) => !mayBeMeant),
   ];
 
   return {

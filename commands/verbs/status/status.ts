@@ -20,7 +20,10 @@ const REDRAW_MS = 5000;
 export async function main(source: Source, options: Json & { readonly watch?: boolean }): Promise<void> {
   const stack = await readStack(source);
   const cluster = clusterWithStacks(stack);
-  const inspectAccount = accountChecker(cluster, stack.state, () => readConfig(source));
+  const inspectAccount = accountChecker(cluster, stack.state, {
+    readConfig: () => readConfig(source),
+    readState: async () => (await readStack(source)).state,
+  });
   await Ssh.within(cluster, async ssh => {
     ssh.advisesAccess = false;
     do {

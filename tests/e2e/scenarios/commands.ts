@@ -194,7 +194,7 @@ export const COMMANDS: readonly Scenario[] = [
         ["nyc2 has no droplets of the size c-2"],
       );
       await world.lab.setFault({ method: "GET", path: "/v2/account$", status: 401 });
-      assert.deepEqual(await wrong({}), ["DigitalOcean refuses the API token"]);
+      assert.deepEqual(await wrong({}), ["the API token has expired or was revoked"]);
       await world.lab.clearFaults();
     },
   },

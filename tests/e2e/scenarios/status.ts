@@ -2,7 +2,7 @@ import { ask } from "../account-api";
 import { hasFile } from "../data";
 import { DOMAIN } from "../ingress/app";
 import { lastOfItsCluster, type Scenario } from "../scenario";
-import { ACCOUNT_FAULTS } from "../status/account-faults";
+import { ACCOUNT_FAULTS, LOST_MANAGER } from "../status/account-faults";
 import { runTables } from "../status/cases";
 import { Cluster } from "../status/cluster";
 import { FALSE_ALARMS, grow } from "../status/false-alarms";
@@ -15,7 +15,12 @@ export const STATUS: Scenario = lastOfItsCluster({
     const cluster = await Cluster.create(world);
     await world.selection.once("growth", () => grow(cluster));
 
-    await runTables(cluster, { quiet: FALSE_ALARMS, account: ACCOUNT_FAULTS, hosts: HOST_FAULTS });
+    await runTables(cluster, {
+      quiet: FALSE_ALARMS,
+      account: ACCOUNT_FAULTS,
+      hosts: HOST_FAULTS,
+      recovery: LOST_MANAGER,
+    });
     await hasFile(world, "shop_db");
 
     await world.destroy();

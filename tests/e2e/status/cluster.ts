@@ -26,6 +26,8 @@ export const DATABASE = { db: keeper("rows", on("node.labels.digitalocean-swarm.
 
 /** What the cluster begins with. */
 const ONE_DROPLET: Config = {
+  // The lab's own token must not expire.
+  "digitalocean:token": "first",
   managers: managers(1, { cloudInit: awaiting(...PROXY) }),
   workers: {},
   ingress: { domain: DOMAIN },
@@ -62,20 +64,29 @@ export class Cluster {
     return this.world.up(this.config, { env: this.env, ...options });
   }
 
+  /** Replaces keys of the configuration with `pulumi config set`, without a deployment. */
+  public async configure(edit: Config): Promise<void> {
+    this.world.selection.setup.config = { ...this.config, ...edit };
+    for (const [key, value] of Object.entries(edit)) {
+      const text = typeof value === "string" ? ["--secret", value] : ["--plaintext", JSON.stringify(value)];
+      await pulumi(this.world, ["config", "set", key, ...text]);
+    }
+  }
+
   /** Gives `swarm.reconcile` another value, and deploys. */
   public reconcile(): Promise<UpResult> {
     return this.deploy({ swarm: { ...(this.config.swarm ?? {}), reconcile: `at-${Date.now()}` } });
   }
 
   /** Runs each Pulumi command that a text advises, in order and as printed, and returns their output. */
-  public async runAdvisedPulumi(text: string): Promise<string> {
+  public async runAdvisedPulumi(text: string, { previews = false } = {}): Promise<string> {
     const lines = new Set([...text.matchAll(/`pulumi ([^`]+)`/g)].map(([, line = ""]) => line));
     assert.notEqual(lines.size, 0, `no Pulumi command is advised:\n${text}`);
 
     let output = "";
     for (const line of lines) {
       const words = line.split(" ").map(word => word.replaceAll("'", ""));
-      output += await pulumi(this.world, [...words, "--yes", "--skip-preview"], this.env);
+      output += await pulumi(this.world, [...words, "--yes", `--skip-preview=${!previews}`], this.env);
     }
     return output;
   }

@@ -1,18 +1,85 @@
 /** Situations in which nothing is wrong. */
-import { write } from "../data";
+import * as assert from "node:assert/strict";
+
+import { command, write } from "../data";
+import { DOMAIN, server } from "../ingress/app";
+import { say } from "../make-world";
 import type { Cases } from "./cases";
-import { type Cluster, THREE_NODES } from "./cluster";
+import { type Cluster, DATABASE, shopWith, THREE_NODES } from "./cluster";
+import { editFirewall } from "./console";
 
 /** Grows the cluster from one droplet to three nodes. `status` is clean before, and as soon as the nodes have joined. */
 export async function grow(cluster: Cluster): Promise<void> {
   await cluster.becomesClean();
+  say("     one droplet: ok");
   await cluster.deploy(THREE_NODES);
   await cluster.isClean();
+  say("     nodes that have just joined: ok");
   await write(cluster.world, "shop_db");
 }
 
 export const FALSE_ALARMS: Cases = {
   async healthy(cluster) {
+    say(await cluster.isClean());
+  },
+
+  async drained(cluster) {
+    const { world } = cluster;
+    const set = (availability: string) =>
+      world.onControl(`docker node update --availability ${availability} ${world.node("worker-1").nodeId}`);
+    await set("drain");
+    try {
+      await world.eventually(60, "worker-1 to run no task", async () =>
+        assert.equal((await world.inside(world.node("worker-1"), "docker ps --quiet")).stdout, ""),
+      );
+      await cluster.isClean();
+    } finally {
+      await set("active");
+    }
+  },
+
+  async "access-allowed"(cluster) {
+    await command(cluster.world, "access allow 192.0.2.7");
+    await cluster.isClean().finally(() => command(cluster.world, "access revoke"));
+  },
+
+  async "certificate-renewed"(cluster) {
+    await cluster.world.lab.renewCertificates();
     await cluster.isClean();
+  },
+
+  async "rules-respelled"(cluster) {
+    await editFirewall(cluster.world, rules => ({
+      inbound_rules: rules.inbound_rules.toReversed(),
+      outbound_rules: rules.outbound_rules.flatMap(({ protocol }) =>
+        ["0::0/0", "0.0.0.0/0"].map(range => ({
+          protocol,
+          ports: "all",
+          destinations: { addresses: [range] },
+        })),
+      ),
+    }));
+    await cluster.isClean();
+  },
+
+  /** The deployment changes the firewall and the DNS records, and releases the shop. */
+  async deploying(cluster) {
+    const change = Date.now() % 1000;
+    const web = server([`shop.${DOMAIN}`], { stop_grace_period: `${10_000 + change}ms` });
+    const firewall = cluster.world.config()["digitalocean-swarm:firewall"] as object;
+    const deployment = cluster.deploy({
+      firewall: { ...firewall, inbound: [{ ports: `${9000 + change}/tcp`, addresses: ["192.0.2.0/24"] }] },
+      ingress: { domain: DOMAIN, records: ["@", "*", `host-${change}`] },
+      stacks: shopWith({ ...DATABASE, web }),
+    });
+    const progress = { hasEnded: false };
+    const ended = Promise.allSettled([deployment]).then(() => (progress.hasEnded = true));
+
+    try {
+      while (!progress.hasEnded) assert.match(await cluster.status(0), /is wrong\.$/m);
+    } finally {
+      await ended;
+    }
+    await deployment;
   },
 };

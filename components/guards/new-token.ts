@@ -1,0 +1,15 @@
+/** Notices that the API token was replaced since the last update. */
+import * as pulumi from "@pulumi/pulumi";
+
+import { apiToken } from "../common/log";
+import { lastState } from "../last-state/read";
+
+/**
+ * Makes this run's messages advise a refresh that uses the configured token, if the state has another token. A preview
+ * does not store the new token, so the advice of a refused preview would otherwise fail with 401.
+ */
+export async function noteNewToken(): Promise<void> {
+  const configured = pulumi.runtime.getConfig("digitalocean:token");
+  const { apiTokens } = await lastState();
+  apiToken().isNew = configured !== undefined && apiTokens.some(token => token !== configured);
+}
