@@ -3,6 +3,7 @@ import { X509Certificate } from "node:crypto";
 import { readFileSync } from "node:fs";
 import * as path from "node:path";
 
+import { printable } from "../../components/common/advice";
 import type { Problem } from "../../components/common/problem";
 import { type Inventory, parseInventory } from "../remote/inventory";
 import type { Ssh } from "../remote/ssh";
@@ -13,7 +14,9 @@ import { parseUsage, type Usage } from "./usage";
 const SCRIPT = [
   "../../components/scripts/shared/whole.sh",
   "../../components/scripts/shared/disk-problems.sh",
+  "../../components/scripts/shared/engine.sh",
   "../remote/scripts/inventory.sh",
+  "scripts/engine.sh",
   "scripts/inspect.sh",
 ]
   .map(file => readFileSync(path.join(__dirname, file), "utf8"))
@@ -24,10 +27,30 @@ const SCRIPT = [
  */
 const SECONDS = 120;
 
+/** Begins the error of a host that has accepted the login, but has not run the script. */
+export const COMMAND_REFUSED = "the login succeeded, but no command ran";
+
+/** The systemd unit of a Docker engine that cannot start. */
+export interface EngineUnit {
+  readonly state: "failed" | "masked";
+  /** The error with which Docker last ended. */
+  readonly error: string;
+  /** The functions in the stack trace of that error, if Docker has panicked. */
+  readonly stack: string;
+}
+
 /** The state of a host, as it was found over SSH. */
 export interface HostView {
   /** Missing if the Docker engine does not respond. */
   readonly engine?: EngineInfo;
+  /** Set if the Docker engine does not respond because its unit cannot start. */
+  readonly engineUnit?: EngineUnit;
+  /** The folder in which Docker stores its data. */
+  readonly dataRoot?: string;
+  /** What the host has lost of the settings with which Docker lets containers connect to the outside. */
+  readonly lostRules?: "forwarding" | "nat" | "filter";
+  /** Why those settings could not be checked. */
+  readonly uncheckedRules?: string;
   /** The total and free space of the file system that Docker stores its data on. */
   readonly disk: Share;
   /** The total and free space of the file system that Docker's volumes are on. */
@@ -63,7 +86,8 @@ export interface Share {
 /** Runs inspect.sh on a node, and parses the state of its Docker engine, disks, memory and containers. */
 export async function inspectHost(ssh: Ssh, name: string): Promise<HostView> {
   const { code, stdout: printed, stderr } = await ssh.bash(name, SCRIPT, [name], { seconds: SECONDS });
-  if (code !== 0) throw new Error(stderr.trim());
+  // A shell such as nologin explains itself on stdout.
+  if (code !== 0) throw new Error(`${COMMAND_REFUSED}: ${lastLine(stderr) || lastLine(printed)}`);
 
   // Each line is `KEY<tab>VALUE`. A value is either `TOTAL FREE` in KiB, rows separated by `;`, or text.
   const fields = parseFields(printed);
@@ -74,9 +98,16 @@ export async function inspectHost(ssh: Ssh, name: string): Promise<HostView> {
       .filter(Boolean)
       .map(line => line.trim().split(/\s+/));
 
+  const text = (key: string) => printable(fields.get(key) ?? "");
+  const unitState = fields.get("engine-unit") as EngineUnit["state"] | undefined;
+
   const pem = Buffer.from(fields.get("certificate") ?? "", "base64").toString();
   return {
     engine: json(fields, "info") as EngineInfo | undefined,
+    engineUnit: unitState && { state: unitState, error: text("engine-error"), stack: text("engine-stack") },
+    dataRoot: text("data-root"),
+    lostRules: fields.get("lost-rules") as HostView["lostRules"],
+    uncheckedRules: text("unchecked-rules") || undefined,
     disk: share("disk"),
     volumesDisk: share("volumes-disk"),
     mounts: rows("mounts").map(([folder = "", ...kib]) => ({
@@ -97,6 +128,10 @@ export async function inspectHost(ssh: Ssh, name: string): Promise<HostView> {
     lacking: fields.get("lacking") ?? "",
     ...(pem === "" ? {} : { certificate: validityPeriod(new X509Certificate(pem)) }),
   };
+}
+
+function lastLine(output: string): string {
+  return printable(output.trim().split("\n").at(-1) ?? "");
 }
 
 /** Converts a total and a free amount from KiB to bytes. */

@@ -51,6 +51,7 @@ export async function inspectCluster(
   const { control, first: firstResponse } = querySwarm(cluster, ssh, {
     action: "status",
     checks_assets: checksAssets,
+    node_ids: nodeIdsByAddress(cluster),
   });
   const swarmResponded = firstResponse.then(result =>
     "view" in result ? onSwarm?.(result.view) : new Promise(() => undefined),
@@ -94,4 +95,13 @@ export async function inspectCluster(
   } finally {
     done.abort();
   }
+}
+
+/** Returns the nodes' IDs by their public and private addresses. The overlay networks may use either address. */
+function nodeIdsByAddress({ nodes }: Cluster): Record<string, string> {
+  return Object.fromEntries(
+    nodes.flatMap(({ nodeId, publicAddress, privateAddress }) =>
+      [publicAddress, privateAddress].filter(Boolean).map(address => [address, nodeId]),
+    ),
+  );
 }

@@ -33,6 +33,8 @@ export interface SwarmProblem extends Problem {
   readonly containers?: readonly string[];
   /** Set if the problem is that this node is unavailable. */
   readonly nodeId?: string;
+  /** The IDs of the nodes that a service is waiting for, because they are down and no other node fits. */
+  readonly awaitedNodes?: readonly string[];
 }
 
 /** A job of a compose file. Times are in ISO format, or empty if there is none. */
@@ -94,6 +96,11 @@ export interface SwarmView extends ServiceList, JobList {
   readonly violations: readonly SwarmProblem[];
   /** Warnings of services whose replicas all run on one node. */
   readonly placement?: readonly Problem[];
+  /**
+   * The test of the overlay networks, which runs only if the request has `node_ids`. A problem's `nodeId` is the node that
+   * the manager cannot reach. It is empty if the manager reaches no node.
+   */
+  readonly overlay?: { readonly problems: readonly SwarmProblem[]; readonly unchecked: readonly string[] };
 }
 
 interface Views {
@@ -144,7 +151,11 @@ export async function inspectSwarm<Action extends keyof Views>(
 export function querySwarm<Action extends keyof Views>(
   cluster: Cluster,
   ssh: Ssh,
-  request: { readonly action: Action; readonly checks_assets?: boolean },
+  request: {
+    readonly action: Action;
+    readonly checks_assets?: boolean;
+    readonly node_ids?: Readonly<Record<string, string>>;
+  },
   preferred = CONTROL,
 ): Record<"control" | "first", Promise<Inspected<Views[Action]>>> {
   const session = { cluster, ssh, report: () => undefined };

@@ -17,7 +17,11 @@ export interface Origin {
 /** A request to the script on the manager. */
 export type Request =
   | { readonly action: "services" | "jobs" | "releases" | "look" | "status" | "publish" | "report-loss" }
-  | { readonly action: "status"; readonly checks_assets: boolean }
+  | {
+      readonly action: "status";
+      readonly checks_assets: boolean;
+      readonly node_ids?: Readonly<Record<string, string>>;
+    }
   | { readonly action: "record-origins"; readonly origins: readonly Origin[] }
   | { readonly action: "dismiss"; readonly name: string }
   | { readonly action: "backup"; readonly may_wait: boolean }

@@ -80,7 +80,7 @@ needing("ssh")(
         what: expect.stringMatching(
           /^this machine cannot connect to any node over SSH \(manager-0: .*Connection refused\)$/,
         ) as string,
-        todo: expect.stringContaining("`firewall.sshFrom`") as string,
+        todo: expect.stringContaining("`systemctl restart ssh`") as string,
       },
     ]);
     expect(fake.temporary()).toEqual([]);

@@ -1,6 +1,6 @@
 # shellcheck shell=bash
 # Prints the state of a host. Each line has a name, a tab and a value. JSON values are Docker API responses,
-# joined into one line. host.ts prepends the scripts that define what_is_lacking, disk_problems and volume_inventory.
+# joined into one line. host.ts prepends the scripts that define the other functions.
 # $1: the node's name.
 
 # engine_get PATH SECONDS: prints the response of the Engine API on one line.
@@ -68,7 +68,10 @@ samples() {
 print_host() {
   local root images
   root=$(sed -n 's/.*"DockerRootDir":"\([^"]*\)".*/\1/p' <<<"$1")
+  root=${root:-$(configured_data_root)}
   root=${root:-/var/lib/docker}
+  print_field data-root "$root"
+  if [ -n "$1" ]; then print_container_rules "$1"; else print_engine_unit; fi
   # containerd's image store, the default from Docker 29 on, ignores `data-root`. If the engine uses that store, measure
   # containerd's directory for the images.
   images=$root

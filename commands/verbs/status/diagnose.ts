@@ -1,16 +1,16 @@
 /** Finds a cluster's problems by comparing the stack's outputs with the inspected swarm and hosts. */
-import { ALLOW_ACCESS } from "../../../components/common/advice";
 import type { Problem } from "../../../components/common/problem";
-import type { NodeOutput } from "../../../components/nodes/node";
 import { hasLessFreeThan, hostnameOf, percentUsed } from "../../inspect/facts";
 import type { HostView } from "../../inspect/host";
 import type { ClusterView } from "../../inspect/inspect";
 import { partialRollbackProblems } from "../../inspect/releases";
-import type { Inspected, SwarmView } from "../../inspect/swarm";
+import type { SwarmView } from "../../inspect/swarm";
 import type { Cluster } from "../../pulumi/cluster";
-import { TOO_SLOW } from "../../remote/ssh";
 import type { AccountView } from "./account";
+import { overlayProblems, withConsequences } from "./consequences";
 import { anonymousVolumeProblems } from "./data";
+import { lostRulesProblem, unusableHostProblems } from "./hosts";
+import { isLocked, nodeProblems, rejoinedNode } from "./nodes";
 import { damagedStateProblems, fullDiskProblems, sshOutageProblems } from "./outages";
 import { failedCheckProblems, killedProcessProblems, missingStackProblems } from "./services";
 
@@ -19,6 +19,8 @@ import { failedCheckProblems, killedProcessProblems, missingStackProblems } from
  * a certificate's lifetime.
  */
 const MIN_FRACTION = { memory: 0.05, certificate: 0.1 } as const;
+/** How components/scripts/shared/whole.sh begins to describe a host that has lost this package's own firewall rules. */
+const UNGUARDED = "does not keep its containers from";
 
 /**
  * Returns all problems of the cluster. Problems of the swarm as a whole come first.
@@ -37,31 +39,46 @@ export function diagnose(
 
   const swarm = "view" in inspection.swarm ? inspection.swarm.view : undefined;
   // Find the root causes first. `explained` has the nodes and addresses whose symptoms need no report.
-  const causes = [...account.findings, ...fullDiskProblems(inspection), ...damagedStateProblems(inspection)];
+  const knownCauses = [
+    ...account.findings,
+    ...fullDiskProblems(inspection),
+    ...damagedStateProblems(inspection),
+  ];
+  const unusableHosts = unusableHostProblems(inspection).filter(
+    problem => !knownCauses.some(({ about }) => about === problem.about),
+  );
+  const causes = [...knownCauses, ...unusableHosts];
   const explained = new Set(causes.map(({ about }) => about));
   const isOutageExplained =
     !swarm && cluster.nodes.every(({ name, role }) => role !== "manager" || explained.has(name));
+  const isControlExplained =
+    explained.has(cluster.controlEndpoint) ||
+    unusableHosts.some(({ about }) => about === cluster.nodes[0]?.name);
 
-  return [
+  const hostOf = (name: string) => inspection.hosts.get(name) ?? { error: "the host was not inspected" };
+  const nodeFailures = cluster.nodes
+    .filter(({ name }) => !explained.has(name))
+    .flatMap(node => nodeProblems(node, swarm, hostOf(node.name), account.running?.includes(node.name)));
+
+  const problems = [
     ...causes,
     ...(isOutageExplained
       ? []
-      : swarmProblems(
-          cluster,
-          explained.has(cluster.controlEndpoint) ? { ...inspection, controlError: undefined } : inspection,
-        )),
-    ...cluster.nodes.flatMap(node => {
-      const host = inspection.hosts.get(node.name) ?? { error: "the host was not inspected" };
-      const problems =
-        "error" in host
-          ? []
-          : hostProblems(node.name, host.view, now).filter(problem => !causes.includes(problem));
-      return [...(explained.has(node.name) ? [] : nodeProblems(node, swarm, host)), ...problems];
+      : swarmProblems(cluster, isControlExplained ? { ...inspection, controlError: undefined } : inspection)),
+    ...cluster.nodes.flatMap(({ name }) => {
+      const host = hostOf(name);
+      return [
+        ...nodeFailures.filter(({ about }) => about === name),
+        ...("error" in host ? [] : hostProblems(name, host.view, now)).filter(
+          problem => !causes.includes(problem),
+        ),
+      ];
     }),
     ...(swarm
       ? [
           ...wrongHostnameProblems(cluster, swarm),
-          ...undeclaredNodeProblems(cluster, swarm),
+          ...undeclaredNodeProblems(cluster, swarm, inspection),
+          ...overlayProblems(cluster, swarm, [...causes, ...nodeFailures]),
           ...failedCheckProblems(swarm, inspection),
           ...killedProcessProblems(swarm, inspection),
           ...anonymousVolumeProblems(cluster, inspection),
@@ -75,6 +92,7 @@ export function diagnose(
         ]
       : []),
   ];
+  return swarm ? withConsequences(problems, cluster, swarm, [...causes, ...nodeFailures]) : problems;
 }
 
 /**
@@ -123,84 +141,17 @@ function swarmProblems(
   ];
 }
 
-/** Returns the first problem with a node's reachability, Docker engine, swarm membership or role. */
-function nodeProblems(
-  { name, role, nodeId }: NodeOutput,
-  swarm: SwarmView | undefined,
-  host: Inspected<HostView>,
-): Problem[] {
-  const problem = (what: string, todo: string): Problem[] => [{ about: name, what: `${name} ${what}`, todo }];
-  const swarmNode = swarm?.nodes.find(({ ID }) => ID === nodeId);
-  if (isLocked(host))
-    return problem(
-      "is locked because its Docker engine has restarted",
-      "Unlock the manager: `digitalocean-swarm unlock`",
-    );
-  if ("error" in host && host.error === TOO_SLOW)
-    return problem(
-      `may be overloaded: ${host.error}`,
-      "Check its CPU and memory graphs in DigitalOcean's control panel, and run `digitalocean-swarm status` again. If the node stays unresponsive, reboot its droplet",
-    );
-  if (swarm && !swarmNode)
-    return problem(
-      `is not in the swarm${"error" in host ? `, and its host does not respond: ${host.error}` : ""}`,
-      "Set `swarm.reconcile` to another value and deploy: if the host still exists, it rejoins the swarm. If the host was deleted, run `pulumi up --refresh`",
-    );
-
-  const isDown = swarmNode !== undefined && swarmNode.Status.State !== "ready";
-  const hasData = swarm?.data.copies.some(copy => copy.nodeId === nodeId && copy.holdsNode);
-  if ("error" in host)
-    return isDown || !swarm
-      ? problem(
-          `is down: its host does not respond (${host.error})`,
-          !swarm
-            ? "Power on its droplet: no node can be replaced while no manager responds"
-            : hasData
-              ? "Power on its droplet, because this node has data that no other node has"
-              : `Power on its droplet, or replace the node: \`digitalocean-swarm replace ${name}\``,
-        )
-      : problem(
-          `does not respond to SSH (${host.error}), but is ready in the swarm`,
-          `${ALLOW_ACCESS}. Otherwise check that sshd runs on the host`,
-        );
-  // The host responds to SSH, so check its Docker engine and its membership.
-  if (!host.view.engine)
-    return problem(
-      "has a Docker engine that does not respond",
-      "Run `systemctl restart docker` on that node",
-    );
-
-  const { LocalNodeState: state, NodeID: engineNodeId } = host.view.engine.Swarm ?? {};
-  const rejoin = "`swarm.reconcile` to another value and deploy, which makes the node rejoin";
-  if (isDown && state === "inactive") return problem("has left the swarm", `Set ${rejoin}`);
-  if (isDown && state === "active" && engineNodeId && !swarm?.nodes.some(({ ID }) => ID === engineNodeId))
-    return problem("is in another swarm", `If you need nothing from the other swarm, set ${rejoin}`);
-
-  const unavailable = swarm?.violations.find(violation => violation.nodeId === nodeId);
-  if (unavailable)
-    return [{ about: name, what: `${unavailable.what}, but its host is up`, todo: unavailable.todo }];
-  if (swarmNode && swarmNode.Spec.Role !== role)
-    return problem(
-      `is a ${swarmNode.Spec.Role}, but the program wants a ${role}`,
-      "Set `swarm.reconcile` to another value and deploy",
-    );
-  return [];
-}
-
-/** Returns whether a host is a locked manager. With autolock, a manager needs the unlock key after each start of Docker. */
-function isLocked(host: Inspected<HostView>): boolean {
-  return "view" in host && host.view.engine?.Swarm?.LocalNodeState === "locked";
-}
-
-/** Returns the problems with a host's disks, backups, provisioning, memory and certificate. */
+/** Returns the problems with a host's disks, backups, firewall rules, provisioning, memory and certificate. */
 function hostProblems(
   nodeName: string,
-  { problems, memory, certificate, lacking: setupProblem }: HostView,
+  { problems, memory, certificate, lacking: setupProblem, lostRules }: HostView,
   now: Date,
 ): Problem[] {
   const allProblems = [...problems];
   const addProblem = (what: string, todo: string) => allProblems.push({ about: nodeName, what, todo });
-  if (setupProblem !== "")
+  const isUnguardedToo = lostRules !== undefined && setupProblem.startsWith(UNGUARDED);
+  if (lostRules) allProblems.push(lostRulesProblem(nodeName, lostRules, isUnguardedToo));
+  if (setupProblem !== "" && !isUnguardedToo)
     addProblem(
       `${nodeName} ${setupProblem}`,
       "Set `swarm.reconcile` to another value and deploy, which completes the node's setup or reports why it cannot",
@@ -240,11 +191,15 @@ function wrongHostnameProblems({ nodes }: Cluster, swarm: SwarmView): Problem[] 
   });
 }
 
-/** Finds swarm nodes that the Pulumi program does not declare. */
-function undeclaredNodeProblems({ nodes }: Cluster, swarm: SwarmView): Problem[] {
+/** Finds swarm nodes that the Pulumi program does not declare, except the entries of hosts that have rejoined. */
+function undeclaredNodeProblems({ nodes }: Cluster, swarm: SwarmView, { hosts }: ClusterView): Problem[] {
   const declaredIds = new Set(nodes.map(({ nodeId }) => nodeId));
+  // A host leaves an entry behind each time that it rejoins.
+  const rejoined = new Set(
+    nodes.flatMap(node => rejoinedNode(node, swarm, hosts.get(node.name)) ?? []).map(hostnameOf),
+  );
   return swarm.nodes
-    .filter(({ ID }) => !declaredIds.has(ID))
+    .filter(node => !declaredIds.has(node.ID) && !rejoined.has(hostnameOf(node)))
     .map(node => {
       const about = hostnameOf(node);
       // `holdsNode` marks the data that would be lost with the node.

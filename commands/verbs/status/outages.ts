@@ -5,13 +5,14 @@ import { REVERT_FIRST } from "../../../components/common/rollback";
 import type { ClusterView } from "../../inspect/inspect";
 import { TOO_SLOW } from "../../remote/ssh";
 import type { AccountView } from "./account";
+import { refusalOf } from "./hosts";
 
 /** Matches an engine's errors about its Raft log and snapshots. components/scripts/shared/damaged.sh has the same pattern. */
 const DAMAGED = /WAL|wal:|walpb:|snap:|snapshot/;
 
 /**
  * Reports that no host responds to SSH. Returns an empty list if the account's problems already explain the
- * outage, and `undefined` if a host responds.
+ * outage. Returns `undefined` if a host responds, or if the hosts fail for different reasons.
  */
 export function sshOutageProblems(
   { hosts }: ClusterView,
@@ -29,6 +30,13 @@ export function sshOutageProblems(
   if (isExplainedByAccount) return [];
 
   const what = `this machine cannot connect to any node over SSH (${first.name}: ${first.error})`;
+  const [refusal, ...otherKinds] = new Set(errors.map(({ error }) => refusalOf(error)));
+  if (otherKinds.length > 0 || (refusal && hosts.size === 1)) return undefined;
+  if (refusal)
+    return [
+      { about: "swarm", what, todo: `${refusal.todo(first.name)}. Then do the same for the other nodes` },
+    ];
+
   return [
     running?.length
       ? {

@@ -5,6 +5,7 @@ import type { NodeOutput } from "../../../components/nodes/node";
 import { bytesText, table } from "../../common/table";
 import type { Copy, FilesView } from "../../inspect/data";
 import { lastBackupTime, liveTasks, percentUsed, span, stackOf, taskCounts } from "../../inspect/facts";
+import { COMMAND_REFUSED } from "../../inspect/host";
 import type { ClusterView } from "../../inspect/inspect";
 import { type Release, releaseLines } from "../../inspect/releases";
 import type { JobStatus, Raft, SwarmView } from "../../inspect/swarm";
@@ -75,6 +76,8 @@ export interface StatusReport {
   readonly snapshots?: string;
   readonly backsUp?: SwarmView["backsUp"];
   readonly findings: readonly Problem[];
+  /** The checks of the nodes' networks that could not run, and why. They do not affect `healthy`. */
+  readonly unchecked: readonly string[];
   /** Why the account was not checked for changes made in DigitalOcean's console. */
   readonly unasked?: string;
 }
@@ -124,8 +127,16 @@ export function buildReport(
         }
       : {}),
     findings,
+    unchecked: [...(swarm?.overlay?.unchecked ?? []), ...uncheckedRules(inspection)],
     ...(account?.unasked ? { unasked: account.unasked } : {}),
   };
+}
+
+function uncheckedRules({ hosts }: ClusterView): string[] {
+  return [...hosts].flatMap(([name, host]) => {
+    const reason = "view" in host && host.view.uncheckedRules;
+    return reason ? `Docker's NAT rules on ${name} are unchecked: ${reason}` : [];
+  });
 }
 
 function reachabilityProblems({ ports, urls }: Pick<StatusReport, "ports" | "urls">): ReachabilityProblem[] {
@@ -172,7 +183,7 @@ function nodeStatus(
     availability: swarmNode?.Spec.Availability,
     engine: swarmNode?.Description.Engine?.EngineVersion ?? view?.engine?.ServerVersion,
     containerd: view?.engine?.ContainerdCommit?.ID,
-    answers: view !== undefined,
+    answers: host !== undefined && ("view" in host || host.error.startsWith(COMMAND_REFUSED)),
     ...(view ? { disk: percentUsed(view.disk), memory: percentUsed(view.memory) } : {}),
     certificateEnds: view?.certificate?.to.toISOString(),
   };
@@ -220,7 +231,7 @@ export function formatReport(report: StatusReport, now = new Date()): string {
     ...(report.unasked
       ? [`Could not check for changes made in DigitalOcean's console: ${report.unasked}.`, ""]
       : []),
-    ...files.unchecked.flatMap(line => [`Note: ${line}.`, ""]),
+    ...[...report.unchecked, ...files.unchecked].flatMap(line => [`Note: ${line}.`, ""]),
     ...(files.warnings.length > 0
       ? ["Warning: files can be lost.", ...files.warnings.map(paragraphOf), ""]
       : []),

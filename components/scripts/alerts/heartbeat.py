@@ -20,6 +20,7 @@ from alerts.stacks import (
 )
 from checks.backups import BackupState, volume_backups
 from checks.hosts import host_problems
+from checks.overlay import check_overlay
 from checks.swarm import check_swarm
 from checks.tasks import task_problems
 from checks.urls import UrlCheck, serving
@@ -66,10 +67,12 @@ def report(node: str, fetched_problems: Optional[Sequence[Violation]] = None) ->
     )
     host_violations = host_problems(node) if fetched_problems is None else fetched_problems
     swarm_violations = [*check_swarm(swarm, inspect_quorum(swarm.nodes), backups), *task_problems(swarm)]
+    overlay = check_overlay(swarm)
     violations = [
         *missing_stacks(swarm, stacks),
         *(problem for problem in swarm_violations if problem.about not in starting),
         *host_violations,
+        *overlay.problems,
         *urls.run(swarm, starting),
     ]
 
@@ -100,7 +103,8 @@ def report(node: str, fetched_problems: Optional[Sequence[Violation]] = None) ->
         url_state.write({**settings, "http_ports": sorted(urls.http_ports)})
     if not alerts and not is_empty:
         verdict = "No problem has lasted for three minutes yet." if problems else "Nothing is wrong."
-        post(node, url, f"{verdict}\n{describe_coverage(swarm, urls.checked, starting, backups)}")
+        coverage = describe_coverage(swarm, urls.checked, starting, backups)
+        post(node, url, "\n".join([verdict, coverage, *(f"Note: {note}." for note in overlay.unchecked)]))
 
 
 def unverifiable_alerts(previous: Problems, swarm: Swarm, violations: Sequence[Violation]) -> Problems:

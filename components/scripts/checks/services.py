@@ -7,7 +7,7 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
 from checks.violation import Rule, Violation, redeploy_setting
-from model.health import crash_loop_failures, lacks_tasks, last_error, task_counts
+from model.health import crash_loop_failures, lacks_address, lacks_tasks, last_error, task_counts
 from model.isolation import NameIndex, how_to_close
 from model.mounts import DISPOSABLE_LABEL, is_path
 from model.service import Lifecycle, Service, State, Task
@@ -117,11 +117,43 @@ def missing_tasks(swarm: Swarm, service: Service) -> Iterator[Violation]:
         fix = f"The swarm does not start it again. To start it, {how_to_redeploy(spec.stack)}"
 
     what = f"{title_of(service)} runs {running} of {desired} tasks"
-    if failures and failures[-1].has_container:
+    if any(lacks_address(swarm, task) for task in service.tasks):
+        yield full_network_violation(swarm, service, what)
+    elif failures and failures[-1].has_container:
         yield replace(crash_loop_violation(swarm, service, failures), rule=Rule.RUNNING)
     else:
         failed = [task.container_id for task in service.tasks if task.error][-1:]
-        yield Violation(Rule.RUNNING, spec.name, f"{what}: {why}" if why else what, fix, containers=failed)
+        yield Violation(
+            Rule.RUNNING,
+            spec.name,
+            f"{what}: {why}" if why else what,
+            fix,
+            containers=failed,
+            awaited_nodes=awaited_nodes(swarm, service),
+        )
+
+
+def awaited_nodes(swarm: Swarm, service: Service) -> list[str]:
+    """Returns the IDs of the nodes that meet a service's constraints, if all of those nodes are down."""
+    nodes = swarm.fitting(service.spec.template.constraints)
+    return [] if any(node.is_ready for node in nodes) else [node.id for node in nodes]
+
+
+def full_network_violation(swarm: Swarm, service: Service, what: str) -> Violation:
+    """Describes a service whose tasks get no address. `what` says how many of its tasks run."""
+    uses_mesh = any(not port.is_on_host for port in service.ports)
+    networks = [
+        f"{network.name} ({', '.join(network.subnets) or 'no subnet'})"
+        for network in swarm.networks.values()
+        if network.id in service.spec.template.networks or (network.is_ingress and uses_mesh)
+    ]
+    return Violation(
+        Rule.RUNNING,
+        service.name,
+        f"{what}: a task has no address yet, so the network {' or '.join(networks) or 'of the service'} may be full",
+        "Run fewer tasks on that network, or move the services to a larger network: see 'A network is full' in"
+        " docs/troubleshooting.md",
+    )
 
 
 def crash_loop_violation(swarm: Swarm, service: Service, failures: Sequence[Task]) -> Violation:

@@ -38,6 +38,8 @@ class Rule(Enum):
     DATA = "data"
     NODE = "node"
     QUORUM = "quorum"
+    # The overlay networks do not carry packets between two nodes.
+    OVERLAY = "overlay"
     # The ingress network is running out of addresses.
     ADDRESSES = "addresses"
     BACKUP = "backup"
@@ -61,6 +63,8 @@ class Violation:
     # The IDs of the containers that have failed. Only their nodes know whether they ran out of memory.
     containers: Sequence[str] = ()
     node_id: str = ""
+    # The IDs of the nodes that a service is waiting for, because they are down and no other node fits.
+    awaited_nodes: Sequence[str] = ()
 
 
 def logs_or_restart(service: str) -> str:

@@ -1,11 +1,14 @@
 """Reads the swarm once for the commands `status` and `topology`, and checks it. Changes nothing."""
 
 from collections.abc import Mapping, Sequence
+from concurrent.futures import ThreadPoolExecutor
 from dataclasses import asdict, replace
+from typing import Optional
 
 from alerts import URLS_CONFIG
 from alerts.stacks import expected_stacks, has_alerts, missing_stacks
 from checks.backups import volume_backups
+from checks.overlay import OverlayCheck, check_overlay
 from checks.spread import replicas_on_one_node
 from checks.swarm import check_swarm
 from checks.tasks import probes_on, task_problems
@@ -42,16 +45,19 @@ from shared.swarm import look_at_swarm
 from volumes.inspect import describe_data
 
 
-def status(checks_assets: bool = False) -> None:
+def status(checks_assets: bool = False, node_ids: Optional[Mapping[str, str]] = None) -> None:
     """Replies with the swarm's state and problems. If other nodes run containers of stacks, the checks of
     tasks and files are left to `check_tasks`.
-    checks_assets: whether to load the scripts and styles of each site."""
+    checks_assets: whether to load the scripts and styles of each site.
+    node_ids: the IDs of the nodes, by each of their addresses. Without them, the overlay is not tested."""
     with on_a_manager():
         settings = retry(COMMAND, look_at_swarm)
         nodes, services, tasks = (list_objects(COMMAND, kind) for kind in ("nodes", "services", "tasks"))
 
     swarm = replace(parse_swarm(settings, nodes, services, tasks), networks=inspect_networks(COMMAND))
     swarm = Inventory(COMMAND, swarm).label_service_data().swarm
+    # A path that fails takes seconds to test, so the other checks run meanwhile.
+    overlay = ThreadPoolExecutor(1).submit(lambda: check_overlay(swarm, node_ids) if node_ids else OverlayCheck())
 
     quorum = inspect_quorum(swarm.nodes)
     backups = volume_backups(swarm)
@@ -84,6 +90,10 @@ def status(checks_assets: bool = False) -> None:
                 {"about": warning.about, "what": warning.what, "todo": warning.fix}
                 for warning in replicas_on_one_node(swarm, swarm.services.values())
             ],
+            "overlay": {
+                "problems": list(map(describe_violation, overlay.result().problems)),
+                "unchecked": overlay.result().unchecked,
+            },
         }
     )
 
@@ -148,4 +158,5 @@ def describe_violation(violation: Violation) -> Json:
         "todo": violation.fix,
         "containers": violation.containers,
         "nodeId": violation.node_id,
+        "awaitedNodes": violation.awaited_nodes,
     }

@@ -64,6 +64,7 @@ def parse_node(node: Json, knows_block_volumes: bool = True) -> Node:
         resources={key: resources[key] for key in ("NanoCPUs", "MemoryBytes") if key in resources},
         engine_version=engine.get("EngineVersion", ""),
         created_at=parse_time(node["CreatedAt"]),
+        updated_at=parse_time(node.get("UpdatedAt") or node["CreatedAt"]),
     )
 
 
@@ -135,6 +136,7 @@ def parse_network(network: Json) -> Network:
         is_attachable=bool(network.get("Attachable")),
         ipam_driver=ipam.get("Driver") or "default",
         subnets=[pool["Subnet"] for pool in ipam.get("Config") or [] if pool.get("Subnet")],
+        is_ingress=bool(network.get("Ingress")),
     )
 
 

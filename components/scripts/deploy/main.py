@@ -57,6 +57,7 @@ from nodes.observed import watch_nodes
 from nodes.temporary import remove_leftovers
 from release.history import read_releases
 from shared.engine import EngineError, look_at_engine
+from shared.failed_engine import refuse_failed_engine
 from shared.swarm import HERE, refuse_damaged
 
 
@@ -65,6 +66,8 @@ def main() -> None:
     request = Request(name=sys.argv[1], removed_stacks=sys.argv[2:], **json.load(sys.stdin))
     console = Console(request)
     swarm_info = look_at_engine().get("Swarm", {})
+    if not swarm_info:
+        refuse_failed_engine(console.who)
     refuse_damaged(console.who, swarm_info)
     if not swarm_info.get("ControlAvailable"):
         console.fail(

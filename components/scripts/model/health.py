@@ -16,6 +16,8 @@ MOST_REJECTIONS = 3
 NO_NODE_SECONDS = 10
 # How long a task may pull its image, or wait for its health check, before it counts as missing.
 STARTING_SECONDS = 300
+# How long a task may wait for its addresses. The leader assigns them at once, unless a network is full.
+NEW_SECONDS = 20
 # A deployment does not rely on a service for this long after one of its tasks has exited.
 RECOVERY_SECONDS = 60
 # Earlier failures are not reported.
@@ -72,11 +74,16 @@ def is_starting(swarm: Swarm, service: Service, task: Task) -> bool:
     the task before it has failed. Except during a restart delay, each state may last STARTING_SECONDS."""
     if not task.is_wanted or task.is_running or task.has_no_node or is_failure(swarm, service, task):
         return False
-    if task.node_id and not swarm.is_up(task.node_id):
+    if (task.node_id and not swarm.is_up(task.node_id)) or lacks_address(swarm, task):
         return False
     is_delayed = task.state is task.desired_state is State.READY
     is_in_time = is_delayed or swarm.now - task.state_since < STARTING_SECONDS
     return is_in_time and not follows_failure(swarm, service, task)
+
+
+def lacks_address(swarm: Swarm, task: Task) -> bool:
+    """Returns whether a task is stuck in the state `new`, for which Docker shows no error."""
+    return task.is_wanted and task.state is State.NEW and swarm.now - task.state_since > NEW_SECONDS
 
 
 def follows_failure(swarm: Swarm, service: Service, task: Task) -> bool:

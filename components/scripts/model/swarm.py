@@ -53,6 +53,8 @@ class Node:
     resources: Mapping[str, int] = field(default_factory=dict)
     engine_version: str = ""
     created_at: float = 0
+    # The last change of the node's entry, which includes each time that its engine connects to the leader.
+    updated_at: float = 0
 
     @cached_property
     def data_labels(self) -> Mapping[str, str]:
@@ -126,6 +128,7 @@ class Network:
     is_attachable: bool = False
     ipam_driver: str = "default"
     subnets: Sequence[str] = ()
+    is_ingress: bool = False
 
 
 @dataclass(frozen=True)

@@ -85,10 +85,33 @@ allow_open_files() {
   systemctl try-restart containerd.service
 }
 
-# Prints why Docker failed to start, from its journal. systemd's own error only refers to the journal.
+# Succeeds if systemd has given up on Docker's unit, or is starting the unit again after a failure.
+engine_has_failed() {
+  local unit
+  unit=$(systemctl show --property ActiveState,SubState,NRestarts docker.service 2>/dev/null) || return
+  [[ $unit == *ActiveState=failed* ]] ||
+    [[ $unit == *ActiveState=activating* && ($unit == *SubState=auto-restart* || $unit =~ NRestarts=[1-9]) ]]
+}
+
+# A panic's stack trace can have thousands of lines.
+engine_journal() { journalctl --quiet --unit docker.service --lines 5000 --output cat; }
+
+# Prints the error with which Docker last ended. systemd's own error only refers to the journal. dockerd prints that error
+# as plain text after its formatted log, and a stack trace or a usage text may follow.
 why_engine_failed() {
-  journalctl --unit docker.service --lines 50 --output cat |
-    grep -m 1 -E 'unable to|failed to start daemon|level=fatal|unknown flag' || echo "see 'journalctl -u docker' on the host"
+  engine_journal | awk '
+    function end_run() {
+      if (panic error status) last = panic ? panic : error && status !~ /code=killed/ ? error : status
+      panic = error = status = is_text = ""
+    }
+    /^Starting/ { end_run(); next }
+    /^docker\.service: .*process exited/ { status = $0 }
+    /^docker\.service: Failed (at|to) / { error = $0 }
+    /^(docker\.service: |Started |Stopp(ing|ed) |Failed to start |$)/ { next }
+    /^(panic|fatal error): / && !panic { panic = $0 }
+    /^(time=|[{]")/ && !/level(=|":")fatal/ { is_text = ""; next }
+    !is_text++ { error = $0 }
+    END { end_run(); print last ? substr(last, 1, 500) : "its journal has no error" }' | tr -d '\000-\011\013-\037'
 }
 
 # Holds Docker's packages, so that `apt upgrade` cannot restart the containers. `pulumi up` upgrades Docker node by node.

@@ -12,7 +12,11 @@ MEMBERSHIP=${MEMBERSHIP:-/var/lib/digitalocean-swarm/membership}
 # Succeeds if the engine responds, and sets the SWARM_* variables. Tries /_ping first: from Docker 23 on, its response shows
 # that the engine is in no swarm, at a quarter of the cost of `docker info`.
 engine_answers() {
-  if curl --silent --head --max-time 10 --unix-socket "$DOCKER_SOCKET" http://docker/_ping | grep -q '^Swarm: inactive'; then
+  local -r timed_out=28
+  local headers
+  # While Docker keeps crashing, systemd holds its socket open, and `docker info` would wait forever.
+  headers=$(curl --silent --head --max-time 10 --unix-socket "$DOCKER_SOCKET" http://docker/_ping) || (($? != timed_out)) || return
+  if [[ $headers == *$'\nSwarm: inactive'* ]]; then
     # shellcheck disable=SC2034 # the scripts that source this file read these variables
     SWARM_STATE=inactive SWARM_MANAGER=false SWARM_NODE=- SWARM_CLUSTER=-
     return
@@ -45,7 +49,21 @@ is_prepared() {
     : >"$MARKER.told"
     fail "the host's preparation failed: $result (log: $PREPARATION_LOG)"
   fi
-  engine_answers
+  engine_answers && return
+  retry_failed_engine
+  return 1
+}
+
+# Starts Docker once more if its unit has failed, because the cause may be fixed. Ends the script if the unit fails again.
+WAS_ENGINE_RETRIED=
+retry_failed_engine() {
+  engine_has_failed || return 0
+  [[ ! $WAS_ENGINE_RETRIED ]] ||
+    fail "Docker has failed: $(why_engine_failed). See 'Docker has failed' in docs/troubleshooting.md"
+  WAS_ENGINE_RETRIED=yes
+  allow_start
+  # The caller's next check sees the result.
+  timeout "$WAIT_SECONDS" systemctl restart docker.service 2>/dev/null || true
 }
 
 # Loads the firewall rules of boot/guard.sh if they are missing on a host that this project created.

@@ -11,6 +11,7 @@ from urllib.parse import quote
 
 from shared.engine import EngineError, Json, ask, look_at_engine
 from shared.ports import answers
+from shared.failed_engine import refuse_failed_engine
 from shared.progress import WAIT_SECONDS, fail, retry, wait_until
 
 LOCK = os.environ.get("LOCK", "/run/lock/digitalocean-swarm.lock")
@@ -92,6 +93,8 @@ def why_no_manager(who: str) -> str:
     engine = look_at_engine()
     here = engine.get("Swarm", {})
     state = here.get("LocalNodeState", "")
+    if not engine:
+        refuse_failed_engine(who)
     if state in ("", "pending"):
         return (
             f"the Docker engine of {HERE} does not answer, or does not find its swarm; see 'journalctl -u"

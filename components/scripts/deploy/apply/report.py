@@ -41,6 +41,7 @@ REASON_TEXTS = {
 }
 # Explanations for the task states in which the swarm reports no error.
 STATE_DESCRIPTIONS = {
+    State.NEW: "a task has no address yet, so one of its networks may be full",
     State.PREPARING: "a node is still pulling its image",
     State.STARTING: "its container is still starting",
     State.RUNNING: "it has not run for long enough",
