@@ -59,8 +59,8 @@ test.each([
     /journalctl/,
   ],
   [
-    "a host that does not let anybody in",
-    found({}, { "web-0": "Permission denied" }),
+    "a host whose SSH port is blocked",
+    found({}, { "web-0": "Connection timed out" }),
     "web-0",
     /^web-0 does not respond to SSH/,
     /sshFrom/,

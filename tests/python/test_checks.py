@@ -81,6 +81,21 @@ def test_a_server_may_neither_keep_exiting_with_0_nor_start_forever():
     assert "runs 0 of 1 tasks" in findings(with_history([], 400, State.STARTING))
 
 
+def test_a_task_that_stays_new_points_to_its_networks():
+    assert findings(with_history([], 5, State.NEW)) == ""
+    cluster = with_history([], 30, State.NEW, ports=PORTS)
+    cluster.networks["ingress"] = Network("ingress", subnets=["10.0.0.0/24"], is_ingress=True)
+    assert "the network shop_default (no subnet) or ingress (10.0.0.0/24) may be full" in findings(cluster)
+
+
+def test_a_service_awaits_a_node_only_if_no_other_node_fits():
+    cluster = Cluster()
+    cluster.deploy(request({"db": service("rows"), "web": service(replicas=3)}))
+    cluster.change("n0", is_ready=False)
+    awaited = {found.about: list(found.awaited_nodes) for found in check_swarm(cluster.swarm, Quorum([], ()))}
+    assert (awaited["shop_db"], awaited["shop_web"]) == (["n0"], [])
+
+
 def test_the_failures_of_an_earlier_version_do_not_count():
     cluster = with_history([(40, CRASH)] * 4, 5)
     app = cluster.services["shop_app"]

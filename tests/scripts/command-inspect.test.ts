@@ -41,6 +41,8 @@ if [[ $request == *check_tasks* ]]; then
   exec cat "$DIR/$HOST/checked"
 fi
 cat "$DIR/$HOST/status" || { echo "manager: error: the swarm has no leader" >&2; exit 1; }`,
+  sysctl: "echo 1",
+  iptables: `if [[ $* == *nat* ]]; then cat "$DIR/$HOST/nat"; else cat "$DIR/$HOST/filter"; fi`,
   docker: `
 case "$1 $2" in
 "info --format") cat "$DIR/$HOST/state" ;;
@@ -121,6 +123,33 @@ test("a host without a certificate responds like any other", async () => {
   cluster(SWARM);
   rmSync(fake.at("web-1/swarm/certificates/swarm-node.crt"));
   expect((await status()).nodes.at(-1)).toMatchObject({ name: "web-1", answers: true });
+});
+
+const RULES = [
+  "-A PREROUTING -m addrtype --dst-type LOCAL -j DOCKER",
+  "-A POSTROUTING -s 172.18.0.0/16 ! -o docker_gwbridge -j MASQUERADE",
+];
+test.each([
+  ["are complete", RULES, "-A FORWARD -j DOCKER-FORWARD", /^$/],
+  ["are those of Docker 20.10", RULES, "-A FORWARD -o docker_gwbridge -j DOCKER", /^$/],
+  [
+    "lack the masquerade",
+    RULES.slice(0, 1),
+    "-A FORWARD -j DOCKER-FORWARD",
+    /^Docker's NAT rules are missing/,
+  ],
+  ["lack the forwarding", RULES, "-A FORWARD -j DOCKER-USER", /^Docker's FORWARD rules are missing/],
+  ["cannot be read", undefined, "", /^Docker's NAT rules on web-0 are unchecked: .*nat/],
+])("Docker's rules in iptables %s", async (_, nat, forward, said) => {
+  cluster(SWARM);
+  mkdirSync(fake.at("web-0/networks"));
+  fake.write("web-0/networks/docker_gwbridge", '{"Driver":"bridge"}');
+  if (nat) fake.write("web-0/nat", nat.join("\n"));
+  fake.write("web-0/filter", forward);
+
+  const { findings, unchecked } = await status();
+  const texts = [...findings.map(({ what }) => what), ...unchecked];
+  expect(texts.filter(text => text.includes("rules")).join()).toMatch(said);
 });
 
 test("if the control endpoint leads to no manager, the next one is queried", async () => {

@@ -40,7 +40,8 @@ print_container_rules() {
   [[ $bridge != *'enable_ip_masquerade":"false"'* ]] || return 0
   ! grep -qsE '"iptables": *false' "$DAEMON_JSON" || return 0
 
-  if [[ $1 == *'"IPv4Forwarding":false'* || $(cat "${IP_FORWARD:-/proc/sys/net/ipv4/ip_forward}") == 0 ]]; then
+  # The engine's own IPv4Forwarding has the value from its start.
+  if [[ $(sysctl -n net.ipv4.ip_forward 2>/dev/null) == 0 ]]; then
     print_field lost-rules forwarding
   elif [[ $1 == *'"FirewallBackend":{"Driver":"nftables'* ]]; then
     print_field unchecked-rules "Docker uses nftables"

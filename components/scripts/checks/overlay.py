@@ -25,7 +25,7 @@ SANDBOX = "/var/run/docker/netns/ingress_sbox"
 # A path that fails is tried again for this long, so that a lost packet or a starting engine is no problem.
 SECONDS = 6
 ROUND_SECONDS = 1
-# After a restart of a manager's engine, the other nodes need up to a minute to gossip with that manager again.
+# After a manager's engine has restarted, the other nodes need up to a minute to gossip with it again.
 REJOIN_SECONDS = 90
 # The sizes of the requests. The sandbox splits the large request into packets of the greatest size allowed.
 SMALL = 8
@@ -36,7 +36,8 @@ class Failure(Enum):
     """Why a path fails. The values are templates for the problem's text."""
 
     GOSSIP_PORT = (
-        "{manager} cannot connect to {others} on {gossip}/tcp, through which the nodes learn where containers run"
+        "{manager} cannot connect to {others} on {gossip}/tcp, through which the nodes learn where"
+        " containers run"
     )
     NO_GOSSIP = (
         "the overlay networks do not connect {manager} and {others}, because the nodes do not exchange"
@@ -74,7 +75,9 @@ def check_overlay(swarm: Swarm, node_ids: Optional[Mapping[str, str]] = None) ->
 
     ingress = next((network for network in swarm.networks.values() if network.is_ingress), None)
     if not ingress:
-        return OverlayCheck(unchecked=["the overlay networks are unchecked: the swarm has no ingress network"])
+        return OverlayCheck(
+            unchecked=["the overlay networks are unchecked: the swarm has no ingress network"]
+        )
 
     try:
         paths = Paths(swarm, [node for node in nodes if node.id != local_node_id()], node_ids or {})
@@ -103,7 +106,7 @@ def read_gossip(network_id: str) -> Gossip:
 class Paths:
     """The paths from this manager to other nodes."""
 
-    def __init__(self, swarm: Swarm, nodes: Sequence[Node], node_ids: Mapping[str, str]):
+    def __init__(self, swarm: Swarm, nodes: Sequence[Node], node_ids: Mapping[str, str]) -> None:
         self.swarm = swarm
         self.nodes = nodes
         self.node_ids = {**node_ids, **{node.address: node.id for node in swarm.nodes}}
@@ -172,7 +175,9 @@ class Paths:
             is_rejoining = self.swarm.now - node.updated_at < REJOIN_SECONDS
             if failures.get(node.name) is Failure.NO_GOSSIP and is_rejoining:
                 del failures[node.name]
-                unchecked.append(f"the overlay networks of {node.name} are unchecked: the node is still connecting")
+                unchecked.append(
+                    f"the overlay networks of {node.name} are unchecked: the node is still connecting"
+                )
 
         sandboxes = self.sandboxes()
         members = [node for node in self.nodes if node.address in self.gossip.members]
@@ -205,14 +210,15 @@ class Paths:
         where = " and ".join(suspects)
         if failure is Failure.NO_LARGE_PACKETS:
             fix = (
-                f"Run `ip link` on {where}, and give each network interface its original MTU, which is 1500 on a"
-                " droplet. If the MTU is correct, look for a firewall rule that drops large or fragmented packets"
+                f"Run `ip link` on {where}, and give each network interface its original MTU, which is 1500"
+                " on a droplet. If the MTU is correct, look for a firewall rule that drops large packets"
             )
         else:
             fix = (
                 f"Run `nft list ruleset` on {where}, and remove any rule that blocks {data_port}/udp,"
-                f" {GOSSIP_PORT}/tcp or {GOSSIP_PORT}/udp between the nodes. If no firewall blocks these ports, run"
-                " `systemctl restart docker` there, which rebuilds the networks and restarts the node's containers"
+                f" {GOSSIP_PORT}/tcp or {GOSSIP_PORT}/udp between the nodes. If no firewall blocks these"
+                " ports, run `systemctl restart docker` there, which rebuilds the networks and restarts"
+                " the node's containers"
             )
         # A drained node may be rebooting, so its ID delays the alert.
         node_id = next((node.id for node in self.nodes if node.name == others), "")

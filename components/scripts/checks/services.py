@@ -147,12 +147,13 @@ def full_network_violation(swarm: Swarm, service: Service, what: str) -> Violati
         for network in swarm.networks.values()
         if network.id in service.spec.template.networks or (network.is_ingress and uses_mesh)
     ]
+    suspect = f"the network {' or '.join(networks)}" if networks else "one of its networks"
     return Violation(
         Rule.RUNNING,
         service.name,
-        f"{what}: a task has no address yet, so the network {' or '.join(networks) or 'of the service'} may be full",
-        "Run fewer tasks on that network, or move the services to a larger network: see 'A network is full' in"
-        " docs/troubleshooting.md",
+        f"{what}: a task has no address yet, so {suspect} may be full",
+        "Run fewer tasks on that network, or move the services to a larger network: see 'A network is full'"
+        " in docs/troubleshooting.md",
     )
 
 

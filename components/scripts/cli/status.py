@@ -57,7 +57,9 @@ def status(checks_assets: bool = False, node_ids: Optional[Mapping[str, str]] = 
     swarm = replace(parse_swarm(settings, nodes, services, tasks), networks=inspect_networks(COMMAND))
     swarm = Inventory(COMMAND, swarm).label_service_data().swarm
     # A path that fails takes seconds to test, so the other checks run meanwhile.
-    overlay = ThreadPoolExecutor(1).submit(lambda: check_overlay(swarm, node_ids) if node_ids else OverlayCheck())
+    overlay = ThreadPoolExecutor(1).submit(
+        lambda: check_overlay(swarm, node_ids) if node_ids else OverlayCheck()
+    )
 
     quorum = inspect_quorum(swarm.nodes)
     backups = volume_backups(swarm)

@@ -188,6 +188,7 @@ async function silentSites(world: World): Promise<void> {
   assert.match(said, /8084\/tcp of site_deaf .* nothing listens.\s+The container listens on 80: .*"8084:80"/);
   assert.match(said, /8085\/tcp of site_local .* listens only on localhost/);
   assert.equal(said.match(/the port \d/g)?.length, 5);
+  assert.doesNotMatch(said, /overlay networks|7946|NAT rules/);
 }
 
 async function reservedPorts(world: World): Promise<void> {
