@@ -5,7 +5,7 @@ import type { Cluster } from "../../pulumi/cluster";
 
 /**
  * Returns the failures of the overlay networks that have no known cause.
- * @param causes - The problems of the account, and of the nodes that have failed.
+ * @param causes - The problems of the nodes that have failed.
  */
 export function overlayProblems(
   { nodes }: Cluster,
@@ -13,8 +13,6 @@ export function overlayProblems(
   causes: readonly Problem[],
 ): Problem[] {
   const hasCause = (subject: string) => causes.some(({ about }) => about === subject);
-  // The cloud firewall must be repaired first, because its rules may be what blocks the packets.
-  if (hasCause("firewall")) return [];
 
   // The managers need some seconds to notice that a node has failed. Until then, they test its paths.
   const haveAllOthersFailed = (subject: string) =>

@@ -59,6 +59,7 @@ export function diagnose(
   const nodeFailures = cluster.nodes
     .filter(({ name }) => !explained.has(name))
     .flatMap(node => nodeProblems(node, swarm, hostOf(node.name), account.running?.includes(node.name)));
+  const failures = [...causes, ...nodeFailures];
 
   const problems = [
     ...causes,
@@ -78,7 +79,8 @@ export function diagnose(
       ? [
           ...wrongHostnameProblems(cluster, swarm),
           ...undeclaredNodeProblems(cluster, swarm, inspection),
-          ...overlayProblems(cluster, swarm, [...causes, ...nodeFailures]),
+          // A rule that the cloud firewall lacks may be what blocks the packets.
+          ...(account.blocked?.includes("firewall") ? [] : overlayProblems(cluster, swarm, failures)),
           ...failedCheckProblems(swarm, inspection),
           ...killedProcessProblems(swarm, inspection),
           ...anonymousVolumeProblems(cluster, inspection),
@@ -92,7 +94,7 @@ export function diagnose(
         ]
       : []),
   ];
-  return swarm ? withConsequences(problems, cluster, swarm, [...causes, ...nodeFailures]) : problems;
+  return swarm ? withConsequences(problems, cluster, swarm, failures) : problems;
 }
 
 /**
