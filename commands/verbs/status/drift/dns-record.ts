@@ -51,7 +51,6 @@ export const compareRecord: Comparison<SavedRecord> = async ({ id, domain, name,
     ...(isPresent && compared.every(record => String(record.id) !== id || record.data === value)
       ? []
       : [`${REFRESH}, which points the name to the ingress again`]),
-    "If the name should point elsewhere, leave the name out of `ingress.records` instead",
   ];
   return changed(`the DNS name ${host}`, changes, steps.join(". "));
 };
