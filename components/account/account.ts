@@ -100,7 +100,7 @@ export class Account {
 
 /** Explains the provider's error if its status is 401. Otherwise returns `undefined`. */
 export function expiredTokenReason(error: unknown): string | undefined {
-  return /: 401 /.test(reasonOf(error))
+  return reasonOf(error).includes(": 401 ")
     ? `DigitalOcean responded with 401: ${TOKEN_EXPIRED}. ${RENEW_TOKEN}`
     : undefined;
 }

@@ -42,6 +42,7 @@ test.each(STATES.map(file => file.replace(".json.gz", "")))(
     expect([findings, unasked]).toEqual([[], undefined]);
     const paths = [...account.responses.keys()].filter(path => /^(firewall|load|cert)/.test(path));
     expect(account.requests).toEqual(expect.arrayContaining(paths));
+    expect(account.requests).toEqual([...new Set(account.requests)]);
   },
 );
 

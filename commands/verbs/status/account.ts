@@ -9,8 +9,8 @@ import type { Api } from "../../common/api";
 import type { Cluster } from "../../pulumi/cluster";
 import type { Config } from "../../pulumi/config";
 import type { StateResource } from "../../pulumi/state";
-import { REFRESH } from "./drift/difference";
-import { findDrift, type Part } from "./drift/drift";
+import { REFRESH, type Surroundings } from "./drift/difference";
+import { type Drift, findDrift, type Part } from "./drift/drift";
 import { withWorkingToken } from "./tokens";
 
 /** The problems found in the account, and the reason why the account or a part of it was not checked. */
@@ -25,6 +25,11 @@ export interface AccountView {
 
 const NEW_IP_ADVICE =
   "Run `pulumi refresh --target '**:ReservedIp::*'`, then `pulumi up`, which creates a new reserved IP. Point your DNS records to the new address";
+
+/** How often `status --watch` looks for drift, in ms. Each look takes several of a token's 5,000 requests an hour. */
+const DRIFT_INTERVAL_MS = 60_000;
+
+type DriftFinder = (surroundings: Surroundings) => Promise<Drift>;
 
 /** Reads what `status` needs from Pulumi only in some cases. */
 export interface PulumiReaders {
@@ -41,18 +46,20 @@ export function accountChecker(
   firstState: readonly StateResource[],
   { readConfig, readState }: PulumiReaders,
 ): () => Promise<AccountView> {
-  // `status --watch` calls the function repeatedly, and keeps what it has read from Pulumi.
+  // `status --watch` calls the function repeatedly, and keeps what it has read.
   let state = firstState;
   let config: Promise<Config> | undefined;
-  const readStateAgain = async () => (state = await readState());
+  let last: { readonly drift: Drift; readonly time: number } | undefined;
+
+  const recentDrift: DriftFinder = async surroundings => {
+    if (last && Date.now() - last.time < DRIFT_INTERVAL_MS) return last.drift;
+    const drift = await findDrift(cluster, state, async () => (state = await readState()), surroundings);
+    last = { drift, time: Date.now() };
+    return drift;
+  };
+  const inspect = (api: Api) => compareAccount(cluster, state, recentDrift, api);
   return async () =>
-    state.length === 0
-      ? { findings: [] }
-      : withWorkingToken(
-          state,
-          () => (config ??= readConfig()),
-          api => compareAccount(cluster, state, readStateAgain, api),
-        );
+    state.length === 0 ? { findings: [] } : withWorkingToken(state, () => (config ??= readConfig()), inspect);
 }
 
 /**
@@ -63,7 +70,7 @@ export function accountChecker(
 async function compareAccount(
   cluster: Cluster,
   resources: readonly StateResource[],
-  readStateAgain: PulumiReaders["readState"],
+  driftIn: DriftFinder,
   api: Api,
 ): Promise<AccountView> {
   const state = new LastState(byUrn(resources));
@@ -120,7 +127,7 @@ async function compareAccount(
 
   const deletedDroplets = nodes.flatMap(({ droplet, dropletId = "" }) => (droplet ? [] : dropletId));
   const [drift, ...others] = await Promise.all([
-    findDrift(cluster, resources, readStateAgain, { api, deletedDroplets }),
+    driftIn({ api, deletedDroplets }),
     reservedIpProblems(saved, api, droplets),
     ...nodeProblems,
   ]);

@@ -1,6 +1,6 @@
 /** Compares the addresses that a name of the ingress has in DigitalOcean's DNS. */
 import { type Api, ApiRefusal } from "../../../common/api";
-import { changed, changesBetween, type Comparison, deleted, REFRESH } from "./difference";
+import { changed, changesBetween, type Comparison, deleted, REFRESH, type Surroundings } from "./difference";
 
 interface SavedRecord {
   readonly id: string;
@@ -18,9 +18,15 @@ interface ApiRecord {
   readonly data: string;
 }
 
-export const compareRecord: Comparison<SavedRecord> = async ({ id, domain, name, type, value }, { api }) => {
+/** The records of each domain, so that one inspection of the account lists a domain only once. */
+const listings = new WeakMap<Surroundings, Map<string, ReturnType<typeof recordsOf>>>();
+
+export const compareRecord: Comparison<SavedRecord> = async (
+  { id, domain, name, type, value },
+  surroundings,
+) => {
   const host = name === "@" ? domain : `${name}.${domain}`;
-  const records = await recordsOf(api, domain);
+  const records = await listOnce(surroundings, domain);
   if (!records)
     return deleted(
       `the domain ${domain}`,
@@ -38,22 +44,24 @@ export const compareRecord: Comparison<SavedRecord> = async ({ id, domain, name,
     compared.map(record => `the ${record.type} record ${record.data}`),
   );
 
-  // A refresh leaves the records alone that Pulumi has not created.
-  const foreignIds = compared
-    .filter(record => String(record.id) !== id && record.data !== value)
-    .map(record => record.id);
+  // A refresh repairs only the record that Pulumi has created.
+  const wrong = compared.filter(record => record.data !== value);
+  const addedIds = wrong.map(record => String(record.id)).filter(wrongId => wrongId !== id);
+  const needsRefresh = !isPresent || addedIds.length < wrong.length;
+  const deletion = `doctl compute domain records delete ${domain} ${addedIds.join(" ")}`;
   const steps = [
-    ...(foreignIds.length > 0
-      ? [
-          `Delete the added records: \`doctl compute domain records delete ${domain} ${foreignIds.join(" ")}\``,
-        ]
-      : []),
-    ...(isPresent && compared.every(record => String(record.id) !== id || record.data === value)
-      ? []
-      : [`${REFRESH}, which points the name to the ingress again`]),
+    ...(addedIds.length > 0 ? [`Delete the added records: \`${deletion}\``] : []),
+    ...(needsRefresh ? [`${REFRESH}, which points the name to the ingress again`] : []),
   ];
   return changed(`the DNS name ${host}`, changes, steps.join(". "));
 };
+
+function listOnce(surroundings: Surroundings, domain: string): Promise<ApiRecord[] | undefined> {
+  const byDomain = listings.get(surroundings) ?? new Map<string, ReturnType<typeof recordsOf>>();
+  const listing = byDomain.get(domain) ?? recordsOf(surroundings.api, domain);
+  listings.set(surroundings, byDomain.set(domain, listing));
+  return listing;
+}
 
 /** Lists the records of a domain, or returns `undefined` if the account no longer has the domain. */
 async function recordsOf(api: Api, domain: string): Promise<ApiRecord[] | undefined> {
