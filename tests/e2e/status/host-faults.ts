@@ -17,8 +17,9 @@ const OPEN_FIREWALL = "nft delete table inet fault";
 /** Returns a step that runs a script on a node. */
 const onNode =
   (name: string, script: string) =>
-  async ({ world }: Cluster): Promise<void> =>
-    void (await must(world, world.node(name), script));
+  async ({ world }: Cluster): Promise<void> => {
+    await must(world, world.node(name), script);
+  };
 
 /** Returns a script with which a host's firewall drops some packets. */
 const drop = (hook: "input" | "output", packets: string) =>
