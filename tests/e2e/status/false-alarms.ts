@@ -13,9 +13,8 @@ export async function grow(cluster: Cluster): Promise<void> {
   await cluster.becomesClean();
   say("     one droplet: ok");
   await cluster.deploy(THREE_NODES);
-  await cluster.isClean();
+  await cluster.isClean().finally(() => write(cluster.world, "shop_db"));
   say("     nodes that have just joined: ok");
-  await write(cluster.world, "shop_db");
 }
 
 export const FALSE_ALARMS: Cases = {
