@@ -93,13 +93,11 @@ export function buildReport(
 ): StatusReport {
   const swarm = "view" in inspection.swarm ? inspection.swarm.view : undefined;
   const nodes = cluster.nodes.map(node => nodeStatus(node, swarm, inspection));
-  const unexplained = {
-    ports: account?.blocked?.includes("firewall") ? [] : ports,
-    urls: account?.blocked?.includes("ingress") ? [] : urls,
-  };
+  // If the account lacks something that traffic needs, a failed request is probably only a symptom.
+  const failedRequests = account?.blocked?.length ? [] : reachabilityProblems({ ports, urls });
   const findings = [
     ...diagnose(cluster, inspection, now, account),
-    ...reachabilityProblems(unexplained).filter(({ mayBeMeant }) => !mayBeMeant),
+    ...failedRequests.filter(({ mayBeMeant }) => !mayBeMeant),
   ];
 
   return {
