@@ -9,6 +9,7 @@ import pytest
 
 from checks import overlay
 from checks.echo import icmp_socket_in
+from checks.gossip import Gossip, parse_endpoints
 from model.swarm import Network, Node, Swarm
 
 NOW = 10_000
@@ -22,12 +23,13 @@ class Lab:
         self.swarm = Swarm(nodes, networks={"mesh": Network("mesh", "id", is_ingress=True)}, now=NOW)
         self.data_path = "10.0.0"
         self.silent = self.only_small = self.closed = self.unheard = self.without_sandbox = ()
+        self.ended_tasks = []
         self.lost_rounds = 0
         self.sent = []
         self.clock = 0
 
         fakes = {
-            "ask": self.network,
+            "read_gossip": self.gossip,
             "answered": self.answered,
             "answers": lambda address, _: number_of(address) not in self.closed,
             "icmp_socket_in": lambda _: nullcontext(),
@@ -40,18 +42,14 @@ class Lab:
     def sleep(self, seconds):
         self.clock += seconds
 
-    def network(self, *_, **__):
+    def gossip(self, _network_id):
         heard = [i for i in range(len(self.swarm.nodes)) if i not in self.unheard]
-        endpoints = [
-            {"EndpointID": f"e{i}", "EndpointIP": f"10.9.0.{i}", "Info": {"Host IP": f"{self.data_path}.{i}"}}
-            for i in heard
+        endpoints = {
+            f"{self.data_path}.{i}": [*self.ended_tasks, f"10.9.0.{i}", f"10.9.1.{i}"]
+            for i in heard[1:]
             if i not in self.without_sandbox
-        ]
-        return {
-            "Containers": {"ingress-sbox": {"EndpointID": "e0"}},
-            "Peers": [{"IP": f"10.0.0.{i}"} for i in heard],
-            "Services": {"": {"Tasks": endpoints}},
         }
+        return Gossip(frozenset(f"10.0.0.{i}" for i in heard), endpoints)
 
     def answered(self, _icmp, echoes, _seconds):
         self.sent += echoes
@@ -95,6 +93,7 @@ def test_a_healthy_swarm_needs_two_requests_for_each_other_node_and_no_wait(monk
         ("only_small", [1], "lose large packets between n0 and n1"),
         ("closed", [1], "n0 cannot connect to n1 on 7946/tcp"),
         ("unheard", [1], "do not connect n0 and n1"),
+        ("without_sandbox", [1], "do not connect n0 and n1"),
     ],
 )
 def test_a_fault_is_one_problem(lab, fault, nodes, text):
@@ -122,10 +121,22 @@ def test_a_node_that_has_just_connected_is_unchecked_until_it_gossips(lab):
     assert lab.check() == ([], ["the overlay networks of n2 are unchecked: the node is still connecting"])
 
 
-def test_a_node_without_a_sandbox_is_unchecked(lab):
-    lab.without_sandbox = [1]
-    problems, [note] = lab.check()
-    assert not problems and "of n1 are unchecked" in note
+def test_an_endpoint_that_has_ended_is_no_problem(monkeypatch):
+    lab = Lab(monkeypatch, 2)
+    lab.ended_tasks = ["10.9.0.99"]
+    lab.silent = [99]
+    assert lab.check() == ([], [])
+
+
+def test_the_kernel_s_tables_give_the_endpoints_of_each_node():
+    tables = """10.0.0.12 dev vxlan0 lladdr 02:42:0a:00:00:0c PERMANENT
+10.0.0.3 dev vxlan0 lladdr 02:42:0a:00:00:03 PERMANENT
+10.0.0.4 dev vxlan0 lladdr 02:42:0a:00:00:04 PERMANENT
+02:42:0a:00:00:03 dev vxlan0 master br0
+02:42:0a:00:00:03 dev vxlan0 dst 10.110.0.3 link-netnsid 0 self permanent
+02:42:0a:00:00:0c dev vxlan0 dst 10.110.0.3 link-netnsid 0 self permanent
+"""
+    assert parse_endpoints(tables) == {"10.110.0.3": ["10.0.0.3", "10.0.0.12"]}
 
 
 def test_a_separate_data_path_is_tested_and_named_as_far_as_its_addresses_are_known(lab):

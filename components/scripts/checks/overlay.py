@@ -1,27 +1,29 @@
 """Tests that the overlay networks carry packets between this manager and each other node.
 
 Every node has a network namespace with an address in the ingress network, its ingress sandbox. This manager
-sends echo requests from its sandbox to the other sandboxes. They take the same path as the packets of
-containers, and the replies test the opposite direction. That needs no container, no IPVS and no program on
-the other nodes. The paths between two other nodes are not tested.
+sends echo requests from its sandbox to one address of each other node in that network. They take the same
+path as the packets of containers, and the replies test the opposite direction. That needs no container, no
+IPVS and no program on the other nodes. The paths between two other nodes are not tested.
 """
 
 import socket
 import time
 from collections.abc import Mapping, Sequence
 from concurrent.futures import ThreadPoolExecutor
-from dataclasses import dataclass, field
+from dataclasses import dataclass
 from enum import Enum
+from itertools import count
 from typing import Optional
 
 from checks.echo import answered, icmp_socket_in
+from checks.gossip import NAMESPACES, Gossip, read_gossip
 from checks.violation import Rule, Violation
 from client.inspect import local_node_id
 from model.swarm import Node, Swarm
-from shared.engine import EngineError, ask
+from shared.engine import EngineError
 from shared.ports import GOSSIP_PORT, answers
 
-SANDBOX = "/var/run/docker/netns/ingress_sbox"
+SANDBOX = f"{NAMESPACES}/ingress_sbox"
 # A path that fails is tried again for this long, so that a lost packet or a starting engine is no problem.
 SECONDS = 6
 ROUND_SECONDS = 1
@@ -54,16 +56,6 @@ class OverlayCheck:
     unchecked: Sequence[str] = ()
 
 
-@dataclass(frozen=True)
-class Gossip:
-    """What this node has heard about the other nodes in the ingress network."""
-
-    # The advertised addresses of the nodes.
-    members: frozenset[str] = frozenset()
-    # The address of each node's sandbox, by the node's data path address.
-    sandboxes: Mapping[str, str] = field(default_factory=dict)
-
-
 def check_overlay(swarm: Swarm, node_ids: Optional[Mapping[str, str]] = None) -> OverlayCheck:
     """Tests the path to each ready node that a deployment has finished adding.
 
@@ -88,21 +80,6 @@ def check_overlay(swarm: Swarm, node_ids: Optional[Mapping[str, str]] = None) ->
     return paths.result()
 
 
-def read_gossip(network_id: str) -> Gossip:
-    network = ask("GET", f"/networks/{network_id}", verbose="true")
-    local_endpoints = {entry["EndpointID"] for entry in (network.get("Containers") or {}).values()}
-    # The sandboxes are the endpoints that belong to no service.
-    endpoints = (network.get("Services") or {}).get("", {}).get("Tasks") or []
-    return Gossip(
-        frozenset(peer["IP"] for peer in network.get("Peers") or []),
-        {
-            endpoint["Info"]["Host IP"]: endpoint["EndpointIP"]
-            for endpoint in endpoints
-            if endpoint.get("Info") and endpoint["EndpointID"] not in local_endpoints
-        },
-    )
-
-
 class Paths:
     """The paths from this manager to other nodes."""
 
@@ -118,53 +95,66 @@ class Paths:
     def test(self, icmp: socket.socket, network_id: str) -> None:
         """Repeats the probes that have failed, until all have succeeded or the time is over."""
         deadline = time.monotonic() + SECONDS
-        while True:
+        for attempt in count():
             round_end = time.monotonic() + ROUND_SECONDS
             self.gossip = read_gossip(network_id)
             self.connect([node for node in self.nodes if node not in self.connected])
-            echoes = {(address, size) for address in self.sandboxes().values() for size in (SMALL, LARGE)}
-            self.replies |= answered(icmp, echoes - self.replies, ROUND_SECONDS)
+            self.send_echoes(icmp, attempt)
 
             if not self.failures() or time.monotonic() >= deadline:
                 return
             time.sleep(max(0, round_end - time.monotonic()))
+
+    def send_echoes(self, icmp: socket.socket, attempt: int) -> None:
+        """Sends requests to one endpoint of each node that has not answered yet. Each attempt takes the
+        node's next endpoint, because an endpoint may belong to a task that has just ended."""
+        names = {
+            addresses[attempt % len(addresses)]: name
+            for name, addresses in self.endpoints().items()
+            if (name, LARGE) not in self.replies
+        }
+        echoes = [(address, size) for address in names for size in (SMALL, LARGE)]
+        self.replies |= {(names[address], size) for address, size in answered(icmp, echoes, ROUND_SECONDS)}
 
     def connect(self, nodes: Sequence[Node]) -> None:
         with ThreadPoolExecutor(64) as pool:
             results = pool.map(lambda node: answers(node.address, GOSSIP_PORT), nodes)
             self.connected |= {node for node, is_open in zip(nodes, results) if is_open}
 
-    def sandboxes(self) -> dict[str, str]:
-        """Returns the addresses of the sandboxes to test, by the name of their node."""
+    def endpoints(self) -> dict[str, Sequence[str]]:
+        """Returns the addresses in the ingress network of each node to test, by the node's name."""
         names = {node.id: node.name for node in self.nodes}
         known = {
-            names[self.node_ids[host]]: address
-            for host, address in self.gossip.sandboxes.items()
+            names[self.node_ids[host]]: addresses
+            for host, addresses in self.gossip.endpoints.items()
             if self.node_ids.get(host) in names
         }
-        # Unless a node lacks its sandbox, an unknown address belongs to a node that has just been removed.
+        # Unless a node lacks its endpoints, an unknown address belongs to a node that has just been removed.
         if all(node.name in known or node.address not in self.gossip.members for node in self.nodes):
             return known
 
         unknown = {
-            f"the node at {host}": address
-            for host, address in self.gossip.sandboxes.items()
+            f"the node at {host}": addresses
+            for host, addresses in self.gossip.endpoints.items()
             if host not in self.node_ids
         }
         return {**known, **unknown}
 
     def failures(self) -> dict[str, Failure]:
         """Returns why each failing path fails, by the name of its node."""
-        failures = {}
-        for name, address in self.sandboxes().items():
-            if (address, LARGE) not in self.replies:
-                is_only_large = (address, SMALL) in self.replies
-                failures[name] = Failure.NO_LARGE_PACKETS if is_only_large else Failure.NO_PACKETS
+        endpoints = self.endpoints()
+        failures = {
+            name: Failure.NO_LARGE_PACKETS if (name, SMALL) in self.replies else Failure.NO_PACKETS
+            for name in endpoints
+            if (name, LARGE) not in self.replies
+        }
 
+        has_unknown_addresses = bool(endpoints.keys() - {node.name for node in self.nodes})
         for node in self.nodes:
+            may_have_other_address = has_unknown_addresses and node.address in self.gossip.members
             if node not in self.connected:
                 failures[node.name] = Failure.GOSSIP_PORT
-            elif node.address not in self.gossip.members and node.name not in self.sandboxes():
+            elif node.name not in endpoints and not may_have_other_address:
                 failures[node.name] = Failure.NO_GOSSIP
         return failures
 
@@ -178,14 +168,6 @@ class Paths:
                 unchecked.append(
                     f"the overlay networks of {node.name} are unchecked: the node is still connecting"
                 )
-
-        sandboxes = self.sandboxes()
-        members = [node for node in self.nodes if node.address in self.gossip.members]
-        if len(sandboxes) < len(members):
-            names = ", ".join(node.name for node in members if node.name not in sandboxes)
-            unchecked.append(
-                f"the overlay networks of {names} are unchecked: no address in the ingress network is known"
-            )
         return OverlayCheck(self.problems(failures), unchecked)
 
     def problems(self, failures: Mapping[str, Failure]) -> list[Violation]:
