@@ -18,6 +18,8 @@ export type Lag = "reservedIpLagMs" | "addressLagMs" | "releaseLagMs" | "keyLagM
 
 /** The settings that a test can change. */
 export interface BehaviourSettings {
+  /** The API tokens that get the status 401. The lab accepts all other tokens. @default [] */
+  readonly expiredTokens: readonly string[];
   /** Time that is added to each response, in milliseconds. @default 0 */
   readonly responseMs: number;
   /** How long each action stays `in-progress` before the lab starts the operation, in milliseconds. @default 0 */
@@ -69,6 +71,7 @@ export interface BehaviourSettings {
 }
 
 const DEFAULTS: BehaviourSettings = {
+  expiredTokens: [],
   responseMs: 0,
   actionMs: 0,
   creationMs: [],

@@ -1,5 +1,5 @@
-import { accountChecker } from "../../commands/verbs/status/account";
-import { CLUSTER } from "./fixtures";
+import { CommandFailed } from "../../commands/common/process";
+import { withWorkingToken } from "../../commands/verbs/status/tokens";
 
 test.each([
   [["one"], 0],
@@ -7,14 +7,21 @@ test.each([
   [["one", "another"], 1],
 ])("with the tokens %j in the state, `status` reads the configuration %d times", async (tokens, reads) => {
   const type = "pulumi:providers:digitalocean";
-  const state = tokens.map((token, i) => ({
-    type,
-    urn: `urn:pulumi:dev::shop::${type}::${i}`,
-    inputs: { token },
-  }));
-  const readConfig = jest.fn(() => Promise.resolve({}));
+  const state = tokens.flatMap((token, i) => {
+    const urn = `urn:pulumi:dev::shop::${type}::${i}`;
+    const tag = "digitalocean:index/tag:Tag";
+    return [
+      { type, urn, id: "id", inputs: { token } },
+      {
+        type: tag,
+        urn: `urn:pulumi:dev::shop::digitalocean-swarm:index:SwarmCluster$${tag}::${i}`,
+        provider: `${urn}::id`,
+      },
+    ];
+  });
+  // The failure ends the search for a token before any request is sent.
+  const readConfig = jest.fn(() => Promise.reject(new CommandFailed("no passphrase")));
 
-  // The state has no cluster, so no request is sent.
-  await accountChecker(CLUSTER, state, readConfig)();
+  await withWorkingToken(state, readConfig, () => Promise.resolve({ findings: [] }));
   expect(readConfig).toHaveBeenCalledTimes(reads);
 });

@@ -5,17 +5,18 @@ import { REVERT_FIRST } from "../../../components/common/rollback";
 import type { ClusterView } from "../../inspect/inspect";
 import { TOO_SLOW } from "../../remote/ssh";
 import type { AccountView } from "./account";
+import { refusalOf } from "./hosts";
 
 /** Matches an engine's errors about its Raft log and snapshots. components/scripts/shared/damaged.sh has the same pattern. */
 const DAMAGED = /WAL|wal:|walpb:|snap:|snapshot/;
 
 /**
  * Reports that no host responds to SSH. Returns an empty list if the account's problems already explain the
- * outage, and `undefined` if a host responds.
+ * outage. Returns `undefined` if a host responds, or if the hosts fail for different reasons.
  */
 export function sshOutageProblems(
   { hosts }: ClusterView,
-  { findings, running }: AccountView,
+  { findings, running, blocked }: AccountView,
 ): Problem[] | undefined {
   const errors = [...hosts].flatMap(([name, host]) =>
     "error" in host && host.error !== TOO_SLOW ? { name, ...host } : [],
@@ -24,10 +25,18 @@ export function sshOutageProblems(
   const first = errors.find(({ name }) => running?.includes(name)) ?? errors[0];
   const isAnyHostReachable = errors.length < hosts.size;
   if (!first || isAnyHostReachable) return undefined;
-  const isExplainedByAccount = running?.length === 0 && findings.length > 0;
+  const isExplainedByAccount =
+    (running?.length === 0 && findings.length > 0) || blocked?.includes("firewall");
   if (isExplainedByAccount) return [];
 
   const what = `this machine cannot connect to any node over SSH (${first.name}: ${first.error})`;
+  const [refusal, ...otherKinds] = new Set(errors.map(({ error }) => refusalOf(error)));
+  if (otherKinds.length > 0 || (refusal && hosts.size === 1)) return undefined;
+  if (refusal)
+    return [
+      { about: "swarm", what, todo: `${refusal.todo(first.name)}. Then do the same for the other nodes` },
+    ];
+
   return [
     running?.length
       ? {

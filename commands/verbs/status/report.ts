@@ -5,6 +5,7 @@ import type { NodeOutput } from "../../../components/nodes/node";
 import { bytesText, table } from "../../common/table";
 import type { Copy, FilesView } from "../../inspect/data";
 import { lastBackupTime, liveTasks, percentUsed, span, stackOf, taskCounts } from "../../inspect/facts";
+import { COMMAND_REFUSED } from "../../inspect/host";
 import type { ClusterView } from "../../inspect/inspect";
 import { type Release, releaseLines } from "../../inspect/releases";
 import type { JobStatus, Raft, SwarmView } from "../../inspect/swarm";
@@ -75,6 +76,8 @@ export interface StatusReport {
   readonly snapshots?: string;
   readonly backsUp?: SwarmView["backsUp"];
   readonly findings: readonly Problem[];
+  /** The checks of the nodes' networks that could not run, and why. They do not affect `healthy`. */
+  readonly unchecked: readonly string[];
   /** Why the account was not checked for changes made in DigitalOcean's console. */
   readonly unasked?: string;
 }
@@ -90,9 +93,11 @@ export function buildReport(
 ): StatusReport {
   const swarm = "view" in inspection.swarm ? inspection.swarm.view : undefined;
   const nodes = cluster.nodes.map(node => nodeStatus(node, swarm, inspection));
+  // If the account lacks something that traffic needs, a failed request is probably only a symptom.
+  const failedRequests = account?.blocked?.length ? [] : reachabilityProblems({ ports, urls });
   const findings = [
     ...diagnose(cluster, inspection, now, account),
-    ...reachabilityProblems({ ports, urls }).filter(({ mayBeMeant }) => !mayBeMeant),
+    ...failedRequests.filter(({ mayBeMeant }) => !mayBeMeant),
   ];
 
   return {
@@ -120,8 +125,16 @@ export function buildReport(
         }
       : {}),
     findings,
+    unchecked: [...(swarm?.overlay?.unchecked ?? []), ...uncheckedRules(inspection)],
     ...(account?.unasked ? { unasked: account.unasked } : {}),
   };
+}
+
+function uncheckedRules({ hosts }: ClusterView): string[] {
+  return [...hosts].flatMap(([name, host]) => {
+    const reason = "view" in host && host.view.uncheckedRules;
+    return reason ? `Docker's NAT rules on ${name} are unchecked: ${reason}` : [];
+  });
 }
 
 function reachabilityProblems({ ports, urls }: Pick<StatusReport, "ports" | "urls">): ReachabilityProblem[] {
@@ -168,7 +181,7 @@ function nodeStatus(
     availability: swarmNode?.Spec.Availability,
     engine: swarmNode?.Description.Engine?.EngineVersion ?? view?.engine?.ServerVersion,
     containerd: view?.engine?.ContainerdCommit?.ID,
-    answers: view !== undefined,
+    answers: host !== undefined && ("view" in host || host.error.startsWith(COMMAND_REFUSED)),
     ...(view ? { disk: percentUsed(view.disk), memory: percentUsed(view.memory) } : {}),
     certificateEnds: view?.certificate?.to.toISOString(),
   };
@@ -216,7 +229,7 @@ export function formatReport(report: StatusReport, now = new Date()): string {
     ...(report.unasked
       ? [`Could not check for changes made in DigitalOcean's console: ${report.unasked}.`, ""]
       : []),
-    ...files.unchecked.flatMap(line => [`Note: ${line}.`, ""]),
+    ...[...report.unchecked, ...files.unchecked].flatMap(line => [`Note: ${line}.`, ""]),
     ...(files.warnings.length > 0
       ? ["Warning: files can be lost.", ...files.warnings.map(paragraphOf), ""]
       : []),
