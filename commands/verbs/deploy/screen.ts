@@ -20,6 +20,8 @@ export class Screen {
   private readonly seen = new Set<string>();
   private timer?: NodeJS.Timeout;
   private hasStatusLine = false;
+  /** The activity of the status line that a file or a pipe ends with. */
+  private lastActivity?: string;
   private start = 0;
   private isPrompting = false;
   private isEmpty = true;
@@ -29,6 +31,7 @@ export class Screen {
     this.clearStatus();
     process.stdout.write(`${text}\n`);
     this.isEmpty = false;
+    this.lastActivity = undefined;
     this.timer?.refresh();
   }
 
@@ -63,10 +66,7 @@ export class Screen {
     act: () => Promise<Result>,
   ): Promise<Result> {
     this.start = Date.now();
-    this.timer = setInterval(
-      () => this.status(`  ${Math.round((Date.now() - this.start) / 1000)} s: ${describeActivity()}`),
-      SILENCE_MS,
-    );
+    this.timer = setInterval(() => this.status(describeActivity()), SILENCE_MS);
 
     try {
       return await act();
@@ -90,12 +90,18 @@ export class Screen {
     }
   }
 
-  /** Prints a status line, unless a prompt is open. In a terminal, the next output replaces the status line. */
-  private status(text: string): void {
+  /**
+   * Prints a status line, unless a prompt is open. In a terminal, the next output replaces the status line.
+   * Elsewhere the lines stay, so an unchanged activity is not repeated.
+   */
+  private status(activity: string): void {
     if (this.isPrompting) return;
 
     const { isTTY, columns } = process.stdout;
     this.hasStatusLine = isTTY && columns > 0;
+    const isRepeated = !this.hasStatusLine && activity === this.lastActivity;
+    const text = `  ${Math.round((Date.now() - this.start) / 1000)} s: ${isRepeated ? "still waiting" : activity}`;
+    this.lastActivity = activity;
     process.stdout.write(this.hasStatusLine ? CLEAR_LINE + text.slice(0, columns - 1) : `${text}\n`);
   }
 

@@ -94,7 +94,7 @@ export async function busyWorker(stack: DirectStack): Promise<void> {
   await release(1);
   assert.match(
     await release(2),
-    /warning: .*work that it was finishing is lost. Set the service's `stop_grace_period`/,
+    /warning: .*work may be lost. If the program was busy, set the service's `stop_grace_period`/,
   );
   assert.match(await release(3, advised), /warning: .*applies from the next release on/);
   assert.doesNotMatch(await release(4, advised), /an old task/);

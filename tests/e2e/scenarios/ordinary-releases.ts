@@ -218,9 +218,8 @@ async function ignoredSignal(stack: DirectStack): Promise<void> {
   assert.deepEqual(log.match(/(?<=an old task of )\S+/g), [`${stack.name}_ignoring`]);
   assert.match(
     log,
-    /warning: .* killed 10 s after SIGTERM. If the program has no handler .* give the service `init: true`/,
+    /warning: .* killed 10 s after SIGTERM.* If the program has no handler .* give the service `init: true`/,
   );
-  assert.doesNotMatch(log, /stop_grace_period/);
 }
 
 /** Saves a stack whose database passes its health check while its init script still runs. */

@@ -5,6 +5,7 @@ import { errorAtPort } from "../compared/urls";
 import { deployDirectly, DirectStack, onThreeNodes, sideBySide } from "../direct-stack";
 import { must } from "../faults/fault";
 import type { Scenario } from "../scenario";
+import { WORKERS } from "../workers/cases";
 
 const FOREVER = "exec sleep 100000";
 const QUICKLY = { restart_policy: { delay: "1s" } };
@@ -17,6 +18,7 @@ export const RELEASE_FAILURES: Scenario = onThreeNodes(
     // It needs port 80, which the firewall opens and a later case takes.
     await sideBySide(world, { "port-error": errorAtPort });
     await sideBySide(world, {
+      ...WORKERS,
       reasons: namesEachReason,
       bystander: ignoresEarlierFailure,
       "new-password": changesPasswordTogether,

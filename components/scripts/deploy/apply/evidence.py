@@ -42,6 +42,8 @@ class Finding:
     advice: str = ""
     # The URL that has failed, if the advice applies only when a rollback repairs that URL.
     url: str = ""
+    # Whether a service has crashed. The other findings may only be consequences.
+    is_crash: bool = False
 
 
 def findings_of(errors: Iterable[str]) -> list[Finding]:
@@ -94,11 +96,14 @@ def lines_of(console: Console, findings: Sequence[Finding]) -> list[str]:
 
 
 def closing_lines(console: Console, swarm: Swarm, findings: Sequence[Finding], action: str = "") -> list[str]:
-    """Returns the end of a failure's message: the findings, and then what the user should do. Findings with
-    an error in their logs come last. `swarm` is the state after any rollback. `action` replaces the default
-    advice, which is to investigate the last log."""
-    ordered = sorted(findings, key=lambda finding: any(log.has_error for log in finding.logs))
-    last = ordered[-1]
+    """Returns the end of a failure's message: the findings, and then what the user should do. Crashes come
+    first. Apart from that, findings with an error in their logs come last. `swarm` is the state after any
+    rollback. `action` replaces the default advice, which is to investigate the last log, or that of the last
+    crash."""
+    ordered = sorted(
+        findings, key=lambda finding: (not finding.is_crash, any(log.has_error for log in finding.logs))
+    )
+    last = ([finding for finding in ordered if finding.is_crash] or ordered)[-1]
     if not action and not last.advice and last.logs:
         action = how_to_investigate(console, swarm, last.logs[-1])
     return [*lines_of(console, ordered), *([action] if action else [])]

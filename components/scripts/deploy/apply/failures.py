@@ -8,6 +8,7 @@ from enum import Enum, auto
 from typing import Optional
 
 from client.update import update_service
+from deploy.apply.crashes import CrashTimer
 from deploy.apply.monitor import Health, Monitor
 from deploy.plan.operations import Action, ServicePlan
 from model.health import MOST_REJECTIONS, NO_NODE_SECONDS, max_tasks_per_replica
@@ -30,6 +31,10 @@ class Reason(Enum):
     UPDATE_FAILED = auto()
     REJECTED = auto()
     CRASH_LOOP = auto()
+    # A service that is not public has kept crashing while other services were starting.
+    KEPT_CRASHING = auto()
+    # A service has crashed, and had not recovered when the deployment stopped waiting for another service.
+    CRASHED = auto()
     NOT_RESTARTED = auto()
     NO_NODE = auto()
     WRONG_ADDRESS = auto()
@@ -61,8 +66,11 @@ class Blame(Enum):
 
 
 class FailureDetector:
-    def __init__(self, monitor: Monitor, seconds: float) -> None:
+    def __init__(self, monitor: Monitor, seconds: float, limits_outages: bool = True) -> None:
+        """`limits_outages`: whether a service that keeps crashing fails while others are still starting."""
         self.monitor = monitor
+        self.limits_outages = limits_outages
+        self.crash_timer = CrashTimer(monitor)
         self.deadline = time.monotonic() + seconds
         # For each exited task, by ID: whether its own service or another service caused the exit.
         self.blame: dict[str, Blame] = {}
@@ -98,6 +106,7 @@ class FailureDetector:
         self.track_stuck_tasks(pending, early)
         failures = []
         for name in pending:
+            self.crash_timer.observe(name)
             # A service in `early` may be waiting for a service of a later stage, which is not deployed
             # while other pending services hold it up. So a service in `early` is reported as timed out only
             # if every pending service is in `early`.
@@ -134,7 +143,7 @@ class FailureDetector:
                 continue
 
             # Then, excuse the exits while a dependency may be starting, but not during a long outage.
-            if self.is_down_too_long(name, starting):
+            if self.limits_outages and self.is_down_too_long(name, starting):
                 self.blame.update(dict.fromkeys(watched[name].exits.keys() - self.blame.keys(), Blame.OWN))
             elif name in early or starting:
                 self.blame.update(dict.fromkeys(watched[name].exits, Blame.EXCUSED))
@@ -264,6 +273,8 @@ class FailureDetector:
             >= MOST_EXITS
         ):
             return Reason.CRASH_LOOP
+        if self.limits_outages and self.crash_timer.has_crashed_too_long(name):
+            return Reason.KEPT_CRASHING
         if self.has_stopped_restarting(service, exits):
             return Reason.NOT_RESTARTED
         if (problem := self.monitor.port_problem(name)) and problem.is_permanent:

@@ -340,6 +340,11 @@ class Monitor:
         """Returns whether a container of a service runs."""
         return name in self.services and bool(self.swarm.active_tasks(self.services[name]))
 
+    def crashes_of(self, name: str) -> Sequence[Task]:
+        """Returns a service's unexpected exits, without the tasks that never got to run its program."""
+        exits = self.unexpected_exits(name)
+        return [task for task in exits if task.state is not State.REJECTED and not task.is_cancelled]
+
     def unexpected_exits(self, name: str) -> Sequence[Task]:
         """Returns the tasks of a service's newly deployed version that have exited although they should have
         kept running, or that have failed."""

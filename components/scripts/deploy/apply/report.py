@@ -9,6 +9,7 @@ from checks.tasks import IF_ON_PURPOSE
 from client.containers import ExitInfo
 from client.excerpt import VARIABLE_PART
 from client.logs import task_log
+from deploy.apply.crashes import CRASHING_SECONDS
 from deploy.apply.evidence import FEWEST_LOG_ROWS, Finding, TaskLog, masked_lines, quoted
 from deploy.apply.failures import MOST_EXITS, Reason, ServiceFailure
 from deploy.apply.monitor import Monitor
@@ -32,6 +33,8 @@ REASON_TEXTS = {
     Reason.UPDATE_FAILED: "failed in its update",
     Reason.REJECTED: "cannot be started",
     Reason.CRASH_LOOP: f"has exited {MOST_EXITS} times",
+    Reason.KEPT_CRASHING: f"has kept crashing for {CRASHING_SECONDS} s",
+    Reason.CRASHED: "has crashed",
     Reason.NOT_RESTARTED: "has failed, and will not be restarted",
     Reason.NO_NODE: "finds no node",
     Reason.WRONG_ADDRESS: "cannot serve its URL",
@@ -39,6 +42,8 @@ REASON_TEXTS = {
     Reason.STILL_RUNNING: "has not finished after {seconds} s ({limit}).",
     Reason.REMOVED: "was removed by somebody else during the deployment.",
 }
+# The failures with which a deployment ends a wait.
+GIVING_UP = (Reason.KEPT_CRASHING, Reason.TIMEOUT, Reason.STILL_RUNNING)
 # Explanations for the task states in which the swarm reports no error.
 STATE_DESCRIPTIONS = {
     State.PREPARING: "a node is still pulling its image",
@@ -55,11 +60,38 @@ SERVER_EXITS = "it is a server, and its command exits with status 0"
 def explain(
     console: Console, monitor: Monitor, failures: Sequence[ServiceFailure], seconds: int
 ) -> list[Finding]:
-    return [finding_of(console, monitor, failure, seconds) for failure in failures]
+    """Describes the failures, beginning with the services that have crashed. If the deployment has given up
+    waiting, the services whose crashes were excused until then are described too."""
+    if not failures:
+        return []
+
+    names = sorted(monitor.watched.keys() & monitor.services.keys())
+    crashed = [name for name in names if has_crashed(monitor, name)]
+    if any(failure.reason in GIVING_UP for failure in failures):
+        failed = {failure.service for failure in failures}
+        failures = [
+            *failures,
+            *(ServiceFailure(name, Reason.CRASHED) for name in crashed if name not in failed),
+        ]
+
+    findings = []
+    for failure in sorted(failures, key=lambda failure: failure.service not in crashed):
+        finding = finding_of(console, monitor, failure, seconds, may_need_time=not crashed)
+        findings.append(replace(finding, is_crash=failure.service in crashed))
+    return findings
 
 
-def finding_of(console: Console, monitor: Monitor, failure: ServiceFailure, seconds: int) -> Finding:
-    """Describes a failure, with the swarm's reason and the log of the most relevant task."""
+def has_crashed(monitor: Monitor, name: str) -> bool:
+    """Returns whether a service has crashed and not recovered, unless it was already failing."""
+    is_down = not monitor.health(name).is_final and not monitor.watched[name].plan.was_failing
+    return is_down and bool(monitor.crashes_of(name))
+
+
+def finding_of(
+    console: Console, monitor: Monitor, failure: ServiceFailure, seconds: int, may_need_time: bool
+) -> Finding:
+    """Describes a failure, with the swarm's reason and the log of the most relevant task. `may_need_time` is
+    false if a crash is the likelier reason why a service is slow."""
     name = failure.service
     limit = console.setting("timeoutSeconds")
     text = f"{name} {REASON_TEXTS[failure.reason].format(seconds=seconds, limit=limit)}"
@@ -77,7 +109,9 @@ def finding_of(console: Console, monitor: Monitor, failure: ServiceFailure, seco
         logs = [replace(logs[0], heading="  Its log:" if logs[0].lines else "  Its log is empty.")]
 
     output = [task.error, *(line.text for log in logs for line in log.lines)]
-    advice = explain_exec_format(output) or advice_for(console, monitor, name, task, bool(check))
+    advice = explain_exec_format(output) or advice_for(console, monitor, name, task)
+    if may_need_time and not advice:
+        advice = advice_if_slow(console, monitor, name, task, bool(check))
     return Finding(
         f"{text}: {describe_task_failure(monitor, name, task, bool(check))}", details, logs, advice
     )
@@ -95,7 +129,7 @@ def unmet_health_check(monitor: Monitor, name: str, task: Task) -> Optional[Heal
     return check if check.command or monitor.watched[name].spec.has_health_check else None
 
 
-def advice_for(console: Console, monitor: Monitor, name: str, task: Task, has_health_check: bool) -> str:
+def advice_for(console: Console, monitor: Monitor, name: str, task: Task) -> str:
     """Returns advice on fixing a failed task, or an empty string if the cause is unknown."""
     if is_rejected_for_its_image(task):
         return explain_pull(console, monitor, task)
@@ -114,10 +148,14 @@ def advice_for(console: Console, monitor: Monitor, name: str, task: Task, has_he
     if task.has_failed and task.exit_code == KILLED:
         return f"The task was killed, which usually means a lack of memory. {MORE_MEMORY}"
 
+    problem = monitor.port_problem(name)
+    return how_to_bind(problem.socket) if problem and problem.task == task and problem.socket else ""
+
+
+def advice_if_slow(console: Console, monitor: Monitor, name: str, task: Task, has_health_check: bool) -> str:
+    """Returns the advice to allow more time if a task may only be slow, and otherwise an empty string."""
     if_slow = f"If the service needs longer to start, raise `{console.setting('timeoutSeconds')}`."
     if (problem := monitor.port_problem(name)) and problem.task == task:
-        if problem.socket:
-            return how_to_bind(problem.socket)
         return if_slow if urls_of(monitor.watched[name].spec) else f"{if_slow} {IF_ON_PURPOSE}."
     return if_slow if task.state in (State.PREPARING, State.STARTING) and not has_health_check else ""
 

@@ -304,9 +304,8 @@ class Rollback:
 
     def await_restored_services(self, monitor: Monitor, seconds: float) -> list[ServiceFailure]:
         """Waits until the restored services are healthy. Returns the failures as soon as a service fails."""
-        # There is no earlier version to return to, so nothing is gained by giving up on a site early.
-        monitor.sites.clear()
-        detector = FailureDetector(monitor, seconds)
+        # There is no earlier version to return to, so nothing is gained by giving up on a service early.
+        detector = FailureDetector(monitor, seconds, limits_outages=False)
         awaited = sorted(monitor.watched.keys() - self.were_failing)
         while pending := [name for name in awaited if not monitor.health(name).is_final]:
             self.before_poll()

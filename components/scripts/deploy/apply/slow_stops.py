@@ -27,24 +27,25 @@ def killed_task_warning(service: Service, killed: Task) -> str:
     program that ignores the signal cannot be told from a busy program, so the advice has both cases."""
     old = killed.template
     new = service.spec.template
-    what = f"an old task of {service.name} was killed {grace_seconds(old):g} s after {signal_of(killed)}"
+    what = (
+        f"an old task of {service.name} was killed {grace_seconds(old):g} s after {signal_of(killed)}, so its"
+        " unfinished work may be lost"
+    )
+    if grace_seconds(new) > grace_seconds(old):
+        return f"{what}. The service's new `stop_grace_period` applies from the next release on"
     if any(old.container.get(key) != new.container.get(key) for key in ("Init", "StopSignal")):
         # This deployment may have brought the fix.
         return ""
-    if not new.container.get("Init"):
-        return (
-            f"{what}. If the program has no handler for that signal, give the service `init: true`. If the"
-            " program has a handler, let the handler exit sooner, or raise `stop_grace_period`"
-        )
 
-    what += ", so any work that it was finishing is lost"
-    if grace_seconds(new) > grace_seconds(old):
-        return f"{what}. The service's new `stop_grace_period` applies from the next release on"
-
+    if_ignored = (
+        "If the program ignores the signal instead, set the `stop_signal` that it expects"
+        if new.container.get("Init")
+        else "If the program has no handler for that signal, give the service `init: true` instead"
+    )
     return (
-        f"{what}. Set the service's `stop_grace_period` to the duration of its longest request or job."
-        " The new value applies only to tasks that were started with it. If the program ignores the signal"
-        " instead, set the `stop_signal` that it expects"
+        f"{what}. If the program was busy, set the service's `stop_grace_period` to the duration of its"
+        f" longest request or job. The new value applies only to tasks that were started with it."
+        f" {if_ignored}"
     )
 
 

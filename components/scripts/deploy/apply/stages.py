@@ -1,5 +1,6 @@
 """Sends the services of a plan to the swarm, each as soon as the services that it depends on are ready."""
 
+import re
 from collections.abc import Callable, Sequence
 
 from client.inspect import poll_stack
@@ -36,7 +37,9 @@ class Stages:
         self.unsent = dict(plan.services)
         # The one-offs of earlier deployments that have not exited yet.
         self.running_one_offs = dict(plan.running_one_offs)
-        self.announced: Sequence[str] = []
+        # What the progress has said: each list of awaited services, and each service's remarks.
+        self.announced_lists: set[tuple[str, ...]] = set()
+        self.announced_remarks: set[tuple[str, str]] = set()
 
     def run(self) -> list[ServiceFailure]:
         """Deploys each stage, and waits until all services are healthy. Returns the failures as soon as a
@@ -77,12 +80,15 @@ class Stages:
             self.monitor.pause_and_poll()
 
     def announce(self, names: Sequence[str]) -> None:
-        """Prints which services the deployment waits for, unless the message would be the same as the
-        last."""
-        awaited = [f"{name}{remark_if_slow(self.monitor, name)}" for name in names]
-        if awaited != self.announced:
-            self.client.console.say(f"waits for {', '.join(awaited)}")
-        self.announced = awaited
+        """Prints which services the deployment waits for, if the list or a remark is new. A crashing
+        service gains and loses its remark with each task, and a remark's seconds vary."""
+        remarks = {name: remark_if_slow(self.monitor, name) for name in names}
+        kinds = {(name, re.sub(r"\d+ s\b", "", remark)) for name, remark in remarks.items() if remark}
+        if tuple(names) not in self.announced_lists or not kinds <= self.announced_remarks:
+            self.client.console.say(f"waits for {', '.join(name + remarks[name] for name in names)}")
+
+        self.announced_lists.add(tuple(names))
+        self.announced_remarks |= kinds
 
     def is_pending(self, name: str) -> bool:
         """Returns whether the deployment must still wait for a service. It does not wait for a service that

@@ -25,7 +25,8 @@ def overdue_problems(
     """Checks the pending items repeatedly, until each has passed once or has timed out. Yields the items that
     time out, with their problems. `progress` returns the message to print during the wait."""
     start = time.monotonic()
-    announced = ""
+    # A URL's symptom may alternate, as between 502 and 503.
+    announced: set[str] = set()
     while problems := problems_of(pending):
         seconds = time.monotonic() - start
         poll()
@@ -36,6 +37,7 @@ def overdue_problems(
         pending = [item for item in problems if item not in overdue]
         for item in pending[:1]:
             text = progress(item, problems[item], limits[item])
-            if seconds > SLOW_SECONDS and text != announced:
-                console.say(announced := text)
+            if seconds > SLOW_SECONDS and text not in announced:
+                console.say(text)
+                announced.add(text)
             time.sleep(PAUSE_SECONDS)
