@@ -35,4 +35,4 @@ def test_a_node_that_has_not_finished_its_pull_is_an_error():
     pulls = {("app:1", first.id): Mock(state=State.FAILED), ("app:1", second.id): None}
 
     error = next(pull_errors(Console(desired), Mock(swarm=cluster.swarm), spec, pulls))
-    assert f"{second.title}: the pull has not finished within `timeoutSeconds`" in error
+    assert f"{second.title}: the pull from the registry docker.io has not finished within" in error

@@ -13,6 +13,8 @@ export class FakeObjects {
   public readonly registry: Record<string, string | Error> = {};
   /** The paths of the VOLUME instructions of each image that has some. */
   public readonly imageVolumes: Record<string, readonly string[]> = {};
+  /** The repositories whose images this host lacks. It has all other images. */
+  public readonly missingImages = new Set<string>();
   /** The logins that lookups have carried. */
   public readonly logins: object[] = [];
   public images: object[] = [];
@@ -77,6 +79,7 @@ export class FakeObjects {
   }
 
   private inspectImage(repository: string): object {
+    if (this.missingImages.has(repository)) throw refuse("No such image", 404);
     return {
       Config: { Volumes: Object.fromEntries((this.imageVolumes[repository] ?? []).map(path => [path, {}])) },
     };

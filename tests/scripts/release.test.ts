@@ -6,6 +6,7 @@ const service = (V: number, more: object = {}) => ({ image: "image", environment
 const after = (other: string, condition = "service_completed_successfully") => ({
   depends_on: { [other]: { condition } },
 });
+const ON_MANAGER = { placement: { constraints: ["node.role==manager"] } };
 const HEALTHY = { healthcheck: { test: "check" } };
 /** A database, a migration and a web service. The commands are fates: see fake-services.ts. */
 const shop = (V: number, migrate = "true", web = "runs") => ({
@@ -305,6 +306,41 @@ describe("whose failure it is", () => {
     expect([outcome.code, outcome.stderr]).toEqual([code, expect.stringMatching(said)]);
   });
 
+  const withMonitor = (V: number, worker: string, monitor: string) => ({
+    services: {
+      monitor: service(V, { command: monitor, ...HEALTHY }),
+      worker: service(V, { command: worker }),
+    },
+  });
+
+  test("a worker that keeps crashing is not excused by a service that waits for it", async () => {
+    const files = [withMonitor(1, "runs", "runs"), withMonitor(2, "fails", "unhealthy")] as const;
+    const { stderr, versionOf } = await second(...files, { seconds: 120 });
+    expect(stderr).toContain("The stack was rolled back.\nshop_worker has kept crashing for 45 s");
+    expect(stderr).not.toContain("timeoutSeconds");
+    expect(versionOf("worker")).toBe("1");
+  });
+
+  test("a rollback does not give up on a worker while another service starts", async () => {
+    const files = [
+      withMonitor(1, "old worker", "old monitor"),
+      withMonitor(2, "fails", "unhealthy"),
+    ] as const;
+    const { stderr } = await second(...files, { seconds: 600 }, ({ engine: { specs } }) => {
+      const { fateOf } = specs;
+      specs.fateOf = spec => {
+        const old = specs.tasks.filter(task => task.Spec.ContainerSpec.Args?.join(" ") === "old worker");
+        const crashes = old.filter(({ Status }) => Status.State === "failed").length;
+        const command = spec.ContainerSpec.Args?.join(" ");
+        if (crashes >= 30) specs.setState("shop_monitor", "running");
+        else if (command === "old worker" && specs.events.includes("shop_worker fails")) return "fails";
+        else if (command === "old monitor") return "unhealthy";
+        return fateOf(spec);
+      };
+    });
+    expect(stderr).toContain("The stack was rolled back.");
+  });
+
   test("a rollback that fails says so", async () => {
     const file = (V: number) => ({ services: { api: service(V) } });
     const { stderr } = await second(file(1), file(2), {}, ({ engine: { specs } }) => {
@@ -470,6 +506,24 @@ describe("an image", () => {
     expect(/nothing was changed:\n.*has not returned image \(too many requests\)/.test(stderr)).toBe(
       answer instanceof Error,
     );
+  });
+
+  test("whose registry does not respond is refused, and the error names the registry", async () => {
+    const host = swarmWith();
+    const { objects, changes } = host.engine;
+    const tagged = (tag: number) => ({
+      services: { api: { image: `registry.test/api:${tag}`, deploy: ON_MANAGER } },
+    });
+    objects.registry["registry.test/api:1"] = "sha256:1";
+    await deploy(host, tagged(1));
+
+    objects.registry["registry.test/api:2"] = new Error("net/http: TLS handshake timeout");
+    objects.missingImages.add("registry.test");
+    host.engine.nodeId = "manager-0";
+    changes.length = 0;
+    const { stderr } = await deploy(host, tagged(2));
+    expect(stderr).toMatch(/nothing was changed:\n.* but the registry registry.test does not respond/);
+    expect(changes.filter(change => change.includes("shop_api"))).toEqual([]);
   });
 
   test("that no node can pull stops no task", async () => {

@@ -32,6 +32,7 @@ from deploy.deployment import Deployment, specs_of
 from deploy.inspect.backups import with_bucket_facts
 from deploy.inspect.images import look_up_tags, read_images, with_images_of_nodes
 from deploy.inspect.shadowed import read_shadowed_files
+from deploy.inspect.silent_registries import silent_registry_refusals
 from deploy.inspect.swarm import inspect_for_plan
 from deploy.inspect.volumes import search_paths, search_volumes
 from deploy.model.facts import Facts, ImageConfig
@@ -42,6 +43,7 @@ from deploy.plan.image_volumes import image_volume_warnings, specs_to_check
 from deploy.plan.operations import Plan
 from deploy.plan.outages import outage_warnings
 from deploy.plan.planner import plan_deployment
+from deploy.plan.pre_start import unawaited_hook_notes
 from deploy.plan.summary import summarize
 from deploy.plan.versions import tags_to_look_up
 from images import store
@@ -191,7 +193,8 @@ class Preparation:
             plan = plan_deployment(request, swarm, facts, fallback)
         if plan.waits_for_data and has_alerts():
             expect_stack(who, swarm, request.name)
-        if refusals := [*plan.refusals, *job_refusals(plan)]:
+        refusals = [*plan.refusals, *job_refusals(plan)]
+        if refusals := refusals or silent_registry_refusals(request, swarm, plan, self.lookups):
             reasons = "".join(f"\n  - {refusal}" for refusal in refusals)
             self.client.console.fail(f"the swarm cannot run this stack, and nothing was changed:{reasons}")
         return inventory, swarm, facts, plan
@@ -233,6 +236,9 @@ def print_plan(
     console = client.console
     for line in summarize(plan, swarm):
         console.say(f"plan: {line}")
+
+    for note in unawaited_hook_notes(client.request, plan):
+        console.say(f"note: {note}")
 
     if names := new_volumes_without_backup(plan):
         console.say(

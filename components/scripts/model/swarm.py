@@ -177,6 +177,10 @@ class Swarm:
             self._fitting[key] = [node for node in self.nodes if node.meets(key)]
         return self._fitting[key]
 
+    def available_nodes(self, constraints: Sequence[str]) -> list[Node]:
+        """Returns the nodes that meet these constraints, and can get a new task."""
+        return [node for node in self.fitting(constraints) if node.takes_tasks]
+
     def nodes_with(self, name: str) -> Sequence[Node]:
         """Returns the nodes that have a usable copy of a volume or path."""
         return self._nodes_by_data.get(name, [])

@@ -5,6 +5,7 @@ import { sleeper } from "../app-stack";
 import { run } from "../commands";
 import { READY, routed, serving } from "../compared/app";
 import { advised, type DirectStack } from "../direct-stack";
+import { say } from "../make-world";
 import { deriveImage, mounting, onNode, shell } from "../workloads";
 import { FailingRegistry } from "./registry";
 
@@ -79,8 +80,28 @@ async function imageOfOneNode(stack: DirectStack): Promise<void> {
   assert.equal(await versionOf(stack), "2");
 
   // The image is unchanged, but the service moves to a node that cannot get it.
-  const log = await withoutStop(stack, () => stack.fails(fileOf(image(2), onNode("manager-0"))));
-  assert.match(log, /could not be pulled on manager-0/);
+  await stack.refuses(fileOf(image(2), onNode("manager-0")), /needs \S+ on manager-0.* does not respond/);
+}
+
+async function silentRegistry(stack: DirectStack): Promise<void> {
+  const registry = await FailingRegistry.start(stack.world, 5106);
+  await stack.deploy(fileOf(registry.image(1)));
+
+  for (const fault of ["silent", "stall"] as const) {
+    await registry.setFault(fault);
+    const start = Date.now();
+    const log = await stack.refuses(
+      fileOf(registry.image(2)),
+      /on manager-0.*, worker-0.*, but the registry 127.0.0.1:5106 does not respond \(timeout\)/,
+    );
+    say(`     the fault "${fault}" was refused after ${Math.round((Date.now() - start) / 1000)} s`);
+    assert.doesNotMatch(log, /Check the image's name/);
+  }
+
+  // The manager's view does not decide for a worker.
+  await registry.setFault("", ["worker-0"]);
+  await stack.deploy(fileOf(registry.image(2), onNode("worker-0")));
+  assert.equal(await versionOf(stack), "2");
 }
 
 /** Only the manager has the old image. This case pauses the worker, so it must run alone. */
@@ -102,7 +123,7 @@ export async function rollbackWithoutRegistry(stack: DirectStack): Promise<void>
   }
   assert.deepEqual(await stack.execInAll("app", "echo $VERSION"), ["1", "1"]);
 
-  assert.match(await withoutStop(stack, () => run(world, `restart ${name}_app`, 1)), /was not stopped/);
+  assert.match(await withoutStop(stack, () => run(world, `restart ${name}_app`, 1)), /does not respond/);
 }
 
 export const FAILING_PULLS = {
@@ -110,4 +131,5 @@ export const FAILING_PULLS = {
   "failed-download": failedDownload,
   "one-cannot-pull": oneNodeCannotPull,
   "local-image": imageOfOneNode,
+  "silent-registry": silentRegistry,
 };

@@ -4,6 +4,8 @@ The arguments are the port, and a file whose content chooses a fault:
   limit  each GET of a manifest gets 429, while HEAD still works, as on Docker Hub
   login  each request gets 401, as with an expired token
   blob   the next download of a layer gets 403
+  silent no request gets a response
+  stall  only the first request, for /v2/, gets a response
 """
 
 import gzip
@@ -13,11 +15,13 @@ import json
 import subprocess
 import sys
 import tarfile
+import time
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
 
 PORT = int(sys.argv[1])
 FAULT = Path(sys.argv[2])
+SILENT_SECONDS = 900
 OCI = "application/vnd.oci.image."
 EXPORT = "id=$(docker create lab/workload:1 true) && docker export $id && docker rm $id >&2"
 
@@ -69,7 +73,9 @@ class Handler(BaseHTTPRequestHandler):
     def do_GET(self) -> None:
         fault = FAULT.read_text().strip()
         kind, data = objects.get(self.path.partition("?")[0].rpartition("/")[2], ("", b""))
-        if fault == "login":
+        if fault == "silent" or (fault == "stall" and self.path != "/v2/"):
+            time.sleep(SILENT_SECONDS)
+        elif fault == "login":
             self.refuse(401, "UNAUTHORIZED", "authentication required")
         elif not kind or "/referrers/" in self.path:
             self.refuse(404, "MANIFEST_UNKNOWN", "manifest unknown")

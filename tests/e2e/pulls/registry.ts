@@ -33,7 +33,7 @@ export class FailingRegistry {
     return `127.0.0.1:${this.port}/app:${tag}`;
   }
 
-  public setFault(fault: "" | "limit" | "login" | "blob", nodes = NODES): Promise<void> {
+  public setFault(fault: "" | "limit" | "login" | "blob" | "silent" | "stall", nodes = NODES): Promise<void> {
     return this.onNodes(`echo ${fault} >/run/registry-${this.port}`, nodes);
   }
 

@@ -43,7 +43,7 @@ export const RELEASES: readonly Scenario[] = [
       await onRegistry(world, "docker stop registry");
       assert.match(
         await app.upFails(file(), login("you", { redeploy: "2" })),
-        /nothing was changed:\s+- services.web.image: the registry has not returned/,
+        /nothing was changed:\s+- services.web: cannot look up .* does not respond/,
       );
       assert.equal(await tasks(), before);
       await onRegistry(world, "docker start registry");

@@ -5,8 +5,9 @@ from collections.abc import Callable, Iterator, Mapping
 from deploy.apply.client import StackClient
 from deploy.apply.handover import port_names
 from deploy.apply.monitor import Monitor
-from deploy.apply.pulls import available_nodes, pull_errors, pull_images
-from deploy.plan.operations import Action, Plan
+from deploy.apply.pulls import pull_errors, pull_images
+from deploy.inspect.silent_registries import silent_registry_errors
+from deploy.plan.operations import Action, Kind, Plan
 from model.service import Lifecycle, Service
 
 # A task with a command that does not exist pulls its image, and runs nothing of that image.
@@ -53,9 +54,15 @@ def pull_before_stopping(
         for spec in specs
         if any(
             (spec.template.image, node.id) not in earlier_pulls
-            for node in available_nodes(monitor.swarm, spec)
+            for node in monitor.swarm.available_nodes(spec.template.constraints)
         )
     ]
+
+    # The plan of `up` is refused earlier if a registry does not respond.
+    if plan.kind is not Kind.UP and (
+        errors := list(silent_registry_errors(client.request, monitor.swarm, plan, unchecked, {}))
+    ):
+        return [f"{error}." for error in errors]
 
     pulls = {**pull_images(client, monitor, unchecked, NO_COMMAND, before_poll), **earlier_pulls}
     return [line for spec in specs for line in pull_errors(client.console, monitor, spec, pulls)]

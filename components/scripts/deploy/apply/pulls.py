@@ -7,14 +7,12 @@ from deploy.apply.helpers import run_helpers
 from deploy.apply.monitor import Monitor
 from deploy.apply.report import explain_pull
 from deploy.console import Console
+from deploy.inspect.silent_registries import how_to_avoid_nodes
+from deploy.model.logins import registry_of
 from deploy.plan.operations import Pulls
+from images import PREFIX
 from model.service import State
 from model.spec import ServiceSpec
-from model.swarm import Node, Swarm
-
-
-def available_nodes(swarm: Swarm, spec: ServiceSpec) -> list[Node]:
-    return [node for node in swarm.fitting(spec.template.constraints) if node.takes_tasks]
 
 
 def pull_images(
@@ -35,14 +33,15 @@ def pull_images(
     return {
         (spec.template.image, node.id): next((task for task in tasks if task.node_id == node.id), None)
         for spec, tasks in zip(specs, results)
-        for node in available_nodes(monitor.swarm, spec)
+        for node in monitor.swarm.available_nodes(spec.template.constraints)
     }
 
 
 def pull_errors(console: Console, monitor: Monitor, spec: ServiceSpec, pulls: Pulls) -> Iterator[str]:
     """Yields the lines of an error, unless every available node that may run a service has its image. Docker
     rejects a task after a failed pull only if the node does not have the image already."""
-    tasks = {node: pulls.get((spec.template.image, node.id)) for node in available_nodes(monitor.swarm, spec)}
+    nodes = monitor.swarm.available_nodes(spec.template.constraints)
+    tasks = {node: pulls.get((spec.template.image, node.id)) for node in nodes}
     if not tasks:
         yield (
             f"{spec.name} was not stopped, because there is no suitable node for its new task. Compare its"
@@ -53,7 +52,9 @@ def pull_errors(console: Console, monitor: Monitor, spec: ServiceSpec, pulls: Pu
     if not failed:
         return
 
-    timeout = f"the pull has not finished within `{console.setting('timeoutSeconds')}`"
+    image = spec.template.image
+    source = "the cluster's image store" if image.startswith(PREFIX) else f"the registry {registry_of(image)}"
+    timeout = f"the pull from {source} has not finished within `{console.setting('timeoutSeconds')}`"
     for node, task in failed.items():
         yield (
             f"{spec.name} was not stopped, because its new image could not be pulled on {node.title}:"
@@ -64,8 +65,4 @@ def pull_errors(console: Console, monitor: Monitor, spec: ServiceSpec, pulls: Pu
 
     yield "  Try again when the image can be pulled."
     if len(failed) < len(tasks):
-        pauses = " && ".join(f"docker node update --availability pause {node.hostname}" for node in failed)
-        yield (
-            "  To use only the nodes that have the image, give the service a placement constraint. Or run"
-            f" `{pauses}` on a manager, try again, and then set the availability back to `active`."
-        )
+        yield f"  {how_to_avoid_nodes(list(failed))}."

@@ -1,5 +1,6 @@
 """Resolves image tags to digests, and reads the configs of images."""
 
+import socket
 from collections.abc import Iterable, Mapping, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import suppress
@@ -10,7 +11,7 @@ from client.containers import defines_health_check
 from client.inspect import local_node_id
 from deploy.inspect.registry import RegistryError, read_image_config
 from deploy.model.facts import ImageConfig, Lookup
-from deploy.model.logins import auth_header, credentials_for
+from deploy.model.logins import auth_header, credentials_for, registry_of
 from deploy.model.request import Login
 from model.spec import ServiceSpec
 from model.swarm import Swarm
@@ -19,23 +20,50 @@ from nodes.call import call_on_nodes
 from shared.engine import EngineError, Json, ask
 
 AT_A_TIME = 8
+# The errors of Go's HTTP client that mean no response, each with the cause that a message names. The engine
+# has no code for these errors.
+NO_RESPONSE = {
+    "Client.Timeout exceeded": "timeout",
+    "context deadline exceeded": "timeout",
+    "TLS handshake timeout": "timeout",
+    "i/o timeout": "timeout",
+    "connection timed out": "timeout",
+    "connection refused": "connection refused",
+    "connection reset by peer": "connection reset",
+    '": EOF': "connection closed",
+    "no route to host": "no route to host",
+    "network is unreachable": "network is unreachable",
+}
 
 
 def look_up_tags(tags: Iterable[str], registries: Sequence[Login]) -> Mapping[str, Lookup]:
-    """Resolves image tags in parallel, and returns each tag's digest or error."""
+    """Resolves image tags in parallel, and returns each tag's digest or error. Once a registry has not
+    responded, its remaining tags get the same error, so that the waits do not add up."""
+    unanswered: dict[str, Lookup] = {}
 
     def look_up(tag: str) -> tuple[str, Lookup]:
-        """Resolves a tag through the Docker engine, and returns the tag with its digest or the error."""
-        try:
-            response = ask(
-                "GET", f"/distribution/{quote(tag, safe='/:')}/json", headers=auth_header(tag, registries)
-            )
-        except EngineError as error:
-            return tag, Lookup(error=str(error))
-        return tag, Lookup(digest=response["Descriptor"]["digest"])
+        lookup = unanswered.get(registry_of(tag)) or look_up_tag(tag, auth_header(tag, registries))
+        if lookup.is_unanswered:
+            unanswered[registry_of(tag)] = lookup
+        return tag, lookup
 
     with ThreadPoolExecutor(AT_A_TIME) as pool:
         return dict(pool.map(look_up, tags))
+
+
+def look_up_tag(tag: str, headers: Json) -> Lookup:
+    """Resolves a tag through this node's Docker engine. `headers` has the login, if any."""
+    try:
+        response = ask("GET", f"/distribution/{quote(tag, safe='/:')}/json", headers=headers)
+    except EngineError as error:
+        silence = f"the registry {registry_of(tag)} does not respond"
+        # The engine limits only the wait for a registry's first response.
+        if isinstance(error.__cause__, socket.timeout):
+            return Lookup(error=f"{silence} (timeout)", is_unanswered=True)
+        if cause := next((text for text in NO_RESPONSE if text in str(error)), None):
+            return Lookup(error=f"{silence} ({NO_RESPONSE[cause]})", is_unanswered=True)
+        return Lookup(error=str(error))
+    return Lookup(digest=response["Descriptor"]["digest"])
 
 
 def read_images(images: Iterable[str], registries: Sequence[Login]) -> Mapping[str, ImageConfig]:
@@ -51,8 +79,7 @@ def fetch_config(image: str, registries: Sequence[Login]) -> ImageConfig:
     except EngineError as local:
         if "@" not in image:
             return ImageConfig(
-                error=f"no registry has the image, and the manager's engine reports: {local}. Check the"
-                " image's name, or push the image to a registry that the nodes can read"
+                error=f"no registry has returned the image, and the manager's engine reports: {local}"
             )
         try:
             config = read_image_config(image, credentials_for(image, registries))

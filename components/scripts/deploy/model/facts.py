@@ -15,6 +15,8 @@ class Lookup:
 
     digest: str = ""
     error: str = ""
+    # Whether the registry has not responded at all, so that the tag may well exist.
+    is_unanswered: bool = False
 
 
 @dataclass(frozen=True)

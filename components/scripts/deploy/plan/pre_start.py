@@ -2,7 +2,7 @@
 new version of the service."""
 
 import hashlib
-from collections.abc import Collection, Mapping, Sequence
+from collections.abc import Collection, Iterator, Mapping, Sequence
 from typing import cast
 
 from deploy.model import compose
@@ -10,6 +10,7 @@ from deploy.model.facts import Lookup
 from deploy.model.request import Request
 from deploy.plan.drafts import Draft
 from deploy.plan.operations import Action, Condition, Plan, ServicePlan
+from deploy.plan.order import post_order
 from deploy.plan.translate import networks_of, translate
 from model.service import Lifecycle
 from model.spec import ServiceSpec
@@ -117,6 +118,40 @@ def plan_hooks(
         )
         needs = {spec.name: Condition.COMPLETED}
     return plans
+
+
+def unawaited_hook_notes(request: Request, plan: Plan) -> Iterator[str]:
+    """Yields a note for each service whose hooks will run while other services already start a new version of
+    a hook's image. If the hook is a migration, those services meet the old schema.
+
+    A service with its own hooks gets no note, because those hooks may wait for the migration. Neither does a
+    service that the hook's service depends on, because the advice would create a cycle."""
+    services = request.compose["services"]
+    graph = {key: request.release_of(key).get("depends_on", {}) for key in services}
+    changed = [
+        key
+        for key, service in services.items()
+        if (planned := plan.services.get(request.scoped(key))) and not service.get("pre_start")
+        if planned.is_new_version and planned.spec.replicas
+    ]
+
+    for key, service in services.items():
+        if request.scoped(hook_key(request, key, 1)) not in plan.services:
+            continue
+
+        images = {hook.get("image", service["image"]) for hook in service.get("pre_start", [])}
+        dependencies = set(post_order(graph, key, set()))
+        early = sorted(
+            other
+            for other in changed
+            if services[other]["image"] in images
+            if other not in dependencies and key not in post_order(graph, other, set())
+        )
+        if early:
+            yield (
+                f"the `pre_start` of services.{key} does not hold back other services with the same image. If"
+                f" the hook is a migration, add {key} to the `depends_on` of {', '.join(early)}"
+            )
 
 
 def hook_service(

@@ -68,6 +68,11 @@ def resolve(request: Request, swarm: Swarm, lookups: Mapping[str, Lookup]) -> Re
                 f"services.{key}.build: the image store has not returned {tag} ({lookup.error}). Run `pulumi"
                 " up` again, and see `journalctl --unit 'digitalocean-swarm-store-*'` on the first manager"
             )
+        elif lookup.is_unanswered and (tag in request.built or "@" in deployed):
+            refusals.append(
+                f"services.{key}: cannot look up {tag}, because {lookup.error}. Try again when the registry"
+                " responds"
+            )
         elif lookup.error and tag in request.built:
             refusals.append(
                 f"services.{key}.build: {tag} was pushed, but the nodes cannot pull it. The registry"
