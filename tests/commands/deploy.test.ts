@@ -81,6 +81,28 @@ test("a warning of the preview is not repeated by the script or by the program",
   expect(printed.match(/stops|first/g)).toEqual(["stops", "first"]);
 });
 
+test.each([
+  ["note", diagnostic("info", "note: web is interrupted", urnOf(STACK, "shop"))],
+  [
+    "warning",
+    diagnostic("warning", "if the rebuilt image differs, web is interrupted", urnOf(STACK, "shop")),
+  ],
+])("the script does not repeat a %s of the manager's planner", (kind, planned) => {
+  const screen = new Screen();
+  const repeated = diagnostic(
+    "info",
+    `stack shop: ${kind}: web is interrupted`,
+    urnOf(SCRIPT, "shop-stack-deploy"),
+  );
+
+  for (const event of [planned, repeated]) {
+    const narrator = new Narrator(screen, event === planned);
+    narrator.onEvent(event as EngineEvent);
+    narrator.finish(0, "");
+    expect(printed.match(/^\w+(?=: .*web is interrupted)/gm)).toEqual([kind]);
+  }
+});
+
 test("two stacks with the same warning each show that warning", () => {
   expect(narrate(...["shop", "blog"].map(name => diagnostic("warning", "old", urnOf(STACK, name))))).toBe(
     "warning: shop: old\n\nwarning: blog: old\n",
@@ -153,6 +175,19 @@ These resources are in an unknown state because the Pulumi CLI was interrupted`;
   expect(narrate(diagnostic("warning", warning))).toBe(
     `warning: an interrupted update has left pending operations. ${advice} run:\n    pulumi refresh --stack prod --clear-pending-creates\n`,
   );
+});
+
+test("a log does not repeat what a long wait is for", async () => {
+  jest.useFakeTimers();
+  const { isTTY } = process.stdout;
+  process.stdout.isTTY = false;
+  await new Screen().whileWaiting(
+    () => "waits for db",
+    () => jest.advanceTimersByTimeAsync(30_000),
+  );
+  process.stdout.isTTY = isTTY;
+
+  expect(printed).toBe("  10 s: waits for db\n  20 s: still waiting\n  30 s: still waiting\n");
 });
 
 test("no wait is silent for 15 seconds", async () => {

@@ -209,6 +209,19 @@ test("an unchanged stack starts no planner", async () => {
   expect(ssh.RemoteProgram).toHaveBeenCalledTimes(1);
 });
 
+test("the preview shows the planner's notes", async () => {
+  const first = await up();
+  response.mockResolvedValue({
+    notes: ["db may restart"],
+    warnings: [],
+    records: [["shop", '{"number":1}']],
+  });
+  compose({ web: { ...WEB, image: "web:2" }, db: DB });
+
+  expect((await preview(first)).warnings).toEqual([]);
+  expect(said).toContain("note: db may restart");
+});
+
 test("the planner does not wait for the cluster", async () => {
   const declare = async (last?: Recording) => {
     const world = await startRecording({ preview: last !== undefined, answers: last && after(last) });

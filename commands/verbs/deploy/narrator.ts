@@ -300,6 +300,7 @@ export class Narrator implements Listener {
     if (kind === "services")
       for (const name of text.split(" ")) stack?.services.set(`${source}_${name}`, name);
     else if (kind === "url") stack?.urls.add(text);
+    else if (kind === "note") this.runSummary.add(urn, message);
     else if (kind === "changes") this.screen.once(`${nameOf(urn)}: ${text}`);
     else if (kind === "activity") {
       // The text is `ACTIVITY: DETAILS` while the activity runs, and only `ACTIVITY` otherwise.

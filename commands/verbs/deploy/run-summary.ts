@@ -6,10 +6,11 @@ import { isProgram, nameOf } from "./urns";
 
 /**
  * Normalizes a message so that duplicates are equal. Copies of a message can differ in their line breaks, and
- * in the `--stack` of their commands.
+ * in the `--stack` of their commands. A preview may also begin with a condition that the deployment no longer has.
  */
 const comparable = (text: string): string =>
   text
+    .replace(/^if the rebuilt image differs, /, "")
     .replaceAll(/ --stack ('[^']+'|[^\s`']+)/g, "")
     .replaceAll(/\s+/g, " ")
     .trim();

@@ -42,19 +42,25 @@ export async function liveRelease(
   return (await (await queries()).get(managerKeyOf(login)))?.get(stack);
 }
 
+/** What the planner says about a deployment. The scripts of an earlier version send no notes. */
+interface PlannedMessages {
+  readonly notes?: readonly string[];
+  readonly warnings: readonly string[];
+}
+
 /** A run of the planner on a manager. The planner changes nothing in the stack. */
 export interface Planner {
   /**
-   * Returns the warnings of the deployment's plan. The time limit starts with this call.
+   * Returns the notes and warnings of the deployment's plan. The time limit starts with this call.
    * @throws RemoteError if the manager does not respond, or has no scripts that can tell.
    */
-  warnings(): Promise<string[]>;
+  messages(): Promise<PlannedMessages>;
   close(): void;
 }
 
 /**
  * Starts the script on a manager that plans a deployment without applying it. A failure to start is reported by
- * `warnings()`.
+ * `messages()`.
  * @param request - The input of the deployment script, unless a part of that input is not known yet.
  */
 export function startPlanner(stack: string, login: Login, request: string | undefined): Planner {
@@ -67,11 +73,11 @@ export function startPlanner(stack: string, login: Login, request: string | unde
     const program = new RemoteProgram(login, script);
     program.stdin.end(request);
     return {
-      warnings: async () => (await program.response<{ warnings: string[] }>(PLAN_SECONDS)).warnings,
+      messages: () => program.response<PlannedMessages>(PLAN_SECONDS),
       close: program.close,
     };
   } catch (error) {
-    return { warnings: () => Promise.reject(new Error(reasonOf(error))), close: () => undefined };
+    return { messages: () => Promise.reject(new Error(reasonOf(error))), close: () => undefined };
   }
 }
 

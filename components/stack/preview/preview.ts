@@ -122,7 +122,9 @@ async function logReleaseChanges(
   if (hold && !isBeforeConfirmation()) info(hold);
   if (!live || !planner) return;
   try {
-    (await planner.warnings()).map(printable).forEach(warn);
+    const { notes = [], warnings } = await planner.messages();
+    for (const text of notes.map(printable)) logMessage(parent, { kind: "note", text }, `note: ${text}`);
+    warnings.map(printable).forEach(warn);
   } catch (error) {
     info(
       `the manager cannot tell whether this release interrupts a service: ${printable((error as Error).message)}`,

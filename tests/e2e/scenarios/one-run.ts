@@ -11,6 +11,7 @@ import { inside } from "../prepared-droplet";
 import { ownAddress, PASSPHRASE, Reader } from "../reader";
 import type { Scenario } from "../scenario";
 import { CTRL_C } from "../terminal";
+import { workerScreens } from "../workers/screens";
 import type { World } from "../world";
 
 const COMPOSE = `services:
@@ -42,7 +43,7 @@ export const ONE_RUN: Scenario = {
         const project = { world, reader, outside };
         await world.selection.once("project", () => setUp(project));
         await world.selection.runSteps(
-          { declined, release, mistake, settings, state, failure, droplet },
+          { declined, release, mistake, settings, state, failure, workers, droplet },
           step => step(project),
         );
       };
@@ -239,6 +240,10 @@ async function failure(project: Project): Promise<void> {
   assert.match(interrupted, /continues on the manager/);
   // Pulumi may still have finished the running deployments, so the preview need not show a release.
   assert.match(await deploy(project, "no", ["preview"]), /yes\/no/);
+}
+
+function workers({ reader }: Project): Promise<void> {
+  return workerScreens(reader);
 }
 
 async function droplet(project: Project): Promise<void> {

@@ -1,6 +1,6 @@
 """Lets a new task start before the old one stops where that is safe, and otherwise announces the outage."""
 
-from collections.abc import Iterator
+from collections.abc import Collection, Iterator
 
 from deploy.model.request import Request
 from deploy.plan.operations import Action, Plan, PlanWarning, Role, ServicePlan
@@ -11,6 +11,8 @@ from model.traefik import routed_ports, urls_of
 from shared.service_labels import INGRESS_LABEL
 
 START_FIRST = {"Parallelism": 1, "Order": "start-first"}
+# commands/verbs/deploy/run-summary.ts ignores these words, so that `deploy` does not repeat the warning.
+IF_REBUILT = "if the rebuilt image differs, "
 
 
 def with_update_order(spec: ServiceSpec, lifecycle: Lifecycle) -> ServiceSpec:
@@ -75,11 +77,36 @@ def servers_with_clients(plan: Plan) -> Iterator[tuple[ServicePlan, ServiceSpec]
             yield service, sites[0] if sites else service.spec
 
 
-def outage_warnings(request: Request, plan: Plan, swarm: Swarm) -> Iterator[PlanWarning]:
-    """Warns about each service whose update interrupts its clients."""
+def outage_warnings(
+    request: Request, plan: Plan, swarm: Swarm, uncertain: Collection[str] = ()
+) -> Iterator[PlanWarning]:
+    """Warns about each service whose update interrupts its clients. `uncertain` names the services that
+    restart only if their rebuilt image differs. A database among them gets a note instead."""
     for service, front in servers_with_clients(plan):
-        if text := outage_of(request, service, front, swarm):
+        text = outage_of(request, service, front, swarm)
+        if text and service.name not in uncertain:
             yield PlanWarning(text)
+        elif text and service.role is not Role.DATABASE:
+            yield PlanWarning(IF_REBUILT + text)
+
+
+def possible_outage_notes(
+    request: Request, plan: Plan, swarm: Swarm, uncertain: Collection[str]
+) -> Iterator[str]:
+    """Yields a note for each database that interrupts its clients only if its rebuilt image differs. A
+    database that shares the application's build context gets a new tag in every release. The note has no
+    advice, because accepting the interruption would also silence the warning about a real upgrade."""
+    for service, front in servers_with_clients(plan):
+        is_uncertain_database = service.name in uncertain and service.role is Role.DATABASE
+        if is_uncertain_database and outage_of(request, service, front, swarm):
+            yield (
+                f"this release of {path_of(service.spec)} interrupts {site_of(front)} only if the rebuilt"
+                " image differs"
+            )
+
+
+def path_of(spec: ServiceSpec) -> str:
+    return f"services.{spec.name.removeprefix(f'{spec.stack}_')}"
 
 
 def rollback_outages(plan: Plan, swarm: Swarm, readiness_check: bool) -> Iterator[PlanWarning]:
@@ -122,8 +149,7 @@ def outage_of(request: Request, service: ServicePlan, front: ServiceSpec, swarm:
     if not (is_new or is_stopped) or (is_rolling and spec.waits_until_ready):
         return ""
 
-    at = f"services.{spec.name.removeprefix(f'{spec.stack}_')}"
-    outage = f"{'each' if is_new else 'this'} release of {at} interrupts {site_of(front)}"
+    outage = f"{'each' if is_new else 'this'} release of {path_of(spec)} interrupts {site_of(front)}"
     accept = "To accept the interruption, set `deploy.update_config.order: stop-first`"
     if service.role is Role.DATABASE:
         cause = "the service may be a database, whose old task must stop first"
