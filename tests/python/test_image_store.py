@@ -11,6 +11,7 @@ import time
 import tracemalloc
 from http.client import HTTPConnection
 from http.server import HTTPServer
+from pathlib import Path
 from types import SimpleNamespace
 
 import pytest
@@ -134,3 +135,20 @@ def test_http_is_read_only_and_other_nodes_need_a_digest(handler, request_line, 
         connection = HTTPConnection(*server.server_address, timeout=60)
         connection.request(*request_line.format(image=upload(NAME, b"layer"), name=NAME).split())
         assert connection.getresponse().status == status
+
+
+def test_two_stacks_upload_the_same_layer_at_once(monkeypatch):
+    other = "blog:0123456789abcdef"
+    read_text = Path.read_text
+
+    def read_after_other_upload(file, *args, **kwargs):
+        """Lets the other stack finish its image just before this upload reads the layer's size."""
+        if file.suffix == ".size":
+            monkeypatch.setattr(Path, "read_text", read_text)
+            upload(other, b"shared")
+        return read_text(file, *args, **kwargs)
+
+    monkeypatch.setattr(Path, "read_text", read_after_other_upload)
+
+    assert store.has_image(upload(NAME, b"shared"))
+    assert store.has_image(store.digest_of(other))
