@@ -73,20 +73,13 @@ export class Values {
     return this.named(name).find(entry => entry.service === service);
   }
 
-  /**
-   * Returns the services that use an entry. For a variable that is used indirectly, changes its value and
-   * sees which services differ.
-   */
-  public servicesOf({ name, service, value = "" }: Entry): string[] {
+  /** Returns the services that use an entry. */
+  public servicesOf({ name, service }: Entry): string[] {
     if (service !== undefined) return [service];
     if (!this.merged.used.has(name)) return [];
 
-    this.users ??= this.servicesByDirectVariable();
-    const users =
-      this.users.get(name) ??
-      this.changedServices(this.with({ variables: { ...this.sources.variables, [name]: `${value}1` } }));
-    this.users.set(name, users);
-    return users;
+    this.users ??= this.servicesByVariable();
+    return this.users.get(name) ?? [];
   }
 
   /** Returns whether an entry affects neither a service nor any other part of the compose files. */
@@ -144,26 +137,28 @@ export class Values {
     return this.isEquivalent(changed) ? changed : this;
   }
 
-  /**
-   * Maps variables to the services whose environments refer to them. Leaves out the variables that are also
-   * used elsewhere, for which `servicesOf` must parse the stack again.
-   */
-  private servicesByDirectVariable(): Map<string, string[]> {
-    const uses = this.entries.flatMap(({ name, service }) => {
-      if (service === undefined) return [];
+  /** Maps each variable to the services that refer to it, directly or through other variables. */
+  private servicesByVariable(): Map<string, string[]> {
+    const variablesByService = new Map(
+      this.services.map(service => [service, new Set(this.origins.usedInSettingsOf(service))]),
+    );
+    for (const { name, service } of this.entries) {
+      if (service === undefined) continue;
       const { source, references } = this.origins.definitionOf(service, name);
       // A variable outranks the stored line of the same name.
       const isStoredLine = source.place !== undefined && source.place.kind !== "environment";
-      return [...references, ...(isStoredLine ? [name] : [])].map(variable => ({ name: variable, service }));
-    });
+      for (const variable of [...references, ...(isStoredLine ? [name] : [])])
+        variablesByService.get(service)?.add(variable);
+    }
 
-    const indirect = new Set([
-      ...BUILT_IN,
-      ...this.origins.usedInSettings(),
-      ...this.origins.usedInVariableFiles(),
-    ]);
-    const direct = byName(uses.filter(({ name }) => !indirect.has(name)));
-    return new Map([...direct].map(([name, group]) => [name, [...new Set(group.map(use => use.service))]]));
+    const users = new Map<string, string[]>();
+    for (const [service, variables] of variablesByService)
+      // The loop also visits the variables that it adds.
+      for (const variable of variables) {
+        users.set(variable, [...(users.get(variable) ?? []), service]);
+        for (const other of this.origins.usedInVariable(variable)) variables.add(other);
+      }
+    return users;
   }
 
   /**

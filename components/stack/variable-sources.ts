@@ -5,6 +5,7 @@ import { inspectCompose } from "./compose/compose";
 import { ErrorCollector } from "./compose/errors";
 import { type EnvFile, within } from "./compose/load/disk";
 import { isEnvFile, type Setting } from "./compose/load/env-file";
+import { AS_WRITTEN } from "./compose/load/layer";
 import { loadSources, type Sources } from "./compose/load/sources";
 import { onlyVariable, referencedNames } from "./compose/load/variables";
 import { isLocal } from "./compose/translate/folder-kinds";
@@ -36,6 +37,35 @@ interface Definition {
 
 const inVariables = (name: string): Source => ({ name: "`variables`", place: { kind: "variable", name } });
 const COMPOSE_FILE: Source = { name: "the compose file" };
+
+/** Returns the variables that a service passes on to its processes or to its build, outside its `environment`. */
+function passedOnBy(service: unknown): string[] {
+  const settings: Tree = { ...treeOf(service), environment: undefined, [AS_WRITTEN]: undefined };
+
+  // A build argument or a hook's variable without a value inherits the variable of the same name.
+  const inherited = [
+    treeOf(settings.build).args,
+    ...listOf(settings.pre_start).map(hook => treeOf(hook).environment),
+  ].flatMap(values =>
+    Array.isArray(values)
+      ? values.map(String).filter(item => !item.includes("="))
+      : Object.keys(treeOf(values)).filter(name => treeOf(values)[name] === null),
+  );
+  return [...referencedNames(JSON.stringify(settings)), ...inherited];
+}
+
+/** Returns the variable from which a config or a secret gets its content, if there is one. */
+function variableOfContent(declaration: unknown): string[] {
+  const { environment } = treeOf(declaration);
+  return typeof environment === "string" ? [environment] : [];
+}
+
+/** Returns the variables that were filled into a definition. Ignores the keys that an override has removed. */
+function interpolatedIn(definition: unknown): string[] {
+  const written = Object.entries(treeOf(treeOf(definition)[AS_WRITTEN]));
+  const kept = written.filter(([key]) => key === "extends" || key in treeOf(definition));
+  return referencedNames(JSON.stringify(kept));
+}
 
 export class VariableSources {
   private readonly loaded: ReturnType<typeof loadSources>;
@@ -97,38 +127,47 @@ export class VariableSources {
       : this.definitionIn(files, name)?.source;
   }
 
-  /** Returns the variables that the compose files use anywhere but in a service's `environment`. */
+  /**
+   * Returns the variables that the compose files pass on outside a service's `environment`: in a command, a build
+   * argument, a hook, a config or a secret.
+   */
   public usedInSettings(): string[] {
-    const { services, jobs, secrets, configs } = this.loaded.tree;
-    const partsOf = (...trees: unknown[]) => trees.flatMap(tree => Object.values(treeOf(tree))).map(treeOf);
-    const settings = partsOf(services, jobs).map((service): Tree => ({ ...service, environment: undefined }));
+    const { secrets, configs } = this.loaded.tree;
+    const contents = [secrets, configs].flatMap(section => Object.values(treeOf(section)));
+    return [...[...this.services.values()].flatMap(passedOnBy), ...contents.flatMap(variableOfContent)];
+  }
 
-    // A build argument or a hook's variable without a value inherits the variable of the same name.
-    const passedOn = settings
-      .flatMap(({ build, pre_start }) => [
-        treeOf(build).args,
-        ...listOf(pre_start).map(hook => treeOf(hook).environment),
-      ])
-      .flatMap(values =>
-        Array.isArray(values)
-          ? values.map(String).filter(item => !item.includes("="))
-          : Object.keys(treeOf(values)).filter(name => treeOf(values)[name] === null),
-      );
+  /** Returns the variables that a service's settings refer to outside its `environment`, with those of its configs and secrets. */
+  public usedInSettingsOf(service: string): string[] {
+    const definition = treeOf(this.services.get(service));
+    const mounted = [
+      ["configs", definition.configs],
+      ["secrets", definition.secrets],
+      ["secrets", treeOf(definition.build).secrets],
+    ] as const;
+    const contents = mounted.flatMap(([kind, mounts]) =>
+      listOf(mounts).map(mount =>
+        getOwnProperty(treeOf(this.loaded.tree[kind]), String(treeOf(mount).source ?? mount)),
+      ),
+    );
 
     return [
-      ...referencedNames(JSON.stringify([settings, secrets, configs])),
-      ...partsOf(secrets, configs).flatMap(({ environment }) =>
-        typeof environment === "string" ? environment : [],
-      ),
-      ...passedOn,
+      ...passedOnBy(definition),
+      ...contents.flatMap(variableOfContent),
+      ...[definition, ...contents].flatMap(interpolatedIn),
+      ...(definition.profiles && this.sources.profiles.length === 0 ? ["COMPOSE_PROFILES"] : []),
     ];
   }
 
-  /** Returns the variables that the lines of `.env` and of `envFiles` refer to. */
-  public usedInVariableFiles(): string[] {
-    return this.loaded.files.variableFiles
-      .flatMap(file => [...this.linesOf({ path: file }).values()])
-      .flatMap(({ value = "", isLiteral }) => (isLiteral ? [] : referencedNames(value)));
+  /** Returns the variables that give `${NAME}` its value through a line of `.env` or of `envFiles`. */
+  public usedInVariable(name: string): readonly string[] {
+    if (Object.hasOwn(this.sources.variables, name)) return [];
+    return (
+      this.definitionIn(
+        this.loaded.files.variableFiles.map(file => ({ path: file })),
+        name,
+      )?.references ?? []
+    );
   }
 
   /** Returns the `Source` that stands for a variable's line in an entry of `storedFiles`. */

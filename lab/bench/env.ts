@@ -16,15 +16,31 @@ const TIMER = `process.on("exit", () => {
   require("node:fs").writeFileSync("seconds", String((user + system) / 1e6));
 });`;
 
+interface Case {
+  readonly title: string;
+  readonly services: number;
+  readonly variables: number;
+  /** How many of the variables are also used in a service's command. */
+  readonly inCommands: number;
+}
+
+const CASES: readonly Case[] = [
+  { title: "200 variables", services: 1, variables: 200, inCommands: 0 },
+  { title: "2,000 variables", services: 1, variables: 2000, inCommands: 0 },
+  { title: "`env-indirect`", services: 50, variables: 600, inCommands: 100 },
+];
+
+const range = (length: number): number[] => Array.from({ length }, (_, i) => i);
+
 export async function measureEnv(scratch: string): Promise<string> {
   await execa("npm", ["run", "build"], { cwd: ROOT });
 
   const folder = path.join(scratch, "env");
   const rows: string[][] = [];
-  for (const count of [200, 2000]) {
+  for (const sizes of CASES) {
     mkdirSync(folder, { recursive: true });
-    const times = await measureCommands(folder, count).finally(() => rmSync(folder, { recursive: true }));
-    rows.push([`${count.toLocaleString("en")} variables`, ...times]);
+    const times = await measureCommands(folder, sizes).finally(() => rmSync(folder, { recursive: true }));
+    rows.push([sizes.title, ...times]);
   }
   return markdownTable(
     ["`npm run bench -- env`", "`env list`, CPU s", "`env set`, CPU s", "`env set` of a new name, CPU s"],
@@ -32,21 +48,33 @@ export async function measureEnv(scratch: string): Promise<string> {
   );
 }
 
-async function measureCommands(cwd: string, count: number): Promise<string[]> {
+/** Returns a compose file whose services all read `.env`. */
+function composeFile({ services, inCommands }: Case): string {
+  const definitions = range(services).map(service => {
+    const flags = range(inCommands)
+      .filter(i => i % services === service)
+      .map(i => `--k${i}=\${K${i}}`);
+    return [
+      `s${service}`,
+      { image: "shop", env_file: ".env", command: ["serve", ...flags].join(" ") },
+    ] as const;
+  });
+  return stringify({ services: Object.fromEntries(definitions) });
+}
+
+async function measureCommands(cwd: string, sizes: Case): Promise<string[]> {
+  const count = sizes.variables;
   const files = {
     "Pulumi.yaml": "name: shop\nruntime: nodejs\n",
     "Pulumi.bench.yaml": stringify({ config: { "shop:stacks": { shop: { compose: "compose.yaml" } } } }),
-    "compose.yaml": "services: { web: { image: shop, env_file: app.env } }",
+    "compose.yaml": composeFile(sizes),
     "timer.js": TIMER,
   };
   for (const [name, text] of Object.entries(files)) writeFileSync(path.join(cwd, name), text);
 
   const env = { PULUMI_HOME: cwd, PULUMI_BACKEND_URL: `file://${cwd}`, PULUMI_CONFIG_PASSPHRASE: "bench" };
   const options = { cwd, env, timeout: TIMEOUT_MS };
-  const secrets = Array.from(
-    { length: count },
-    (_, i) => `--secret=stacks.shop.storedFiles["app.env"].K${i}=K${i}=value${i}`,
-  );
+  const secrets = range(count).map(i => `--secret=stacks.shop.storedFiles[".env"].K${i}=K${i}=value${i}`);
   await execa("pulumi", ["stack", "init", "bench"], options);
   await execa("pulumi", ["config", "set-all", "--path", ...secrets], options);
 
@@ -62,7 +90,9 @@ async function measureCommands(cwd: string, count: number): Promise<string[]> {
   for (let run = 0; run < RUNS; run++) {
     list.push(await secondsOf(["list"], `K${count - 1}`));
     set.push(await secondsOf(["set", "K1"], "K1 has a new value", `changed${run}`));
-    add.push(await secondsOf(["set", `ADDED${run}`], `ADDED${run} has a new value`, "added"));
+    add.push(
+      await secondsOf(["set", `ADDED${run}`, "--service", "s0"], `ADDED${run} has a new value`, "added"),
+    );
   }
   return [list, set, add].map(spread);
 }

@@ -10,19 +10,23 @@ export interface Group {
 
 /** Groups the entries that have the same name and value, and sorts the groups by name. */
 export function groupsOf(values: Values, entries: readonly Entry[] = values.entries): Group[] {
-  const groups = new Map<string, Group>();
+  const groups = new Map<string, { name: string; value?: string; members: Entry[] }>();
   for (const entry of entries) {
     const { name, value } = entry;
     const key = JSON.stringify([name, value]);
-    const { services = [], sources = [] } = groups.get(key) ?? {};
-    groups.set(key, {
+    const group = groups.get(key) ?? { name, value, members: [] };
+    group.members.push(entry);
+    groups.set(key, group);
+  }
+
+  return [...groups.values()]
+    .map(({ name, value, members }) => ({
       name,
       value,
-      services: [...new Set([...services, ...values.servicesOf(entry)])].sort(),
-      sources: [...new Set([...sources, describeSource(entry)])],
-    });
-  }
-  return [...groups.values()].sort((a, b) => a.name.localeCompare(b.name, "en"));
+      services: [...new Set(members.flatMap(entry => values.servicesOf(entry)))].sort(),
+      sources: [...new Set(members.map(describeSource))],
+    }))
+    .sort((a, b) => a.name.localeCompare(b.name, "en"));
 }
 
 /** Says where an entry is defined, as in `stored .env`. */

@@ -1,13 +1,17 @@
 import { setValue } from "../../../commands/values/change";
+import { Values } from "../../../commands/values/values";
 import { groupsOf } from "../../../commands/verbs/env/groups";
 import { Disk } from "../../../components/stack/compose/load/disk";
-import { stackWith } from "./stack";
+import { save } from "../../compose/folder";
+import { inStack, stackWith } from "./stack";
 
 afterEach(() => jest.restoreAllMocks());
 
 test.each<[string, (names: string[]) => object]>([
   ["an env file", () => ({ env_file: ".env" })],
   ["the same names", names => ({ environment: names })],
+  ["its command", names => ({ command: names.map(name => `--key=\${${name}}`) })],
+  ["its labels", names => ({ labels: names.map(name => `${name}=\${${name}}`) })],
   ["different names", names => ({ environment: names.map(name => `APP_${name}=db://\${${name}}`) })],
 ])("if a service gets more variables through %s, the env file is not read more often", (_, serviceWith) => {
   const readsFor = (length: number) => {
@@ -23,4 +27,33 @@ test.each<[string, (names: string[]) => object]>([
     return reads.mock.calls.length;
   };
   expect(readsFor(20)).toBe(readsFor(2));
+});
+
+test("the services of a variable are those that would change with its value", () => {
+  const names = "TAG PORT COUNT FLAG HOOK INHERITED KEY TEXT BASE REPLACED REMOVED INNER OUTER".split(" ");
+  const lines = names.map(name => (name === "OUTER" ? "OUTER=a${INNER}\n" : `${name}=1\n`));
+  const { sources } = stackWith({}, { ".env": lines.join("") });
+  save(inStack("."), {
+    "base.yaml": "services: { base: { image: shop, hostname: 'h${BASE}' } }",
+    "compose.yaml": `
+      services:
+        web: { image: "shop:\${TAG}", ports: ["\${PORT}:80"], secrets: [key], command: "serve \${OUTER}" }
+        worker:
+          image: "shop:\${TAG}"
+          deploy: { replicas: "\${COUNT}" }
+          pre_start: [{ command: "run \${HOOK}", environment: [INHERITED] }]
+          configs: [{ source: text, target: /text }]
+        child: { extends: { file: base.yaml, service: base }, entrypoint: [run, "\${FLAG}"] }
+        other: { image: "shop:\${REPLACED}", user: "\${REMOVED}" }
+      secrets: { key: { environment: KEY } }
+      configs: { text: { content: "a \${TEXT}" } }`,
+    "override.yaml": "services: { other: { image: shop, user: !reset null } }",
+  });
+  const values = new Values({ ...sources, files: ["compose.yaml", "override.yaml"].map(inStack) });
+  expect(values.compose.errors).toEqual([]);
+
+  const changedBy = (name: string) => values.changedServices(values.with({ variables: { [name]: "2" } }));
+  const usersOf = (name: string) => values.servicesOf({ name, source: { name: "" } });
+  expect(names.map(name => [name, usersOf(name)])).toEqual(names.map(name => [name, changedBy(name)]));
+  expect(names.filter(name => usersOf(name).length === 0)).toEqual(["REPLACED", "REMOVED"]);
 });

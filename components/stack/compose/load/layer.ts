@@ -6,7 +6,7 @@ import * as path from "node:path";
 
 import { errorMarker, hasErrorMarker } from "../error-markers";
 import type { ErrorCollector } from "../errors";
-import { type Budget, MAX_DEPTH } from "../limits";
+import { Budget, MAX_DEPTH } from "../limits";
 import * as shapes from "../shapes";
 import { type AddError, getOwnProperty, isTree, listOf, mapValues, type Tree, treeOf } from "../tree";
 import { isRemote, within } from "./disk";
@@ -44,7 +44,15 @@ export interface LayerContext {
   readonly budget: Budget;
   /** Whether the values that `isPassedOn` selects are left uninterpolated. */
   readonly keepsReferences: boolean;
+  /** Whether the other values are left uninterpolated instead, and the values that `isPassedOn` selects are left out. */
+  readonly isAsWritten?: boolean;
 }
+
+/**
+ * With `keepsReferences`, each service, job, config and secret has this further key, with its other settings before
+ * their interpolation. The key is merged and inherited like the settings themselves.
+ */
+export const AS_WRITTEN = "x-as-written";
 
 /** Unknown top-level `x-` extensions are skipped. Their contents matter only where a YAML alias refers to them. */
 const isUnknownExtension = (keys: readonly string[]): boolean =>
@@ -86,7 +94,18 @@ export function layerOf(document: Tree, layerContext: LayerContext): Layer {
     updateSection(kind, entry =>
       typeof entry.file === "string" ? { ...entry, file: within(layerContext.folder, entry.file) } : entry,
     );
+  if (layerContext.keepsReferences) addAsWritten(tree, document, layerContext);
   return { file: layerContext.file, tree, resets, removals };
+}
+
+function addAsWritten(tree: Tree, document: Tree, layerContext: LayerContext): void {
+  // The copy must not count towards the stack's size limit.
+  const context = { ...layerContext, isAsWritten: true, budget: new Budget() };
+  const written = treeOf(interpolated(document, [], [], new Map(), context));
+
+  for (const section of ["services", "jobs", "configs", "secrets"])
+    for (const [name, definition] of Object.entries(treeOf(tree[section])))
+      if (isTree(definition)) definition[AS_WRITTEN] = treeOf(written[section])[name];
 }
 
 /** Deletes `x-remove` from the services or the jobs, and returns its entries. */
@@ -128,6 +147,7 @@ function interpolated(
   if (typeof value === "number")
     return isDecimalMode(value, keys.join(".")) ? `0${value.toString(8)}` : String(value);
   if (typeof value === "string") {
+    if (layerContext.isAsWritten) return isPassedOn(keys) ? undefined : layerContext.budget.count(value);
     const staysAsWritten = layerContext.keepsReferences && isPassedOn(keys);
     return layerContext.budget.count(staysAsWritten ? value : interpolate(value, layerContext.lookUp));
   }
