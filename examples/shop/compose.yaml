@@ -9,11 +9,13 @@ services:
       test: curl --fail --silent 127.0.0.1:8000/health
       interval: 3s
       start_period: 1m
+    mem_limit: 512m
     deploy: { replicas: 2 }
 
   migrate:
     build: app
     command: python3 -m flask --app shop migrate
+    mem_limit: 512m
     secrets: [password]
     depends_on: { db: { condition: service_healthy } }
 
@@ -24,6 +26,7 @@ services:
     volumes: [rows:/var/lib/postgresql/data]
     healthcheck: { test: pg_isready --host 127.0.0.1 --username postgres, interval: 3s, start_period: 1m }
     stop_grace_period: 1m
+    mem_limit: 1g
     # dnsrr bypasses the service's virtual IP, which would drop idle database connections after 15 minutes.
     deploy: { endpoint_mode: dnsrr }
 

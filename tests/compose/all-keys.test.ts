@@ -40,7 +40,7 @@ const EXAMPLE = readFileSync(path.join(__dirname, "all-keys.yaml"), "utf8");
 
 /** The keys of the table that no valid file can use. */
 const UNUSABLE_KEYS = [
-  // Only a secret can have a driver.
+  // Only a secret can have a driver. labels.test.ts has the warning for the options.
   "configs.*.driver",
   "configs.*.driver_opts",
   // The mount type `image` is refused.

@@ -17,6 +17,7 @@ import type { TranslationContext } from "./translate/context";
 import { reportUnmatched, warnOfDiscarded } from "./translate/discarded";
 import { FolderKinds } from "./translate/folder-kinds";
 import { withJobs } from "./translate/jobs";
+import { warnOfLabels } from "./translate/labels";
 import { awaitedIn, checkLifecycle } from "./translate/lifecycle";
 import { type Folder, LocalMounts, type UploadedMount } from "./translate/local-mounts";
 import { LocalVariables } from "./translate/local-variables";
@@ -247,6 +248,7 @@ function loadAndTranslate(
     configs: contents.configs.declared,
     secrets: contents.secrets.declared,
   };
+  warnOfLabels(forSwarm, translation);
 
   return {
     merged: {

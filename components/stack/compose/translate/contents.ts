@@ -47,7 +47,7 @@ function readFile(kind: Kind, file: string, disk: Disk, report: Report): Buffer 
 export function readContents(
   kind: Kind,
   compose: ComposeFile,
-  { disk, lookUp, addError }: TranslationContext,
+  { disk, lookUp, addError, warn }: TranslationContext,
 ): Contents {
   const mounts = Object.values(compose.services ?? {}).flatMap(service => service[kind] ?? []);
   const used = new Set(mounts.map(({ source }) => source));
@@ -60,6 +60,11 @@ export function readContents(
     const at = `${kind}.${name}`;
     if (rest.driver && kind === "configs")
       addError(`${at}.driver`, "only secrets can have a driver; remove this key");
+    if (rest.driver_opts && !rest.driver)
+      warn(
+        `${at}.driver_opts`,
+        "is ignored, because only a secret with a `driver` has options; remove this key",
+      );
 
     // A secret with a `driver` gets its value from that driver, so its data is left empty.
     if (rest.driver && !rest.external) data[name] = "";
