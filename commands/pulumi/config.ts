@@ -37,3 +37,7 @@ export async function readConfig(source: Source, file?: string): Promise<Config>
     ]),
   );
 }
+
+/** Returns the path of a nested key for `pulumi config --path`. */
+export const pathBelow = (at: string, key: string): string =>
+  /^[a-z_]\w*$/i.test(key) ? `${at}.${key}` : `${at}[${JSON.stringify(key)}]`;

@@ -1,6 +1,7 @@
 /** Decides how the configuration stores a stack's values. Nothing here changes what a service gets. */
 import { joinLines } from "../../components/stack/compose/load/lines-by-name";
 import { isTree, mapValues } from "../../components/stack/compose/tree";
+import { pathBelow } from "../pulumi/config";
 import { isMounted, isParsed, isRaw, parsedLines, whyFileCannotStore, withLine, withValueAt } from "./places";
 import type { Values } from "./values";
 
@@ -79,6 +80,3 @@ export function* leavesOf(value: unknown, at: string): Generator<[path: string, 
   if (!isTree(value)) yield [at, String(value)];
   else for (const [key, part] of Object.entries(value)) yield* leavesOf(part, pathBelow(at, key));
 }
-
-export const pathBelow = (at: string, key: string): string =>
-  /^[a-z_]\w*$/i.test(key) ? `${at}.${key}` : `${at}[${JSON.stringify(key)}]`;

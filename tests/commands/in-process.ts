@@ -2,14 +2,14 @@
  * Runs a command line in the test's own process, which is much cheaper than `FakePrograms.start`. The runs of a test file share
  * the CLI's modules, so a project with several Pulumi stacks would leave its stack's name in all later advice.
  */
-import { PassThrough } from "node:stream";
+import { PassThrough, Readable } from "node:stream";
 
 import { CommandFailed } from "../../commands/common/process";
 import { program } from "../../commands/usage/program";
 
 export interface Input {
   /** The text that is piped into the command. */
-  readonly piped?: string;
+  readonly piped?: string | Iterable<string>;
   /** Makes stdin a terminal, in which the user types these keys at the first prompt, the second prompt, and so on. */
   readonly typed?: readonly string[];
 }
@@ -27,7 +27,7 @@ export interface Outcome {
 const CTRL_D = "\u0004";
 
 function stdinWith({ piped = "", typed }: Input): PassThrough {
-  if (!typed) return new PassThrough().end(piped);
+  if (!typed) return Readable.from(piped).pipe(new PassThrough());
 
   const left = [...typed];
   const terminal = Object.assign(new PassThrough(), { isTTY: true });

@@ -1,10 +1,9 @@
 /** Prompts for a value and its services, or reads the value from stdin. */
-import { buffer } from "node:stream/consumers";
-
 import { deployedName } from "../../../components/stack/compose/translate/service-names";
 import { report } from "../../common/print";
 import { CommandFailed } from "../../common/process";
 import { prompt } from "../../common/prompt";
+import { MAX_BYTES, MAX_KIB } from "../../pulumi/config-size";
 import type { Target } from "../../values/change";
 import type { Values } from "../../values/values";
 import { groupsOf } from "./groups";
@@ -64,7 +63,7 @@ export async function targetOf(
 
 /** Reads a value from the prompt or from stdin. With `isRaw`, the value is not trimmed, and may be empty. */
 export async function readValue(name: string, isRaw: boolean): Promise<string> {
-  const text = process.stdin.isTTY ? await promptForValue(name) : (await buffer(process.stdin)).toString();
+  const text = process.stdin.isTTY ? await promptForValue(name) : await readPipedValue(name);
   if (isRaw) return text;
 
   // A key with several lines needs its last line break. A single line loses its line break and any blank lines below.
@@ -73,6 +72,21 @@ export async function readValue(name: string, isRaw: boolean): Promise<string> {
   if (value === "")
     throw new CommandFailed("got no value, so nothing was changed. For an empty value, add --raw");
   return value;
+}
+
+/** Reads stdin to its end. @throws CommandFailed as soon as the value is too large for the configuration. */
+async function readPipedValue(name: string): Promise<string> {
+  const chunks: Buffer[] = [];
+  let bytes = 0;
+  for await (const chunk of process.stdin as AsyncIterable<Buffer>) {
+    bytes += chunk.length;
+    if (bytes > MAX_BYTES)
+      throw new CommandFailed(
+        `the value of ${name} exceeds ${MAX_KIB} KiB, which is more than Pulumi can pass to its program. Mount a large value from a local file`,
+      );
+    chunks.push(chunk);
+  }
+  return Buffer.concat(chunks).toString();
 }
 
 /** Prompts for a value without showing it. Refuses pasted text with several lines, which would be cut off. */

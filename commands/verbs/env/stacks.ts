@@ -10,15 +10,14 @@ import { stackArgsFromConfig } from "../../../components/stack/stored-by-name";
 import { report } from "../../common/print";
 import { CommandFailed, messageOf } from "../../common/process";
 import { promptIfPassphraseMissing, type Source } from "../../pulumi/cli";
+import { pathBelow } from "../../pulumi/config";
 import { type ConfigChange, ConfigFile } from "../../pulumi/config-file";
+import { describeExcess, encodedBytes, MAX_BYTES, MAX_KIB } from "../../pulumi/config-size";
 import { enterProjectAbove } from "../../pulumi/project-folder";
-import { leavesOf, pathBelow, toConfigFormat } from "../../values/layout";
+import { leavesOf, toConfigFormat } from "../../values/layout";
 import { isParsed, parsedLines } from "../../values/places";
 import { isSecret, mayBePublic } from "../../values/secrecy";
 import { Values } from "../../values/values";
-
-/** Pulumi passes the whole configuration in one environment variable, which Linux limits to 128 KiB. */
-const MAX_KIB = 110;
 
 /** Returns the stacks that the Pulumi configuration lists, and changes into the project's folder. */
 export async function configuredStacks(source: Source): Promise<ConfiguredStack[]> {
@@ -37,6 +36,8 @@ export async function configuredStacks(source: Source): Promise<ConfiguredStack[
     throw new CommandFailed(
       `${path.basename(file.file)} has no \`stacks\`. If your own program creates the \`SwarmStack\`, pass the values as its arguments: see docs/variables.md`,
     );
+
+  if (encodedBytes(stacks) > MAX_BYTES) report(`warning: ${describeExcess(config)}`);
 
   // The configuration's paths are relative to the project, which Pulumi also finds from a subfolder.
   enterProjectAbove();
@@ -98,7 +99,7 @@ export class ConfiguredStack {
 
     // Refuse a change that grows the configuration beyond the size limit.
     const bytes = encodedBytes({ ...this.all, [this.name]: { ...this.settings, ...desired } });
-    if (bytes > Math.max(MAX_KIB * 1024, encodedBytes(this.all)))
+    if (bytes > Math.max(MAX_BYTES, encodedBytes(this.all)))
       throw new CommandFailed(
         `the configuration's \`stacks\` would exceed ${MAX_KIB} KiB, which is more than Pulumi can pass to its program. Mount a large value from a local file`,
       );
@@ -198,13 +199,6 @@ function toStringList(list: unknown): string[] | undefined {
       .filter(Boolean);
   return Array.isArray(list) ? list.map(String) : undefined;
 }
-
-/**
- * Returns the size of a configuration value after Pulumi has encoded it as JSON twice, with HTML's
- * characters escaped.
- */
-const encodedBytes = (tree: Tree): number =>
-  Buffer.byteLength(JSON.stringify(JSON.stringify(tree).replaceAll(/[<>&]/g, "\\u0000")));
 
 /**
  * Returns the changes that turn `old` into `desired` at the configuration path `at`. A change without a

@@ -252,3 +252,25 @@ describe("nothing is written", () => {
     expect(exposed(output)).not.toContain(SECRET);
   });
 });
+
+describe("the limit of the configuration's size", () => {
+  test("`env set` stops reading a value that exceeds the limit", async () => {
+    let chunks = 0;
+    function* megabytes() {
+      while (++chunks < 100) yield "a".repeat(1 << 20);
+    }
+
+    const { error } = await runCli("env set API_KEY", { piped: megabytes() });
+    expect(error).toContain("the value of API_KEY exceeds 110 KiB");
+    expect(chunks).toBeLessThan(50);
+  });
+
+  test("`env list` names the largest value of a configuration that exceeds the limit", async () => {
+    const storedFiles = { ...SHOP.storedFiles, "../bundle.pem": encrypted("a".repeat(150_000)) };
+    configure({ shop: { ...SHOP, storedFiles } });
+
+    expect((await env("list")).output).toMatch(
+      /110 KiB.* 147 KiB.*`pulumi config rm --path 'stacks.shop.storedFiles\["..\/bundle.pem"\]'`/,
+    );
+  });
+});

@@ -1,0 +1,33 @@
+/** The limit on the size of a Pulumi stack's configuration. */
+import { quote } from "../../components/common/quote";
+import { isTree } from "../../components/stack/compose/tree";
+import { type Config, pathBelow } from "./config";
+
+/** Pulumi passes the whole configuration in one environment variable, which Linux limits to 128 KiB. */
+export const MAX_KIB = 110;
+export const MAX_BYTES = MAX_KIB * 1024;
+
+/** The depth of a stored file or a variable below `stacks`, as in `stacks.shop.variables.TAG`. */
+const VALUE_DEPTH = 3;
+
+/**
+ * Returns the size of a configuration value after Pulumi has encoded it as JSON twice, with HTML's
+ * characters escaped.
+ */
+export const encodedBytes = (value: unknown): number =>
+  Buffer.byteLength(JSON.stringify(JSON.stringify(value ?? "").replaceAll(/[<>&]/g, "\\u0000")));
+
+/** Names the limit and the largest value of a configuration, and says how to remove that value. */
+export function describeExcess(config: Config): string {
+  const values = Object.entries(config).flatMap(([key, { value }]) =>
+    key.endsWith(":stacks") ? sizesIn(value, "stacks", VALUE_DEPTH) : sizesIn(value, key, 0),
+  );
+  const [largest = { path: "stacks", bytes: 0 }] = values.sort((one, other) => other.bytes - one.bytes);
+
+  return `the configuration exceeds ${MAX_KIB} KiB, which is the most that Pulumi can pass to its program. The largest value is ${largest.path}, with ${Math.ceil(largest.bytes / 1024)} KiB. Keep that value in a local file instead, and then run \`pulumi config rm --path ${quote(largest.path)}\``;
+}
+
+function sizesIn(value: unknown, path: string, depth: number): { path: string; bytes: number }[] {
+  if (depth === 0 || !isTree(value)) return [{ path, bytes: encodedBytes(value) }];
+  return Object.entries(value).flatMap(([key, part]) => sizesIn(part, pathBelow(path, key), depth - 1));
+}
