@@ -1,3 +1,6 @@
+import { closeSync } from "node:fs";
+import { isatty } from "node:tty";
+
 /**
  * Ignores EPIPE on stdout and stderr, because the reader of a pipe may exit early, as in `digitalocean-swarm status |
  * head`. EIO comes from a closed terminal, after which `deploy` still has to wait for Pulumi.
@@ -8,4 +11,8 @@ for (const stream of [process.stdout, process.stderr]) {
   });
 }
 
-export {};
+// At its exit, Node.js restores the mode of each terminal that it started with, and aborts if that terminal is closed.
+const terminals = [0, 1, 2].filter(descriptor => isatty(descriptor));
+process.once("exit", () => {
+  for (const descriptor of terminals) if (!isatty(descriptor)) closeSync(descriptor);
+});

@@ -4,10 +4,12 @@ import { Writable } from "node:stream";
 import { announcedStack } from "./print";
 import { CommandFailed, Interrupted } from "./process";
 
-/** Reads one line from the terminal. @throws CommandFailed after Ctrl-C or Ctrl-D. */
+/** Reads one line from the terminal. @throws CommandFailed after Ctrl-C or Ctrl-D, or if the terminal is closed. */
 export function prompt(question: string, isSecret = false, signal?: AbortSignal): Promise<string> {
   const output = isSecret ? new Writable({ write: (_text, _encoding, done) => done() }) : process.stdout;
   const terminal = createInterface({ input: process.stdin, output, terminal: true, signal });
+  // A terminal that was closed fails when it is read, and again when the prompt restores its mode.
+  terminal.on("error", () => undefined).once("error", () => terminal.close());
   if (isSecret) process.stdout.write(question);
 
   return new Promise((resolve, reject) => {
