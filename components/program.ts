@@ -10,6 +10,7 @@ import { hadImageStore } from "./last-state/image-store";
 import { pendingCommands } from "./last-state/read";
 import { outputsOf } from "./outputs";
 import { SwarmCluster } from "./released-programs";
+import { recordOtherResources } from "./stack/preview/other-resources";
 import { skipUnusedTraces } from "./stack-traces";
 
 /** The outputs that neither the commands nor another stack's `access` need. */
@@ -45,6 +46,7 @@ export interface ProgramOptions {
  */
 export async function swarmFromConfig(options: ProgramOptions = {}): Promise<Record<string, unknown>> {
   skipUnusedTraces();
+  recordOtherResources();
   // Check the state's format before reading the configuration, which may have keys that only a newer version knows.
   await refuseNewerState();
   // The preflight checks need this, and it takes a child process, which can run while the resources are constructed.

@@ -4,12 +4,18 @@ import * as path from "node:path";
 import * as pulumi from "@pulumi/pulumi";
 
 import { addStackFlag, DESCRIBE_VARIABLE } from "./advice";
-import { formatMessage, type Message, MESSAGES_VARIABLE } from "./messages";
+import { unmaskable } from "./masking";
+import { formatMessage, type Kind, type Message, MESSAGES_VARIABLE, WITH_SEPARATORS } from "./messages";
 import { hasOtherStacks } from "./pulumi-stacks";
 import { hasEngine } from "./run";
 
 /** The organization of every stack whose state is not in Pulumi Cloud. */
 const NO_ORGANIZATION = "organization";
+
+/** The text of these messages has only names from the program and from the compose file's keys. */
+const PUBLIC_KINDS: readonly Kind[] = ["declared-stack", "services"];
+/** A `deploy` that knows no separators would print these messages as progress. */
+const NEWER_KINDS: readonly Kind[] = ["phrases", "unchecked-url", "checked-stack"];
 
 /** Returns the value for `--stack` in advice, or `undefined` if the project has no other stack. */
 export function stackForAdvice(): string | undefined {
@@ -30,19 +36,34 @@ export const log: Pick<typeof pulumi.log, "info" | "warn"> = {
   warn: (message, ...rest) => pulumi.log.warn(addStackFlag(message, stackForAdvice()), ...rest),
 };
 
+/** Returns whether the messages of this run go to a `deploy` that removes the separators of masking.ts. */
+export const usesSeparators = (): boolean => process.env[MESSAGES_VARIABLE] === WITH_SEPARATORS;
+
+const protect = (text: string): string => (usesSeparators() ? unmaskable(text) : text);
+
+/** Formats a message so that `deploy` gets its source and its kind, whatever Pulumi masks in its text. */
+export function formatForDeploy({ source, kind, text }: Message): string {
+  const prefix = formatMessage({ source, kind, text: "" });
+  return PUBLIC_KINDS.includes(kind) ? protect(prefix + text) : protect(prefix) + text;
+}
+
 /**
  * Logs a structured message if the CLI's `deploy` runs this program.
  * @param sentence - What `pulumi up` shows instead. Without a sentence, `pulumi up` shows nothing.
  */
 export function logMessage(resource: pulumi.Resource | undefined, message: Message, sentence?: string): void {
-  const text = MESSAGES_VARIABLE in process.env ? formatMessage(message) : sentence;
+  const isUnderstood = NEWER_KINDS.includes(message.kind)
+    ? usesSeparators()
+    : MESSAGES_VARIABLE in process.env;
+  const text = isUnderstood ? formatForDeploy(message) : sentence;
   if (text) void log.info(text, resource);
 }
 
 /** Logs what the program is working on. In `pulumi up`, the resource's next message replaces this message. */
 export function logActivity(resource: pulumi.Resource, activity: string, details: string): void {
   const kind = MESSAGES_VARIABLE in process.env ? "activity" : "progress";
-  void log.info(formatMessage({ kind, text: `${activity}: ${details}` }), resource, undefined, true);
+  const text = activity + protect(": ") + details;
+  void log.info(formatForDeploy({ kind, text }), resource, undefined, true);
 }
 
 function organizationName(): string {

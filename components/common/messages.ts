@@ -5,9 +5,12 @@
  * A message begins with the line `SOURCE: KIND: TEXT`. Progress has no kind. The program leaves out the source if the
  * message's resource is the source. Further lines of a message are indented, except those of an error, which ends a script.
  */
+import { withoutSeparators } from "./masking";
 
 /** `deploy` sets this variable, so that the program's messages have a kind. */
 export const MESSAGES_VARIABLE = "DIGITALOCEAN_SWARM_MESSAGES";
+/** The variable's value, if that `deploy` removes the separators of masking.ts. Earlier versions set `true`. */
+export const WITH_SEPARATORS = "separated";
 
 export const SCRIPT_KINDS = ["plan", "note", "warning", "error", "result"] as const;
 const PROGRAM_KINDS = [
@@ -19,6 +22,12 @@ const PROGRAM_KINDS = [
   "activity",
   // A URL that has responded.
   "url",
+  // A URL that the program will request after the deployment, unless the update has failed by then.
+  "unchecked-url",
+  // The program has requested the URLs of the stack with this name.
+  "checked-stack",
+  // The phrases of masking.ts.
+  "phrases",
   // The names of services in the compose file, separated by spaces. The source is the stack's name in the swarm.
   "services",
   // The update waits for the user's confirmation. See question.ts.
@@ -60,14 +69,15 @@ export function addLine(messages: Message[], line: string): Message | undefined 
   const last = messages.at(-1);
   const message = parseMessage(line);
 
-  // An indented line continues the last message. An error continues until its source sends a message that is
-  // not progress.
+  // An indented line continues the last message, even if Pulumi has masked the indentation.
+  const isIndented = /^\s/.test(line) || (line.startsWith("[secret]") && message.source === undefined);
+  // An error continues until its source sends a message that is not progress.
   const continuesError =
     last?.kind === "error" &&
     last.source !== undefined &&
     (message.kind === "progress" || message.source !== last.source);
 
-  if (last && (continuesError || /^\s/.test(line))) {
+  if (last && (continuesError || isIndented)) {
     last.text += `\n${line}`;
     return undefined;
   }
@@ -80,6 +90,6 @@ export function addLine(messages: Message[], line: string): Message | undefined 
 /** Returns the messages in a script's stderr. Lines without a source come from other programs, and are left out. */
 export function messagesIn(stderr: string): Message[] {
   const messages: Message[] = [];
-  for (const line of stderr.trimEnd().split(/\r?\n/)) addLine(messages, line);
+  for (const line of withoutSeparators(stderr).trimEnd().split(/\r?\n/)) addLine(messages, line);
   return messages.filter(({ source }) => source !== undefined);
 }

@@ -8,6 +8,8 @@
 export const ANSWER_VARIABLE = "DIGITALOCEAN_SWARM_ANSWER";
 /** The hash that the cluster's state must have. See last-state/cluster-hash.ts. */
 export const STATE_VARIABLE = "DIGITALOCEAN_SWARM_STATE";
+/** The hash that the resources outside the releases must have. See stack/preview/other-resources.ts. */
+export const RESOURCES_VARIABLE = "DIGITALOCEAN_SWARM_RESOURCES";
 /** The update keeps Pulumi's lock while it waits for the answer. */
 export const ANSWER_MINUTES = 5;
 

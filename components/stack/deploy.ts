@@ -4,7 +4,7 @@ import { isDeepStrictEqual } from "node:util";
 import { remote } from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
 
-import { logMessage, stackForAdvice } from "../common/log";
+import { logMessage, stackForAdvice, usesSeparators } from "../common/log";
 import { quote } from "../common/quote";
 import { known, oncePerRun } from "../common/run";
 import type { Deployment } from "../last-state/stacks";
@@ -153,7 +153,8 @@ export function deploy(context: StackContext, plan: Plan, removal: pulumi.Resour
         const limit = 12 * (seconds + MAX_EXTRA_SECONDS) + 600;
         const stack = stackForAdvice();
         const environment = stack === undefined ? "" : `STACK_FOR_ADVICE=${quote(stack)} `;
-        return `cd ${folderOf(name)} &&\ntar -xf ${ARCHIVE} &&\n${environment}timeout ${limit} python3 -ES deploy-stack.py ${names}`;
+        const separators = usesSeparators() ? "WITH_SEPARATORS=1 " : "";
+        return `cd ${folderOf(name)} &&\ntar -xf ${ARCHIVE} &&\n${environment}${separators}timeout ${limit} python3 -ES deploy-stack.py ${names}`;
       }),
       stdin,
       // These triggers make the changes visible in `pulumi preview --diff`. Pulumi masks all of stdin, because it

@@ -3,6 +3,7 @@ import { isDeepStrictEqual } from "node:util";
 import * as pulumi from "@pulumi/pulumi";
 
 import { readArguments, warnOfUnknownKeys } from "../common/arguments";
+import { introduceProgram } from "../common/deploy-session";
 import { log, logMessage } from "../common/log";
 import { integer, Reader } from "../common/reader";
 import { isUnitTest, known } from "../common/run";
@@ -18,7 +19,7 @@ import type * as Plans from "./plan";
 import { proxyStacks } from "./program-ingress";
 import { removal } from "./removal";
 import { namesOf } from "./setting-names";
-import { checkUrls } from "./urls";
+import { announceUrls, checkUrls } from "./urls";
 
 /** A service of a stack, as of the last deployment. */
 export interface ServiceOutput {
@@ -65,6 +66,7 @@ export class SwarmStack extends pulumi.ComponentResource {
     reader.raise();
     completePlainMocks();
     super("digitalocean-swarm:index:SwarmStack", name, {}, opts);
+    introduceProgram();
     if (!proxyStacks().has(name)) logMessage(undefined, { kind: "declared-stack", text: name });
     warnOfUnknownKeys(ignored, this);
 
@@ -98,6 +100,7 @@ export class SwarmStack extends pulumi.ComponentResource {
       if (cluster) registerStack(cluster.resource, nameInSwarm, common.history);
 
       const plan = planOf(context);
+      announceUrls(context, plan.real);
       return servicesOf(context, plan, deploy(context, plan, removal(context)));
     });
     this.registerOutputs({ services: this.services });

@@ -4,9 +4,9 @@ import { setTimeout as sleep } from "node:timers/promises";
 import * as pulumi from "@pulumi/pulumi";
 
 import { UserError } from "../common/errors";
-import { log, logMessage } from "../common/log";
+import { log, logMessage, usesSeparators } from "../common/log";
 import { hasEngine, known, oncePerRun } from "../common/run";
-import { hasUrl } from "../network/ports";
+import { hasUrl, urlAt } from "../network/ports";
 import {
   checkPort,
   checkUrl,
@@ -15,7 +15,10 @@ import {
   unreported,
   type UrlStatus,
 } from "../network/url-check";
+import type { Compose } from "./compose/compose";
+import { treeOf } from "./compose/tree";
 import type { StackContext } from "./context";
+import { portsOf } from "./ports";
 import { ingressOf } from "./program-ingress";
 
 /**
@@ -41,6 +44,35 @@ export interface Deployed {
   readonly stdout: string;
   /** Whether the deployment ran during this `pulumi up`, rather than an earlier one. */
   readonly isNew: boolean;
+}
+
+/**
+ * Tells the CLI's `deploy` a stack's URLs before the deployment. If another resource fails, Pulumi lets the
+ * deployment finish, but ends this program before `checkUrls`.
+ */
+export function announceUrls(
+  { cluster, connection, parent }: StackContext,
+  compose: pulumi.Output<Compose>,
+): void {
+  if (!usesSeparators() || pulumi.runtime.isDryRun()) return;
+
+  pulumi.all([compose, connection, cluster?.openPorts]).apply(([{ file, urls }, { host }, open]) => {
+    const running = Object.entries(file.services).filter(
+      ([, service]) => Number(treeOf(service.deploy).replicas) !== 0,
+    );
+    const routed = Object.keys(urls)
+      .filter(url => running.some(([name]) => name === urls[url]))
+      .map(url => `https://${url}`);
+    const atPorts = running
+      .flatMap(([, service]) => portsOf(service))
+      .flatMap(({ published, protocol = "tcp" }) =>
+        published && protocol === "tcp" && open && hasUrl(published, open) ? urlAt(host, published) : [],
+      );
+
+    const hasIngress =
+      routed.length > 0 || (cluster !== undefined && ingressOf(cluster.resource) !== undefined);
+    for (const text of hasIngress ? routed : atPorts) logMessage(parent, { kind: "unchecked-url", text });
+  });
 }
 
 /**
@@ -70,6 +102,8 @@ export async function checkUrls(context: StackContext, deployed: Deployed): Prom
   );
 
   if (!ingress && statuses.length === 0) statuses.push(...(await checkPorts(context, deployed)));
+  logMessage(parent, { kind: "checked-stack", text: context.name });
+
   const errors: string[] = [];
   for (const { url, service, problems } of statuses) {
     if (problems.length === 0) logMessage(parent, { kind: "url", text: url }, `${service} serves ${url}`);

@@ -1,6 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 
 import { readArguments, warnOfUnknownKeys } from "../common/arguments";
+import { introduceProgram } from "../common/deploy-session";
 import { Reader } from "../common/reader";
 import { isUnitTest, known } from "../common/run";
 import { orLastValue } from "../common/skipped";
@@ -99,6 +100,7 @@ export class Swarm extends pulumi.ComponentResource {
     const resolved = "settings" in args ? args : resolveArgs(name, args, unknownKeys);
     completePlainMocks();
     super("digitalocean-swarm:index:Swarm", name, {}, opts);
+    introduceProgram();
     warnOfUnknownKeys(unknownKeys, this);
 
     // Decide which running hosts need updates, and prepare the SSH connections and certificates.

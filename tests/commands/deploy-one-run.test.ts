@@ -1,11 +1,17 @@
 /** Tests when `deploy` asks during its update, with a fake Pulumi CLI. */
-import { readFileSync } from "node:fs";
+import { spawnSync } from "node:child_process";
+import { existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import * as path from "node:path";
+import { setImmediate as nextTurn } from "node:timers/promises";
 
 import { MANIFEST } from "../../commands/common/package";
 import * as printing from "../../commands/common/print";
 import * as prompts from "../../commands/common/prompt";
+import { cachePath } from "../../components/common/cache";
 import { ANSWER_VARIABLE } from "../../components/common/question";
+import { RECORD_VARIABLE } from "../../components/common/run-record";
 import { save } from "../compose/folder";
+import { needing } from "../needs";
 import { FakePrograms } from "./fake-programs";
 import { runCli } from "./in-process";
 
@@ -17,6 +23,7 @@ const URN =
 
 const logs = (message: string, severity = "info") =>
   `echo '${JSON.stringify({ sequence: 0, diagnosticEvent: { severity, message } })}'`;
+const records = (entry: object) => `echo '${JSON.stringify(entry)}' >>"$${RECORD_VARIABLE}"`;
 const ASKS = `${logs("it stops first", "warning")}; ${logs("question: changed")}
   until [ -e "$answer" ]; do
     [ -d "$(dirname "$answer")" ] || { ${logs("the program has exited", "error")}; exit 255; }
@@ -30,11 +37,14 @@ beforeEach(async () => {
   process.env = { PATH: realEnv.PATH, NO_COLOR: "1" };
   fake = new FakePrograms({
     pulumi: `answer=\${${ANSWER_VARIABLE}:-}
-      if [ "$1" = stack ]; then echo '${JSON.stringify({ deployment: { resources: [{ urn: URN, id: "1" }] } })}'
+      case $1 in up | preview) : >"$${RECORD_VARIABLE}"; ${records({ kind: "resource", hash: "1" })}; source "$DIR/program.sh" ;; esac
+      if [ "$1" = config ]; then cat "$DIR/config.json"
+      elif [ "$1" = stack ]; then echo '${JSON.stringify({ deployment: { resources: [{ urn: URN, id: "1" }] } })}'
       elif [ -n "$answer" ]; then source "$DIR/asks.sh"; fi`,
   });
   process.env.XDG_CACHE_HOME = fake.dir;
   fake.write("asks.sh", ASKS);
+  fake.write("program.sh", "");
   save(fake.dir, {
     "Pulumi.yaml": "name: shop",
     "Pulumi.prod.yaml": CONFIG,
@@ -181,3 +191,136 @@ test.each([
   await runCli("deploy --yes");
   expect((await deploy()).runs).toEqual([run]);
 });
+
+test("a resource that the program constructs after the question leads to a preview", async () => {
+  fake.write("asks.sh", `${ASKS}; ${records({ kind: "resource", hash: "2" })}`);
+  fake.write("calls", "");
+  const { output } = await runCli("deploy", { typed: ["yes\r", "no\r"] });
+
+  expect(fake.calls().map(call => call.split(" ")[1])).toEqual(["up", "preview"]);
+  expect(output).toMatch(/Resources outside the stacks may need a change too[^]*yes\/no/);
+});
+
+test("the cache of an earlier version leads to a preview", async () => {
+  const cache = cachePath("updates", process.cwd(), "");
+  writeFileSync(cache, readFileSync(cache, "utf8").split(" ").slice(0, 2).join(" "));
+  expect((await deploy()).runs).toEqual(["preview"]);
+});
+
+test("a configuration that is too large gets an error that names the limit and the largest value", async () => {
+  const objectValue = {
+    shop: { variables: { TAG: "1" }, storedFiles: { "a.pem": "secret".repeat(25_000) } },
+  };
+  fake.write("config.json", JSON.stringify({ "shop:stacks": { objectValue, secret: true } }));
+  const error = "an unhandled error occurred: could not run language executor: argument list too long";
+  fake.write("program.sh", `${logs(error, "error")}; ${logs("update failed", "error")}; exit 255`);
+  const { status, output } = await runCli("deploy --yes");
+
+  expect(status).toBe(255);
+  expect(output).toMatch(
+    /^error: .*110 KiB.*stacks.shop.storedFiles\["a.pem"\], with 147 KiB.*\n +pulumi config rm.*\n$/,
+  );
+  expect(output).not.toContain("secret");
+});
+
+describe("a change during the question", () => {
+  /** Runs `deploy`, and calls `edit` before it answers yes. Returns the warnings about changes. */
+  async function warningsAfter(edit: () => void): Promise<string[]> {
+    jest.spyOn(prompts, "confirm").mockImplementation(async () => {
+      await nextTurn();
+      edit();
+      return true;
+    });
+    const { status, output } = await deploy();
+    expect(status).toBe(0);
+    return output.replaceAll(/\n +/g, " ").match(/^warning: .* changed while .*/gm) ?? [];
+  }
+
+  beforeEach(() => {
+    save(fake.dir, { "compose.yaml": "old", "app/main.py": "old", "app/.dockerignore": "*.log" });
+    const time = Date.now() + 1;
+    const files = ["Pulumi.prod.yaml", "compose.yaml", ".env"].map(file => ({
+      kind: "file",
+      file: fake.at(file),
+      time,
+    }));
+    fake.write(
+      "program.sh",
+      [...files, { kind: "build", context: fake.at("app"), time }].map(records).join("\n"),
+    );
+  });
+
+  const EDITS: [string, () => void][] = [
+    ["Pulumi.prod.yaml", () => fake.write("Pulumi.prod.yaml", CONFIG.replace("old", "newer"))],
+    ["compose.yaml", () => fake.write("compose.yaml", "newer")],
+    [".env", () => fake.write(".env", "A=1")],
+    ["app/new.py", () => fake.write("app/new.py", "")],
+    ["app/main.py", () => rmSync(fake.at("app/main.py"))],
+  ];
+
+  test.each(EDITS)("of %s is not deployed in one run", async (file, edit) => {
+    expect(await warningsAfter(edit)).toEqual([
+      expect.stringMatching(`^warning: ${file} changed .* does not include that change`),
+    ]);
+  });
+
+  test.each(EDITS)("of %s is deployed after a preview", async (file, edit) => {
+    fake.write("package-lock.json", "{}");
+    expect(await warningsAfter(edit)).toEqual([
+      expect.stringMatching(`^warning: ${file} changed .* includes that change`),
+    ]);
+  });
+
+  test("of a file that a running build may have read is not stated as a fact", async () => {
+    fake.write("asks.sh", `${ASKS}; ${records({ kind: "built", time: Date.now() + 3_600_000 })}`);
+    expect(await warningsAfter(() => fake.write("app/main.py", "newer"))).toEqual([
+      expect.stringContaining("may lack that change"),
+    ]);
+  });
+
+  test("that affects no deployment gives no warning", async () => {
+    const saveAgain = () => save(fake.dir, { "compose.yaml": "old", "app/debug.log": "a", "notes.txt": "a" });
+    expect(await warningsAfter(saveAgain)).toEqual([]);
+  });
+});
+
+/** Runs a command in a terminal, closes that terminal at the question, and prints the command's exit status. */
+const CLOSE_TERMINAL = `
+import os, pty, sys
+pid, terminal = pty.fork()
+if pid == 0:
+    os.dup2(os.open("errors", os.O_WRONLY | os.O_CREAT), 2)
+    os.execv(sys.argv[1], sys.argv[1:])
+screen = b""
+while b"yes/no" not in screen:
+    screen += os.read(terminal, 1000)
+os.close(terminal)
+print(os.waitstatus_to_exitcode(os.waitpid(pid, 0)[1]))
+`;
+
+needing("python")(
+  "if the terminal is closed at the question, `deploy` waits until Pulumi has unlocked",
+  () => {
+    // Like Pulumi, this program dies without unlocking if nobody reads its events.
+    fake.write(
+      "asks.sh",
+      `trap '' INT; touch "$DIR/lock"; ${logs("question: changed")}
+    while [ -d "$(dirname "$answer")" ]; do sleep 0.02; done
+    sleep 0.5; ${logs("the program has exited", "error")} && rm "$DIR/lock"; exit 255`,
+    );
+    const cli = [
+      "--require",
+      require.resolve("../../lab/drivers/register.cjs"),
+      path.join(__dirname, "../../commands/cli.ts"),
+    ];
+    const { stdout } = spawnSync("python3", ["-c", CLOSE_TERMINAL, process.execPath, ...cli, "deploy"], {
+      env: process.env,
+      encoding: "utf8",
+      timeout: 120_000,
+    });
+
+    expect([stdout, fake.read("errors")]).toEqual(["1\n", "Nothing was changed.\n"]);
+    expect(existsSync(fake.at("lock"))).toBe(false);
+  },
+  150_000,
+);

@@ -7,6 +7,7 @@ import type { EngineEvent } from "@pulumi/pulumi/automation";
 
 import { Narrator } from "../../commands/verbs/deploy/narrator";
 import { Screen } from "../../commands/verbs/deploy/screen";
+import { Unmasker } from "../../commands/verbs/deploy/unmasker";
 
 // Unlike this repository, the recorded project has only one Pulumi stack.
 jest.mock("../../components/common/pulumi-stacks", () => ({ hasOtherStacks: () => false }));
@@ -37,7 +38,8 @@ function replay(
   jest.spyOn(process.stdout, "write").mockImplementation(text => Boolean((printed += String(text))));
 
   const narrator = new Narrator(new Screen(), false);
-  for (const line of events) narrator.onEvent(JSON.parse(line) as EngineEvent);
+  const unmasker = new Unmasker();
+  for (const line of events) narrator.onEvent(unmasker.restore(JSON.parse(line) as EngineEvent));
   narrator.finish(status, "");
   return printed.trimEnd();
 }

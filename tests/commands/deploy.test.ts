@@ -198,3 +198,20 @@ test("no wait is silent for 15 seconds", async () => {
   );
   expect(printed).toContain("10 s: creating a droplet");
 });
+
+test.each([
+  ["has not requested", [], "Deployed: https://shop.example.org\n"],
+  ["has found unreachable", ["checked-stack: shop"], "Deployed\n"],
+])("a failed update shows the result of a live stack whose URL the program %s", (_, later, result) => {
+  const { resourcePreEvent } = step("create", SCRIPT, "shop-stack-deploy");
+  const messages = ["declared-stack: shop", "unchecked-url: https://shop.example.org", ...later];
+  const events = [
+    ...messages.map(text => diagnostic("info", text, urnOf(STACK, "shop"))),
+    { resOutputsEvent: resourcePreEvent },
+  ];
+
+  const narrator = new Narrator(new Screen(), false);
+  for (const event of events) narrator.onEvent(event as EngineEvent);
+  narrator.finish(1, "");
+  expect(printed).toBe(result);
+});

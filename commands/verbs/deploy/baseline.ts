@@ -1,5 +1,5 @@
 /**
- * Caches the hashes of the settings and of the state after a complete, successful update. While both hashes stay the same,
+ * Caches the hashes of the settings, the state and the resources after a complete, successful update. While all three stay the same,
  * only a release can change anything. Without the cache, `deploy` runs a preview.
  */
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
@@ -14,10 +14,19 @@ import { pulumi, type Source } from "../../pulumi/cli";
 
 const fileOf = ({ stack = "" }: Source): string => cachePath("updates", process.cwd(), stack);
 
-/** Returns the hash of the state that these settings have produced, if the cache has that hash. */
-export function readCachedHash(source: Source, settings: string): string | undefined {
-  const [saved, state] = existsSync(fileOf(source)) ? readFileSync(fileOf(source), "utf8").split(" ") : [];
-  return saved === settings ? state : undefined;
+/** The hashes of the last full update. */
+export interface Baseline {
+  /** Pulumi's state after that update. */
+  readonly state: string;
+  /** The resources that the program has registered, without the releases. */
+  readonly resources: string;
+}
+
+/** Returns the hashes that these settings have produced, if the cache has those hashes. */
+export function readBaseline(source: Source, settings: string): Baseline | undefined {
+  const cached = existsSync(fileOf(source)) ? readFileSync(fileOf(source), "utf8") : "";
+  const [savedSettings, state, resources] = cached.split(" ");
+  return savedSettings === settings && state && resources ? { state, resources } : undefined;
 }
 
 export function discardHashes(source: Source): void {
@@ -25,12 +34,13 @@ export function discardHashes(source: Source): void {
 }
 
 /**
- * Caches the hashes of the settings and of Pulumi's state, so that the next `deploy` can skip its preview.
+ * Caches the hashes of the settings, the resources and Pulumi's state, so that the next `deploy` can skip its preview.
  * Call it after a successful update without targets.
  * @param settings - The hash of the settings.
+ * @param resources - The hash of the resources that the update has registered.
  */
-export async function cacheHashes(source: Source, settings: string): Promise<void> {
-  if (readCachedHash(source, settings)) return;
+export async function cacheHashes(source: Source, settings: string, resources: string): Promise<void> {
+  if (readBaseline(source, settings)?.resources === resources) return;
 
   try {
     discardHashes(source);
@@ -44,7 +54,7 @@ export async function cacheHashes(source: Source, settings: string): Promise<voi
     if (announcedStack() && announcedStack() !== deployment.resources[0]?.urn.split(":")[2]) return;
 
     mkdirSync(path.dirname(fileOf(source)), { recursive: true, mode: 0o700 });
-    writeFileSync(fileOf(source), `${settings} ${stateHash}`);
+    writeFileSync(fileOf(source), `${settings} ${stateHash} ${resources}`);
   } catch (error) {
     report(`note: the next \`deploy\` runs a preview, because its cache was not saved: ${messageOf(error)}`);
   }

@@ -1,16 +1,20 @@
 /** `deploy`: runs `pulumi up`, and prints its events as plain lines. */
 import { DESCRIBE_VARIABLE } from "../../../components/common/advice";
-import { ANSWER_VARIABLE, STATE_VARIABLE } from "../../../components/common/question";
+import { ANSWER_VARIABLE, RESOURCES_VARIABLE, STATE_VARIABLE } from "../../../components/common/question";
 import { RELEASE_TARGETS } from "../../../components/last-state/cluster-hash";
 import { EXIT_PROBLEM, report } from "../../common/print";
 import { CommandFailed } from "../../common/process";
 import { confirm } from "../../common/prompt";
 import { promptIfPassphraseMissing, type Source } from "../../pulumi/cli";
+import { readConfig } from "../../pulumi/config";
+import { describeExcess } from "../../pulumi/config-size";
 import { adviceForLogin } from "../../pulumi/login";
-import { cacheHashes, discardHashes, readCachedHash } from "./baseline";
+import { type Baseline, cacheHashes, discardHashes, readBaseline } from "./baseline";
+import { type Edit, warningAfterPreview, watchFiles } from "./edits";
 import { runEngine } from "./engine";
 import { Narrator } from "./narrator";
 import { PromptingNarrator } from "./question";
+import { RunRecord } from "./run-record";
 import { Screen } from "./screen";
 import { settingsHash } from "./settings-hash";
 
@@ -29,38 +33,45 @@ export async function main(source: Source, { yes }: { readonly yes?: boolean }):
 
   const screen = new Screen();
   const settings = settingsHash();
-  const cachedStateHash = settings && !yes && readCachedHash(source, settings);
-  const status = cachedStateHash ? await releaseInOneRun(source, screen, cachedStateHash) : undefined;
+  const baseline = settings && !yes && readBaseline(source, settings);
+  const status = baseline ? await releaseInOneRun(source, screen, baseline) : undefined;
   process.exitCode = status ?? (await updateEverything(source, screen, settings, yes));
 }
 
 /**
  * Deploys only the Docker stacks, in one run of Pulumi that pauses for the user's confirmation.
- * @param stateHash - The hash of Pulumi's state after the last full update.
- * @returns The exit status, or `undefined` if a preview is needed. In that case, nothing was changed.
+ * @returns The exit status, or `undefined` if other resources may need a change.
  */
 async function releaseInOneRun(
   source: Source,
   screen: Screen,
-  stateHash: string,
+  baseline: Baseline,
 ): Promise<number | undefined> {
-  const narrator = new PromptingNarrator(screen, true);
+  const record = new RunRecord();
+  const narrator = new PromptingNarrator(screen, record);
   const status = await runPulumi(
     source,
     narrator,
     [...UP, ...RELEASE_TARGETS.map(urn => `--target=${urn}`)],
     {
       ...DESCRIBE,
+      ...record.env,
       [ANSWER_VARIABLE]: narrator.answerFile,
-      [STATE_VARIABLE]: stateHash,
+      [STATE_VARIABLE]: baseline.state,
+      [RESOURCES_VARIABLE]: baseline.resources,
     },
   );
 
   const { phase } = narrator;
   if (phase === "declined") return reportDeclined();
+
+  // The program has compared the resources before the question, but may have constructed another resource since.
+  const hasSkippedChange = status === 0 && record.resourcesHash() !== baseline.resources;
+  if (hasSkippedChange) screen.paragraph("Resources outside the stacks may need a change too.");
+  const needsPreview = phase === "needs-preview" || hasSkippedChange;
   // Discard the cached hashes if they are outdated or the update has failed, so that the next run has a preview.
-  if (phase === "needs-preview" || (!narrator.isPreview && status !== 0)) discardHashes(source);
-  return phase === "needs-preview" ? undefined : status;
+  if (needsPreview || (!narrator.isPreview && status !== 0)) discardHashes(source);
+  return needsPreview ? undefined : status;
 }
 
 /**
@@ -74,15 +85,27 @@ async function updateEverything(
   settings?: string,
   yes = false,
 ): Promise<number> {
+  let edits: readonly Edit[] = [];
   if (!yes) {
-    const previewStatus = await runPulumi(source, new Narrator(screen, true), ["preview"]);
+    const previewed = new RunRecord();
+    const previewStatus = await runPulumi(source, new Narrator(screen, true), ["preview"], previewed.env);
     if (previewStatus !== 0) return previewStatus;
-    if (!(await confirm())) return reportDeclined();
+
+    const answer = confirm();
+    const findEdits = watchFiles(previewed);
+    if (!(await answer)) return reportDeclined();
+    edits = findEdits();
   }
 
-  const status = await runPulumi(source, new Narrator(screen, false), UP, yes ? DESCRIBE : {});
+  const record = new RunRecord();
+  const narrator = new Narrator(screen, false);
+  if (edits.length > 0) narrator.warn(warningAfterPreview(edits));
+  const status = await runPulumi(source, narrator, UP, { ...(yes && DESCRIBE), ...record.env });
+
   // The baseline is the cache that lets the next run skip its preview. It is valid only for unchanged settings.
-  if (status === 0 && settings && settings === settingsHash()) await cacheHashes(source, settings);
+  const resources = record.resourcesHash();
+  if (status === 0 && settings && resources && settings === settingsHash())
+    await cacheHashes(source, settings, resources);
   else discardHashes(source);
   return status;
 }
@@ -106,6 +129,8 @@ async function runPulumi(
     narrator.start = Date.now();
     return runPulumi(source, narrator, args, env);
   }
+
+  if (narrator.isConfigTooLarge) narrator.fail(describeExcess(await readConfig(source)));
 
   const loginAdvice = narrator.hasBegun ? undefined : adviceForLogin(errors);
   narrator.finish(status, loginAdvice ? `error: ${loginAdvice}` : errors);

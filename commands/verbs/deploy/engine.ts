@@ -5,8 +5,9 @@ import { createInterface } from "node:readline";
 
 import type { EngineEvent } from "@pulumi/pulumi/automation";
 
-import { MESSAGES_VARIABLE } from "../../../components/common/messages";
+import { MESSAGES_VARIABLE, WITH_SEPARATORS } from "../../../components/common/messages";
 import { spawnError, TERMINATION_SIGNALS } from "../../common/process";
+import { Unmasker } from "./unmasker";
 
 /** `npx` repeats the terminal's Ctrl-C, and a second one would make Pulumi exit without saving its state. */
 const REPEATED_MS = 200;
@@ -34,17 +35,18 @@ export async function runEngine(
       AWS_RESPONSE_CHECKSUM_VALIDATION: "when_required",
       ...process.env,
       ...env,
-      [MESSAGES_VARIABLE]: "true",
+      [MESSAGES_VARIABLE]: WITH_SEPARATORS,
       PULUMI_ENABLE_STREAMING_JSON_PREVIEW: "true",
     },
     stdio: ["ignore", "pipe", "pipe"],
     detached: true,
   });
 
+  const unmasker = new Unmasker();
   let errors = "";
   // An event is one line of JSON. A truncated event is dropped.
   createInterface({ input: child.stdout }).on("line", line => {
-    if (/^\{"sequence".*\}$/.test(line)) listener.onEvent(JSON.parse(line) as EngineEvent);
+    if (/^\{"sequence".*\}$/.test(line)) listener.onEvent(unmasker.restore(JSON.parse(line) as EngineEvent));
     else if (!line.startsWith('{"sequence"')) listener.onText(line);
   });
   createInterface({ input: child.stderr }).on("line", line => {

@@ -56,6 +56,7 @@ const PROGRESS_VERBS: Readonly<Record<string, string>> = {
 const MAX_LISTED_STEPS = 8;
 /** Pulumi's warning has no code by which to recognize it. */
 const PENDING_OPERATIONS = /^Attempting to deploy or update resources with \d+ pending operations/;
+const CONFIG_TOO_LARGE = /could not run language executor.*argument list too long/s;
 
 const withStackFlag = (text: string): string => addStackFlag(text, announcedStack());
 /** Whether a step only runs a script or makes a new key. */
@@ -87,6 +88,8 @@ function explainPendingOperations(warning: string): string {
 /** Prints the events of one run of Pulumi as plain lines. */
 export class Narrator implements Listener {
   public hasBegun = false;
+  /** Whether Pulumi could not start the program, because the configuration does not fit into a variable. */
+  public isConfigTooLarge = false;
   public start = Date.now();
   /** What each running operation is doing, by its URN. The latest is last. */
   private readonly running = new Map<string, string>();
@@ -127,6 +130,16 @@ export class Narrator implements Listener {
 
   public onText(line: string): void {
     if (line.trim() && this.screen.isNew(line.trim())) this.screen.verbatim(line);
+  }
+
+  /** Adds a warning of the CLI itself to the summary. */
+  public warn(text: string): void {
+    this.runSummary.add("", { kind: "warning", text: withStackFlag(text) });
+  }
+
+  /** Adds an error of the CLI itself to the summary. */
+  public fail(text: string): void {
+    this.runSummary.add("", { kind: "error", text: withStackFlag(text) });
   }
 
   /** Tells the user what Ctrl-C leaves behind, and how to continue. */
@@ -244,15 +257,16 @@ export class Narrator implements Listener {
    * output.
    */
   private onError(urn: string, text: string): void {
+    this.isConfigTooLarge ||= isProgram(urn) && CONFIG_TOO_LARGE.test(text);
     const isGenericFailure = /^(update|preview) failed$/.test(text);
-    if (this.runSummary.hasError && isGenericFailure) return;
+    if (this.isConfigTooLarge || (this.runSummary.hasError && isGenericFailure)) return;
 
     // The provider's error has the script's command line and all of its output.
     const errors = isScript(urn)
       ? messagesIn(withStackFlag(text)).filter(({ kind }) => kind === "error")
       : [];
     if (errors.length === 0) this.runSummary.add(urn, { kind: "error", text });
-    else this.runSummary.removeErrorsOf(urn);
+    else this.runSummary.removeCopiesOf(urn, errors);
     for (const error of errors) this.onScriptError(urn, error);
   }
 
@@ -301,6 +315,8 @@ export class Narrator implements Listener {
       for (const name of text.split(" ")) stack?.services.set(`${source}_${name}`, name);
     else if (kind === "url") stack?.urls.add(text);
     else if (kind === "note") this.runSummary.add(urn, message);
+    else if (kind === "unchecked-url") stack?.uncheckedUrls.add(text);
+    else if (kind === "checked-stack") stack?.uncheckedUrls.clear();
     else if (kind === "changes") this.screen.once(`${nameOf(urn)}: ${text}`);
     else if (kind === "activity") {
       // The text is `ACTIVITY: DETAILS` while the activity runs, and only `ACTIVITY` otherwise.

@@ -9,6 +9,9 @@ import { ANSWER_MINUTES } from "../../../components/common/question";
 import { PrivateFolder } from "../../../components/ssh/private-folder";
 import { confirm } from "../../common/prompt";
 import { Narrator } from "./narrator";
+import type { RunRecord } from "./run-record";
+import type { Screen } from "./screen";
+import { type Edit, warningsAfterOneRun, watchFiles } from "./edits";
 
 export class PromptingNarrator extends Narrator {
   public phase: "running" | "needs-preview" | "asking" | "declined" = "running";
@@ -17,6 +20,15 @@ export class PromptingNarrator extends Narrator {
   private readonly prompt = new AbortController();
   /** The output that would have overwritten the question. */
   private readonly delayed: (() => void)[] = [];
+  /** The changes of the user's files during the question. */
+  private edits: readonly Edit[] = [];
+
+  public constructor(
+    screen: Screen,
+    private readonly record: RunRecord,
+  ) {
+    super(screen, true);
+  }
 
   /** Handles the program's request for a confirmation or for a preview. Prints any other event as usual. */
   public override onEvent(event: EngineEvent): void {
@@ -41,6 +53,7 @@ export class PromptingNarrator extends Narrator {
     // If Pulumi has ended during the question, its last events say why.
     this.prompt.abort();
     if (this.phase === "asking") this.resume();
+    for (const warning of warningsAfterOneRun(this.edits, this.record)) this.warn(warning);
     this.printOrDelay(() => super.finish(status, errors));
   }
 
@@ -57,7 +70,9 @@ export class PromptingNarrator extends Narrator {
       this.screen.line(`There was no answer within ${ANSWER_MINUTES} minutes.`);
     }, ANSWER_MINUTES * 60_000);
     // The prompt rejects after Ctrl-C or Ctrl-D.
-    const isYes = await this.screen.withoutStatus(() => confirm(this.prompt.signal)).catch(() => false);
+    const answer = this.screen.withoutStatus(() => confirm(this.prompt.signal)).catch(() => false);
+    const findEdits = watchFiles(this.record);
+    const isYes = await answer;
     clearTimeout(timer);
     if (this.prompt.signal.aborted) return;
     if (!isYes) {
@@ -68,6 +83,7 @@ export class PromptingNarrator extends Narrator {
     writeFileSync(this.answerFile, "");
     this.isPreview = false;
     this.start = Date.now();
+    this.edits = findEdits();
     this.resume();
   }
 

@@ -38,8 +38,14 @@ export class RunSummary {
     if (!isRepeated) this.entries.push({ urn, message });
   }
 
-  public removeErrorsOf(urn: string): void {
-    this.entries = this.entries.filter(entry => entry.urn !== urn || entry.message.kind !== "error");
+  /**
+   * Removes what a script has sent of its final errors while it was running. Such a copy has counted as a
+   * warning if Pulumi masks both kinds.
+   */
+  public removeCopiesOf(urn: string, errors: readonly Message[]): void {
+    const isCopy = ({ kind, text }: Message) =>
+      kind === "error" || (kind === "warning" && errors.some(error => error.text.startsWith(text)));
+    this.entries = this.entries.filter(entry => entry.urn !== urn || !isCopy(entry.message));
   }
 
   public printMessages(kind: Message["kind"]): void {

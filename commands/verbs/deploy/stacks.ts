@@ -20,7 +20,10 @@ export class Stack {
   public state: keyof typeof RESULTS = "waiting";
   /** The manager's result, or the beginning of the manager's error. */
   public summary?: string;
+  /** The URLs that have responded to this machine. */
   public readonly urls = new Set<string>();
+  /** The URLs that only the manager has checked, because Pulumi has ended the program after another failure. */
+  public readonly uncheckedUrls = new Set<string>();
   /** The name of each service in the compose file, by its name in the swarm. */
   public readonly services = new Map<string, string>();
 
@@ -47,8 +50,8 @@ export class Stack {
   public result(): string {
     const hasEnded = this.state === "deployed" || this.state === "failed";
     const text = (hasEnded ? this.summary : undefined) ?? addStackFlag(RESULTS[this.state], announcedStack());
-    const urls = this.urls.size > 0 ? `: ${[...this.urls].join(" ")}` : "";
-    return text.charAt(0).toUpperCase() + text.slice(1) + urls;
+    const urls = [...this.urls, ...(this.state === "deployed" ? this.uncheckedUrls : [])].join(" ");
+    return text.charAt(0).toUpperCase() + text.slice(1) + (urls && `: ${urls}`);
   }
 }
 

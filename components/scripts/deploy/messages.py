@@ -2,13 +2,13 @@
 
 from collections.abc import Callable
 
-KINDS = ("plan", "note", "warning", "error", "result")
+from shared.progress import kind_prefix
 
 
 def framed(message: str, mask: Callable[[str], str]) -> str:
     """Masks the text of a message, and indents the lines after the first. The kind is never masked, although
     an env file may have a value such as `warning`."""
-    prefix = next((f"{kind}: " for kind in KINDS if message.startswith(f"{kind}: ")), "")
+    prefix = kind_prefix(message)
     first, *rest = mask(message.removeprefix(prefix)).split("\n")
     further = [line if line.startswith(" ") else f"  {line}" for line in rest if line.strip()]
 

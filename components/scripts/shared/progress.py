@@ -15,6 +15,10 @@ T = TypeVar("T")
 WAIT_SECONDS = int(os.environ.get("WAIT_SECONDS", "60"))
 # The Pulumi stack of a deployment, if its project has several.
 STACK_FOR_ADVICE = os.environ.get("STACK_FOR_ADVICE", "")
+# Set if `deploy` reads the messages. See components/common/masking.ts.
+WITH_SEPARATORS = "WITH_SEPARATORS" in os.environ
+SEPARATOR = "\x1f"
+KINDS = ("plan", "note", "warning", "error", "result")
 
 PULUMI_VERBS = (
     "up|preview|refresh|destroy|cancel"
@@ -53,8 +57,17 @@ def add_stack_flag(message: str) -> str:
     )
 
 
+def kind_prefix(message: str) -> str:
+    """Returns the beginning of a message that names its kind, such as "note: ". Progress has no kind."""
+    return next((f"{kind}: " for kind in KINDS if message.startswith(f"{kind}: ")), "")
+
+
 def say(who: str, text: str) -> None:
-    print(f"{who}: {add_stack_flag(text)}", file=sys.stderr, flush=True)
+    kind = kind_prefix(text)
+    prefix = f"{who}: {kind}"
+    if WITH_SEPARATORS:
+        prefix = SEPARATOR.join(["", *prefix, ""])
+    print(prefix + add_stack_flag(text).removeprefix(kind), file=sys.stderr, flush=True)
 
 
 def fail(who: str, text: str) -> NoReturn:

@@ -17,14 +17,17 @@ export interface Entry {
   readonly isEmptyFolder: boolean;
 }
 
+/** The settings of a build that select its files. */
+type BuildFiles = Pick<Build, "context" | "dockerfile">;
+
 /** Returns the path of a build's `.dockerignore`, which may not exist. A `<Dockerfile>.dockerignore` takes precedence. */
-export function ignoreFileOf({ context, dockerfile }: Pick<Build, "context" | "dockerfile">): string {
+export function ignoreFileOf({ context, dockerfile }: BuildFiles): string {
   const dockerfileIgnore =
     "path" in dockerfile ? `${path.resolve(context, dockerfile.path)}.dockerignore` : "";
   return existsSync(dockerfileIgnore) ? dockerfileIgnore : path.join(context, ".dockerignore");
 }
 
-function rulesOf(build: Build): Dockerignore {
+function rulesOf(build: BuildFiles): Dockerignore {
   const ignoreFile = ignoreFileOf(build);
   return new Dockerignore(existsSync(ignoreFile) ? readFileSync(ignoreFile, "utf8") : "");
 }
@@ -47,7 +50,7 @@ export function isIgnored(build: Build, file: string): boolean {
  * Returns the entries of a build context, in the same order on every machine. A folder is listed after its contents.
  * @throws InvalidPattern, or a file system error if a folder cannot be read.
  */
-export function entriesOf(build: Build): Entry[] {
+export function entriesOf(build: BuildFiles): Entry[] {
   const rules = rulesOf(build);
   const entries: Entry[] = [];
 

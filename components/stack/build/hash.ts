@@ -3,6 +3,7 @@ import { createHash, type Hash } from "node:crypto";
 import { closeSync, fstatSync, lstatSync, openSync, readFileSync, readlinkSync, readSync } from "node:fs";
 import * as path from "node:path";
 
+import { record } from "../../common/run-record";
 import type { Build } from "../compose/translate/builds";
 import { mapValues } from "../compose/tree";
 import { entriesOf, type Entry, ignoreFileOf } from "./context";
@@ -40,6 +41,10 @@ export class Hasher {
 
   /** Returns the hash of a build. @throws InvalidPattern, or a file system error if a file cannot be read. */
   public of(build: Build): string {
+    const context = path.resolve(build.context);
+    const dockerfile = "path" in build.dockerfile ? path.resolve(context, build.dockerfile.path) : undefined;
+    record({ kind: "build", context, dockerfile, time: Date.now() });
+
     return this.hashBuild(build, this.contextOf(build).hash, this.redeploy);
   }
 

@@ -8,6 +8,7 @@ import { ALLOW_ACCESS } from "../../common/advice";
 import { reasonOf, UserError, type ValidationError } from "../../common/errors";
 import { log, logActivity, logMessage } from "../../common/log";
 import { isUnitTest } from "../../common/run";
+import { record } from "../../common/run-record";
 import type { ProgramCluster } from "../../ssh/access";
 import { type Login, NO_CONNECTION, RemoteError } from "../../ssh/remote-program";
 import type { Compose } from "../compose/compose";
@@ -127,7 +128,10 @@ export class Upload {
       else run.onProgress(step);
     };
     const building =
-      this.builds.get(run) ?? buildAndExport({ ...run, onProgress, signal: this.stopper.signal }, folder);
+      this.builds.get(run) ??
+      buildAndExport({ ...run, onProgress, signal: this.stopper.signal }, folder).finally(() =>
+        record({ kind: "built", time: Date.now() }),
+      );
     this.builds.set(run, building);
     return building;
   }

@@ -3,12 +3,17 @@ import { existsSync } from "node:fs";
 import * as path from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 
-import { log } from "../../common/log";
-import { formatMessage } from "../../common/messages";
-import { ANSWER_MINUTES, ANSWER_VARIABLE, promptsDuringUpdate } from "../../common/question";
+import { formatForDeploy, log } from "../../common/log";
+import {
+  ANSWER_MINUTES,
+  ANSWER_VARIABLE,
+  promptsDuringUpdate,
+  RESOURCES_VARIABLE,
+} from "../../common/question";
 import { deferred, known, oncePerRun } from "../../common/run";
 import type { StackContext } from "../context";
 import { configuredStacks } from "../setting-names";
+import { hashOfOtherResources } from "./other-resources";
 
 const POLL_MS = 25;
 
@@ -20,7 +25,7 @@ const answer = oncePerRun(() => deferred<unknown>());
  * Waits until all stacks have described their changes, and the user has confirmed them. Returns at once unless the
  * CLI's `deploy` prompts during this update.
  */
-export async function confirmed({ resourceName, connection, history }: StackContext): Promise<void> {
+export async function confirmed({ resourceName, cluster, connection, history }: StackContext): Promise<void> {
   const file = process.env[ANSWER_VARIABLE];
   if (!file || !configuredStacks().has(resourceName)) return;
 
@@ -28,6 +33,11 @@ export async function confirmed({ resourceName, connection, history }: StackCont
   await known(connection);
   const { hasSucceeded } = await history;
   if (!hasSucceeded) await requirePreview(`the last deployment of ${resourceName} has not succeeded`);
+
+  // The update skips all other resources, so the program must want no change in them.
+  await cluster?.dependencies();
+  if ((await hashOfOtherResources()) !== process.env[RESOURCES_VARIABLE])
+    await requirePreview("a resource outside the stacks may change");
 
   const [agreed, resolve] = answer();
   described().add(resourceName);
@@ -42,7 +52,7 @@ export async function confirmed({ resourceName, connection, history }: StackCont
 export async function requirePreview(reason: string): Promise<void> {
   if (!promptsDuringUpdate()) return;
 
-  await log.info(formatMessage({ kind: "needs-preview", text: reason }));
+  await log.info(formatForDeploy({ kind: "needs-preview", text: reason }));
   endUpdate();
 }
 
@@ -51,7 +61,7 @@ export async function requirePreview(reason: string): Promise<void> {
  * update if the file's folder disappears, or after a timeout.
  */
 async function promptUser(file: string): Promise<void> {
-  await log.info(formatMessage({ kind: "question", text: "waiting for confirmation" }));
+  await log.info(formatForDeploy({ kind: "question", text: "waiting for confirmation" }));
 
   // `deploy` gives up earlier, unless it is suspended.
   const deadline = Date.now() + (ANSWER_MINUTES + 1) * 60_000;

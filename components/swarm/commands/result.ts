@@ -5,8 +5,8 @@ import type { local, remote } from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
 
 import { UserError } from "../../common/errors";
-import { log } from "../../common/log";
-import { formatMessage, messagesIn } from "../../common/messages";
+import { formatForDeploy, log } from "../../common/log";
+import { messagesIn } from "../../common/messages";
 import { ifCreated } from "../../common/skipped";
 
 /**
@@ -77,7 +77,7 @@ export function relayWarnings(
 
     const messages = messagesIn(stderr);
     for (const { kind, text } of messages)
-      if (kind === "plan" || kind === "note") void log.info(formatMessage({ kind, text }), command);
+      if (kind === "plan" || kind === "note") void log.info(formatForDeploy({ kind, text }), command);
 
     const warnings = messages.filter(({ kind }) => kind === "warning").map(({ text }) => text);
     for (const text of new Set(warnings)) void log.warn(text, command);

@@ -1,35 +1,26 @@
-/** When `deploy` asks during its update, and when it runs a preview first. The project is a clone with two stacks. */
+/** When `deploy` asks during its update, and when it runs a preview first. */
 import * as assert from "node:assert/strict";
-import { stripVTControlCharacters } from "node:util";
 
+import { isOfRelease } from "../../../components/last-state/cluster-hash";
 import { ask } from "../account-api";
-import { provideProxy, PROXY } from "../https";
-import { awaiting } from "../images/images";
-import { say } from "../make-world";
+import { provideProxy } from "../https";
 import { Outside } from "../outside";
-import { inside } from "../prepared-droplet";
-import { ownAddress, PASSPHRASE, Reader } from "../reader";
+import { PASSPHRASE, Reader } from "../reader";
 import type { Scenario } from "../scenario";
 import { CTRL_C } from "../terminal";
 import { workerScreens } from "../workers/screens";
-import type { World } from "../world";
-
-const COMPOSE = `services:
-  web:
-    build: .
-    environment: { GREETING: "\${GREETING}" }
-`;
-const DOCKERFILE = `FROM lab/workload:1
-COPY VERSION /
-STOPSIGNAL SIGKILL
-ENTRYPOINT ["httpd", "-f", "-p", "8000"]
-`;
-
-interface Project {
-  readonly world: World;
-  readonly reader: Reader;
-  readonly outside: Outside;
-}
+import {
+  deploy,
+  edit,
+  lastRuns,
+  liveVersion,
+  managerOf,
+  onManager,
+  type Project,
+  setUp,
+  withEdit,
+} from "./one-run-project";
+import { closedTerminal, editDuringQuestion, maskedWords } from "./one-run-question";
 
 export const ONE_RUN: Scenario = {
   name: "one run: `deploy` asks during an ordinary release, and previews in every doubtful case",
@@ -43,7 +34,20 @@ export const ONE_RUN: Scenario = {
         const project = { world, reader, outside };
         await world.selection.once("project", () => setUp(project));
         await world.selection.runSteps(
-          { declined, release, mistake, settings, state, failure, workers, droplet },
+          {
+            release,
+            account,
+            closedTerminal,
+            editDuringQuestion,
+            maskedWords,
+            declined,
+            mistake,
+            settings,
+            state,
+            failure,
+            workers,
+            droplet,
+          },
           step => step(project),
         );
       };
@@ -56,74 +60,6 @@ export const ONE_RUN: Scenario = {
     await ask(world, "DELETE", "domains/example.org");
   },
 };
-
-async function setUp(project: Project): Promise<void> {
-  const { world, reader, outside } = project;
-  // The clone has links to the repository's files, which must not be edited.
-  await reader.run(`for file in index.ts package-lock.json; do cp --remove-destination "$(realpath $file)" $file; done
-    printf '#!/bin/sh\\necho "$1" >>%s/runs\\nexec %s "$@"\\n' "$PWD" "$(command -v pulumi)" >../wrapper
-    install ../wrapper ../bin/pulumi
-    ln -s "$DOCKER_CONFIG/docker" ../bin/docker
-    mkdir app; pulumi login --local; pulumi stack init dev`);
-  await reader.save("app/compose.yaml", COMPOSE);
-  await reader.save("app/Dockerfile", DOCKERFILE);
-  await reader.configure({
-    managers: {
-      count: 1,
-      size: "s-1vcpu-2gb",
-      image: "ubuntu-24-04-x64",
-      cloudInit: awaiting(...PROXY),
-    },
-    workers: {},
-    "firewall.sshFrom": [`${await ownAddress(world)}/32`],
-    deletionProtection: true,
-    ingress: {
-      domain: "example.org",
-      records: ["shop"],
-      loadBalancer: false,
-      letsEncrypt: outside.letsEncrypt,
-    },
-    "stacks.shop.compose": "app/compose.yaml",
-    "stacks.shop.build.repository": "cluster",
-    "stacks.blog.compose": "app/compose.yaml",
-    "stacks.blog.build.repository": "cluster",
-  });
-  await edit(project);
-  await reader.run("bin/digitalocean-swarm deploy --yes");
-}
-
-/** Changes the source and a variable of both stacks. */
-async function edit({ reader }: Project): Promise<string> {
-  const version = `v${Date.now()}`;
-  await reader.save("app/VERSION", version);
-  await reader.configure({
-    "stacks.shop.variables.GREETING": version,
-    "stacks.blog.variables.GREETING": version,
-  });
-  return version;
-}
-
-/** Runs `deploy`, asserts which commands of Pulumi have run the program, and returns the screen. */
-async function deploy({ reader }: Project, answer: string, runs: readonly string[]): Promise<string> {
-  await reader.save("runs", "");
-  const screen = stripVTControlCharacters(
-    await reader.paste('bin/digitalocean-swarm deploy || echo "exit $?"', [[/\(yes\/no\) /, answer]]),
-  );
-  say(screen);
-  assert.deepEqual((await reader.run("cat runs")).match(/^(up|preview)$/gm), runs);
-  assert.doesNotMatch(screen, /locked|pending operations|non-zero exit/);
-  return screen;
-}
-
-async function managerOf(world: World): Promise<string> {
-  return (await world.lab.droplets()).find(({ hostname }) => hostname.includes("manager"))?.hostname ?? "";
-}
-
-async function onManager({ world }: Project, command: string): Promise<string> {
-  const { code, stdout, stderr } = await inside(world, await managerOf(world), command);
-  assert.equal(code, 0, stderr);
-  return stdout;
-}
 
 async function snapshot(project: Project): Promise<unknown> {
   const { deployment } = JSON.parse(await project.reader.run("pulumi stack export --show-secrets")) as {
@@ -158,25 +94,45 @@ async function release(project: Project): Promise<void> {
   for (const stack of ["shop", "blog"]) {
     assert.ok(before.includes(`${stack}: this release`));
     assert.match(after, new RegExp(`${stack}: Release \\d+ is live`));
-    const live = await onManager(
-      project,
-      `docker exec $(docker ps -qlf name=${stack}_web) sh -c 'echo $GREETING $(cat /VERSION)'`,
-    );
-    assert.equal(live.trim(), `${version} ${version}`);
+    assert.equal(await liveVersion(project, stack), `${version} ${version}`);
   }
   assert.doesNotMatch(after, /exit \d/);
   await project.reader.run("pulumi preview --expect-no-changes");
 }
 
-/** Runs `act` while a file has an edit. */
-async function withEdit(
-  { reader }: Project,
-  file: string,
-  command: string,
-  act: () => Promise<void>,
-): Promise<void> {
-  await reader.run(`cp ${file} ../original; ${command}`);
-  await act().finally(() => reader.run(`cp ../original ${file}`));
+/** Returns the resources outside the releases that a full preview would change. */
+async function otherChanges({ reader }: Project): Promise<string[]> {
+  const { steps } = JSON.parse(await reader.run("pulumi preview --json")) as {
+    steps: { op: string; urn: string }[];
+  };
+  return steps.filter(({ op, urn }) => op !== "same" && !isOfRelease(urn)).map(({ urn }) => urn);
+}
+
+/** Whatever has happened in the account, `deploy` skips its preview only if that preview would add no change. */
+async function account(project: Project): Promise<void> {
+  const { world } = project;
+  const faults = {
+    "the certificate cannot be read": () =>
+      world.lab.setFault({ method: "GET", path: "certificates", status: 403, times: 100 }),
+    "the certificate has failed": () => world.lab.behave({ certificatesFail: true }),
+  };
+
+  await edit(project);
+  for (const [fault, inject] of Object.entries(faults)) {
+    await inject();
+    await deploy(project, "no");
+    if (!(await lastRuns(project)).includes("preview"))
+      assert.deepEqual(await otherChanges(project), [], fault);
+    await world.lab.clearFaults();
+    await world.lab.behaveAsUsual();
+  }
+
+  assert.match(await deploy(project, "yes"), /REPLACES Certificate ingress[^]*yes\/no/);
+  const { certificates } = await ask<{ certificates: { state: string }[] }>(world, "GET", "certificates");
+  assert.deepEqual(
+    certificates.map(({ state }) => state),
+    ["verified"],
+  );
 }
 
 /** The valid stack must not wait for a question that never comes. */

@@ -4,6 +4,7 @@ import { readFileSync, statSync } from "node:fs";
 import { homedir } from "node:os";
 import * as path from "node:path";
 
+import { recordFile } from "../../../common/run-record";
 import { hasErrorMarker } from "../error-markers";
 import type { ErrorCollector } from "../errors";
 import { Budget, KIB, MAX_FILE_BYTES } from "../limits";
@@ -68,6 +69,7 @@ export class Disk {
   /** Returns the contents of a local file. If the file cannot be read, reports an error and returns `undefined`. */
   public read(file: string, report: Report, limit: SizeLimit): Buffer | undefined {
     const refuse: Report = (reason, details) => report(`${path.resolve(file)} ${reason}`, details);
+    recordFile(file);
     let content: Buffer;
     try {
       const stats = statSync(file);

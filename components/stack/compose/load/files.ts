@@ -2,6 +2,7 @@
 import { statSync } from "node:fs";
 import * as path from "node:path";
 
+import { recordFile } from "../../../common/run-record";
 import type { ErrorCollector } from "../errors";
 import { MAX_DEPTH, TooLarge } from "../limits";
 import { either, keys, list, string } from "../shapes";
@@ -80,6 +81,7 @@ export class Files {
   /** Returns a variable lookup that tries `given` first, then the env files. `files` defaults to the `.env` in `folder`. */
   public variables(given: LookUp, folder: string, files?: readonly EnvFile[]): LookUp {
     const dotEnv = path.join(folder, ".env");
+    if (!files) recordFile(dotEnv);
     const exists = this.disk.stored.has(dotEnv) || isFile(dotEnv);
     const defaultFiles = exists ? [{ path: dotEnv, report: this.reportAt("", "") }] : [];
     this.variableFiles.push(...(files ?? defaultFiles).map(file => file.path));

@@ -2,6 +2,7 @@
 import { readdirSync, type Stats, statSync } from "node:fs";
 import * as path from "node:path";
 
+import { recordFile } from "../../../common/run-record";
 import { MAX_DEPTH, MIB } from "../limits";
 
 export const MAX_FILES = 200;
@@ -56,6 +57,8 @@ export function filesToUpload(folder: string, skipped: ReadonlySet<string>): str
     bytes += statsOf(file)?.size ?? 0;
     if (files.push(file) > MAX_FILES || bytes > MAX_FOLDER_BYTES) return undefined;
   }
+
+  for (const parent of [folder, ...files.map(file => path.dirname(file))]) recordFile(parent);
   return files;
 }
 

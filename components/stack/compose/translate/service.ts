@@ -1,6 +1,7 @@
 /** Translates a Docker Compose service into a Swarm service. */
 import { existsSync } from "node:fs";
 
+import { recordFile } from "../../../common/run-record";
 import { reportMarkers } from "../error-markers";
 import type { Report } from "../load/disk";
 import { mergeService } from "../load/merge";
@@ -61,6 +62,7 @@ export function translate(
     mapValues(written, (value, key) => value ?? translation.lookUp(key));
   const readEnvFiles = (key: string, entries: Service["env_file"] = [], lookUp: LookUp): Tree => {
     const report: Report = (reason, details) => addError(key, reason, details);
+    for (const { path } of entries) if (path !== undefined) recordFile(path);
     const files = entries.flatMap(({ path, required = true, format }) =>
       path !== undefined && (required || translation.disk.stored.has(path) || existsSync(path))
         ? { path, format, report }

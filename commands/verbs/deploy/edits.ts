@@ -1,0 +1,124 @@
+/** Finds the files that change while `deploy` waits for its confirmation, and says whether they are deployed. */
+import { createHash } from "node:crypto";
+import { readdirSync, readFileSync, type Stats, statSync } from "node:fs";
+import * as path from "node:path";
+
+import { entriesOf, ignoreFileOf } from "../../../components/stack/build/context";
+import { InvalidPattern } from "../../../components/stack/build/dockerignore";
+import { briefly } from "../../../components/stack/preview/brief";
+import type { RunRecord } from "./run-record";
+
+const MAX_LISTED_FILES = 3;
+/** A larger file counts as changed whenever it is saved, because hashing it would delay the answer. */
+const MAX_HASHED_BYTES = 1 << 20;
+
+export interface Edit {
+  readonly file: string;
+  /** Whether the file is part of an image's build. */
+  readonly isBuilt: boolean;
+  /** When the file was changed. The time of a deletion is unknown. */
+  readonly time?: number;
+}
+
+interface Input {
+  readonly isBuilt: boolean;
+  /** When the program has read the file. */
+  readonly readAt: number;
+  /** Missing if the file does not exist. */
+  readonly stats?: Stats;
+}
+
+/**
+ * Takes note of the files that the program has read. Call it once the question is on the screen, so that the
+ * user does not wait for it. Returns a function that lists the files which have changed since they were read.
+ */
+export function watchFiles(record: RunRecord): () => Edit[] {
+  const before = inputsOf(record);
+  const versions = new Map([...before].map(([file, { stats }]) => [file, versionOf(file, stats)]));
+  const askedAt = Date.now();
+
+  const hasChanged = (file: string, stats?: Stats): boolean => {
+    const { stats: former, readAt = askedAt } = before.get(file) ?? {};
+    const isSavedBeforeQuestion = former?.isFile() && readAt < former.mtimeMs && former.mtimeMs <= askedAt;
+    if (isSavedBeforeQuestion) return true;
+    return stats?.ctimeMs !== former?.ctimeMs && versionOf(file, stats) !== versions.get(file);
+  };
+
+  return () => {
+    const after = inputsOf(record);
+    return [...new Map([...before, ...after])].flatMap(([file, { isBuilt }]) => {
+      const stats = after.get(file)?.stats;
+      return hasChanged(file, stats) ? { file, isBuilt, time: stats?.ctimeMs } : [];
+    });
+  };
+}
+
+/** Returns the warning for an update that follows a preview. That update reads all files again. */
+export function warningAfterPreview(edits: readonly Edit[]): string {
+  return `${whatChanged(edits)}. This deployment includes that change, although the preview did not show it`;
+}
+
+/** Returns the warnings for an update that has asked. It had read its files, but its builds may not have. */
+export function warningsAfterOneRun(edits: readonly Edit[], record: RunRecord): string[] {
+  const lastBuildEnd = Math.max(...record.entries("built").map(({ time }) => time));
+  const duringBuild = edits.filter(({ isBuilt, time = 0 }) => isBuilt && time < lastBuildEnd);
+  const missed = edits.filter(edit => !duringBuild.includes(edit));
+
+  const outcomes = [
+    [missed, "This deployment does not include that change"],
+    [duringBuild, "An image was being built at that time, so this deployment may lack that change"],
+  ] as const;
+  const advice = "To deploy the change, run `digitalocean-swarm deploy`";
+  return outcomes.flatMap(([group, outcome]) =>
+    group.length > 0 ? `${whatChanged(group)}. ${outcome}. ${advice}` : [],
+  );
+}
+
+function whatChanged(edits: readonly Edit[]): string {
+  const names = edits.map(({ file }) => path.relative(".", file) || ".");
+  return `${briefly(names, MAX_LISTED_FILES)} changed while \`deploy\` was waiting for your answer`;
+}
+
+/** Returns the files that the program has read, and the files that its builds now consist of. */
+function inputsOf(record: RunRecord): Map<string, Input> {
+  const inputs = new Map<string, Input>();
+  const add = (file: string, readAt: number, isBuilt: boolean) => {
+    if (!inputs.has(file))
+      inputs.set(file, { isBuilt, readAt, stats: unlessUnreadable(() => statSync(file)) });
+  };
+
+  // A compose file counts as such, even if it lies in a build's context.
+  for (const { file, time } of record.entries("file")) add(file, time, false);
+
+  // Several services often share a build.
+  const builds = new Map(
+    record.entries("build").map(build => [`${build.context} ${build.dockerfile}`, build]),
+  );
+  for (const { context, dockerfile, time } of builds.values()) {
+    const build = { context, dockerfile: dockerfile ? { path: dockerfile } : { text: "" } };
+    const entries = unlessUnreadable(() => entriesOf(build)) ?? [];
+    for (const { name, type } of entries) if (!type.isDirectory()) add(path.join(context, name), time, true);
+    for (const file of [dockerfile ?? [], ignoreFileOf(build)].flat()) add(file, time, true);
+  }
+  return inputs;
+}
+
+/** Returns a text that changes with a file's contents, or with the names in a folder. */
+function versionOf(file: string, stats?: Stats): string | undefined {
+  if (!stats) return undefined;
+  if (stats.isDirectory()) return unlessUnreadable(() => readdirSync(file).sort().join("/"));
+  if (!stats.isFile() || stats.size > MAX_HASHED_BYTES) return `${stats.size} ${stats.mtimeMs}`;
+  return unlessUnreadable(
+    () => `${stats.mode} ${createHash("sha256").update(readFileSync(file)).digest("hex")}`,
+  );
+}
+
+/** A file that cannot be read counts as missing. If a deployment needs the file, that deployment reports the error. */
+function unlessUnreadable<Result>(read: () => Result): Result | undefined {
+  try {
+    return read();
+  } catch (error) {
+    if (error instanceof InvalidPattern || (error as NodeJS.ErrnoException).code) return undefined;
+    throw error;
+  }
+}
