@@ -8,10 +8,10 @@ import { parseMessage } from "../../../components/common/messages";
 import { ANSWER_MINUTES } from "../../../components/common/question";
 import { PrivateFolder } from "../../../components/ssh/private-folder";
 import { confirm } from "../../common/prompt";
+import { type Edit, warningsAfterOneRun, watchFiles } from "./edits";
 import { Narrator } from "./narrator";
 import type { RunRecord } from "./run-record";
 import type { Screen } from "./screen";
-import { type Edit, warningsAfterOneRun, watchFiles } from "./edits";
 
 export class PromptingNarrator extends Narrator {
   public phase: "running" | "needs-preview" | "asking" | "declined" = "running";
