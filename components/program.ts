@@ -20,6 +20,7 @@ const UNNEEDED_OUTPUTS = [
   "managerToken",
   "services",
   "tag",
+  "tags",
   "vpcId",
   "vpcRange",
   "workerToken",

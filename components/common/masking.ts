@@ -28,4 +28,5 @@ export const PHRASES = {
   error: ": error: ",
   updateFailed: "update failed",
   previewFailed: "preview failed",
+  retry: " due to on-error hook request (",
 } as const;

@@ -135,6 +135,15 @@ test("no secret changes the kinds of a node's script, which prints no separators
   expect(screenOf(events, ["error", "warning"])).toBe(screen);
 });
 
+test("no secret hides that Pulumi repeats an operation", () => {
+  const urn = `${PREFIX}Swarm$digitalocean:index/a:ReservedIpAssignment::control`;
+  const retry = "retrying create due to on-error hook request";
+  const events = [diagnostic("error", "BUSY", urn), diagnostic("warning", `${retry} (1/100)`, urn)];
+
+  const secrets = partsOf(...retry.split(" "), "100");
+  expect(secrets.filter(secret => screenOf(events, [secret]) !== "  trying control again\n")).toEqual([]);
+});
+
 test.each(["question", "needs-preview"] as const)("no secret hides a %s", kind => {
   const kinds = partsOf(`${kind}: why`).map(secret => {
     const event = new Unmasker().restore(masked(fromProgram({ kind, text: "why" }), [secret]));

@@ -2,6 +2,7 @@
 import type { DiagnosticEvent, EngineEvent, StepEventMetadata } from "@pulumi/pulumi/automation";
 
 import { addStackFlag } from "../../../components/common/advice";
+import { PHRASES } from "../../../components/common/masking";
 import {
   addLine,
   formatMessage,
@@ -12,6 +13,7 @@ import {
 import { briefly } from "../../../components/stack/preview/brief";
 import { announcedStack, announceStack } from "../../common/print";
 import type { Listener } from "./engine";
+import { ProviderAdvice } from "./provider-advice";
 import { RunSummary } from "./run-summary";
 import type { Screen } from "./screen";
 import { Stacks } from "./stacks";
@@ -96,6 +98,7 @@ export class Narrator implements Listener {
   /** The messages of each script so far, by its URN. */
   private readonly messages = new Map<string, Message[]>();
   private readonly stacks = new Stacks();
+  private readonly providerAdvice = new ProviderAdvice();
   private readonly runSummary: RunSummary;
   private readonly scripts = new Set<string>();
   private readonly replaced = new Set<string>();
@@ -113,6 +116,7 @@ export class Narrator implements Listener {
   public onEvent(event: EngineEvent & { readonly progressEvent?: ProgressEvent }): void {
     this.hasBegun = true;
     this.stacks.onEvent(event);
+    this.providerAdvice.onEvent(event);
 
     const { diagnosticEvent, policyEvent, progressEvent, resourcePreEvent, stdoutEvent } = event;
     if (progressEvent) this.onDownload(progressEvent);
@@ -234,11 +238,18 @@ export class Narrator implements Listener {
 
     const parsed = parseMessage(text);
     if (severity === "error") this.onError(urn, text);
+    else if (severity === "warning" && text.includes(PHRASES.retry)) this.onRetry(urn);
     else if (severity === "warning") this.onWarning(urn, text);
     else if (parsed.kind === "declared-stack") this.stacks.declare(parsed.text);
     else if (!isInPackage(urn)) this.screen.verbatim(isProgram(urn) ? text : `${nameOf(urn)}: ${text}`);
     else if (isScript(urn)) this.onScriptLine(urn, withStackFlag(text));
     else this.onProgramMessage(urn, parsed, ephemeral);
+  }
+
+  /** Drops the errors that a provider has logged for an attempt which Pulumi now repeats. */
+  private onRetry(urn: string): void {
+    this.runSummary.removeErrorsOf(urn);
+    this.screen.line(`  trying ${nameOf(urn)} again`);
   }
 
   /** Saves the warning of a stack or a script for the summary. Prints any other warning at once. */
@@ -265,8 +276,9 @@ export class Narrator implements Listener {
     const errors = isScript(urn)
       ? messagesIn(withStackFlag(text)).filter(({ kind }) => kind === "error")
       : [];
-    if (errors.length === 0) this.runSummary.add(urn, { kind: "error", text });
-    else this.runSummary.removeCopiesOf(urn, errors);
+    if (errors.length === 0)
+      this.runSummary.add(urn, { kind: "error", text: this.providerAdvice.addTo(urn, text) });
+    else this.runSummary.removeErrorsOf(urn, errors);
     for (const error of errors) this.onScriptError(urn, error);
   }
 

@@ -39,13 +39,13 @@ export class RunSummary {
   }
 
   /**
-   * Removes what a script has sent of its final errors while it was running. Such a copy has counted as a
-   * warning if Pulumi masks both kinds.
+   * Removes a resource's errors so far.
+   * @param errors - A script's final errors. If Pulumi masks both kinds, they have first arrived as warnings.
    */
-  public removeCopiesOf(urn: string, errors: readonly Message[]): void {
-    const isCopy = ({ kind, text }: Message) =>
+  public removeErrorsOf(urn: string, errors: readonly Message[] = []): void {
+    const isError = ({ kind, text }: Message) =>
       kind === "error" || (kind === "warning" && errors.some(error => error.text.startsWith(text)));
-    this.entries = this.entries.filter(entry => entry.urn !== urn || !isCopy(entry.message));
+    this.entries = this.entries.filter(entry => entry.urn !== urn || !isError(entry.message));
   }
 
   public printMessages(kind: Message["kind"]): void {

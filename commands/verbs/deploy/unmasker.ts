@@ -23,11 +23,11 @@ export class Unmasker {
     const { diagnosticEvent } = event;
     if (!diagnosticEvent) return event;
 
-    const message = this.restoreText(diagnosticEvent.message, diagnosticEvent.severity === "error");
+    const message = this.restoreText(diagnosticEvent.message, diagnosticEvent.severity);
     return { ...event, diagnosticEvent: { ...diagnosticEvent, message } };
   }
 
-  private restoreText(text: string, isError: boolean): string {
+  private restoreText(text: string, severity: string): string {
     if (text.startsWith(PHRASES_PREFIX)) {
       const phrases = text.slice(PHRASES_PREFIX.length).trimEnd().split(SEPARATOR);
       const entries = Object.keys(PHRASES).map((name, index) => [name, phrases[index]]);
@@ -36,6 +36,10 @@ export class Unmasker {
     }
     if (text.includes(SEPARATOR)) return withoutSeparators(text);
 
+    // A warning comes from Pulumi or from the program, and has no kind in its text.
+    if (severity === "warning") return text.replace(this.masked.retry, PHRASES.retry);
+
+    const isError = severity === "error";
     for (const phrase of ["updateFailed", "previewFailed"] as const)
       if (isError && text.trim() === this.masked[phrase]) return PHRASES[phrase];
 
