@@ -81,6 +81,28 @@ test("a warning of the preview is not repeated by the script or by the program",
   expect(printed.match(/stops|first/g)).toEqual(["stops", "first"]);
 });
 
+test.each([
+  ["note", diagnostic("info", "note: web is interrupted", urnOf(STACK, "shop"))],
+  [
+    "warning",
+    diagnostic("warning", "if the rebuilt image differs, web is interrupted", urnOf(STACK, "shop")),
+  ],
+])("the script does not repeat a %s of the manager's planner", (kind, planned) => {
+  const screen = new Screen();
+  const repeated = diagnostic(
+    "info",
+    `stack shop: ${kind}: web is interrupted`,
+    urnOf(SCRIPT, "shop-stack-deploy"),
+  );
+
+  for (const event of [planned, repeated]) {
+    const narrator = new Narrator(screen, event === planned);
+    narrator.onEvent(event as EngineEvent);
+    narrator.finish(0, "");
+    expect(printed.match(/^\w+(?=: .*web is interrupted)/gm)).toEqual([kind]);
+  }
+});
+
 test("two stacks with the same warning each show that warning", () => {
   expect(narrate(...["shop", "blog"].map(name => diagnostic("warning", "old", urnOf(STACK, name))))).toBe(
     "warning: shop: old\n\nwarning: blog: old\n",
@@ -155,6 +177,19 @@ These resources are in an unknown state because the Pulumi CLI was interrupted`;
   );
 });
 
+test("a log does not repeat what a long wait is for", async () => {
+  jest.useFakeTimers();
+  const { isTTY } = process.stdout;
+  process.stdout.isTTY = false;
+  await new Screen().whileWaiting(
+    () => "waits for db",
+    () => jest.advanceTimersByTimeAsync(30_000),
+  );
+  process.stdout.isTTY = isTTY;
+
+  expect(printed).toBe("  10 s: waits for db\n  20 s: still waiting\n  30 s: still waiting\n");
+});
+
 test("no wait is silent for 15 seconds", async () => {
   jest.useFakeTimers();
   await new Screen().whileWaiting(
@@ -168,4 +203,21 @@ test("the error of an attempt that Pulumi repeats is not printed", () => {
   const urn = urnOf("digitalocean-swarm:index:Swarm$digitalocean:index/a:ReservedIpAssignment", "control");
   const retry = diagnostic("warning", "retrying create due to on-error hook request (1/100)", urn);
   expect(narrate(diagnostic("error", "pending event", urn), retry)).toBe("  trying control again\n");
+});
+
+test.each([
+  ["has not requested", [], "Deployed: https://shop.example.org\n"],
+  ["has found unreachable", ["checked-stack: shop"], "Deployed\n"],
+])("a failed update shows the result of a live stack whose URL the program %s", (_, later, result) => {
+  const { resourcePreEvent } = step("create", SCRIPT, "shop-stack-deploy");
+  const messages = ["declared-stack: shop", "unchecked-url: https://shop.example.org", ...later];
+  const events = [
+    ...messages.map(text => diagnostic("info", text, urnOf(STACK, "shop"))),
+    { resOutputsEvent: resourcePreEvent },
+  ];
+
+  const narrator = new Narrator(new Screen(), false);
+  for (const event of events) narrator.onEvent(event as EngineEvent);
+  narrator.finish(1, "");
+  expect(printed).toBe(result);
 });

@@ -6,10 +6,11 @@ import { isProgram, nameOf } from "./urns";
 
 /**
  * Normalizes a message so that duplicates are equal. Copies of a message can differ in their line breaks, and
- * in the `--stack` of their commands.
+ * in the `--stack` of their commands. A preview may also begin with a condition that the deployment no longer has.
  */
 const comparable = (text: string): string =>
   text
+    .replace(/^if the rebuilt image differs, /, "")
     .replaceAll(/ --stack ('[^']+'|[^\s`']+)/g, "")
     .replaceAll(/\s+/g, " ")
     .trim();
@@ -37,8 +38,14 @@ export class RunSummary {
     if (!isRepeated) this.entries.push({ urn, message });
   }
 
-  public removeErrorsOf(urn: string): void {
-    this.entries = this.entries.filter(entry => entry.urn !== urn || entry.message.kind !== "error");
+  /**
+   * Removes a resource's errors so far.
+   * @param errors - A script's final errors. If Pulumi masks both kinds, they have first arrived as warnings.
+   */
+  public removeErrorsOf(urn: string, errors: readonly Message[] = []): void {
+    const isError = ({ kind, text }: Message) =>
+      kind === "error" || (kind === "warning" && errors.some(error => error.text.startsWith(text)));
+    this.entries = this.entries.filter(entry => entry.urn !== urn || !isError(entry.message));
   }
 
   public printMessages(kind: Message["kind"]): void {
