@@ -98,19 +98,17 @@ export class Account {
   }
 }
 
-/** Explains the provider's error if its status is 401. Otherwise returns `undefined`. */
-export function expiredTokenReason(error: unknown): string | undefined {
-  return reasonOf(error).includes(": 401 ")
-    ? `DigitalOcean responded with 401: ${TOKEN_EXPIRED}. ${RENEW_TOKEN}`
-    : undefined;
-}
+const EXPIRED = `DigitalOcean responded with 401: ${TOKEN_EXPIRED}. ${RENEW_TOKEN}`;
+
+/** Returns whether the provider's error has the status 401. The provider passes on only a text. */
+export const isTokenExpired = (error: unknown): boolean => reasonOf(error).includes(": 401 ");
 
 /** Awaits an API request that must succeed. @throws UserError with DigitalOcean's error message if the request fails. */
 export async function requiredQuery<Result>(response: Promise<Result>): Promise<Result> {
   try {
     return await response;
   } catch (error) {
-    throw new UserError(expiredTokenReason(error) ?? reasonOf(error));
+    throw new UserError(isTokenExpired(error) ? EXPIRED : reasonOf(error));
   }
 }
 
@@ -128,7 +126,9 @@ async function optionalQuery<Result>(
   try {
     return await query();
   } catch (error) {
-    const reason = expiredTokenReason(error) ?? `The token needs the scope \`${scope}\` (${reasonOf(error)})`;
+    const reason = isTokenExpired(error)
+      ? EXPIRED
+      : `The token needs the scope \`${scope}\` (${reasonOf(error)})`;
     void log.warn(
       `could not read ${what} from DigitalOcean, so droplets will be created or deleted without the checks that need this information. ${reason}`,
     );

@@ -4,7 +4,7 @@ import { createHash } from "node:crypto";
 import * as digitalocean from "@pulumi/digitalocean";
 import type * as pulumi from "@pulumi/pulumi";
 
-import { expiredTokenReason } from "../account/account";
+import { isTokenExpired } from "../account/account";
 import { reasonOf } from "../common/errors";
 import { log } from "../common/log";
 import { lastCertificate } from "../last-state/ingress";
@@ -71,8 +71,10 @@ async function hasRenewalFailed(name: string, parent: pulumi.Resource): Promise<
   try {
     return (await digitalocean.getCertificate({ name }, { parent })).state === "error";
   } catch (error) {
+    // The cluster reports an expired token.
+    if (isTokenExpired(error)) return false;
     void log.warn(
-      `could not read the certificate's state from DigitalOcean: ${expiredTokenReason(error) ?? reasonOf(error)}. To check that the certificate was renewed, run \`doctl compute certificate list\``,
+      `could not read the certificate's state from DigitalOcean: ${reasonOf(error)}. To check that the certificate was renewed, run \`doctl compute certificate list\``,
       parent,
     );
     return false;

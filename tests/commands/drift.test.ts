@@ -1,8 +1,10 @@
 import { readdirSync } from "node:fs";
 
 import { type Rule, rulesBeyond } from "../../commands/verbs/status/drift/firewall-rules";
+import { buildReport } from "../../commands/verbs/status/report";
 import { KEPT_STATES } from "../upgrade/kept-state";
 import { AccountOfState, type Values } from "./account-of-state";
+import { CLUSTER, found, NOW } from "./fixtures";
 
 const FIREWALL = /^firewalls\/d4b6/;
 const INGRESS_FIREWALL = /^firewalls\/b242/;
@@ -201,6 +203,18 @@ test("a missing scope leaves only its resources unchecked", async () => {
     blocked: ["firewall"],
     unasked: "DigitalOcean refused to list domains/example.org/records: 403 refused",
   });
+});
+
+test.each<[string, Edit, string[]]>([
+  ["a missing rule explains", withoutOutboundRules, ["firewall"]],
+  ["an added target does not explain", set(FIREWALL, { droplet_ids: [7] }), ["firewall", "shop_web"]],
+])("%s a URL that fails", async (_, edit, subjects) => {
+  const account = new AccountOfState();
+  edit(account);
+  const problems = [{ kind: "status", what: "it responds with 504", todo: "See its log" } as const];
+  const urls = [{ url: "https://example.org", service: "shop_web", problems }];
+  const { findings } = buildReport(CLUSTER, found({}), NOW, await account.check(), [], urls);
+  expect(findings.map(({ about }) => about)).toEqual(subjects);
 });
 
 describe("the token in the state has expired", () => {
