@@ -18,6 +18,8 @@ export const OUTPUTS = {
   dockerHost: "always",
   dockerApi: "sometimes",
   tag: "always",
+  // The stacks of earlier releases lack this output.
+  tags: "sometimes",
   firewallId: "always",
   openPorts: "always",
   vpcId: "always",

@@ -8,10 +8,11 @@ import { ifCreated } from "../common/skipped";
 import { SLOW_DELETES } from "../common/slow-deletes";
 import type { SavedNode } from "../last-state/cluster";
 import type { SwarmPorts } from "../network/ports";
+import { type AddressSearch, hostOf } from "./addresses";
 import { ignoreUnsetBackups, warnOfAddedTags } from "./console-settings";
 import { KEPT, revisionOf, warnOfIgnoredEdits } from "./ignored-edits";
 import { missingVolumeMessage } from "./missing-volumes";
-import { lookUpNode, type SwarmNode, type WantedNode } from "./node";
+import { type HostFacts, lookUpNode, type SwarmNode, type WantedNode } from "./node";
 import { reserveAddress, type ReservedAddress, withAddress } from "./reserved-ips";
 import { type HostSoftware, userData } from "./user-data";
 import { type Disk, makeVolumes, type VolumeSite } from "./volumes";
@@ -31,7 +32,7 @@ const IGNORED_PROPERTIES = [
 ];
 
 /** Arguments of {@link NodePool}. */
-export interface NodePoolArgs extends VolumeSite {
+export interface NodePoolArgs extends VolumeSite, AddressSearch {
   readonly nodes: readonly WantedNode[];
   readonly found: Promise<ExistingCluster>;
   /** @default the region's default VPC */
@@ -43,6 +44,8 @@ export interface NodePoolArgs extends VolumeSite {
   readonly ports: SwarmPorts;
   /** The SSH user. */
   readonly user: pulumi.Input<string>;
+  /** The argument `timeouts.boot`. */
+  readonly bootSeconds: number;
   /**
    * The cluster's firewall. It is created before the droplets and deleted after them, so no droplet ever runs
    * unprotected.
@@ -102,6 +105,7 @@ export class NodePool extends pulumi.ComponentResource {
             userData({
               ...software,
               ports: args.ports,
+              bootSeconds: args.bootSeconds,
               user,
               hostPrivateKey,
               hostPublicKey,
@@ -123,6 +127,10 @@ export class NodePool extends pulumi.ComponentResource {
         disks,
       );
 
+      const host = hostOf(node, droplet, args);
+      warnOfIgnoredEdits(node, { droplet, host }, volumes, args);
+      void warnOfAddedTags(node, args.tags, args.found);
+
       const address = node.hasReservedIp
         ? reserveAddress(`${name}-${node.index}`, args.region, droplet, {
             parent: this,
@@ -130,11 +138,11 @@ export class NodePool extends pulumi.ComponentResource {
           })
         : undefined;
 
-      return { node, disks, volumes, droplet, address };
+      return { node, disks, volumes, droplet, host, address };
     });
 
-    this.nodes = droplets.map(({ node, droplet, disks, address }) =>
-      withAddress(this.swarmNodeOf(node, droplet, disks), address),
+    this.nodes = droplets.map(({ node, droplet, host, disks, address }) =>
+      withAddress(this.swarmNodeOf(node, droplet, host, disks), address),
     );
     this.volumes = droplets.flatMap(({ volumes }) => volumes);
     this.addresses = droplets.flatMap(({ address }) => address ?? []);
@@ -160,7 +168,12 @@ export class NodePool extends pulumi.ComponentResource {
   }
 
   /** Combines a node's settings with its droplet's ID and addresses, in the form that `Swarm` takes. */
-  private swarmNodeOf(node: WantedNode, droplet: digitalocean.Droplet, disks: readonly Disk[]): SwarmNode {
+  private swarmNodeOf(
+    node: WantedNode,
+    droplet: digitalocean.Droplet,
+    host: pulumi.Output<HostFacts>,
+    disks: readonly Disk[],
+  ): SwarmNode {
     const { name, formerName, role, pool, labels, availability, volumes } = node;
     return {
       name,
@@ -172,22 +185,7 @@ export class NodePool extends pulumi.ComponentResource {
       ...(volumes ? { leavesFirst: true, lastingPaths: mountPointsOf(node, droplet, disks) } : {}),
       hostKey: this.hostKey,
       identity: droplet.id,
-      host: droplet.id.apply(dropletId =>
-        droplet.name.apply(hostname =>
-          droplet.ipv4Address.apply(publicAddress =>
-            droplet.ipv4AddressPrivate.apply(privateAddress =>
-              droplet.ipv6Address.apply(publicIpv6 => ({
-                hostname,
-                publicAddress,
-                // The provider returns an empty string if the droplet has no IPv6 address.
-                ...(publicIpv6 ? { publicIpv6 } : {}),
-                privateAddress,
-                dropletId,
-              })),
-            ),
-          ),
-        ),
-      ),
+      host,
     };
   }
 
@@ -207,7 +205,7 @@ export class NodePool extends pulumi.ComponentResource {
   ): digitalocean.Droplet {
     const hasVolumes = disks.length > 0;
     const { transformations, isDecided } = ignoreUnsetBackups(node, args.found);
-    const droplet = new digitalocean.Droplet(
+    return new digitalocean.Droplet(
       `${args.cluster}-${node.name}`,
       {
         region: args.region,
@@ -233,16 +231,6 @@ export class NodePool extends pulumi.ComponentResource {
         ...(hasVolumes ? { deleteBeforeReplace: true } : {}),
       },
     );
-
-    void warnOfAddedTags(node, args.tags, args.found);
-    warnOfIgnoredEdits(
-      node,
-      droplet,
-      disks.map(({ volume }) => volume),
-      args,
-    );
-
-    return droplet;
   }
 }
 

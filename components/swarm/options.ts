@@ -130,13 +130,14 @@ export interface SwarmOptions {
 export interface Timeouts {
   /**
    * Time for a host to accept an SSH connection. The limit is approximate: `pulumi up` gives up earlier if the host refuses
-   * connections, and later if the host does not respond at all.
+   * connections, and later if the host does not respond at all. Also the time for a new droplet to get its addresses.
    * @default 300
    * @change applied
    */
   readonly ssh?: number;
   /**
-   * Time from the first SSH login until the Docker engine responds. Also the time for a node to come back after an update.
+   * Time from the first SSH login until the Docker engine responds. A higher value also extends a new node's wait for
+   * apt's locks and mirrors. Also the time for a node to come back after an update.
    * @default 600
    * @change for new nodes
    */

@@ -64,6 +64,7 @@ describe("stack outputs", () => {
       sshHostKey: "ssh-ed25519 PUBLIC-swarm-manager-host-key",
       dockerHost: "ssh://root@198.51.100.1",
       tag: "swarm-tag",
+      tags: {},
       firewallId: "swarm-id",
       openPorts: { toAll: [], toSome: [] },
       stateFormat: 9,
@@ -152,6 +153,12 @@ test("an optional output is undefined if the cluster does not have it", async ()
   const seen = await lookIntoAll(await consume(STACK, up.outputs));
   const missing = Object.keys(seen).filter(name => seen[name]?.value === undefined);
   expect(missing.sort()).toEqual(["dockerApi", "sshProxy", "unlockKey"]);
+});
+
+test("all outputs can be read from a stack of a release without the output `tags`", async () => {
+  const released = Object.fromEntries(Object.entries(up.outputs).filter(([name]) => name !== "tags"));
+  const seen = await lookIntoAll(await consume(STACK, released));
+  expect([seen.tag?.value, seen.tags?.value]).toEqual(["swarm-tag", undefined]);
 });
 
 test("an output that the stack does not have is an error when it is used, which names the stack and the output", () => {

@@ -41,6 +41,7 @@ import { ISOLATION } from "./isolation";
 import { KILLS } from "./kills";
 import { LAST_STATE } from "./last-state";
 import { LEDGERS } from "./ledgers";
+import { LEFTOVERS } from "./leftovers";
 import { LIFECYCLE_RULES } from "./lifecycle-rules";
 import { LIKE_COMPOSE } from "./like-compose";
 import { LOCAL_PATHS } from "./local-paths";
@@ -55,6 +56,7 @@ import { PLANS } from "./plans";
 import { POOLS } from "./pools";
 import { PREPARED_IMAGE } from "./prepared-image";
 import { PROJECTS } from "./projects";
+import { REAL_API } from "./real-api";
 import { RECONCILE } from "./reconcile";
 import { RECOVERY } from "./recovery";
 import { RELEASE_FAILURES } from "./release-failures";
@@ -164,6 +166,7 @@ export const GROUPS: readonly (readonly Scenario[])[] = [
   ...inParts(SURVIVED, 1),
   WALKS,
   ACCOUNT,
+  ...inParts(REAL_API, 1),
   ...inParts(ACCESS, 1),
   PROJECTS,
   INSTALLED,
@@ -192,6 +195,7 @@ export const GROUPS: readonly (readonly Scenario[])[] = [
   SECRETS,
   PREPARED_IMAGE,
   DESTROY,
+  [LEFTOVERS],
   [DELETION_PROTECTION],
   [PROTECTED_REMOVAL],
   FIRST_BOOTS,
