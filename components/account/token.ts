@@ -4,4 +4,4 @@
 export const TOKEN_EXPIRED = "the API token has expired or was revoked";
 
 export const RENEW_TOKEN =
-  "Create a token at https://cloud.digitalocean.com/account/api/tokens, run `pulumi config set --secret digitalocean:token`, and deploy";
+  "Create a token with read and write access at https://cloud.digitalocean.com/account/api/tokens, run `pulumi config set --secret digitalocean:token`, and deploy";

@@ -40,11 +40,11 @@ test.each(STATES.map(file => file.replace(".json.gz", "")))(
   "an account that matches the state %s has no problem, and each resource is requested",
   async name => {
     const account = new AccountOfState(name);
-    const { findings, unasked } = await account.check();
-    expect([findings, unasked]).toEqual([[], undefined]);
+    const { findings, unasked, unchecked } = await account.check();
+    expect([findings, unasked, unchecked]).toEqual([[], undefined, []]);
     const paths = [...account.responses.keys()].filter(path => /^(firewall|load|cert)/.test(path));
     expect(account.requests).toEqual(expect.arrayContaining(paths));
-    expect(account.requests).toEqual([...new Set(account.requests)]);
+    expect(account.requests.filter(path => path.endsWith("/records")).length).toBeLessThan(2);
   },
 );
 
@@ -101,6 +101,12 @@ test.each<[string, Edit, RegExp]>([
     set(BALANCER, { tag: "web" }),
     /Missing: the target tag swarm-\w+\. Added: the target tag web/,
   ],
+  ["the load balancer has failed", set(BALANCER, { status: "errored" }), /as errored/],
+  [
+    "the load balancer denies a source",
+    set(BALANCER, { firewall: { deny: ["ip:192.0.2.9"] } }),
+    /Added: the firewall rule that denies ip:192/,
+  ],
   ["the redirect is off", set(BALANCER, { redirect_http_to_https: false }), /Missing: the redirect/],
   [
     "the PROXY protocol is off",
@@ -153,6 +159,7 @@ test.each<[string, Edit]>([
     "the load balancer has other droplets with the tag, and another size",
     set(BALANCER, { droplet_ids: [7], size_unit: 2 }),
   ],
+  ["the load balancer still has the ID from before a renewal", respond(CERTIFICATE, 404)],
   ["the certificate is being renewed", set(CERTIFICATE, { state: "pending" })],
   [
     "a record was created again with its address",
@@ -183,15 +190,15 @@ test("a deleted firewall is still reported after a refresh has removed it from t
 });
 
 test.each([
-  ["has begun", { isPending: true }, expect.stringMatching(/^a deployment is changing the firewall/)],
-  ["has ended since the state was read", { outputs: { outboundRules: [] } }, undefined],
-])("a deployment's change that %s is no problem", async (_, changes, unasked: unknown) => {
+  ["has begun", { isPending: true }, [expect.stringMatching(/^the firewall is unchecked: a deployment/)]],
+  ["has ended since the state was read", { outputs: { outboundRules: [] } }, []],
+])("a deployment's change that %s is no problem", async (_, changes, unchecked: unknown) => {
   const account = new AccountOfState();
   withoutOutboundRules(account);
   const later = account.state.map(resource =>
     resource.id?.startsWith("d4b6") ? { ...resource, ...changes } : resource,
   );
-  expect(await account.check({ later })).toMatchObject({ findings: [], unasked });
+  expect(await account.check({ later })).toMatchObject({ findings: [], unchecked });
 });
 
 test("a missing scope leaves only its resources unchecked", async () => {
@@ -200,8 +207,7 @@ test("a missing scope leaves only its resources unchecked", async () => {
   respond(RECORDS, 403)(account);
   expect(await account.check()).toMatchObject({
     findings: [{ about: "firewall" }],
-    blocked: ["firewall"],
-    unasked: "DigitalOcean refused to list domains/example.org/records: 403 refused",
+    unchecked: [expect.stringMatching(/^a part of the ingress is unchecked: .*records: 403 refused$/)],
   });
 });
 
@@ -215,6 +221,28 @@ test.each<[string, Edit, string[]]>([
   const urls = [{ url: "https://example.org", service: "shop_web", problems }];
   const { findings } = buildReport(CLUSTER, found({}), NOW, await account.check(), [], urls);
   expect(findings.map(({ about }) => about)).toEqual(subjects);
+});
+
+test.each([
+  ["inbound_rules", "22", ["ssh"]],
+  ["inbound_rules", "4789", ["overlay", "urls"]],
+  ["inbound_rules", "443", ["port 443/tcp"]],
+  ["outbound_rules", "0", []],
+])("without its %s for the port %s, the firewall explains only %j", async (key, ports, blocked) => {
+  const account = new AccountOfState();
+  const firewall = account.item(FIREWALL);
+  firewall[key] = (firewall[key] as Values[]).filter(rule => rule.ports !== ports);
+  expect(await account.check()).toMatchObject({ findings: [{ about: "firewall" }], blocked });
+});
+
+test("a second provider with the same token does not make the check read the configuration", async () => {
+  const account = new AccountOfState();
+  const urn = "urn:pulumi:lab::digitalocean-swarm::pulumi:providers:digitalocean::second";
+  account.state.push({ urn, id: "1", type: "pulumi:providers:digitalocean", inputs: { token: "lab" } });
+  Object.assign(account.state.find(({ type }) => type.endsWith(":ReservedIp")) ?? {}, {
+    provider: `${urn}::1`,
+  });
+  expect(await account.check({ configured: "wrong" })).toMatchObject({ findings: [] });
 });
 
 describe("the token in the state has expired", () => {

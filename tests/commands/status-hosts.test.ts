@@ -128,7 +128,7 @@ describe("the overlay networks", () => {
   test("are a problem only if no other problem explains their failure", () => {
     const firewall = { about: "firewall", what: "the firewall lacks 4789/udp", todo: "Refresh" };
     expect(said(found({ overlay }))).toEqual(["no packets. Open the port"]);
-    expect(said(found({ overlay }), { findings: [firewall], blocked: ["firewall"] })).toEqual(
+    expect(said(found({ overlay }), { findings: [firewall], blocked: ["overlay"] })).toEqual(
       one(/^the firewall/),
     );
     expect(said(found({ overlay }, { "web-0": failed("x") }))).toEqual(one(/^Docker has failed/));

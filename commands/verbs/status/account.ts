@@ -9,18 +9,22 @@ import type { Api } from "../../common/api";
 import type { Cluster } from "../../pulumi/cluster";
 import type { Config } from "../../pulumi/config";
 import type { StateResource } from "../../pulumi/state";
-import { REFRESH, type Surroundings } from "./drift/difference";
-import { type Drift, findDrift, type Part } from "./drift/drift";
+import { type Path, REFRESH, type Surroundings } from "./drift/difference";
+import { type Drift, findDrift } from "./drift/drift";
 import { withWorkingToken } from "./tokens";
 
-/** The problems found in the account, and the reason why the account or a part of it was not checked. */
+/** The problems found in the account, or the reason why the account was not checked. */
 export interface AccountView {
   readonly findings: readonly Problem[];
   readonly unasked?: string;
   /** The names of the nodes whose droplets are known to be running. */
   readonly running?: readonly string[];
-  /** The parts that lack a rule or a resource which traffic needs. The findings explain why probes through them fail. */
-  readonly blocked?: readonly Part[];
+  /** The paths that the findings block. A failed probe of such a path needs no report. */
+  readonly blocked?: readonly Path[];
+  /** Why single resources were not compared. */
+  readonly unchecked?: readonly string[];
+  /** Whether the token in the state has expired, and the configuration has a token that works. */
+  readonly hasNewToken?: boolean;
 }
 
 const NEW_IP_ADVICE =
@@ -127,7 +131,7 @@ async function compareAccount(
 
   const deletedDroplets = nodes.flatMap(({ droplet, dropletId = "" }) => (droplet ? [] : dropletId));
   const [drift, ...others] = await Promise.all([
-    driftIn({ api, deletedDroplets }),
+    driftIn({ api, deletedDroplets, sshPort: cluster.port }),
     reservedIpProblems(saved, api, droplets),
     ...nodeProblems,
   ]);
@@ -135,7 +139,7 @@ async function compareAccount(
     running: nodes.filter(({ droplet }) => droplet?.status === "active").map(node => node.name),
     findings: [...outages, ...(untagged.length > 0 ? [tagProblem] : []), ...drift.problems, ...others.flat()],
     blocked: drift.blocked,
-    unasked: drift.unchecked.join("; ") || undefined,
+    unchecked: drift.unchecked,
   };
 }
 

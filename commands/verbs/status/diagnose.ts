@@ -80,7 +80,7 @@ export function diagnose(
           ...wrongHostnameProblems(cluster, swarm),
           ...undeclaredNodeProblems(cluster, swarm, inspection),
           // A rule that the cloud firewall lacks may be what blocks the packets.
-          ...(account.blocked?.includes("firewall") ? [] : overlayProblems(cluster, swarm, failures)),
+          ...(account.blocked?.includes("overlay") ? [] : overlayProblems(cluster, swarm, failures)),
           ...failedCheckProblems(swarm, inspection),
           ...killedProcessProblems(swarm, inspection),
           ...anonymousVolumeProblems(cluster, inspection),

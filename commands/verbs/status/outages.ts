@@ -25,8 +25,7 @@ export function sshOutageProblems(
   const first = errors.find(({ name }) => running?.includes(name)) ?? errors[0];
   const isAnyHostReachable = errors.length < hosts.size;
   if (!first || isAnyHostReachable) return undefined;
-  const isExplainedByAccount =
-    (running?.length === 0 && findings.length > 0) || blocked?.includes("firewall");
+  const isExplainedByAccount = (running?.length === 0 && findings.length > 0) || blocked?.includes("ssh");
   if (isExplainedByAccount) return [];
 
   const what = `this machine cannot connect to any node over SSH (${first.name}: ${first.error})`;

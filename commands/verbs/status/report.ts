@@ -1,4 +1,5 @@
 /** Builds the report of `status`, and formats it as text. */
+import { withNewToken } from "../../../components/common/advice";
 import type { Problem } from "../../../components/common/problem";
 import type { UrlStatus } from "../../../components/network/url-check";
 import type { NodeOutput } from "../../../components/nodes/node";
@@ -76,7 +77,7 @@ export interface StatusReport {
   readonly snapshots?: string;
   readonly backsUp?: SwarmView["backsUp"];
   readonly findings: readonly Problem[];
-  /** The checks of the nodes' networks that could not run, and why. They do not affect `healthy`. */
+  /** The checks of the nodes' networks and of single resources that could not run, and why. They do not affect `healthy`. */
   readonly unchecked: readonly string[];
   /** Why the account was not checked for changes made in DigitalOcean's console. */
   readonly unasked?: string;
@@ -93,12 +94,14 @@ export function buildReport(
 ): StatusReport {
   const swarm = "view" in inspection.swarm ? inspection.swarm.view : undefined;
   const nodes = cluster.nodes.map(node => nodeStatus(node, swarm, inspection));
-  // If the account lacks something that traffic needs, a failed request is probably only a symptom.
-  const failedRequests = account?.blocked?.length ? [] : reachabilityProblems({ ports, urls });
+  const failedRequests = reachabilityProblems({
+    ports: ports.filter(({ port }) => !account?.blocked?.includes(`port ${port}`)),
+    urls: account?.blocked?.includes("urls") ? [] : urls,
+  });
   const findings = [
     ...diagnose(cluster, inspection, now, account),
     ...failedRequests.filter(({ mayBeMeant }) => !mayBeMeant),
-  ];
+  ].map(problem => (account?.hasNewToken ? { ...problem, todo: withNewToken(problem.todo) } : problem));
 
   return {
     healthy: findings.length === 0,
@@ -125,7 +128,11 @@ export function buildReport(
         }
       : {}),
     findings,
-    unchecked: [...(swarm?.overlay?.unchecked ?? []), ...uncheckedRules(inspection)],
+    unchecked: [
+      ...(swarm?.overlay?.unchecked ?? []),
+      ...uncheckedRules(inspection),
+      ...(account?.unchecked ?? []),
+    ],
     ...(account?.unasked ? { unasked: account.unasked } : {}),
   };
 }

@@ -48,7 +48,7 @@ export async function withWorkingToken(
     const view = await inspect(new Api(token, endpoint));
     if (!isStoredExpired) return view;
     const findings = view.findings.map(problem => ({ ...problem, todo: withNewToken(problem.todo) }));
-    return { ...view, findings: [...findings, EXPIRED_IN_STATE] };
+    return { ...view, hasNewToken: true, findings: [...findings, EXPIRED_IN_STATE] };
   } catch (error) {
     if (!(error instanceof CommandFailed)) throw error;
     return error instanceof ApiRefusal && error.status === 401
@@ -74,7 +74,8 @@ function storedLogins(state: readonly StateResource[], env: NodeJS.ProcessEnv): 
       const { token, endpoint } = parseSettings(Object.fromEntries(entries), env);
       return { token, endpoint };
     });
-  return [...new Map(logins.map(login => [JSON.stringify(login), login])).values()];
+  // The default provider stores the default endpoint, and another provider may store none.
+  return logins.filter((login, i) => logins.findIndex(({ token }) => token === login.token) === i);
 }
 
 async function isExpired({ token, endpoint = process.env.DIGITALOCEAN_API_URL }: Login): Promise<boolean> {

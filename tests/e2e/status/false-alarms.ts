@@ -75,7 +75,7 @@ export const FALSE_ALARMS: Cases = {
     const ended = Promise.allSettled([deployment]).then(() => (progress.hasEnded = true));
 
     try {
-      while (!progress.hasEnded) assert.match(await cluster.status(0), /is wrong\.$/m);
+      while (!progress.hasEnded) await cluster.isClean();
     } finally {
       await ended;
     }

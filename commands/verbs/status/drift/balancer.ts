@@ -1,6 +1,6 @@
 /** Compares the settings of the load balancer that decide whether a request arrives, and whether it is encrypted. */
 import type { Api } from "../../../common/api";
-import { changed, changesBetween, type Comparison, deleted, REFRESH } from "./difference";
+import { changed, type Changes, changesBetween, type Comparison, deleted, REFRESH } from "./difference";
 
 interface ForwardingRule {
   readonly entryProtocol: string;
@@ -28,6 +28,10 @@ interface Settings {
 interface SavedBalancer extends Settings {
   readonly id: string;
   readonly name: string;
+  readonly firewall?: {
+    readonly allows?: readonly string[] | null;
+    readonly denies?: readonly string[] | null;
+  } | null;
 }
 
 interface ApiBalancer {
@@ -38,11 +42,18 @@ interface ApiBalancer {
     readonly target_port: number;
     readonly certificate_id?: string;
   }[];
+  readonly status?: string;
+  readonly firewall?: { readonly allow?: readonly string[] | null; readonly deny?: readonly string[] | null };
   readonly tag?: string;
   readonly health_check?: HealthCheck;
   readonly redirect_http_to_https?: boolean;
   readonly enable_proxy_protocol?: boolean;
 }
+
+const REDIRECT = "the redirect from HTTP to HTTPS";
+/** The provider treats a load balancer's `firewall` as computed, so no deployment undoes a change. */
+const KEEP_FILTERS =
+  "Undo the change with `doctl compute load-balancer update`. To keep the change instead, run `pulumi up --refresh`";
 
 export const compareBalancer: Comparison<SavedBalancer> = async (saved, { api }) => {
   const subject = `the load balancer ${saved.name}`;
@@ -50,17 +61,40 @@ export const compareBalancer: Comparison<SavedBalancer> = async (saved, { api })
   if (!actual)
     return deleted(
       subject,
+      ["urls"],
       `${REFRESH}, which creates a load balancer with a new address. If your DNS is elsewhere, point your records to that address`,
     );
 
-  const changes = changesBetween(describe(saved), describe(await settingsOf(actual, api)));
-  return changed(subject, changes, `${REFRESH}, which undoes these changes`);
+  if (actual.status === "errored")
+    return {
+      what: `DigitalOcean reports ${subject} as errored`,
+      todo: "Open the load balancer in DigitalOcean's control panel, and contact DigitalOcean's support if the error stays",
+      blocks: ["urls"],
+    };
+
+  const changes = changesBetween(describe(saved), describe(await settingsOf(actual, saved, api)));
+  const blocksRequests = changes.missing.some(setting => setting !== REDIRECT);
+  return (
+    changed(subject, changes, `${REFRESH}, which undoes these changes`, blocksRequests ? ["urls"] : []) ??
+    changed(subject, changedFilters(saved, actual), KEEP_FILTERS)
+  );
 };
 
+/** Compares the load balancer's own firewall, which this package does not set. */
+function changedFilters({ firewall: saved }: SavedBalancer, { firewall: actual }: ApiBalancer): Changes {
+  const filters = (allowed?: readonly string[] | null, denied?: readonly string[] | null) => [
+    ...(allowed ?? []).map(source => `the firewall rule that allows only ${source}`),
+    ...(denied ?? []).map(source => `the firewall rule that denies ${source}`),
+  ];
+  return changesBetween(filters(saved?.allows, saved?.denies), filters(actual?.allow, actual?.deny));
+}
+
 /** Reads a load balancer's settings. Identifies a certificate by its name, because each renewal changes its ID. */
-async function settingsOf(balancer: ApiBalancer, api: Api): Promise<Settings> {
+async function settingsOf(balancer: ApiBalancer, saved: Settings, api: Api): Promise<Settings> {
+  // An ID that is not found has just been renewed, or belongs to a deleted certificate, which has its own comparison.
+  const savedName = saved.forwardingRules.find(rule => rule.certificateName)?.certificateName;
   const nameOf = async (id: string) =>
-    (await api.find<{ name: string }>(`certificates/${id}`, "certificate"))?.name ?? id;
+    (await api.find<{ name: string }>(`certificates/${id}`, "certificate"))?.name ?? savedName;
   const rules = balancer.forwarding_rules.map(async rule => ({
     entryProtocol: rule.entry_protocol,
     entryPort: rule.entry_port,
@@ -89,7 +123,7 @@ function describe(settings: Settings): string[] {
     ),
     ...(dropletTag ? [`the target tag ${dropletTag}`] : []),
     ...(check ? [`the health check of ${check.port}/${check.protocol} ${check.path ?? ""}`.trim()] : []),
-    ...(settings.redirectHttpToHttps ? ["the redirect from HTTP to HTTPS"] : []),
+    ...(settings.redirectHttpToHttps ? [REDIRECT] : []),
     ...(settings.enableProxyProtocol ? ["the PROXY protocol"] : []),
   ];
 }

@@ -21,13 +21,14 @@ export const compareCertificate: Comparison<SavedCertificate> = async ({ name, d
     `certificates?name=${encodeURIComponent(name)}`,
     "certificates",
   );
-  const actual = listed.find(certificate => certificate.name === name);
-  if (!actual) return deleted(subject);
+  const withName = listed.filter(certificate => certificate.name === name);
+  const actual = withName.find(({ state }) => state === "verified") ?? withName[0];
+  if (!actual) return deleted(subject, []);
   if (actual.state === "error")
     return {
       what: `DigitalOcean could not issue or renew ${subject}`,
       todo: `Check that the domain still has DigitalOcean's name servers. ${REPLACE}`,
-      blocksTraffic: false,
+      blocks: [],
     };
 
   const hosts = (names: readonly string[]) => names.map(host => `the host ${host.toLowerCase()}`);

@@ -4,17 +4,21 @@ import type { Api } from "../../../common/api";
 
 export const REFRESH = "Run `pulumi up --refresh`";
 
+/** What `status` probes: SSH, the overlay networks, the URLs of the ingress, or one published port, such as `80/tcp`. */
+export type Path = "ssh" | "overlay" | "urls" | `port ${string}`;
+
 /** How a resource in the account differs from Pulumi's state. */
 export interface Difference {
   readonly what: string;
   readonly todo: string;
-  /** Whether something is missing that traffic needs. Failed probes are then only symptoms. */
-  readonly blocksTraffic: boolean;
+  /** The paths that the difference blocks. A failed probe of such a path is only a symptom. */
+  readonly blocks: readonly Path[];
 }
 
 /** What a comparison needs besides its resource. */
 export interface Surroundings {
   readonly api: Api;
+  readonly sshPort: number;
   /** The IDs of the cluster's droplets that were deleted. */
   readonly deletedDroplets: readonly string[];
 }
@@ -43,7 +47,12 @@ export function changesBetween(saved: readonly string[], actual: readonly string
 }
 
 /** Describes the changes of a resource, if there are any. */
-export function changed(subject: string, { missing, added }: Changes, todo: string): Difference | undefined {
+export function changed(
+  subject: string,
+  { missing, added }: Changes,
+  todo: string,
+  blocks: readonly Path[] = [],
+): Difference | undefined {
   if (missing.length + added.length === 0) return undefined;
 
   const sentence = (title: string, settings: readonly string[]) =>
@@ -51,11 +60,15 @@ export function changed(subject: string, { missing, added }: Changes, todo: stri
   return {
     what: `${subject} was changed outside of Pulumi${sentence("Missing", missing)}${sentence("Added", added)}`,
     todo,
-    blocksTraffic: missing.length > 0,
+    blocks,
   };
 }
 
-/** Describes a deleted resource that traffic needs. */
-export function deleted(subject: string, todo = `${REFRESH} to create it again`): Difference {
-  return { what: `${subject} was deleted`, todo, blocksTraffic: true };
+/** Describes a deleted resource. */
+export function deleted(
+  subject: string,
+  blocks: readonly Path[],
+  todo = `${REFRESH} to create it again`,
+): Difference {
+  return { what: `${subject} was deleted`, todo, blocks };
 }

@@ -30,6 +30,7 @@ export const compareRecord: Comparison<SavedRecord> = async (
   if (!records)
     return deleted(
       `the domain ${domain}`,
+      [],
       `Run \`doctl compute domain create ${domain}\`, and then \`pulumi up --refresh\`, which creates the records`,
     );
 

@@ -8,12 +8,12 @@ import { componentOf } from "../../../pulumi/current-cluster";
 import type { StateResource } from "../../../pulumi/state";
 import { compareBalancer } from "./balancer";
 import { compareCertificate } from "./certificate";
-import type { Comparison, Difference, Surroundings } from "./difference";
+import type { Comparison, Difference, Path, Surroundings } from "./difference";
 import { compareRecord } from "./dns-record";
 import { compareClusterFirewall, compareIngressFirewall } from "./firewall";
 
 /** The part of a cluster that a resource belongs to. */
-export type Part = "firewall" | "ingress";
+type Part = "firewall" | "ingress";
 
 const FIREWALL = "digitalocean:index/firewall:Firewall";
 
@@ -30,8 +30,7 @@ const COMPARISONS: Readonly<Record<Part, Readonly<Record<string, Comparison<neve
 
 export interface Drift {
   readonly problems: readonly Problem[];
-  /** The parts that lack something which traffic needs. */
-  readonly blocked: readonly Part[];
+  readonly blocked: readonly Path[];
   /** Why some resources were not compared. */
   readonly unchecked: readonly string[];
 }
@@ -65,7 +64,7 @@ export async function findDrift(
     } catch (error) {
       // The token may lack the scope for only this type of resource.
       if (!(error instanceof ApiRefusal) || error.status === 401) throw error;
-      unchecked.add(error.message);
+      unchecked.add(`a part of the ${managed.part} is unchecked: ${error.message}`);
       return [];
     }
   });
@@ -76,14 +75,14 @@ export async function findDrift(
   for (const { part, resource, difference } of differing) {
     const now = current.find(managed => managed.resource.urn === resource.urn)?.resource;
     if (now?.isPending)
-      unchecked.add(`a deployment is changing the ${part}, or was interrupted while it did`);
+      unchecked.add(`the ${part} is unchecked: a deployment is changing the ${part}, or was interrupted`);
     else if (isDeepStrictEqual(now, resource)) confirmed.set(difference.what, { ...difference, part });
   }
 
   const differences = [...confirmed.values()];
   return {
     problems: differences.map(({ part, what, todo }) => ({ about: part, what, todo })),
-    blocked: differences.filter(({ blocksTraffic }) => blocksTraffic).map(({ part }) => part),
+    blocked: differences.flatMap(({ blocks }) => blocks),
     unchecked: [...unchecked],
   };
 }

@@ -69,14 +69,14 @@ function peersOf({ addresses, tags, droplets, loadBalancers, kubernetesClusters 
   ];
 }
 
-function portsOf({ protocol, ports }: Rule): { first: number; last: number } {
+export function portsOf({ protocol, ports }: Rule): { first: number; last: number } {
   if (protocol === "icmp" || !ports || ["0", "all"].includes(ports)) return { first: 1, last: LAST_PORT };
   const [first = 1, last = first] = ports.split("-").map(Number);
   return { first: Math.max(first, 1), last };
 }
 
 /** Returns a rule's ports and protocol as the configuration spells them: `4789/udp`, `1-65535/tcp` or `icmp`. */
-function trafficOf(rule: Rule): string {
+export function trafficOf(rule: Rule): string {
   if (rule.protocol === "icmp") return rule.protocol;
   const { first, last } = portsOf(rule);
   return `${first === last ? first : `${first}-${last}`}/${rule.protocol}`;

@@ -1,8 +1,9 @@
 /** Compares a firewall's rules, and the droplets that it applies to. */
 import type { types } from "@pulumi/digitalocean";
 
-import { changed, changesBetween, type Comparison, deleted, REFRESH } from "./difference";
-import { type Rule, rulesBeyond } from "./firewall-rules";
+import { GOSSIP_PORT } from "../../../../components/network/ports";
+import { changed, changesBetween, type Comparison, deleted, type Path, REFRESH } from "./difference";
+import { portsOf, type Rule, rulesBeyond, trafficOf } from "./firewall-rules";
 
 interface SavedFirewall {
   readonly id: string;
@@ -38,26 +39,58 @@ interface ApiFirewall {
 const UNDO = `${REFRESH}, which undoes these changes. To keep a rule, first add the rule to \`firewall\` in the configuration`;
 
 /** Compares the firewall that protects the cluster's droplets. */
-export const compareClusterFirewall: Comparison<SavedFirewall> = async (saved, { api, deletedDroplets }) => {
+export const compareClusterFirewall: Comparison<SavedFirewall> = async (
+  saved,
+  { api, deletedDroplets, sshPort },
+) => {
   const actual = await api.find<ApiFirewall>(`firewalls/${saved.id}`, "firewall");
   const lostTag = saved.tags?.find(tag => !actual?.tags?.includes(tag));
-  if (actual && lostTag === undefined) return differenceOf(saved, actual, deletedDroplets);
+  if (actual && lostTag === undefined)
+    return differenceOf(saved, actual, deletedDroplets, blockedPaths(saved, actual, sshPort));
 
   const what = actual ? `no longer applies to the tag ${lostTag}` : "was deleted";
   return {
     what: `the firewall ${what}, so all ports of the nodes are open, unless another firewall now blocks them`,
     todo: REFRESH,
-    blocksTraffic: true,
+    blocks: [],
   };
 };
 
 /** Compares the firewall that opens the proxy's ports. */
 export const compareIngressFirewall: Comparison<SavedFirewall> = async (saved, { api, deletedDroplets }) => {
   const actual = await api.find<ApiFirewall>(`firewalls/${saved.id}`, "firewall");
-  return actual ? differenceOf(saved, actual, deletedDroplets) : deleted(`the firewall ${saved.name}`);
+  return actual
+    ? differenceOf(saved, actual, deletedDroplets, ["urls"])
+    : deleted(`the firewall ${saved.name}`, ["urls"]);
 };
 
-function differenceOf(saved: SavedFirewall, actual: ApiFirewall, deletedDroplets: readonly string[]) {
+/** Returns the paths that need a rule which the cluster's firewall has lost. */
+function blockedPaths(saved: SavedFirewall, actual: ApiFirewall, sshPort: number): Path[] {
+  const actualRules = rulesInAccount(actual);
+  const lostRules = rulesInState(saved).filter(
+    rule => rule.protocol !== "icmp" && rulesBeyond([rule], actualRules).length > 0,
+  );
+
+  return lostRules.flatMap((rule): Path[] => {
+    const hasPort = (port: number) => portsOf(rule).first <= port && port <= portsOf(rule).last;
+    const isBetweenNodes = rule.tags?.some(tag => saved.tags?.includes(tag));
+    const isOfOverlay = isBetweenNodes
+      ? rule.protocol === "udp" || hasPort(GOSSIP_PORT)
+      : rule.direction === "outbound" && hasPort(GOSSIP_PORT);
+    // The proxy reaches the services over an overlay network.
+    if (isOfOverlay) return ["overlay", "urls"];
+    if (rule.direction === "outbound") return [];
+    return rule.protocol === "tcp" && hasPort(sshPort) ? ["ssh"] : [`port ${trafficOf(rule)}`];
+  });
+}
+
+/** @param blocks - The paths that are blocked if anything is missing. */
+function differenceOf(
+  saved: SavedFirewall,
+  actual: ApiFirewall,
+  deletedDroplets: readonly string[],
+  blocks: readonly Path[],
+) {
   // A deleted droplet leaves its firewalls, and is reported separately.
   const targetsOf = (tags?: readonly string[] | null, droplets?: readonly number[] | null) => [
     ...(tags ?? []).map(tag => `the target tag ${tag}`),
@@ -78,7 +111,7 @@ function differenceOf(saved: SavedFirewall, actual: ApiFirewall, deletedDroplets
     targets.added.length > 0
       ? `Give the added targets a firewall of their own, because they will lose this firewall. ${UNDO}`
       : UNDO;
-  return changed(`the firewall ${saved.name}`, { missing, added }, todo);
+  return changed(`the firewall ${saved.name}`, { missing, added }, todo, missing.length > 0 ? blocks : []);
 }
 
 function rulesInState({ inboundRules, outboundRules }: SavedFirewall): Rule[] {
