@@ -135,6 +135,16 @@ describe("the overlay networks", () => {
     expect(said(found({ overlay }, { "web-1": failed("x") }))).toHaveLength(2);
   });
 
+  test.each([
+    [504, 1],
+    [500, 2],
+  ])("explain a URL's gateway timeout, and no other error (%d)", (status, count) => {
+    const problems = [{ kind: "answer", what: `it responds with ${status}`, todo: "See the log" }] as const;
+    const urls = [{ url: "https://shop.example.org", service: "shop_web", status, problems }];
+    expect(buildReport(CLUSTER, found({ overlay }), NOW, undefined, [], urls).findings).toHaveLength(count);
+    expect(buildReport(CLUSTER, found(), NOW, undefined, [], urls).findings).toHaveLength(1);
+  });
+
   test("and the NAT rules may be unchecked, which is printed and is no problem", () => {
     const unchecked = ["the overlay networks are unchecked: no sandbox"];
     const view = found(

@@ -38,7 +38,7 @@ test.each([
 
 test.each([
   "ActiveState=failed SubState=failed NRestarts=3",
-  "ActiveState=activating SubState=auto-restart NRestarts=0",
+  "ActiveState=activating SubState=auto-restart NRestarts=2",
   "ActiveState=activating SubState=start NRestarts=12",
 ])("a deployment quotes the error at once if the unit has %s", async unit => {
   const host = hostWith(unit, [STARTING, PANIC, EXITED]).write("refused", "/");
@@ -52,8 +52,8 @@ test.each([
   expect(host.calls().filter(call => call === "systemctl restart docker.service")).toHaveLength(1);
 });
 
-test("a deployment waits for an engine that is starting, whatever its journal has from before", async () => {
-  const host = hostWith("ActiveState=activating SubState=start NRestarts=0", [STARTING, PANIC, EXITED]);
+test("a deployment waits for an engine that is starting again after one crash", async () => {
+  const host = hostWith("ActiveState=activating SubState=start NRestarts=1", [STARTING, PANIC, EXITED]);
   expect((await host.run("join", JOIN)).stderr).toMatch(/waited .* the Docker engine does not answer/s);
   expect(host.calls()).not.toContain("systemctl restart docker.service");
 });

@@ -39,6 +39,7 @@ print_container_rules() {
   # Its administrator may have taken over the host's rules.
   [[ $bridge != *'enable_ip_masquerade":"false"'* ]] || return 0
   ! grep -qsE '"iptables": *false' "$DAEMON_JSON" || return 0
+  ! grep -qsa -e --iptables=false "/proc/$(cat /var/run/docker.pid 2>/dev/null)/cmdline" || return 0
 
   # The engine's own IPv4Forwarding has the value from its start.
   if [[ $(sysctl -n net.ipv4.ip_forward 2>/dev/null) == 0 ]]; then
@@ -47,6 +48,8 @@ print_container_rules() {
     print_field unchecked-rules "Docker uses nftables"
   elif ! nat=$(iptables -w 5 -t nat -S 2>&1) || ! forward=$(iptables -w 5 -S FORWARD 2>&1); then
     print_field unchecked-rules "$(tail -n 1 <<<"${forward:-$nat}")"
+  elif [[ $nat == *"iptables-legacy tables present"* ]] && iptables-legacy -w 5 -t nat -S DOCKER &>/dev/null; then
+    print_field unchecked-rules "Docker uses iptables-legacy"
   elif ! grep -qE '^-A POSTROUTING .*! -o docker_gwbridge -j (MASQUERADE|SNAT)' <<<"$nat" ||
     ! grep -qE '^-A PREROUTING .*-j DOCKER$' <<<"$nat"; then
     print_field lost-rules nat

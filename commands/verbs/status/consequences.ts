@@ -1,7 +1,10 @@
 /** Keeps the consequences of a known cause from being reported as further problems. */
 import type { Problem } from "../../../components/common/problem";
+import type { UrlStatus } from "../../../components/network/url-check";
 import type { SwarmView } from "../../inspect/swarm";
 import type { Cluster } from "../../pulumi/cluster";
+
+const GATEWAY_TIMEOUT = 504;
 
 /**
  * Returns the failures of the overlay networks that have no known cause.
@@ -20,6 +23,18 @@ export function overlayProblems(
   return (overlay?.problems ?? [])
     .filter(({ about, nodeId }) => (nodeId ? !hasCause(about) : !haveAllOthersFailed(about)))
     .map(({ about, what, todo }) => ({ about, what, todo }));
+}
+
+/** Leaves out the URLs whose service the proxy does not reach, if `problems` has a failure of the overlay networks. */
+export function unexplainedUrls(
+  urls: readonly UrlStatus[],
+  swarm: SwarmView | undefined,
+  problems: readonly Problem[],
+): readonly UrlStatus[] {
+  const hasOverlayFailed = swarm?.overlay?.problems.some(({ what }) =>
+    problems.some(other => other.what === what),
+  );
+  return hasOverlayFailed ? urls.filter(({ status }) => status !== GATEWAY_TIMEOUT) : urls;
 }
 
 /**

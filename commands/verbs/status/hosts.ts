@@ -113,6 +113,6 @@ export function lostRulesProblem(
   return {
     about: name,
     what: `${lost}, so its containers may neither reach the internet nor be reached on published ports`,
-    todo: `Docker restores its settings when it restarts, which also restarts that node's containers: ${onNode(name, `systemctl restart ${units}`)}. If several managers are affected, restart one at a time`,
+    todo: `Docker restores its settings when it restarts, which also restarts that node's containers: ${onNode(name, `systemctl restart ${units}`)}. Restart a manager only while all other managers are reachable`,
   };
 }

@@ -32,10 +32,13 @@ export function sshOutageProblems(
   const what = `this machine cannot connect to any node over SSH (${first.name}: ${first.error})`;
   const [refusal, ...otherKinds] = new Set(errors.map(({ error }) => refusalOf(error)));
   if (otherKinds.length > 0 || (refusal && hosts.size === 1)) return undefined;
-  if (refusal)
-    return [
-      { about: "swarm", what, todo: `${refusal.todo(first.name)}. Then do the same for the other nodes` },
-    ];
+  if (refusal) {
+    const firstStep = first.error.includes("Connection refused")
+      ? "Check that this machine's network allows SSH. "
+      : "";
+    const todo = `${firstStep}${refusal.todo(first.name)}. Then do the same for the other nodes`;
+    return [{ about: "swarm", what, todo }];
+  }
 
   return [
     running?.length

@@ -14,6 +14,7 @@ import type { Cluster } from "../../pulumi/cluster";
 import { type AnonymousVolume, expandNameTemplates } from "../../remote/inventory";
 import { anonymousTable, dataTable } from "../volumes/list";
 import type { AccountView } from "./account";
+import { unexplainedUrls } from "./consequences";
 import { diskUsageOf, findAnonymousVolumes, inventoriesOf } from "./data";
 import { diagnose } from "./diagnose";
 import type { PortStatus, ReachabilityProblem } from "./ports";
@@ -93,12 +94,12 @@ export function buildReport(
 ): StatusReport {
   const swarm = "view" in inspection.swarm ? inspection.swarm.view : undefined;
   const nodes = cluster.nodes.map(node => nodeStatus(node, swarm, inspection));
+  const diagnosis = diagnose(cluster, inspection, now, account);
   // If the account lacks something that traffic needs, a failed request is probably only a symptom.
-  const failedRequests = account?.blocked?.length ? [] : reachabilityProblems({ ports, urls });
-  const findings = [
-    ...diagnose(cluster, inspection, now, account),
-    ...failedRequests.filter(({ mayBeMeant }) => !mayBeMeant),
-  ];
+  const failedRequests = account?.blocked?.length
+    ? []
+    : reachabilityProblems({ ports, urls: unexplainedUrls(urls, swarm, diagnosis) });
+  const findings = [...diagnosis, ...failedRequests.filter(({ mayBeMeant }) => !mayBeMeant)];
 
   return {
     healthy: findings.length === 0,

@@ -81,6 +81,7 @@ def report(node: str, fetched_problems: Optional[Sequence[Violation]] = None) ->
     problems = {
         **advance(state.value, swarm, violations),
         **unverifiable_alerts(state.value, swarm, violations),
+        **(overlay_alerts(state.value) if overlay.unchecked else {}),
         **awaited,
     }
 
@@ -121,6 +122,11 @@ def unverifiable_alerts(previous: Problems, swarm: Swarm, violations: Sequence[V
         and not service.spec.has_health_check
         and any(task.is_running and not observed(task) for task in service.tasks)
     }
+
+
+def overlay_alerts(previous: Problems) -> Problems:
+    """Returns the earlier alerts about the overlay networks, which stay while those are unchecked."""
+    return {key: previous[key] for key in alerted(previous) if key.startswith(f"{Rule.OVERLAY.value} ")}
 
 
 def describe_coverage(

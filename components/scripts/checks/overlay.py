@@ -202,6 +202,9 @@ class Paths:
                 " ports, run `systemctl restart docker` there, which rebuilds the networks and restarts"
                 " the node's containers"
             )
+            managers = [node.name for node in self.swarm.nodes if node.is_manager]
+            if len(managers) > 1 and set(managers) & set(suspects):
+                fix += ". Restart a manager only while all other managers are reachable"
         # A drained node may be rebooting, so its ID delays the alert.
         node_id = next((node.id for node in self.nodes if node.name == others), "")
         return Violation(Rule.OVERLAY, suspects[0], what, fix, node_id=node_id)

@@ -85,12 +85,11 @@ allow_open_files() {
   systemctl try-restart containerd.service
 }
 
-# Succeeds if systemd has given up on Docker's unit, or is starting the unit again after a failure.
+# Succeeds if systemd has given up on Docker's unit, or keeps restarting the unit. Docker usually recovers from one crash.
 engine_has_failed() {
   local unit
-  unit=$(systemctl show --property ActiveState,SubState,NRestarts docker.service 2>/dev/null) || return
-  [[ $unit == *ActiveState=failed* ]] ||
-    [[ $unit == *ActiveState=activating* && ($unit == *SubState=auto-restart* || $unit =~ NRestarts=[1-9]) ]]
+  unit=$(systemctl show --property ActiveState,NRestarts docker.service 2>/dev/null) || return
+  [[ $unit == *ActiveState=failed* || ($unit == *ActiveState=activating* && $unit =~ NRestarts=([2-9]|[1-9][0-9])) ]]
 }
 
 # A panic's stack trace can have thousands of lines.
