@@ -15,6 +15,7 @@ import type { Cluster } from "../../pulumi/cluster";
 import { type AnonymousVolume, expandNameTemplates } from "../../remote/inventory";
 import { anonymousTable, dataTable } from "../volumes/list";
 import type { AccountView } from "./account";
+import { unexplainedUrls } from "./consequences";
 import { diskUsageOf, findAnonymousVolumes, inventoriesOf } from "./data";
 import { diagnose } from "./diagnose";
 import type { PortStatus, ReachabilityProblem } from "./ports";
@@ -94,14 +95,14 @@ export function buildReport(
 ): StatusReport {
   const swarm = "view" in inspection.swarm ? inspection.swarm.view : undefined;
   const nodes = cluster.nodes.map(node => nodeStatus(node, swarm, inspection));
+  const diagnosis = diagnose(cluster, inspection, now, account);
   const failedRequests = reachabilityProblems({
     ports: ports.filter(({ port }) => !account?.blocked?.includes(`port ${port}`)),
-    urls: account?.blocked?.includes("urls") ? [] : urls,
+    urls: account?.blocked?.includes("urls") ? [] : unexplainedUrls(urls, swarm, diagnosis),
   });
-  const findings = [
-    ...diagnose(cluster, inspection, now, account),
-    ...failedRequests.filter(({ mayBeMeant }) => !mayBeMeant),
-  ].map(problem => (account?.hasNewToken ? { ...problem, todo: withNewToken(problem.todo) } : problem));
+  const findings = [...diagnosis, ...failedRequests.filter(({ mayBeMeant }) => !mayBeMeant)].map(problem =>
+    account?.hasNewToken ? { ...problem, todo: withNewToken(problem.todo) } : problem,
+  );
 
   return {
     healthy: findings.length === 0,
