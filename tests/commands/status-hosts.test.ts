@@ -128,11 +128,21 @@ describe("the overlay networks", () => {
   test("are a problem only if no other problem explains their failure", () => {
     const firewall = { about: "firewall", what: "the firewall lacks 4789/udp", todo: "Refresh" };
     expect(said(found({ overlay }))).toEqual(["no packets. Open the port"]);
-    expect(said(found({ overlay }), { findings: [firewall], blocked: ["firewall"] })).toEqual(
+    expect(said(found({ overlay }), { findings: [firewall], blocked: ["overlay"] })).toEqual(
       one(/^the firewall/),
     );
     expect(said(found({ overlay }, { "web-0": failed("x") }))).toEqual(one(/^Docker has failed/));
     expect(said(found({ overlay }, { "web-1": failed("x") }))).toHaveLength(2);
+  });
+
+  test.each([
+    [504, 1],
+    [500, 2],
+  ])("explain a URL's gateway timeout, and no other error (%d)", (status, count) => {
+    const problems = [{ kind: "answer", what: `it responds with ${status}`, todo: "See the log" }] as const;
+    const urls = [{ url: "https://shop.example.org", service: "shop_web", status, problems }];
+    expect(buildReport(CLUSTER, found({ overlay }), NOW, undefined, [], urls).findings).toHaveLength(count);
+    expect(buildReport(CLUSTER, found(), NOW, undefined, [], urls).findings).toHaveLength(1);
   });
 
   test("and the NAT rules may be unchecked, which is printed and is no problem", () => {

@@ -1,4 +1,5 @@
 /** Builds the report of `status`, and formats it as text. */
+import { withNewToken } from "../../../components/common/advice";
 import type { Problem } from "../../../components/common/problem";
 import type { UrlStatus } from "../../../components/network/url-check";
 import type { NodeOutput } from "../../../components/nodes/node";
@@ -14,6 +15,7 @@ import type { Cluster } from "../../pulumi/cluster";
 import { type AnonymousVolume, expandNameTemplates } from "../../remote/inventory";
 import { anonymousTable, dataTable } from "../volumes/list";
 import type { AccountView } from "./account";
+import { unexplainedUrls } from "./consequences";
 import { diskUsageOf, findAnonymousVolumes, inventoriesOf } from "./data";
 import { diagnose } from "./diagnose";
 import type { PortStatus, ReachabilityProblem } from "./ports";
@@ -76,7 +78,7 @@ export interface StatusReport {
   readonly snapshots?: string;
   readonly backsUp?: SwarmView["backsUp"];
   readonly findings: readonly Problem[];
-  /** The checks of the nodes' networks that could not run, and why. They do not affect `healthy`. */
+  /** The checks of the nodes' networks and of single resources that could not run, and why. They do not affect `healthy`. */
   readonly unchecked: readonly string[];
   /** Why the account was not checked for changes made in DigitalOcean's console. */
   readonly unasked?: string;
@@ -93,12 +95,14 @@ export function buildReport(
 ): StatusReport {
   const swarm = "view" in inspection.swarm ? inspection.swarm.view : undefined;
   const nodes = cluster.nodes.map(node => nodeStatus(node, swarm, inspection));
-  // If the account lacks something that traffic needs, a failed request is probably only a symptom.
-  const failedRequests = account?.blocked?.length ? [] : reachabilityProblems({ ports, urls });
-  const findings = [
-    ...diagnose(cluster, inspection, now, account),
-    ...failedRequests.filter(({ mayBeMeant }) => !mayBeMeant),
-  ];
+  const diagnosis = diagnose(cluster, inspection, now, account);
+  const failedRequests = reachabilityProblems({
+    ports: ports.filter(({ port }) => !account?.blocked?.includes(`port ${port}`)),
+    urls: account?.blocked?.includes("urls") ? [] : unexplainedUrls(urls, swarm, diagnosis),
+  });
+  const findings = [...diagnosis, ...failedRequests.filter(({ mayBeMeant }) => !mayBeMeant)].map(problem =>
+    account?.hasNewToken ? { ...problem, todo: withNewToken(problem.todo) } : problem,
+  );
 
   return {
     healthy: findings.length === 0,
@@ -125,7 +129,11 @@ export function buildReport(
         }
       : {}),
     findings,
-    unchecked: [...(swarm?.overlay?.unchecked ?? []), ...uncheckedRules(inspection)],
+    unchecked: [
+      ...(swarm?.overlay?.unchecked ?? []),
+      ...uncheckedRules(inspection),
+      ...(account?.unchecked ?? []),
+    ],
     ...(account?.unasked ? { unasked: account.unasked } : {}),
   };
 }
