@@ -77,6 +77,7 @@ export function createPools(context: ClusterContext, network: Network, key: Logi
     bootSeconds: settings.swarm.timeouts.boot,
     firewall: network.firewall,
     addressSeconds: settings.swarm.timeouts.ssh,
+    found: gates.found,
     last: gates.last,
     missing: gates.preflight.then(({ missing }) => missing),
     deletionPermitted: gates.deleteDataSaved,
