@@ -24,7 +24,7 @@ export function describeExcess(config: Config): string {
   );
   const [largest = { path: "stacks", bytes: 0 }] = values.sort((one, other) => other.bytes - one.bytes);
 
-  return `the configuration exceeds ${MAX_KIB} KiB, which is the most that Pulumi can pass to its program. The largest value is ${largest.path}, with ${Math.ceil(largest.bytes / 1024)} KiB. Keep that value in a local file instead, and then run \`pulumi config rm --path ${quote(largest.path)}\``;
+  return `the configuration exceeds its limit of ${MAX_KIB} KiB, so Pulumi may be unable to start its program. The largest value is ${largest.path}, with ${Math.ceil(largest.bytes / 1024)} KiB. Save that value with \`pulumi config get --path ${quote(largest.path)} >FILE\`, use that local file in the compose file, and then run \`pulumi config rm --path ${quote(largest.path)}\``;
 }
 
 function sizesIn(value: unknown, path: string, depth: number): { path: string; bytes: number }[] {

@@ -144,6 +144,18 @@ test("no secret hides that Pulumi repeats an operation", () => {
   expect(secrets.filter(secret => screenOf(events, [secret]) !== "  trying control again\n")).toEqual([]);
 });
 
+test("a masked word in another program's message does not become a kind", () => {
+  expect(screenOf([diagnostic("info", "token: s3cret: invalid")], ["error", "s3cret"])).toBe(
+    "token: [secret]: invalid\n",
+  );
+});
+
+test.each(["deploy", "update", "pending"])("the secret %s does not hide pending operations", secret => {
+  const warning = `Attempting to deploy or update resources with 1 pending operations from previous deployment.
+  * ${PREFIX}NodePool$digitalocean:index/droplet:Droplet::web-0, interrupted while creating`;
+  expect(screenOf([diagnostic("warning", warning)], [secret])).toContain("an unused copy of web-0");
+});
+
 test.each(["question", "needs-preview"] as const)("no secret hides a %s", kind => {
   const kinds = partsOf(`${kind}: why`).map(secret => {
     const event = new Unmasker().restore(masked(fromProgram({ kind, text: "why" }), [secret]));

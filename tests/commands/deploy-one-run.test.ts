@@ -233,7 +233,7 @@ describe("a change during the question", () => {
     });
     const { status, output } = await deploy();
     expect(status).toBe(0);
-    return output.replaceAll(/\n +/g, " ").match(/^warning: .* changed while .*/gm) ?? [];
+    return output.replaceAll(/\n +/g, " ").match(/^warning: .* changed after .*/gm) ?? [];
   }
 
   beforeEach(() => {

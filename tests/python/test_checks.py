@@ -156,3 +156,9 @@ def test_a_label_allows_server_errors(value, allowed):
     labels = {"digitalocean-swarm.routes": "a.org/api a.org", "digitalocean-swarm.allow-5xx": value}
     spec = with_history([], 0).services["shop_app"].spec.with_labels(labels)
     assert sum(route.allows_5xx for route in routes_of(spec)) == allowed
+
+
+def test_a_label_of_the_containers_allows_server_errors_too():
+    spec = with_history([], 0).services["shop_app"].spec.with_labels({"digitalocean-swarm.routes": "a.org"})
+    spec.template.container["Labels"] = {"digitalocean-swarm.allow-5xx": "https://a.org"}
+    assert [route.allows_5xx for route in routes_of(spec)] == [True]

@@ -76,7 +76,7 @@ export function warningsAfterOneRun(edits: readonly Edit[], record: RunRecord): 
 
 function whatChanged(edits: readonly Edit[]): string {
   const names = edits.map(({ file }) => path.relative(".", file) || ".");
-  return `${briefly(names, MAX_LISTED_FILES)} changed while \`deploy\` was waiting for your answer`;
+  return `${briefly(names, MAX_LISTED_FILES)} changed after \`deploy\` had read your files`;
 }
 
 /** Returns the files that the program has read, and the files that its builds now consist of. */

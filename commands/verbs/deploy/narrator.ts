@@ -56,9 +56,12 @@ const PROGRESS_VERBS: Readonly<Record<string, string>> = {
   "import-replacement": "importing",
 };
 const MAX_LISTED_STEPS = 8;
-/** Pulumi's warning has no code by which to recognize it. */
-const PENDING_OPERATIONS = /^Attempting to deploy or update resources with \d+ pending operations/;
-const CONFIG_TOO_LARGE = /could not run language executor.*argument list too long/s;
+/**
+ * These messages of Pulumi have no code, and arrive before the program can log `PHRASES`. So each is recognized
+ * by either of two phrases, in case Pulumi masks a word in the other.
+ */
+const PENDING_OPERATIONS = /\d+ pending operations from|, interrupted while \w+$/m;
+const CONFIG_TOO_LARGE = /language executor.* long$|fork\/exec .*: argument list too long/;
 
 const withStackFlag = (text: string): string => addStackFlag(text, announcedStack());
 /** Whether a step only runs a script or makes a new key. */

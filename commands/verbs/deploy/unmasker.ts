@@ -1,8 +1,9 @@
 /** The CLI's side of components/common/masking.ts. */
-import type { EngineEvent } from "@pulumi/pulumi/automation";
+import type { DiagnosticEvent, EngineEvent } from "@pulumi/pulumi/automation";
 
 import { PHRASES, SEPARATOR, unmaskable, withoutSeparators } from "../../../components/common/masking";
 import { formatMessage } from "../../../components/common/messages";
+import { isScript } from "./urns";
 
 type Phrase = keyof typeof PHRASES;
 
@@ -23,11 +24,11 @@ export class Unmasker {
     const { diagnosticEvent } = event;
     if (!diagnosticEvent) return event;
 
-    const message = this.restoreText(diagnosticEvent.message, diagnosticEvent.severity);
+    const message = this.restoreText(diagnosticEvent);
     return { ...event, diagnosticEvent: { ...diagnosticEvent, message } };
   }
 
-  private restoreText(text: string, severity: string): string {
+  private restoreText({ message: text, severity, urn = "" }: DiagnosticEvent): string {
     if (text.startsWith(PHRASES_PREFIX)) {
       const phrases = text.slice(PHRASES_PREFIX.length).trimEnd().split(SEPARATOR);
       const entries = Object.keys(PHRASES).map((name, index) => [name, phrases[index]]);
@@ -42,6 +43,7 @@ export class Unmasker {
     const isError = severity === "error";
     for (const phrase of ["updateFailed", "previewFailed"] as const)
       if (isError && text.trim() === this.masked[phrase]) return PHRASES[phrase];
+    if (!isScript(urn)) return text;
 
     // The error of a failed script has all of the script's output, whose last message is the script's error.
     const lines = text.split("\n");

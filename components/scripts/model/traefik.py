@@ -95,7 +95,9 @@ def urls_of(spec: ServiceSpec) -> list[str]:
 
 
 def urls_in(spec: ServiceSpec, label: str) -> set[str]:
-    words = spec.label(label).lower().replace(",", " ").split()
+    """Returns the URLs or ports that a label of the service or of its containers lists."""
+    container_labels = spec.template.container.get("Labels") or {}
+    words = f"{spec.label(label)} {container_labels.get(label, '')}".lower().replace(",", " ").split()
     return {word.removeprefix("https://").rstrip("/") for word in words}
 
 

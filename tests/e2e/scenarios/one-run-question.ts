@@ -36,7 +36,7 @@ export async function closedTerminal(project: Project): Promise<void> {
 export async function editDuringQuestion(project: Project): Promise<void> {
   const change = (value: string) =>
     `echo '# ${value}' >>app/compose.yaml; echo ${value} | bin/digitalocean-swarm env set GREETING --in shop; ${ANSWER_YES}`;
-  const changed = "Pulumi.dev.yaml, app/compose.yaml changed while .* This deployment";
+  const changed = "Pulumi.dev.yaml, app/compose.yaml changed after .* This deployment";
 
   const shown = await edit(project);
   assert.match(
