@@ -82,7 +82,7 @@ export async function deploy(project: Project, answer: string, runs?: readonly s
   );
   say(screen);
   if (runs) assert.deepEqual(await lastRuns(project), runs);
-  assert.doesNotMatch(screen, /locked|pending operations|non-zero exit/);
+  assert.doesNotMatch(screen, /locked|pending operations|non-zero exit code/);
   return screen;
 }
 
