@@ -92,6 +92,15 @@ def test_a_registry_may_fall_silent_after_its_first_response(engines, monkeypatc
     assert look_up_tags([NEW], [])[NEW].is_unanswered
 
 
+def test_a_single_lost_connection_is_no_outage(engines, monkeypatch):
+    def ask(*args, **options):
+        engines.errors = {} if engines.lookups else {"n0": f"{PING}read: connection reset by peer"}
+        return engines.ask(*args, **options)
+
+    monkeypatch.setattr(images, "ask", ask)
+    assert look_up_tags([NEW], [])[NEW].digest == "sha256:1"
+
+
 def test_the_waits_for_many_tags_do_not_add_up(engines):
     engines.errors = {"n0": TIMEOUT}
     lookups = look_up_tags([f"registry.test/web:{tag}" for tag in range(50)], [])

@@ -100,11 +100,15 @@ class Release:
             crash = {"error": "task: non-zero exit (1)", "state_since": start + LIFETIME}
             tasks.append(replace(task, state=State.FAILED, desired_state=State.SHUTDOWN, **crash))
 
+        if key == "migrate" and not tasks[-1].is_running:
+            # The swarm creates the next attempt at once, and starts it after the delay.
+            tasks.append(replace(running, state=State.READY, desired_state=State.READY))
+
         is_early = self.now < self.starting.get(key, 0)
         if key == "migrate" and not is_early:
             tasks = [replace(tasks[-1], state=State.COMPLETE, desired_state=State.SHUTDOWN)]
         elif key != "migrate" and is_early:
-            tasks = [replace(tasks[-1], state=State.STARTING)]
+            tasks[-1] = replace(tasks[-1], state=State.STARTING) if tasks[-1].is_running else tasks[-1]
         self.cluster.services[name] = replace(current, tasks=tasks)
 
 
@@ -146,7 +150,7 @@ def test_crashing_workers_with_data_do_not_excuse_each_other(monkeypatch):
     error = release.run()
     assert "shop_beat has kept crashing" in error
     assert "shop_worker has kept crashing" in error
-    assert release.now == LIFETIME + 45
+    assert release.now == LIFETIME + PERIOD + 45
 
 
 @pytest.mark.parametrize("is_first", [False, True])
@@ -160,6 +164,14 @@ def test_a_database_or_a_one_off_excuses_crashes_while_it_starts(monkeypatch, ke
     release = Release(monkeypatch, services, {"worker": NEVER}, {key: 181, "monitor": NEVER}, is_first)
     assert release.run().startswith("shop_worker has kept crashing")
     assert release.now == 180 + LIFETIME + 45
+
+
+@pytest.mark.parametrize(("key", "entry"), [("db", service("rows", **CHECKED)), ("migrate", service())])
+def test_a_database_or_a_one_off_that_has_exited_once_still_excuses_crashes(monkeypatch, key, entry):
+    retried = {**entry, "deploy": {"restart_policy": {"condition": "on-failure"}}}
+    services = {key: retried, "monitor": service(**CHECKED), "worker": service()}
+    release = Release(monkeypatch, services, {key: 1, "worker": 181}, {key: 181, "monitor": 195})
+    assert release.run() == ""
 
 
 def test_a_new_database_without_a_health_check_is_starting_until_it_listens(monkeypatch):

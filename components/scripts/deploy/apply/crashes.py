@@ -47,17 +47,17 @@ class CrashTimer:
 
     def excuses_crashes(self, service: Service) -> bool:
         """Returns whether a service is a one-off that has not finished, or has data and is still starting. A
-        service that has crashed itself excuses nothing, or two workers with data would excuse each other."""
+        server that has crashed twice excuses nothing, or two workers with data would excuse each other."""
         watched = self.monitor.watched.get(service.name)
         if watched is None:
             # An earlier deployment has left this one-off running.
             is_one_off = service.lifecycle is Lifecycle.ONE_OFF and not service.spec.is_run
             return is_one_off and self.monitor.is_active(service.name)
 
-        if self.monitor.crashes_of(service.name):
-            return False
         if watched.lifecycle is Lifecycle.ONE_OFF:
             return not self.monitor.health(service.name).is_final
+        if len(self.monitor.crashes_of(service.name)) > 1:
+            return False
         has_data = bool(watched.spec.data) or watched.plan.role is Role.DATABASE
         return has_data and self.is_starting(service, watched)
 

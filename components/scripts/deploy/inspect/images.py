@@ -51,8 +51,10 @@ def look_up_tags(tags: Iterable[str], registries: Sequence[Login]) -> Mapping[st
         return dict(pool.map(look_up, tags))
 
 
-def look_up_tag(tag: str, headers: Json) -> Lookup:
-    """Resolves a tag through this node's Docker engine. `headers` has the login, if any."""
+def look_up_tag(tag: str, headers: Json, is_retry: bool = False) -> Lookup:
+    """Resolves a tag through this node's Docker engine. `headers` has the login, if any. A single lost
+    connection does not show that a registry is down, so the lookup is repeated once, except after a
+    timeout."""
     try:
         response = ask("GET", f"/distribution/{quote(tag, safe='/:')}/json", headers=headers)
     except EngineError as error:
@@ -61,6 +63,8 @@ def look_up_tag(tag: str, headers: Json) -> Lookup:
         if isinstance(error.__cause__, socket.timeout):
             return Lookup(error=f"{silence} (timeout)", is_unanswered=True)
         if cause := next((text for text in NO_RESPONSE if text in str(error)), None):
+            if NO_RESPONSE[cause] != "timeout" and not is_retry:
+                return look_up_tag(tag, headers, is_retry=True)
             return Lookup(error=f"{silence} ({NO_RESPONSE[cause]})", is_unanswered=True)
         return Lookup(error=str(error))
     return Lookup(digest=response["Descriptor"]["digest"])

@@ -17,7 +17,7 @@ from model.swarm import Node, Swarm
 from nodes import NodeError
 from nodes.call import call_on_nodes
 
-# How long another node waits for a registry that has already left the manager without a response.
+# How long another node waits for a registry that has not responded to the manager.
 RESPONSE_SECONDS = 10
 # For that node's task to start, and again for its result.
 CALL_SECONDS = 15
