@@ -1,5 +1,5 @@
 /** Compares firewall rules by the traffic that they allow, so that their order, grouping and spelling do not matter. */
-import { type Cidr, contains, parseCidr } from "../../../../components/network/cidr";
+import { BlockList, type IPVersion, isIP } from "node:net";
 
 const LAST_PORT = 65535;
 
@@ -19,7 +19,13 @@ export interface Rule {
 /** One source or destination of a rule. */
 interface Peer {
   readonly text: string;
-  readonly range?: Cidr;
+  readonly range?: AddressRange;
+}
+
+interface AddressRange {
+  readonly address: string;
+  readonly prefix: number;
+  readonly family: IPVersion;
 }
 
 /** Describes the parts of `rules` that allow traffic which `others` do not allow. */
@@ -54,14 +60,29 @@ function includes(outer: Peer, inner: Peer): boolean {
     : outer.text.toLowerCase() === inner.text.toLowerCase();
 }
 
+/** Parses an address or a CIDR range. components/network/cidr.ts needs a library, which `status` must not load. */
+function parseRange(text: string): AddressRange | undefined {
+  const [, address = "", length] = /^([^/]+)(?:\/(\d+))?$/.exec(text) ?? [];
+  const version = isIP(address);
+  const bits = version === 4 ? 32 : 128;
+  const prefix = Number(length ?? bits);
+  if (version === 0 || prefix > bits) return undefined;
+  return { address, prefix, family: version === 4 ? "ipv4" : "ipv6" };
+}
+
+function contains(outer: AddressRange, inner: AddressRange): boolean {
+  if (outer.family !== inner.family || outer.prefix > inner.prefix) return false;
+
+  const addresses = new BlockList();
+  addresses.addSubnet(outer.address, outer.prefix, outer.family);
+  return addresses.check(inner.address, inner.family);
+}
+
 function peersOf({ addresses, tags, droplets, loadBalancers, kubernetesClusters }: Rule): Peer[] {
   const named = (kind: string, names?: readonly (string | number)[] | null) =>
     (names ?? []).map(name => ({ text: `the ${kind} ${name}` }));
   return [
-    ...(addresses ?? []).map(text => ({
-      text,
-      range: parseCidr(text) ?? parseCidr(`${text}/${text.includes(":") ? 128 : 32}`),
-    })),
+    ...(addresses ?? []).map(text => ({ text, range: parseRange(text) })),
     ...named("tag", tags),
     ...named("droplet", droplets),
     ...named("load balancer", loadBalancers),
