@@ -2,7 +2,7 @@
 import * as pulumi from "@pulumi/pulumi";
 
 import { apiToken } from "../common/log";
-import { lastState } from "../last-state/read";
+import { lastApiTokens } from "../last-state/api-tokens";
 
 /**
  * Makes this run's messages advise a refresh that uses the configured token, if the state has another token. A preview
@@ -10,6 +10,6 @@ import { lastState } from "../last-state/read";
  */
 export async function noteNewToken(): Promise<void> {
   const configured = pulumi.runtime.getConfig("digitalocean:token");
-  const { apiTokens } = await lastState();
+  const apiTokens = await lastApiTokens();
   apiToken().isNew = configured !== undefined && apiTokens.some(token => token !== configured);
 }
