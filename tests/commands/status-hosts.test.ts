@@ -1,7 +1,7 @@
 /** `status` quotes a host's evidence, and gives one problem for one cause. */
 import { COMMAND_REFUSED, type HostView } from "../../commands/inspect/host";
 import type { ClusterView } from "../../commands/inspect/inspect";
-import type { AccountView } from "../../commands/verbs/status/account";
+import type { AccountView } from "../../commands/verbs/status/account-view";
 import { buildReport, formatReport } from "../../commands/verbs/status/report";
 import { CLUSTER, engineNode, found, HOST, NOW } from "./fixtures";
 

@@ -9,23 +9,10 @@ import type { Api } from "../../common/api";
 import type { Cluster } from "../../pulumi/cluster";
 import type { Config } from "../../pulumi/config";
 import type { StateResource } from "../../pulumi/state";
-import { type Path, REFRESH, type Surroundings } from "./drift/difference";
+import type { AccountView } from "./account-view";
+import { REFRESH, type Surroundings } from "./drift/difference";
 import { type Drift, findDrift } from "./drift/drift";
 import { withWorkingToken } from "./tokens";
-
-/** The problems found in the account, or the reason why the account was not checked. */
-export interface AccountView {
-  readonly findings: readonly Problem[];
-  readonly unasked?: string;
-  /** The names of the nodes whose droplets are known to be running. */
-  readonly running?: readonly string[];
-  /** The paths that the findings block. A failed probe of such a path needs no report. */
-  readonly blocked?: readonly Path[];
-  /** Why single resources were not compared. */
-  readonly unchecked?: readonly string[];
-  /** Whether the token in the state has expired, and the configuration has a token that works. */
-  readonly hasNewToken?: boolean;
-}
 
 const NEW_IP_ADVICE =
   "Run `pulumi refresh --target '**:ReservedIp::*'`, then `pulumi up`, which creates a new reserved IP. Point your DNS records to the new address";

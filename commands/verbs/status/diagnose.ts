@@ -6,7 +6,7 @@ import type { ClusterView } from "../../inspect/inspect";
 import { partialRollbackProblems } from "../../inspect/releases";
 import type { SwarmView } from "../../inspect/swarm";
 import type { Cluster } from "../../pulumi/cluster";
-import type { AccountView } from "./account";
+import type { AccountView } from "./account-view";
 import { overlayProblems, withConsequences } from "./consequences";
 import { anonymousVolumeProblems } from "./data";
 import { lostRulesProblem, unusableHostProblems } from "./hosts";

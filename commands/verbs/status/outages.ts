@@ -4,7 +4,7 @@ import type { Problem } from "../../../components/common/problem";
 import { REVERT_FIRST } from "../../../components/common/rollback";
 import type { ClusterView } from "../../inspect/inspect";
 import { TOO_SLOW } from "../../remote/ssh";
-import type { AccountView } from "./account";
+import type { AccountView } from "./account-view";
 import { refusalOf } from "./hosts";
 
 /** Matches an engine's errors about its Raft log and snapshots. components/scripts/shared/damaged.sh has the same pattern. */

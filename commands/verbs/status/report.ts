@@ -14,7 +14,7 @@ import { totalUsage, type Usage } from "../../inspect/usage";
 import type { Cluster } from "../../pulumi/cluster";
 import { type AnonymousVolume, expandNameTemplates } from "../../remote/inventory";
 import { anonymousTable, dataTable } from "../volumes/list";
-import type { AccountView } from "./account";
+import type { AccountView } from "./account-view";
 import { unexplainedUrls } from "./consequences";
 import { diskUsageOf, findAnonymousVolumes, inventoriesOf } from "./data";
 import { diagnose } from "./diagnose";

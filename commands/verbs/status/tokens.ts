@@ -7,7 +7,7 @@ import { CommandFailed } from "../../common/process";
 import type { Config } from "../../pulumi/config";
 import type { StateResource } from "../../pulumi/state";
 import { parseSettings, type Wanted } from "../../pulumi/wanted";
-import type { AccountView } from "./account";
+import type { AccountView } from "./account-view";
 
 type Login = Pick<Wanted, "token" | "endpoint">;
 

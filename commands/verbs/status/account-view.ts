@@ -1,0 +1,16 @@
+import type { Problem } from "../../../components/common/problem";
+import type { Path } from "./drift/difference";
+
+/** The problems found in the account, or the reason why the account was not checked. */
+export interface AccountView {
+  readonly findings: readonly Problem[];
+  readonly unasked?: string;
+  /** The names of the nodes whose droplets are known to be running. */
+  readonly running?: readonly string[];
+  /** The paths that the findings block. A failed probe of such a path needs no report. */
+  readonly blocked?: readonly Path[];
+  /** Why single resources were not compared. */
+  readonly unchecked?: readonly string[];
+  /** Whether the token in the state has expired, and the configuration has a token that works. */
+  readonly hasNewToken?: boolean;
+}
