@@ -109,6 +109,8 @@ export async function withEdit(
   command: string,
   act: () => Promise<void>,
 ): Promise<void> {
-  await reader.run(`cp ${file} ../original; ${command}`);
-  await act().finally(() => reader.run(`cp ../original ${file}`));
+  // Edits of different files may be nested.
+  const original = `../original-${file.replaceAll("/", "-")}`;
+  await reader.run(`cp ${file} ${original}; ${command}`);
+  await act().finally(() => reader.run(`cp ${original} ${file}`));
 }
