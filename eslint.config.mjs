@@ -3,7 +3,10 @@ import prettier from "eslint-config-prettier";
 import importSort from "eslint-plugin-simple-import-sort";
 import tseslint from "typescript-eslint";
 
-/** The folders of `components/`. Each may import those before it, and nothing else of the repository. */
+/**
+ * The folders of `components/`, and the file `swarm-cluster.ts`. Each folder may import the entries before it, and nothing
+ * else of the repository.
+ */
 const LAYERS = [
   "common",
   "last-state",
@@ -16,11 +19,15 @@ const LAYERS = [
   "stack",
   "ingress",
   "guards",
+  "cluster",
+  "swarm-cluster",
+  "compatibility",
+  "program",
 ];
 const layered = (folder, i) =>
   ["*.ts", "*/*.ts", "*/*/*.ts"].map((files, depth) => {
     const allowed = LAYERS.slice(0, i);
-    const regex = String.raw`^(\.\./){${depth + 1}}(?!(${allowed.join("|")})/)`;
+    const regex = String.raw`^(\.\./){${depth + 1}}(?!(${allowed.join("|")})(/|$))`;
     const message = `Outside its own folder, ${folder}/ may import: ${allowed.join(", ") || "nothing"}.`;
     return {
       files: [`components/${folder}/${files}`],
@@ -97,7 +104,7 @@ export default tseslint.config(
   },
   {
     files: ["components/**/*.ts"],
-    ignores: ["components/common/{log,runner}.ts", "components/plugin-errors.ts"],
+    ignores: ["components/common/{log,runner,plugin-errors}.ts"],
     rules: {
       "no-restricted-properties": [
         "error",

@@ -8,8 +8,8 @@ export type {
   LogRetentionOptions,
   RolloutOptions,
   SwarmClusterArgs,
-} from "./args";
-export { clusterFromStack, type ClusterOutputs } from "./cluster-from-stack";
+} from "./cluster/args";
+export { clusterFromStack, type ClusterOutputs } from "./program/cluster-from-stack";
 export { InvalidArgsError, UserError, type ValidationError as Fault } from "./common/errors";
 export { Dns, type LetsEncryptOptions, type ProxyImages, type SwarmIngressArgs } from "./ingress/args";
 export { SwarmIngress } from "./ingress/swarm-ingress";
@@ -26,7 +26,7 @@ export {
   type WorkerPoolOptions,
 } from "./nodes/args";
 export type { Role, NodeSpec } from "./nodes/node";
-export { outputsOf } from "./outputs";
+export { outputsOf } from "./cluster/outputs";
 export type { AccessOutput, BastionOutput } from "./ssh/access";
 export type { BastionAccess, BuildOptions, ClusterAccess, RegistryLogin, SwarmStackArgs } from "./stack/args";
 export { type ServiceOutput, SwarmStack } from "./stack/swarm-stack";

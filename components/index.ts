@@ -1,5 +1,5 @@
 export * from "./api";
-export { type ProgramOptions, swarmFromConfig } from "./program";
+export { type ProgramOptions, swarmFromConfig } from "./program/from-config";
 // These exports override those of the same names in `api.ts`, and also accept the arguments of earlier releases.
 export {
   type DockerApiArgs,
@@ -19,4 +19,4 @@ export {
   type SwarmRole,
   validate,
   type VpcArgs,
-} from "./released-programs";
+} from "./compatibility/released-programs";

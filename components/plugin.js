@@ -3,4 +3,4 @@ process[require("ts-node").REGISTER_INSTANCE]?.enabled(false);
 require("ts-node").register({ project: require.resolve("../tsconfig.json"), transpileOnly: true });
 module.exports = require("./plugin.ts");
 // The runner starts the plugin's server as soon as this file has loaded.
-setImmediate(require("./plugin-errors.ts").reportRefusalsOnce);
+setImmediate(require("./common/plugin-errors.ts").reportRefusalsOnce);

@@ -6,7 +6,7 @@
 import "./common/runner";
 
 import { serveAsPlugin } from "./common/run";
-import { skipUnusedTraces } from "./stack-traces";
+import { skipUnusedTraces } from "./common/stack-traces";
 
 skipUnusedTraces();
 serveAsPlugin();

@@ -1,7 +1,8 @@
 import * as pulumi from "@pulumi/pulumi";
 
-import type { SwarmClusterArgs } from "./args";
-import { ClusterGates } from "./cluster-gates";
+import type { SwarmClusterArgs } from "./cluster/args";
+import { ClusterGates } from "./cluster/gates";
+import { outputsOf } from "./cluster/outputs";
 import {
   assignWorkerAddresses,
   createNetwork,
@@ -9,8 +10,9 @@ import {
   createSwarm,
   createUserTags,
   type Pools,
-} from "./cluster-parts";
-import { ClusterResources } from "./cluster-resources";
+} from "./cluster/parts";
+import { type ClusterSettings, resolve } from "./cluster/resolve";
+import { ClusterResources } from "./cluster/resources";
 import { warnOfUnknownKeys } from "./common/arguments";
 import { log } from "./common/log";
 import { known } from "./common/run";
@@ -26,8 +28,6 @@ import { vpcOf } from "./network/vpc";
 import { warningOf } from "./nodes/daemon";
 import { warnOfSameNames } from "./nodes/droplet-names";
 import type { NodeOutput } from "./nodes/node";
-import { outputsOf } from "./outputs";
-import { type ClusterSettings, resolve } from "./resolve";
 import { type AccessOutput, registerCluster } from "./ssh/access";
 import type { SshProxyOutput } from "./ssh/args";
 import { loginKey } from "./ssh/login-key";

@@ -1,7 +1,7 @@
 /** Reads the settings of the desired cluster from the stack's configuration. */
+import { CLUSTER } from "../../components/cluster/table";
 import type { SwarmIngressArgs } from "../../components/ingress/args";
 import { DEFAULT_IMAGE, DEFAULT_SIZE } from "../../components/nodes/args";
-import { CLUSTER } from "../../components/table";
 import type { Config } from "./config";
 
 /** The settings that `doctor` checks before a cluster exists. A field is missing if its value is not known. */

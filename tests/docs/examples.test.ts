@@ -1,9 +1,9 @@
 import { generatePrivateKey } from "sshpk";
 
+import { resolve } from "../../components/cluster/resolve";
+import { CLUSTER } from "../../components/cluster/table";
 import type { Argument } from "../../components/common/kinds";
-import { readConfig } from "../../components/config";
-import { resolve } from "../../components/resolve";
-import { CLUSTER } from "../../components/table";
+import { readConfig } from "../../components/program/config";
 import { fencesOf } from "../../tools/markdown";
 import { configure, GOOD, setPath } from "../unit/stack-config";
 import { pageAt, PAGES } from "./pages";

@@ -2,7 +2,7 @@ import * as assert from "node:assert/strict";
 
 import * as pulumi from "@pulumi/pulumi";
 
-import { resolve } from "../../components/resolve";
+import { resolve } from "../../components/cluster/resolve";
 import { readEndpoint } from "../../components/swarm/backup/endpoint";
 import { readSchedule } from "../../components/swarm/backup/schedule";
 import { CLUSTER } from "./cluster";

@@ -2,8 +2,8 @@
 import { readFileSync } from "node:fs";
 import * as path from "node:path";
 
+import { CLUSTER as TABLE } from "../../components/cluster/table";
 import type { Argument } from "../../components/common/kinds";
-import { CLUSTER as TABLE } from "../../components/table";
 import { makeCluster } from "./cluster";
 import { ED25519, OTHER } from "./key-pairs";
 import type { Recording } from "./mocks";

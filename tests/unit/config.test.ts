@@ -1,9 +1,9 @@
 import * as pulumi from "@pulumi/pulumi";
 
+import { CLUSTER } from "../../components/cluster/table";
 import type { Table } from "../../components/common/kinds";
-import { readConfig } from "../../components/config";
 import { STATE_FORMAT } from "../../components/last-state/format";
-import { CLUSTER } from "../../components/table";
+import { readConfig } from "../../components/program/config";
 import program from "../../index";
 import { quiet, startRecording } from "./mocks";
 import { configure, faults, GOOD, type Leaf, stored } from "./stack-config";

@@ -1,6 +1,6 @@
 import { type SwarmClusterArgs, SwarmStack, type WorkerPoolOptions } from "../../components";
+import { resolve } from "../../components/cluster/resolve";
 import { runPreflightChecks } from "../../components/guards/guards";
-import { resolve } from "../../components/resolve";
 import { readCompose } from "../../components/stack/compose/compose";
 import { reservedPortErrors } from "../../components/stack/ports";
 import { CLUSTER, faultsOf, makeCluster } from "./cluster";

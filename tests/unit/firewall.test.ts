@@ -1,9 +1,9 @@
 import * as pulumi from "@pulumi/pulumi";
 
 import type { FirewallOptions } from "../../components";
+import { resolve } from "../../components/cluster/resolve";
 import { inboundRules, outboundRules, type Rule } from "../../components/network/firewall";
 import { parsePorts, type PortRange, portText } from "../../components/network/ports";
-import { resolve } from "../../components/resolve";
 import { CLUSTER, faultsOf, makeCluster, ONE_NODE } from "./cluster";
 import { UNKNOWN } from "./unwrap";
 

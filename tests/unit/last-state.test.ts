@@ -4,10 +4,10 @@ import * as path from "node:path";
 import * as pulumi from "@pulumi/pulumi";
 
 import { SwarmCluster, SwarmStack } from "../../components";
+import { resolve } from "../../components/cluster/resolve";
 import { runPreflightChecks } from "../../components/guards/guards";
 import { refuseUncheckedDataLoss } from "../../components/guards/lost-volumes";
 import { lastSwarm } from "../../components/last-state/swarm";
-import { resolve } from "../../components/resolve";
 import { CLUSTER, makeCluster, ONE_NODE, sharedCluster } from "./cluster";
 import { quiet, startRecording } from "./mocks";
 import { after } from "./next-up";

@@ -5,7 +5,7 @@
 import * as pulumi from "@pulumi/pulumi";
 
 import { InvalidArgsError, type SwarmClusterArgs } from "../../components";
-import { resolve } from "../../components/resolve";
+import { resolve } from "../../components/cluster/resolve";
 import { CLUSTER, faultsOf } from "./cluster";
 import { ACCESS_CASES } from "./validate-access-cases";
 import { NODE_CASES } from "./validate-cases";

@@ -1,7 +1,7 @@
 /** Helps to test the `up` that follows another one. */
 import type { SwarmClusterArgs } from "../../components";
+import { resolve } from "../../components/cluster/resolve";
 import { runPreflightChecks } from "../../components/guards/guards";
-import { resolve } from "../../components/resolve";
 import { CLUSTER } from "./cluster";
 import { DROPLET, type MockOptions, type Recording, startRecording } from "./mocks";
 

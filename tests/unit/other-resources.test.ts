@@ -6,7 +6,7 @@ import { withoutSeparators } from "../../components/common/masking";
 import { MESSAGES_VARIABLE, WITH_SEPARATORS } from "../../components/common/messages";
 import { ANSWER_VARIABLE, RESOURCES_VARIABLE } from "../../components/common/question";
 import * as onlyReleases from "../../components/guards/only-releases";
-import { swarmFromConfig } from "../../components/program";
+import { swarmFromConfig } from "../../components/program/from-config";
 import { CLUSTER } from "./cluster";
 import { type MockOptions, quiet, type Recording, startRecording } from "./mocks";
 import { after } from "./next-up";

@@ -6,7 +6,7 @@ import * as pulumi from "@pulumi/pulumi";
 
 import { SwarmCluster, SwarmIngress, SwarmStack, type SwarmStackArgs } from "../../components";
 import * as runs from "../../components/common/run";
-import { sharedEnvFileWarnings } from "../../components/shared-env-files";
+import { sharedEnvFileWarnings } from "../../components/program/shared-env-files";
 import * as ssh from "../../components/ssh/remote-program";
 import * as buildx from "../../components/stack/build/buildx";
 import * as contexts from "../../components/stack/context";

@@ -1,6 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 
-import { type ProgramOptions, swarmFromConfig } from "../../components/program";
+import { type ProgramOptions, swarmFromConfig } from "../../components/program/from-config";
 import { CLUSTER } from "./cluster";
 import { quiet, type Recording, startRecording } from "./mocks";
 

@@ -1,7 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 
 import { InvalidArgsError } from "../../components";
-import { readConfig } from "../../components/config";
+import { readConfig } from "../../components/program/config";
 import { startRecording } from "./mocks";
 
 /** The smallest valid configuration of a stack. */

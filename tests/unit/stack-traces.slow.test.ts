@@ -4,7 +4,7 @@ import execa from "execa";
 
 /** Runs a line in a process like Pulumi's, in which ts-node is registered before the program. */
 async function stackIn(line: string, env: Record<string, string> = {}): Promise<string> {
-  const program = `require("./components/stack-traces").skipUnusedTraces(); ${line}`;
+  const program = `require("./components/common/stack-traces").skipUnusedTraces(); ${line}`;
   const { stdout } = await execa(
     process.execPath,
     ["--require", "ts-node/register/transpile-only", "--eval", program],

@@ -3,7 +3,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { parse } from "yaml";
 
 import { InvalidArgsError } from "../../components";
-import { readConfig } from "../../components/config";
+import { readConfig } from "../../components/program/config";
 import { variablesAsText } from "../../components/stack/variables";
 import { inFolder } from "../compose/folder";
 import { configure, GOOD } from "./stack-config";

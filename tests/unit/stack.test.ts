@@ -5,7 +5,7 @@ import * as path from "node:path";
 import * as pulumi from "@pulumi/pulumi";
 
 import { SwarmCluster, SwarmStack, type SwarmStackArgs } from "../../components";
-import { createApplications } from "../../components/applications";
+import { createApplications } from "../../components/program/applications";
 import * as routing from "../../components/stack/compose/translate/routes";
 import { helloStack } from "../../lab/demo/hello";
 import { CLUSTER } from "./cluster";

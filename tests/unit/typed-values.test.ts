@@ -1,5 +1,5 @@
 import { validate } from "../../components";
-import { readConfig } from "../../components/config";
+import { readConfig } from "../../components/program/config";
 import { configure, faults, GOOD, setPath } from "./stack-config";
 
 /** A key, what people write there, and what it is taken for. */

@@ -5,9 +5,9 @@ import * as pulumi from "@pulumi/pulumi";
 import { ComponentProvider, getPulumiComponents } from "@pulumi/pulumi/provider/experimental/provider";
 
 import { InvalidArgsError, SwarmCluster, type SwarmClusterArgs, UserError } from "../../components";
+import { resolve } from "../../components/cluster/resolve";
+import { CLUSTER as SHAPE } from "../../components/cluster/table";
 import * as plugin from "../../components/plugin";
-import { resolve } from "../../components/resolve";
-import { CLUSTER as SHAPE } from "../../components/table";
 import { name as packageName } from "../../package.json";
 import { asText, CLUSTER, faultsOf } from "./cluster";
 import { quiet, startRecording } from "./mocks";

@@ -2,7 +2,7 @@ import { spawnSync } from "node:child_process";
 import * as path from "node:path";
 
 import { validate } from "../../components";
-import { readConfig } from "../../components/config";
+import { readConfig } from "../../components/program/config";
 import { type Example, examplesIn, keysOf } from "../docs/yaml-examples";
 import { needing } from "../needs";
 import { configure, GOOD } from "../unit/stack-config";

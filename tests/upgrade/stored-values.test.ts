@@ -4,7 +4,7 @@ import * as path from "node:path";
 import * as pulumiCli from "../../commands/pulumi/cli";
 import { ConfigFile } from "../../commands/pulumi/config-file";
 import { configuredStacks } from "../../commands/verbs/env/stacks";
-import { readConfig } from "../../components/config";
+import { readConfig } from "../../components/program/config";
 import { readCompose } from "../../components/stack/compose/compose";
 import { mapValues } from "../../components/stack/compose/tree";
 import { configure } from "../unit/stack-config";

@@ -1,7 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 
 import { SwarmCluster } from "../../../components";
-import { readConfig } from "../../../components/config";
+import { readConfig } from "../../../components/program/config";
 
 // The keys are Outputs, like those of another stack: they are not known yet when the program runs.
 const { name, args } = readConfig();

@@ -2,8 +2,8 @@ import * as digitalocean from "@pulumi/digitalocean";
 import * as pulumi from "@pulumi/pulumi";
 
 import { SwarmCluster } from "../../../components";
-import { readConfig } from "../../../components/config";
-import { outputsOf } from "../../../components/outputs";
+import { outputsOf } from "../../../components/cluster/outputs";
+import { readConfig } from "../../../components/program/config";
 
 const { name, args } = readConfig();
 const apiEndpoint = new pulumi.Config("digitalocean").require("apiEndpoint");

@@ -1,6 +1,6 @@
 import { SwarmCluster } from "../../../components";
-import { readConfig } from "../../../components/config";
-import { outputsOf } from "../../../components/outputs";
+import { outputsOf } from "../../../components/cluster/outputs";
+import { readConfig } from "../../../components/program/config";
 
 const { name, args } = readConfig();
 

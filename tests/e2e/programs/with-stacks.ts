@@ -2,7 +2,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import { outputsOf, SwarmCluster, SwarmStack, type SwarmStackArgs } from "digitalocean-swarm";
 
-import { readConfig } from "../../../components/config";
+import { readConfig } from "../../../components/program/config";
 
 /** The arguments of a stack, and the name that it had in the program, for Pulumi's `aliases`. */
 type Stack = Omit<SwarmStackArgs, "cluster"> & { readonly alias?: string };

@@ -4,27 +4,27 @@
  */
 import * as pulumi from "@pulumi/pulumi";
 
-import type { SwarmClusterArgs as Args } from "./args";
-import { InvalidArgsError, raise, type ValidationError } from "./common/errors";
-import { boolean, type Keys, plain, string } from "./common/kinds";
-import type { HostFacts, SwarmNode as TodaysSwarmNode } from "./nodes/node";
-import { resolve } from "./resolve";
-import type { SwarmArgs as TodaysSwarmArgs } from "./swarm/args";
-import type { DockerApiOutput } from "./swarm/docker-api/docker-api";
-import type { SwarmOptions } from "./swarm/options";
-import { Swarm as TodaysSwarm } from "./swarm/swarm";
-import { SwarmCluster as TodaysCluster } from "./swarm-cluster";
+import type { SwarmClusterArgs as Args } from "../cluster/args";
+import { resolve } from "../cluster/resolve";
+import { InvalidArgsError, raise, type ValidationError } from "../common/errors";
+import { boolean, type Keys, plain, string } from "../common/kinds";
+import type { HostFacts, SwarmNode as TodaysSwarmNode } from "../nodes/node";
+import type { SwarmArgs as TodaysSwarmArgs } from "../swarm/args";
+import type { DockerApiOutput } from "../swarm/docker-api/docker-api";
+import type { SwarmOptions } from "../swarm/options";
+import { Swarm as TodaysSwarm } from "../swarm/swarm";
+import { SwarmCluster as TodaysCluster } from "../swarm-cluster";
 
-export type { DockerApiOptions as DockerApiArgs } from "./args";
-export { raise } from "./common/errors";
-export type { FirewallOptions as FirewallArgs, VpcOptions as VpcArgs } from "./network/args";
+export type { DockerApiOptions as DockerApiArgs } from "../cluster/args";
+export { raise } from "../common/errors";
+export type { FirewallOptions as FirewallArgs, VpcOptions as VpcArgs } from "../network/args";
 export type {
   ManagerPoolOptions as ManagerPoolArgs,
   NodeOptions as NodeArgs,
   PoolOptions as PoolArgs,
-} from "./nodes/args";
-export type { NodeSpec as SwarmRole } from "./nodes/node";
-export type { SshOptions as SshArgs } from "./ssh/args";
+} from "../nodes/args";
+export type { NodeSpec as SwarmRole } from "../nodes/node";
+export type { SshOptions as SshArgs } from "../ssh/args";
 
 /** A version of the argument type `T` that also accepts read-only arrays. */
 type Lenient<T> = T extends pulumi.OutputInstance<unknown> | Promise<unknown> | pulumi.Resource

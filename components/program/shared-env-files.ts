@@ -4,11 +4,11 @@ import * as path from "node:path";
 
 import * as pulumi from "@pulumi/pulumi";
 
-import { isCommitted } from "./common/git";
-import { stackFiles } from "./common/pulumi-stacks";
+import { isCommitted } from "../common/git";
+import { stackFiles } from "../common/pulumi-stacks";
+import { listOf, mapValues, treeOf } from "../stack/compose/tree";
+import { VariableSources } from "../stack/variable-sources";
 import { savedConfig, SavedValue } from "./saved-config";
-import { listOf, mapValues, treeOf } from "./stack/compose/tree";
-import { VariableSources } from "./stack/variable-sources";
 
 /**
  * Returns a warning for each other Pulumi stack that reads an uncommitted env file of the current Pulumi

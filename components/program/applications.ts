@@ -1,17 +1,17 @@
 /** Creates the ingress and the Docker stacks that the Pulumi stack's configuration declares. */
 import * as pulumi from "@pulumi/pulumi";
 
-import { describesChanges, log } from "./common/log";
-import { orLastValue } from "./common/skipped";
+import { describesChanges, log } from "../common/log";
+import { orLastValue } from "../common/skipped";
+import { SwarmIngress } from "../ingress/swarm-ingress";
+import { lastOutput } from "../last-state/outputs";
+import { hasUrl, urlAt } from "../network/ports";
+import { configuredStacks } from "../stack/setting-names";
+import { type ServiceOutput, SwarmStack } from "../stack/swarm-stack";
+import type { SwarmCluster } from "../swarm-cluster";
 import type { ClusterConfig } from "./config";
-import { SwarmIngress } from "./ingress/swarm-ingress";
-import { lastOutput } from "./last-state/outputs";
-import { hasUrl, urlAt } from "./network/ports";
 import { savedValues } from "./saved-config";
 import type * as SharedEnvFiles from "./shared-env-files";
-import { configuredStacks } from "./stack/setting-names";
-import { type ServiceOutput, SwarmStack } from "./stack/swarm-stack";
-import type { SwarmCluster } from "./swarm-cluster";
 
 /**
  * Creates the configured `SwarmIngress` and `SwarmStack`s on the cluster, and returns the stack outputs that describe

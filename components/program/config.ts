@@ -1,16 +1,16 @@
 import * as pulumi from "@pulumi/pulumi";
 
-import { readArguments } from "./common/arguments";
-import { type Argument, keys, names, string, type Table } from "./common/kinds";
-import { Reader } from "./common/reader";
-import { SYNONYMS } from "./common/typos";
-import { INGRESS, type SwarmIngressArgs } from "./ingress/args";
-import { FORMER_SWARM, type SwarmClusterArgs } from "./released-programs";
+import { CLUSTER } from "../cluster/table";
+import { readArguments } from "../common/arguments";
+import { type Argument, keys, names, string, type Table } from "../common/kinds";
+import { Reader } from "../common/reader";
+import { SYNONYMS } from "../common/typos";
+import { FORMER_SWARM, type SwarmClusterArgs } from "../compatibility/released-programs";
+import { INGRESS, type SwarmIngressArgs } from "../ingress/args";
+import { STACK, type SwarmStackArgs } from "../stack/args";
+import { isTree, mapValues } from "../stack/compose/tree";
+import { stackArgsFromConfig } from "../stack/stored-by-name";
 import { savedValues } from "./saved-config";
-import { STACK, type SwarmStackArgs } from "./stack/args";
-import { isTree, mapValues } from "./stack/compose/tree";
-import { stackArgsFromConfig } from "./stack/stored-by-name";
-import { CLUSTER } from "./table";
 
 const PROJECT_IN_MANUAL = "digitalocean-swarm";
 

@@ -1,17 +1,17 @@
 import * as pulumi from "@pulumi/pulumi";
 
+import { outputsOf } from "../cluster/outputs";
+import { CLUSTER_REPOSITORY } from "../common/image-store";
+import { skipUnusedTraces } from "../common/stack-traces";
+import { SwarmCluster } from "../compatibility/released-programs";
+import { refuseClusterRename } from "../guards/fixed-settings";
+import { refuseNewerState } from "../guards/state-format";
+import { STATE_FORMAT } from "../last-state/format";
+import { hadImageStore } from "../last-state/image-store";
+import { pendingCommands } from "../last-state/read";
+import { recordOtherResources } from "../stack/preview/other-resources";
 import { createApplications } from "./applications";
-import { CLUSTER_REPOSITORY } from "./common/image-store";
 import { type ClusterConfig, readConfig } from "./config";
-import { refuseClusterRename } from "./guards/fixed-settings";
-import { refuseNewerState } from "./guards/state-format";
-import { STATE_FORMAT } from "./last-state/format";
-import { hadImageStore } from "./last-state/image-store";
-import { pendingCommands } from "./last-state/read";
-import { outputsOf } from "./outputs";
-import { SwarmCluster } from "./released-programs";
-import { recordOtherResources } from "./stack/preview/other-resources";
-import { skipUnusedTraces } from "./stack-traces";
 
 /** The outputs that neither the commands nor another stack's `access` need. */
 const UNNEEDED_OUTPUTS = [

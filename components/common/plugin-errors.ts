@@ -5,7 +5,7 @@
  */
 import * as pulumi from "@pulumi/pulumi";
 
-import { UserError } from "./common/errors";
+import { UserError } from "./errors";
 
 /** The errors that have already been sent to Pulumi's engine. */
 const reported = new WeakSet<UserError>();

@@ -4,6 +4,9 @@
  * the run time. All other errors keep their traces. The change affects the whole process, so only `swarmFromConfig`
  * and the plugin make it.
  */
+import * as path from "node:path";
+
+const COMPONENTS_FOLDER = path.dirname(__dirname);
 
 /**
  * The position, in a stack trace, of the call that creates a resource. The frames before that position belong to the
@@ -29,6 +32,6 @@ function framesToKeep(frames: NodeJS.CallSite[]): NodeJS.CallSite[] {
   // The SDK captures the trace of a new resource in its function `callsites`.
   const isResourceOfThisPackage =
     frames[0]?.getFunctionName() === "callsites" &&
-    frames[CREATOR_FRAME_INDEX]?.getFileName()?.startsWith(__dirname);
+    frames[CREATOR_FRAME_INDEX]?.getFileName()?.startsWith(COMPONENTS_FOLDER);
   return isResourceOfThisPackage ? frames.slice(0, CREATOR_FRAME_INDEX + 1) : frames;
 }

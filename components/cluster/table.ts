@@ -3,7 +3,6 @@
  * the swarm are in the table.ts of their own folders. The ranges of valid values are checked by the code that uses each
  * argument.
  */
-import type { ImageCleanupOptions, LogRetentionOptions, RolloutOptions, SwarmClusterArgs } from "./args";
 import {
   all,
   type Argument,
@@ -18,14 +17,15 @@ import {
   required,
   slug,
   string,
-} from "./common/kinds";
-import { ControlEndpoint, type FirewallOptions, type FirewallRule, type VpcOptions } from "./network/args";
-import { type ManagerPoolOptions, SecurityUpdates } from "./nodes/args";
-import { POOL, SOFTWARE, WORKERS } from "./nodes/table";
-import { SSH } from "./ssh/table";
-import type { AlertOptions } from "./swarm/alerts";
-import type { VolumeBackupOptions, VolumeSnapshotOptions } from "./swarm/backup/args";
-import { SWARM } from "./swarm/table";
+} from "../common/kinds";
+import { ControlEndpoint, type FirewallOptions, type FirewallRule, type VpcOptions } from "../network/args";
+import { type ManagerPoolOptions, SecurityUpdates } from "../nodes/args";
+import { POOL, SOFTWARE, WORKERS } from "../nodes/table";
+import { SSH } from "../ssh/table";
+import type { AlertOptions } from "../swarm/alerts";
+import type { VolumeBackupOptions, VolumeSnapshotOptions } from "../swarm/backup/args";
+import { SWARM } from "../swarm/table";
+import type { ImageCleanupOptions, LogRetentionOptions, RolloutOptions, SwarmClusterArgs } from "./args";
 
 /** A CIDR range. A single address is normalized to a /32 or /128 range. */
 const range: Argument = {

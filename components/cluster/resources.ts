@@ -1,7 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 
-import { known } from "./common/run";
-import { isInLastState } from "./last-state/outputs";
+import { known } from "../common/run";
+import { isInLastState } from "../last-state/outputs";
 
 /** Collects the resources below a cluster, so that the cluster's stacks can wait for them. */
 export class ClusterResources {

@@ -1,11 +1,11 @@
 import type * as pulumi from "@pulumi/pulumi";
 
-import type { ControlEndpoint, FirewallOptions, VpcOptions } from "./network/args";
-import type { DaemonOptions, ManagerPoolOptions, SecurityUpdates, WorkerPoolOptions } from "./nodes/args";
-import type { SshOptions } from "./ssh/args";
-import type { AlertOptions } from "./swarm/alerts";
-import type { BackupOptions, VolumeBackupOptions, VolumeSnapshotOptions } from "./swarm/backup/args";
-import type { SwarmOptions, Timeouts } from "./swarm/options";
+import type { ControlEndpoint, FirewallOptions, VpcOptions } from "../network/args";
+import type { DaemonOptions, ManagerPoolOptions, SecurityUpdates, WorkerPoolOptions } from "../nodes/args";
+import type { SshOptions } from "../ssh/args";
+import type { AlertOptions } from "../swarm/alerts";
+import type { BackupOptions, VolumeBackupOptions, VolumeSnapshotOptions } from "../swarm/backup/args";
+import type { SwarmOptions, Timeouts } from "../swarm/options";
 
 /**
  * Settings of the managers' Docker API over TLS. Setting `firewall.dockerApiFrom` enables the API.

@@ -1,12 +1,12 @@
 import * as pulumi from "@pulumi/pulumi";
 
-import { UserError } from "./common/errors";
-import { OUTPUTS, type Presence } from "./outputs";
-import { otherClusters } from "./ssh/access";
-import type { SshProxyOutput } from "./ssh/args";
-import type { DockerApiOutput } from "./swarm/docker-api/docker-api";
-import type { SwarmCluster } from "./swarm-cluster";
-import { completePlainMocks } from "./testing/mocks";
+import { OUTPUTS, type Presence } from "../cluster/outputs";
+import { UserError } from "../common/errors";
+import { otherClusters } from "../ssh/access";
+import type { SshProxyOutput } from "../ssh/args";
+import type { DockerApiOutput } from "../swarm/docker-api/docker-api";
+import type { SwarmCluster } from "../swarm-cluster";
+import { completePlainMocks } from "../testing/mocks";
 
 /**
  * The outputs of a cluster in another Pulumi stack, under the same names as in `SwarmCluster`. Each output is looked up

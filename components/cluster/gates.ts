@@ -1,10 +1,10 @@
 import * as pulumi from "@pulumi/pulumi";
 
-import type { ExistingCluster } from "./account/existing-cluster";
-import { deferred } from "./common/run";
-import { type PreflightResult, runPreflightChecks } from "./guards/guards";
-import type { Wanted } from "./guards/wanted";
-import type { LastCluster } from "./last-state/cluster";
+import type { ExistingCluster } from "../account/existing-cluster";
+import { deferred } from "../common/run";
+import { type PreflightResult, runPreflightChecks } from "../guards/guards";
+import type { Wanted } from "../guards/wanted";
+import type { LastCluster } from "../last-state/cluster";
 
 /**
  * Makes resources wait for work that can only be started after those resources have been constructed. A plain `dependsOn`

@@ -1,24 +1,24 @@
 /** The steps that create the parts of a `SwarmCluster`, in the order in which its constructor calls them. */
 import * as pulumi from "@pulumi/pulumi";
 
-import type { ClusterGates } from "./cluster-gates";
-import { ifCreated } from "./common/skipped";
-import { warnOfAddress, warnOfDeletedFirewall } from "./guards/console-changes";
-import { requireRunning } from "./guards/lost-managers";
-import { refuseUncheckedDataLoss, releaseVolumes } from "./guards/lost-volumes";
-import { stacksOn } from "./last-state/stacks";
-import { lastSwarm } from "./last-state/swarm";
-import { openPorts } from "./network/firewall";
-import { Network } from "./network/network";
-import { httpRanges } from "./network/ports";
-import { UserTags } from "./network/tags";
-import type { SwarmNode } from "./nodes/node";
-import { NodePool } from "./nodes/node-pool";
-import { assignToProject } from "./nodes/project";
-import { hasPersistentDockerVolumes } from "./nodes/volumes";
+import { ifCreated } from "../common/skipped";
+import { warnOfAddress, warnOfDeletedFirewall } from "../guards/console-changes";
+import { requireRunning } from "../guards/lost-managers";
+import { refuseUncheckedDataLoss, releaseVolumes } from "../guards/lost-volumes";
+import { stacksOn } from "../last-state/stacks";
+import { lastSwarm } from "../last-state/swarm";
+import { openPorts } from "../network/firewall";
+import { Network } from "../network/network";
+import { httpRanges } from "../network/ports";
+import { UserTags } from "../network/tags";
+import type { SwarmNode } from "../nodes/node";
+import { NodePool } from "../nodes/node-pool";
+import { assignToProject } from "../nodes/project";
+import { hasPersistentDockerVolumes } from "../nodes/volumes";
+import type { LoginKey } from "../ssh/login-key";
+import { Swarm } from "../swarm/swarm";
+import type { ClusterGates } from "./gates";
 import type { ClusterSettings } from "./resolve";
-import type { LoginKey } from "./ssh/login-key";
-import { Swarm } from "./swarm/swarm";
 
 /** The cluster's name, settings and resource options, which are passed to each function in this file. */
 export interface ClusterContext {
