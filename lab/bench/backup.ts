@@ -2,12 +2,12 @@
 import * as assert from "node:assert/strict";
 
 import { quote } from "../../components/common/quote";
-import { swarm } from "../../tests/e2e/commands";
-import { DirectStack } from "../../tests/e2e/direct-stack";
-import { withWorlds } from "../../tests/e2e/make-world";
-import { Storage } from "../../tests/e2e/storage";
-import { mounting } from "../../tests/e2e/workloads";
-import type { World } from "../../tests/e2e/world";
+import { swarm } from "../../tests/e2e/clients/commands";
+import { DirectStack } from "../../tests/e2e/clients/direct-stack";
+import { withWorlds } from "../../tests/e2e/runner/make-world";
+import { Storage } from "../../tests/e2e/fixtures/storage";
+import { mounting } from "../../tests/e2e/fixtures/workloads";
+import type { World } from "../../tests/e2e/runner/world";
 import { timed } from "./application/site";
 import { markdownTable } from "./table";
 

@@ -2,10 +2,10 @@
 import * as assert from "node:assert/strict";
 import { writeFile } from "node:fs/promises";
 
-import { BuiltApp, STORE_FOLDER } from "../../tests/e2e/built-app";
-import { say, speedUpPulumi, withWorlds } from "../../tests/e2e/make-world";
-import { Outside } from "../../tests/e2e/outside";
-import { needs } from "../../tests/e2e/scenario";
+import { BuiltApp, STORE_FOLDER } from "../../tests/e2e/fixtures/built-app";
+import { say, speedUpPulumi, withWorlds } from "../../tests/e2e/runner/make-world";
+import { Outside } from "../../tests/e2e/fixtures/outside";
+import { needs } from "../../tests/e2e/runner/scenario";
 import { timed } from "./application/site";
 import { markdownTable, median, spread } from "./table";
 

@@ -1,12 +1,12 @@
 /** Measures what checking every node adds to a good release, in turns with scripts that check only the first manager. */
 import * as assert from "node:assert/strict";
 
-import { deployDirectly } from "../../tests/e2e/direct-stack";
-import { say, withWorlds } from "../../tests/e2e/make-world";
-import { uploadScriptsOf } from "../../tests/e2e/released-scripts";
-import { managers, workers } from "../../tests/e2e/scenarios/configs";
-import { shell } from "../../tests/e2e/workloads";
-import type { World } from "../../tests/e2e/world";
+import { deployDirectly } from "../../tests/e2e/clients/direct-stack";
+import { say, withWorlds } from "../../tests/e2e/runner/make-world";
+import { uploadScriptsOf } from "../../tests/e2e/fixtures/released-scripts";
+import { managers, workers } from "../../tests/e2e/scenarios/cluster/configs";
+import { shell } from "../../tests/e2e/fixtures/workloads";
+import type { World } from "../../tests/e2e/runner/world";
 import { timed } from "./application/site";
 import { markdownTable, spread } from "./table";
 

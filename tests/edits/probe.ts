@@ -8,7 +8,7 @@ import { promisify } from "node:util";
 import type { Client, ClientChannel } from "ssh2";
 
 import { login, type SshResult, type SshTarget } from "../../lab/ssh";
-import { unlessOvertaken } from "../e2e/refused";
+import { unlessOvertaken } from "../e2e/clients/refused";
 import { NODE_FOLDER } from "./compose";
 
 const DEFAULT_SECONDS = 120;

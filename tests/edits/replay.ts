@@ -1,6 +1,6 @@
 /** Replays a sequence from the texts of its steps, and shrinks one that has a violation. */
 import { withCleanup } from "../../lab/with-lab";
-import { say } from "../e2e/make-world";
+import { say } from "../e2e/runner/make-world";
 import { shrink } from "../walk/shrink";
 import { findEdit } from "./edits";
 import { Violation } from "./oracle/violation";

@@ -6,8 +6,8 @@ import * as path from "node:path";
 import { Command, InvalidArgumentError } from "commander";
 
 import type { Driver } from "../../lab/drivers";
-import { say, withWorlds } from "../e2e/make-world";
-import { managers, workers } from "../e2e/scenarios/configs";
+import { say, withWorlds } from "../e2e/runner/make-world";
+import { managers, workers } from "../e2e/scenarios/cluster/configs";
 import { PREFIX } from "./namespace";
 import { loadCommit, loadProgram } from "./program";
 import { describeFinding, replay, shrinkAll } from "./replay";

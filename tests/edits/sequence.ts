@@ -1,7 +1,7 @@
 /** One sequence of steps in a namespace of its own: deploys each edit, follows the advice of refusals, and asks the oracle. */
 import { setTimeout as sleep } from "node:timers/promises";
 
-import { poll } from "../e2e/poller";
+import { poll } from "../e2e/clients/poller";
 import { remedyFor } from "./advice";
 import { composeFile } from "./compose";
 import type { Edit, Situation } from "./edits";

@@ -6,9 +6,9 @@ import execa from "execa";
 
 import type { SshResult } from "../../lab/ssh";
 import { withCleanup } from "../../lab/with-lab";
-import { cli } from "../e2e/commands";
-import { say } from "../e2e/make-world";
-import type { OutputNode, World } from "../e2e/world";
+import { cli } from "../e2e/clients/commands";
+import { say } from "../e2e/runner/make-world";
+import type { OutputNode, World } from "../e2e/runner/world";
 import { FULL_NODE, NEWEST_FORMAT, SERVICES, STACKS } from "./model";
 import { Namespace, PATHS, PREFIX } from "./namespace";
 import { hex, type Observation, type Report, type View } from "./observation";

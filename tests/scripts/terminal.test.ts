@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import * as path from "node:path";
 
-import { Terminal } from "../e2e/terminal";
+import { Terminal } from "../e2e/clients/terminal";
 import { needing } from "../needs";
 
 describe("the terminal in which scenarios follow the manual", () => {

@@ -1,4 +1,4 @@
-import { choose, parseShard } from "../e2e/choose";
+import { choose, parseShard } from "../e2e/runner/choose-scenarios";
 
 const scenario = (name: string, core = false) => ({ name, core, run: () => Promise.resolve() });
 const GROUPS = [

@@ -4,7 +4,7 @@ import * as path from "node:path";
 
 import execa from "execa";
 
-import { type Outcome, Run } from "../e2e/outcomes";
+import { type Outcome, Run } from "../e2e/runner/outcomes";
 
 const passed: Outcome = { name: "a cluster forms", seconds: 60, cpuSeconds: 31, result: "passed" };
 const failed: Outcome = { name: "up again", seconds: 9.96, result: "failed" };

@@ -1,4 +1,4 @@
-import { poll } from "../e2e/poller";
+import { poll } from "../e2e/clients/poller";
 
 test("samples that fail one after the other are one outage, with the first reason", async () => {
   const failing = [2, 3, 6];

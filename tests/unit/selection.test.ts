@@ -1,4 +1,4 @@
-import { Selection, SelectionPassed } from "../e2e/selection";
+import { Selection, SelectionPassed } from "../e2e/runner/case-selection";
 
 test("a kept cluster skips its setup until the selected case", async () => {
   const first = new Selection();

@@ -1,7 +1,7 @@
 import { appendFileSync, cpSync, readdirSync, symlinkSync } from "node:fs";
 import * as path from "node:path";
 
-import { WITH_STACKS } from "../e2e/with-stacks";
+import { WITH_STACKS } from "../e2e/fixtures/with-stacks";
 import { BUILD_CONTEXT } from "./released-program";
 
 const ROOT = path.join(__dirname, "../..");

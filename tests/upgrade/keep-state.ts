@@ -13,8 +13,8 @@ import { Command } from "commander";
 
 import { RunFailed } from "../../lab/drivers";
 import { CliDriver } from "../../lab/drivers/cli";
-import { say, withWorlds } from "../e2e/make-world";
-import type { World } from "../e2e/world";
+import { say, withWorlds } from "../e2e/runner/make-world";
+import type { World } from "../e2e/runner/world";
 import { KEPT_STATES, toKeep } from "./kept-state";
 import { type Cluster, clustersOf } from "./released-clusters";
 import { isBefore, programFor, releasedProgram } from "./released-program";

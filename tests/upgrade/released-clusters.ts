@@ -5,17 +5,17 @@ import * as path from "node:path";
 import execa from "execa";
 
 import { CliDriver } from "../../lab/drivers/cli";
-import { ask } from "../e2e/account-api";
-import { cli } from "../e2e/commands";
-import { command, hasFile, inContainer, write } from "../e2e/data";
-import { withHeartbeat } from "../e2e/heartbeat";
-import { labAuthority, pageOf, provideProxy, PROXY } from "../e2e/https";
+import { ask } from "../e2e/clients/account-api";
+import { cli } from "../e2e/clients/commands";
+import { command, hasFile, inContainer, write } from "../e2e/fixtures/data";
+import { withHeartbeat } from "../e2e/fixtures/heartbeat";
+import { labAuthority, pageOf, provideProxy, PROXY } from "../e2e/clients/https";
 import { awaiting } from "../e2e/images/images";
-import { Outside } from "../e2e/outside";
-import { BASE, managers, workers } from "../e2e/scenarios/configs";
+import { Outside } from "../e2e/fixtures/outside";
+import { BASE, managers, workers } from "../e2e/scenarios/cluster/configs";
 import { operatorAddress } from "../e2e/security/hosts";
-import { Storage } from "../e2e/storage";
-import type { World } from "../e2e/world";
+import { Storage } from "../e2e/fixtures/storage";
+import type { World } from "../e2e/runner/world";
 import { BUILD_CONTEXT, isBefore, withData } from "./released-program";
 
 type Config = Readonly<Record<string, unknown>>;

@@ -1,6 +1,6 @@
 /** Runs a walk, reports each step, and looks for a shorter walk if it fails. */
-import { say, unlessInterrupted } from "../e2e/make-world";
-import type { World } from "../e2e/world";
+import { say, unlessInterrupted } from "../e2e/runner/make-world";
+import type { World } from "../e2e/runner/world";
 import { walkImpatiently } from "./impatient";
 import { type Numbered, sensible } from "./plan";
 import { shrink } from "./shrink";

@@ -2,9 +2,9 @@
 import * as assert from "node:assert/strict";
 
 import { RunFailed, type UpOptions, type UpResult } from "../../lab/drivers";
-import { command, containersOf, hasFile, write } from "../e2e/data";
-import { say } from "../e2e/make-world";
-import type { World } from "../e2e/world";
+import { command, containersOf, hasFile, write } from "../e2e/fixtures/data";
+import { say } from "../e2e/runner/make-world";
+import type { World } from "../e2e/runner/world";
 import type { Asked } from "./model";
 
 const SERVICE = "keeper";

@@ -1,8 +1,8 @@
 /** Breaks a cluster, or changes it by hand, behind the program's back. */
 import * as assert from "node:assert/strict";
 
-import { gone } from "../e2e/swarm";
-import type { World } from "../e2e/world";
+import { gone } from "../e2e/clients/swarm";
+import type { World } from "../e2e/runner/world";
 import { dataOf } from "./data";
 import { isRotating } from "./edits";
 import { hasQuorum, type Model, nodesOf, type PlacedNode, type Trouble, voters } from "./model";

@@ -10,14 +10,14 @@ import * as fc from "fast-check";
 
 import { PLAN_FILE } from "../../commands/verbs/replace/plan";
 import { RunFailed, type UpOptions } from "../../lab/drivers";
-import { askedNodes } from "../e2e/asked";
-import { inContainer, keeper, startCommand } from "../e2e/data";
+import { askedNodes } from "../e2e/clients/asked";
+import { inContainer, keeper, startCommand } from "../e2e/fixtures/data";
 import { damage } from "../e2e/disasters/disaster";
 import { firstError } from "../e2e/faults/first-error";
-import { say } from "../e2e/make-world";
-import { gone } from "../e2e/swarm";
-import { stacks, WITH_STACKS } from "../e2e/with-stacks";
-import type { World } from "../e2e/world";
+import { say } from "../e2e/runner/make-world";
+import { gone } from "../e2e/clients/swarm";
+import { stacks, WITH_STACKS } from "../e2e/fixtures/with-stacks";
+import type { World } from "../e2e/runner/world";
 import { performing, type Tell } from "./walk";
 
 /** With three managers, each gets one of these volumes. */

@@ -1,10 +1,10 @@
 /** Checks a cluster after every `up` that succeeded. */
 import * as assert from "node:assert/strict";
 
-import { asAsked } from "../e2e/asked";
-import { BalancedClient } from "../e2e/poller";
-import { unknownDroplets } from "../e2e/swarm";
-import type { World } from "../e2e/world";
+import { asAsked } from "../e2e/clients/asked";
+import { BalancedClient } from "../e2e/clients/poller";
+import { unknownDroplets } from "../e2e/clients/swarm";
+import type { World } from "../e2e/runner/world";
 import { type Asked, type Model, nodesOf, poolOf, withPool } from "./model";
 
 /** The fields of Docker's swarm object that are checked. */

@@ -1,5 +1,5 @@
 /** The model of a walk's cluster: its configuration, and the faults since the last `up`. */
-import { askedNodes } from "../e2e/asked";
+import { askedNodes } from "../e2e/clients/asked";
 
 /** The settings of a pool, or of one of its nodes. */
 export interface NodeAsked {

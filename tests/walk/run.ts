@@ -4,9 +4,9 @@ import "../../commands/common/broken-pipe";
 import { Command, Option } from "commander";
 
 import { chooseKind, type Driver } from "../../lab/drivers";
-import { say, speedUpPulumi, withWorlds } from "../e2e/make-world";
-import { Run } from "../e2e/outcomes";
-import type { World } from "../e2e/world";
+import { say, speedUpPulumi, withWorlds } from "../e2e/runner/make-world";
+import { Run } from "../e2e/runner/outcomes";
+import type { World } from "../e2e/runner/world";
 import { attempt, type Planned, shorten } from "./attempt";
 import { planImpatient } from "./impatient";
 import { plan, sensible } from "./plan";

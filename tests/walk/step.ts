@@ -1,4 +1,4 @@
-import type { World } from "../e2e/world";
+import type { World } from "../e2e/runner/world";
 import type { Model } from "./model";
 
 /** One action on a cluster, or one edit of its configuration. */

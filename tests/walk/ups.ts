@@ -2,9 +2,9 @@
 import * as assert from "node:assert/strict";
 
 import { RunFailed } from "../../lab/drivers";
-import { webService } from "../e2e/service";
-import { unknownDroplets } from "../e2e/swarm";
-import type { World } from "../e2e/world";
+import { webService } from "../e2e/fixtures/service";
+import { unknownDroplets } from "../e2e/clients/swarm";
+import type { World } from "../e2e/runner/world";
 import { dataOf } from "./data";
 import { putBack } from "./edits";
 import { checkCluster, removeOrphans } from "./invariants";

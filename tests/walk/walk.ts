@@ -1,8 +1,8 @@
 /** Performs the steps of a walk, one after the other, on a cluster of its own. */
 import * as assert from "node:assert/strict";
 
-import { webService } from "../e2e/service";
-import type { World } from "../e2e/world";
+import { webService } from "../e2e/fixtures/service";
+import type { World } from "../e2e/runner/world";
 import { beginData } from "./data";
 import { type Model, START } from "./model";
 import { find } from "./plan";

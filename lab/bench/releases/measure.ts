@@ -4,10 +4,10 @@ import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import * as path from "node:path";
 
-import { provideProxy } from "../../../tests/e2e/https";
-import { say, withWorlds } from "../../../tests/e2e/make-world";
-import { Outside } from "../../../tests/e2e/outside";
-import type { World } from "../../../tests/e2e/world";
+import { provideProxy } from "../../../tests/e2e/clients/https";
+import { say, withWorlds } from "../../../tests/e2e/runner/make-world";
+import { Outside } from "../../../tests/e2e/fixtures/outside";
+import type { World } from "../../../tests/e2e/runner/world";
 import { type Case, CASES } from "./cases";
 import { LATENCY_MS, withLatency } from "./latency";
 import { compile, CURRENT } from "./packages";

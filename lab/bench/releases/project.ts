@@ -5,11 +5,11 @@ import * as path from "node:path";
 import execa from "execa";
 import { stringify } from "yaml";
 
-import { ask } from "../../../tests/e2e/account-api";
-import { pageOf, PROXY, type Site } from "../../../tests/e2e/https";
+import { ask } from "../../../tests/e2e/clients/account-api";
+import { pageOf, PROXY, type Site } from "../../../tests/e2e/clients/https";
 import { awaiting } from "../../../tests/e2e/images/images";
-import type { Outside } from "../../../tests/e2e/outside";
-import type { World } from "../../../tests/e2e/world";
+import type { Outside } from "../../../tests/e2e/fixtures/outside";
+import type { World } from "../../../tests/e2e/runner/world";
 import { DEPLOY, hasDeploy, install } from "./packages";
 
 const SETUP_MS = 900_000;

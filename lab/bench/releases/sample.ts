@@ -2,9 +2,9 @@
 import * as assert from "node:assert/strict";
 import type { ChildProcess } from "node:child_process";
 
-import { pageOf } from "../../../tests/e2e/https";
-import { measured } from "../../../tests/e2e/measured";
-import { poll } from "../../../tests/e2e/poller";
+import { pageOf } from "../../../tests/e2e/clients/https";
+import { measured } from "../../../tests/e2e/clients/measured";
+import { poll } from "../../../tests/e2e/clients/poller";
 import type { Case } from "./cases";
 import type { Project } from "./project";
 import type { Sample } from "./results";

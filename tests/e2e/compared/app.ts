@@ -1,7 +1,7 @@
 /** Small applications whose names say nothing about them, for comparing a release with the one before it. */
 import * as assert from "node:assert/strict";
 
-import type { DirectStack } from "../direct-stack";
+import type { DirectStack } from "../clients/direct-stack";
 import { DOMAIN } from "../ingress/app";
 
 /** Returns a script that serves the status in a file on port 8000. */

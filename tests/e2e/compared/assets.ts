@@ -1,9 +1,9 @@
 /** A page whose scripts and styles loaded before a release must load them after the release. */
 import * as assert from "node:assert/strict";
 
-import { run, swarm } from "../commands";
-import type { DirectStack } from "../direct-stack";
-import { shell } from "../workloads";
+import { run, swarm } from "../clients/commands";
+import type { DirectStack } from "../clients/direct-stack";
+import { shell } from "../fixtures/workloads";
 import { READY, routed } from "./app";
 
 const WARNING = /warning: \S+ fails to load 2 of 2 scripts and styles/;

@@ -1,8 +1,8 @@
 /** A broken release ends at its first certain failure, and names the cause. */
 import * as assert from "node:assert/strict";
 
-import type { DirectStack } from "../direct-stack";
-import { FOREVER, shell } from "../workloads";
+import type { DirectStack } from "../clients/direct-stack";
+import { FOREVER, shell } from "../fixtures/workloads";
 import { routed, serving } from "./app";
 
 const RUBY_TRACE = `echo Booting; seq 30; echo 'the class is not defined'; seq 40 | sed "s|.*|/app/boot.rb:&:in 'step'|"`;

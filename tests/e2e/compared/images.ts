@@ -5,11 +5,11 @@ import * as path from "node:path";
 import execa from "execa";
 
 import { save } from "../../compose/folder";
-import { sleeper } from "../app-stack";
-import type { DirectStack } from "../direct-stack";
+import { sleeper } from "../fixtures/app-stack";
+import type { DirectStack } from "../clients/direct-stack";
 import { loadImage } from "../images/images";
-import type { Outside } from "../outside";
-import { shell } from "../workloads";
+import type { Outside } from "../fixtures/outside";
+import { shell } from "../fixtures/workloads";
 import { assertStatus, forwardingTo, limit, routed, serving } from "./app";
 
 /** Builds and pushes an image from instructions that follow `FROM lab/workload:1`. Returns its name. */

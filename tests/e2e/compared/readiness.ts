@@ -1,12 +1,12 @@
 /** Releases with `readinessCheck`, of services that have no health check. */
 import * as assert from "node:assert/strict";
 
-import { run } from "../commands";
-import type { DirectStack } from "../direct-stack";
-import type { Site } from "../https";
+import { run } from "../clients/commands";
+import type { DirectStack } from "../clients/direct-stack";
+import type { Site } from "../clients/https";
 import { loadImage } from "../images/images";
 import { visit } from "../ingress/app";
-import { FOREVER, shell } from "../workloads";
+import { FOREVER, shell } from "../fixtures/workloads";
 import { limit, READY, routed, serving } from "./app";
 
 const fileOf = (stack: DirectStack, script: string, more: object = {}) => ({

@@ -1,10 +1,10 @@
 /** A service that starts first in its update also starts first in its rollback. */
 import * as assert from "node:assert/strict";
 
-import { deployDirectly, type DirectStack } from "../direct-stack";
-import { uploadScriptsOf } from "../released-scripts";
-import { needsCommit } from "../scenario";
-import { shell } from "../workloads";
+import { deployDirectly, type DirectStack } from "../clients/direct-stack";
+import { uploadScriptsOf } from "../fixtures/released-scripts";
+import { needsCommit } from "../runner/scenario";
+import { shell } from "../fixtures/workloads";
 import { assertStatus, READY, routed, serving } from "./app";
 
 /** Version 0.9.0, whose specs have no rollback order if the compose file sets the update's order. */

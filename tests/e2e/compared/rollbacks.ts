@@ -3,13 +3,13 @@ import * as assert from "node:assert/strict";
 
 import { mapValues } from "../../../components/stack/compose/tree";
 import { LAYOUTS } from "../../layouts";
-import { run } from "../commands";
-import { advised, deployDirectly, type DirectStack } from "../direct-stack";
-import type { Site } from "../https";
+import { run } from "../clients/commands";
+import { advised, deployDirectly, type DirectStack } from "../clients/direct-stack";
+import type { Site } from "../clients/https";
 import { visit } from "../ingress/app";
-import { say } from "../make-world";
-import type { Outside } from "../outside";
-import { shell } from "../workloads";
+import { say } from "../runner/make-world";
+import type { Outside } from "../fixtures/outside";
+import { shell } from "../fixtures/workloads";
 import { routed, serving } from "./app";
 
 /** Each layout goes back whole. The second release also upgrades its database, which stays. */

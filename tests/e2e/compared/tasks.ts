@@ -1,9 +1,9 @@
 /** A new task must do what the old one did. */
 import * as assert from "node:assert/strict";
 
-import { command } from "../data";
-import type { DirectStack } from "../direct-stack";
-import { FOREVER, shell } from "../workloads";
+import { command } from "../fixtures/data";
+import type { DirectStack } from "../clients/direct-stack";
+import { FOREVER, shell } from "../fixtures/workloads";
 import { assertStatus, limit, routed, serving } from "./app";
 
 /** Nothing in the file says that `a` passes some requests to `b`. */

@@ -1,9 +1,9 @@
 /** A URL that worked before a release must work after it. */
 import * as assert from "node:assert/strict";
 
-import { run } from "../commands";
-import { deployDirectly, type DirectStack } from "../direct-stack";
-import { onNode, shell } from "../workloads";
+import { run } from "../clients/commands";
+import { deployDirectly, type DirectStack } from "../clients/direct-stack";
+import { onNode, shell } from "../fixtures/workloads";
 import { assertStatus, forwardingTo, limit, READY, routed, serving, servingFrom } from "./app";
 
 export async function serverError(stack: DirectStack): Promise<void> {

@@ -2,9 +2,9 @@ import * as assert from "node:assert/strict";
 
 import { must, onAll, seenDown } from "../faults/fault";
 import { shiftClock } from "../faults/host";
-import { workers } from "../scenarios/configs";
-import { lose } from "../swarm";
-import type { World } from "../world";
+import { workers } from "../scenarios/cluster/configs";
+import { lose } from "../clients/swarm";
+import type { World } from "../runner/world";
 import {
   apply,
   type Config,

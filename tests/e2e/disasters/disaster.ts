@@ -1,7 +1,7 @@
 import * as assert from "node:assert/strict";
 
 import type { UpOptions } from "../../../lab/drivers";
-import type { OutputNode, World } from "../world";
+import type { OutputNode, World } from "../runner/world";
 import type { Kind } from "./kept";
 
 /** The program's configuration keys for a cluster. */

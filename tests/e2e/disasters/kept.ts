@@ -1,5 +1,5 @@
-import { webService } from "../service";
-import type { World } from "../world";
+import { webService } from "../fixtures/service";
+import type { World } from "../runner/world";
 
 /** The kinds of object that people keep in a swarm, each with the command that prints the ID of the test's object. */
 const KINDS = {

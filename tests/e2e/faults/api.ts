@@ -1,4 +1,4 @@
-import type { World } from "../world";
+import type { World } from "../runner/world";
 import type { Heal } from "./fault";
 
 /** Delays every response of DigitalOcean's API by 2 s, and every action on a droplet or a reserved IP by 10 s. */

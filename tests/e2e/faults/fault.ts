@@ -1,7 +1,7 @@
 import * as assert from "node:assert/strict";
 
-import { members, settled } from "../swarm";
-import type { OutputNode, World } from "../world";
+import { members, settled } from "../clients/swarm";
+import type { OutputNode, World } from "../runner/world";
 
 /** A fault that is caused on purpose, and the way to mend it. */
 export interface Fault {

@@ -2,7 +2,7 @@ import * as assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import * as path from "node:path";
 
-import type { OutputNode, World } from "../world";
+import type { OutputNode, World } from "../runner/world";
 import { type Heal, must } from "./fault";
 
 const program = (name: string) => readFileSync(path.join(__dirname, name), "utf8");

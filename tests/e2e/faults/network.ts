@@ -1,4 +1,4 @@
-import type { OutputNode, World } from "../world";
+import type { OutputNode, World } from "../runner/world";
 import { type Heal, must } from "./fault";
 
 /** The packets that are dropped, as nftables matches them: those that arrive at a node, and those that leave it. */

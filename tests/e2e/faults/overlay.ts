@@ -1,6 +1,6 @@
 import * as assert from "node:assert/strict";
 
-import type { OutputNode, World } from "../world";
+import type { OutputNode, World } from "../runner/world";
 import { type Heal, must } from "./fault";
 import { drop, NO_OVERLAY } from "./network";
 

@@ -4,9 +4,9 @@ import { randomBytes } from "node:crypto";
 import * as path from "node:path";
 
 import { quote } from "../../../components/common/quote";
-import { containerOf } from "../data";
+import { containerOf } from "../fixtures/data";
 import { must } from "../faults/fault";
-import type { OutputNode } from "../world";
+import type { OutputNode } from "../runner/world";
 import type { Shop } from "./shop";
 
 export const DAILY_WORK = { outputs, env, release, broken, hold, logs, restore, alerts };

@@ -1,11 +1,11 @@
 /** The short gate: the README's daily work, on one cluster that the last release has created. */
 import * as assert from "node:assert/strict";
 
-import { ask } from "../account-api";
+import { ask } from "../clients/account-api";
 import { must } from "../faults/fault";
 import { DOMAIN } from "../ingress/app";
-import { needsCommit, type Scenario } from "../scenario";
-import type { World } from "../world";
+import { needsCommit, type Scenario } from "../runner/scenario";
+import type { World } from "../runner/world";
 import { DAILY_WORK } from "./daily-work";
 import { Parts } from "./parts";
 import { LAST_RELEASE, Shop } from "./shop";

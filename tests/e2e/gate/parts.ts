@@ -1,8 +1,8 @@
 /** Runs the parts of the short gate, and measures each part. */
-import { cpuSecondsOfRun } from "../cpu-time";
-import { say } from "../make-world";
-import { SelectionPassed } from "../selection";
-import type { World } from "../world";
+import { cpuSecondsOfRun } from "../runner/cpu-time";
+import { say } from "../runner/make-world";
+import { SelectionPassed } from "../runner/case-selection";
+import type { World } from "../runner/world";
 
 export class Parts {
   private started = Date.now();

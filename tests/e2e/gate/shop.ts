@@ -6,16 +6,16 @@ import * as path from "node:path";
 import { quote } from "../../../components/common/quote";
 import { pack } from "../../package/consumer";
 import { checkOut, RELEASED } from "../../upgrade/released-program";
-import { ask } from "../account-api";
-import { FIRST_PASSWORD, trusting } from "../first-example";
-import { type Ping, withHeartbeat } from "../heartbeat";
-import { pageOf, provideProxy, PROXY, type Site } from "../https";
+import { ask } from "../clients/account-api";
+import { FIRST_PASSWORD, trusting } from "../fixtures/first-example";
+import { type Ping, withHeartbeat } from "../fixtures/heartbeat";
+import { pageOf, provideProxy, PROXY, type Site } from "../clients/https";
 import { awaiting, provide } from "../images/images";
 import { DOMAIN } from "../ingress/app";
-import { Outside } from "../outside";
-import { Reader } from "../reader";
-import { Storage } from "../storage";
-import type { World } from "../world";
+import { Outside } from "../fixtures/outside";
+import { Reader } from "../clients/reader";
+import { Storage } from "../fixtures/storage";
+import type { World } from "../runner/world";
 
 export const LAST_RELEASE = RELEASED.at(-1) ?? assert.fail();
 

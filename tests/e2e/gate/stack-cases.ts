@@ -5,8 +5,8 @@
 import * as causes from "../compared/causes";
 import * as tasks from "../compared/tasks";
 import * as urls from "../compared/urls";
-import { onManager, onWorker, sideBySide } from "../direct-stack";
-import type { World } from "../world";
+import { onManager, onWorker, sideBySide } from "../clients/direct-stack";
+import type { World } from "../runner/world";
 import * as copies from "../written/copies";
 import { buildNotes } from "../written/notes";
 

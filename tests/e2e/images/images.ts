@@ -14,9 +14,9 @@ import { ensurePrerequisites, NEEDS } from "../../../lab/engine/prerequisites";
 import { runBuild } from "../../../lab/image/build";
 import { hostMirror, hostProxyOptions } from "../../../lab/image/mirror";
 import { recipeHash } from "../../../lab/image/recipe";
-import { poll } from "../poller";
-import { needs } from "../scenario";
-import type { OutputNode, World } from "../world";
+import { poll } from "../clients/poller";
+import { needs } from "../runner/scenario";
+import type { OutputNode, World } from "../runner/world";
 
 const BUILD_MS = 10 * 60_000;
 /** The mesh scenarios may run in an emulated machine, where loading an image can take over ten minutes. */

@@ -9,7 +9,7 @@ import type { Duplex } from "node:stream";
 import { text } from "node:stream/consumers";
 import { setTimeout as sleep } from "node:timers/promises";
 
-import type { Site } from "../https";
+import type { Site } from "../clients/https";
 
 export const DOMAIN = "example.org";
 const SCRIPT = readFileSync(path.join(__dirname, "server.sh"), "utf8").replaceAll("$", "$$$$");

@@ -2,8 +2,8 @@
 import * as assert from "node:assert/strict";
 
 import { PLACE } from "../../../components/swarm/commands/script-copy";
-import { DirectStack } from "../direct-stack";
-import { failuresDuring, type Site } from "../https";
+import { DirectStack } from "../clients/direct-stack";
+import { failuresDuring, type Site } from "../clients/https";
 import { DOMAIN, fileOf, server, visit } from "./app";
 
 /** The user `me` with the password `secret`. */

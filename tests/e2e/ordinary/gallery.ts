@@ -6,12 +6,12 @@ import * as path from "node:path";
 import execa from "execa";
 import { parse } from "yaml";
 
-import type { DirectStack } from "../direct-stack";
-import type { Site } from "../https";
+import type { DirectStack } from "../clients/direct-stack";
+import type { Site } from "../clients/https";
 import { loadImage } from "../images/images";
 import { visit } from "../ingress/app";
-import type { Outside } from "../outside";
-import type { World } from "../world";
+import type { Outside } from "../fixtures/outside";
+import type { World } from "../runner/world";
 
 const read = (name: string) => readFileSync(path.join(__dirname, name), "utf8");
 const imageOf = (outside: Outside, service: string, version: number) =>

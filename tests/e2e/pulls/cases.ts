@@ -1,12 +1,12 @@
 /** Releases and rollbacks while a registry fails. The cases need a manager, one worker and an ingress. */
 import * as assert from "node:assert/strict";
 
-import { sleeper } from "../app-stack";
-import { run } from "../commands";
+import { sleeper } from "../fixtures/app-stack";
+import { run } from "../clients/commands";
 import { READY, routed, serving } from "../compared/app";
-import { advised, type DirectStack } from "../direct-stack";
-import { say } from "../make-world";
-import { deriveImage, mounting, onNode, shell } from "../workloads";
+import { advised, type DirectStack } from "../clients/direct-stack";
+import { say } from "../runner/make-world";
+import { deriveImage, mounting, onNode, shell } from "../fixtures/workloads";
 import { FailingRegistry } from "./registry";
 
 const fileOf = (image: string, more: object = {}) => ({ services: { app: sleeper({ image, ...more }) } });

@@ -4,7 +4,7 @@ import * as path from "node:path";
 
 import { quote } from "../../../components/common/quote";
 import { must } from "../faults/fault";
-import type { World } from "../world";
+import type { World } from "../runner/world";
 
 const NODES = ["manager-0", "worker-0"];
 

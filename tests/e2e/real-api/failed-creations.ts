@@ -1,11 +1,11 @@
 /** Steps that take one cluster through the failures of its creation. Each step follows the advice of `deploy`. */
 import * as assert from "node:assert/strict";
 
-import { ask, type Balancer } from "../account-api";
-import { command } from "../data";
+import { ask, type Balancer } from "../clients/account-api";
+import { command } from "../fixtures/data";
 import { loadImage } from "../images/images";
 import { DOMAIN } from "../ingress/app";
-import type { World } from "../world";
+import type { World } from "../runner/world";
 import { configure, deployFails, follow, HOUR, inAccount, ONE_NODE, row } from "./user";
 
 const KEY_ADVICE = /doctl compute ssh-key delete ([\da-f:]{47})/;

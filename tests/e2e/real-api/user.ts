@@ -7,10 +7,10 @@ import execa from "execa";
 import { parse, stringify } from "yaml";
 
 import { CliDriver } from "../../../lab/drivers/cli";
-import { command } from "../data";
-import { say } from "../make-world";
-import { managers } from "../scenarios/configs";
-import type { World } from "../world";
+import { command } from "../fixtures/data";
+import { say } from "../runner/make-world";
+import { managers } from "../scenarios/cluster/configs";
+import type { World } from "../runner/world";
 
 export const ONE_NODE = { managers: managers(1), workers: {} };
 export const HOUR = 3_600_000;

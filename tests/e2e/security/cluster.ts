@@ -1,9 +1,9 @@
 import * as assert from "node:assert/strict";
 
-import { BASE } from "../scenarios/configs";
-import { webService } from "../service";
-import { settled } from "../swarm";
-import type { World } from "../world";
+import { BASE } from "../scenarios/cluster/configs";
+import { webService } from "../fixtures/service";
+import { settled } from "../clients/swarm";
+import type { World } from "../runner/world";
 import { operatorAddress } from "./hosts";
 import type { Place } from "./tcp";
 

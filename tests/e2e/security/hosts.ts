@@ -2,9 +2,9 @@ import * as assert from "node:assert/strict";
 
 import { gatewayOf } from "../../../lab/api/addresses";
 import type { Lab } from "../../../lab/lab";
-import { ask } from "../account-api";
-import { gone } from "../swarm";
-import type { World } from "../world";
+import { ask } from "../clients/account-api";
+import { gone } from "../clients/swarm";
+import type { World } from "../runner/world";
 
 /** The fields of `GET /lab/status` that are used here. */
 interface Status {

@@ -1,4 +1,4 @@
-import type { OutputNode, World } from "../world";
+import type { OutputNode, World } from "../runner/world";
 
 const ASK = "wget -q -T 3 -O - http://169.254.169.254/metadata/v1/hostname";
 

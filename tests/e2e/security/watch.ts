@@ -1,7 +1,7 @@
 import * as assert from "node:assert/strict";
 
 import type { Lab } from "../../../lab/lab";
-import { poll, type Poller } from "../poller";
+import { poll, type Poller } from "../clients/poller";
 import { labStatus } from "./hosts";
 import { TCP_PROGRAM, type TcpOutcome, tryFromHere } from "./tcp";
 

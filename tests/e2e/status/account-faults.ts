@@ -1,10 +1,10 @@
 /** Faults in the DigitalOcean account. */
 import * as assert from "node:assert/strict";
 
-import { ask, askToAct } from "../account-api";
-import { command, hasFile, startCommand } from "../data";
+import { ask, askToAct } from "../clients/account-api";
+import { command, hasFile, startCommand } from "../fixtures/data";
 import { DOMAIN } from "../ingress/app";
-import { workers } from "../scenarios/configs";
+import { workers } from "../scenarios/cluster/configs";
 import { type Case, type Cases, casesOf, type Fault, reportedProblems } from "./cases";
 import type { Cluster } from "./cluster";
 import { dropletOf, editBalancer, editFirewall } from "./console";

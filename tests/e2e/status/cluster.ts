@@ -2,13 +2,13 @@
 import * as assert from "node:assert/strict";
 
 import type { UpOptions, UpResult } from "../../../lab/drivers";
-import { ask } from "../account-api";
-import { command, keeper, on, pulumi } from "../data";
-import { provideProxy, PROXY } from "../https";
+import { ask } from "../clients/account-api";
+import { command, keeper, on, pulumi } from "../fixtures/data";
+import { provideProxy, PROXY } from "../clients/https";
 import { awaiting } from "../images/images";
 import { DOMAIN, fileOf, server } from "../ingress/app";
-import { managers, workers } from "../scenarios/configs";
-import type { World } from "../world";
+import { managers, workers } from "../scenarios/cluster/configs";
+import type { World } from "../runner/world";
 
 type Config = Readonly<Record<string, unknown>>;
 

@@ -1,8 +1,8 @@
 /** Edits the cluster's resources as somebody would in DigitalOcean's console. */
 import * as assert from "node:assert/strict";
 
-import { ask } from "../account-api";
-import type { World } from "../world";
+import { ask } from "../clients/account-api";
+import type { World } from "../runner/world";
 
 interface Rule {
   readonly protocol: string;

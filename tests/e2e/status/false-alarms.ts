@@ -1,9 +1,9 @@
 /** Situations in which nothing is wrong. */
 import * as assert from "node:assert/strict";
 
-import { command, write } from "../data";
+import { command, write } from "../fixtures/data";
 import { DOMAIN, server } from "../ingress/app";
-import { say } from "../make-world";
+import { say } from "../runner/make-world";
 import type { Cases } from "./cases";
 import { type Cluster, DATABASE, shopWith, THREE_NODES } from "./cluster";
 import { editFirewall } from "./console";

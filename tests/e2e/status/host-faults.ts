@@ -1,11 +1,11 @@
 /** Faults on the nodes and between the nodes. */
 import * as assert from "node:assert/strict";
 
-import { inContainer, startCommand } from "../data";
+import { inContainer, startCommand } from "../fixtures/data";
 import { must } from "../faults/fault";
-import { withHeartbeat } from "../heartbeat";
-import { say } from "../make-world";
-import { failing } from "../world";
+import { withHeartbeat } from "../fixtures/heartbeat";
+import { say } from "../runner/make-world";
+import { failing } from "../runner/world";
 import { type Cases, casesOf, type Fault } from "./cases";
 import type { Cluster } from "./cluster";
 

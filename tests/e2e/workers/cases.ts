@@ -1,8 +1,8 @@
 /** Releases of background workers, which have no port and no health check. */
 import * as assert from "node:assert/strict";
 
-import type { DirectStack } from "../direct-stack";
-import { FOREVER, healthcheck, shell } from "../workloads";
+import type { DirectStack } from "../clients/direct-stack";
+import { FOREVER, healthcheck, shell } from "../fixtures/workloads";
 
 /** Like Flower for Celery, `monitor` listens only once the worker works. */
 export const workerWithMonitor = (isBroken: boolean) => ({

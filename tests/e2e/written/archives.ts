@@ -2,9 +2,9 @@
 import * as assert from "node:assert/strict";
 
 import { PLACE } from "../../../components/swarm/commands/script-copy";
-import { sleeper } from "../app-stack";
-import { advised, type DirectStack } from "../direct-stack";
-import { FOREVER, shell } from "../workloads";
+import { sleeper } from "../fixtures/app-stack";
+import { advised, type DirectStack } from "../clients/direct-stack";
+import { FOREVER, shell } from "../fixtures/workloads";
 import { savedFiles, server, upload } from "./copies";
 
 const IGNORE = "digitalocean-swarm.ignore-files";

@@ -2,12 +2,12 @@
 import * as assert from "node:assert/strict";
 
 import { quote } from "../../../components/common/quote";
-import { AppStack, sleeper } from "../app-stack";
-import { run } from "../commands";
-import { command, on } from "../data";
-import { advised, DirectStack } from "../direct-stack";
-import { shell } from "../workloads";
-import type { World } from "../world";
+import { AppStack, sleeper } from "../fixtures/app-stack";
+import { run } from "../clients/commands";
+import { command, on } from "../fixtures/data";
+import { advised, DirectStack } from "../clients/direct-stack";
+import { shell } from "../fixtures/workloads";
+import type { World } from "../runner/world";
 import { Notes, paste } from "./notes";
 
 const BROKEN = { command: "missing.py" };

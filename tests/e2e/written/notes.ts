@@ -7,10 +7,10 @@ import execa from "execa";
 
 import { quote } from "../../../components/common/quote";
 import { CliDriver } from "../../../lab/drivers/cli";
-import { cli } from "../commands";
-import { advised, type DirectStack } from "../direct-stack";
+import { cli } from "../clients/commands";
+import { advised, type DirectStack } from "../clients/direct-stack";
 import { loadImage } from "../images/images";
-import type { World } from "../world";
+import type { World } from "../runner/world";
 
 /** Builds the image `notes:1` on each node. Its program runs as the user `app`, who owns /app. */
 export async function buildNotes(world: World): Promise<void> {

@@ -2,14 +2,14 @@
 import * as assert from "node:assert/strict";
 
 import { quote } from "../../../components/common/quote";
-import { sleeper } from "../app-stack";
-import { command } from "../data";
-import { advised, type DirectStack } from "../direct-stack";
+import { sleeper } from "../fixtures/app-stack";
+import { command } from "../fixtures/data";
+import { advised, type DirectStack } from "../clients/direct-stack";
 import { type Config, nextGeneration, powerOff, powerOn } from "../disasters/disaster";
 import { must } from "../faults/fault";
-import { withHeartbeat } from "../heartbeat";
-import { lose } from "../swarm";
-import { FOREVER, onNode, shell } from "../workloads";
+import { withHeartbeat } from "../fixtures/heartbeat";
+import { lose } from "../clients/swarm";
+import { FOREVER, onNode, shell } from "../fixtures/workloads";
 import { assertNothingTemporary, MOUNT, savedFiles, server, upload, writeUnreadablePath } from "./copies";
 import { paste } from "./notes";
 

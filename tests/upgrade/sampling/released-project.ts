@@ -4,8 +4,8 @@ import * as path from "node:path";
 import execa from "execa";
 import { stringify } from "yaml";
 
-import { cli } from "../../e2e/commands";
-import type { World } from "../../e2e/world";
+import { cli } from "../../e2e/clients/commands";
+import type { World } from "../../e2e/runner/world";
 import { SAMPLE_STACK } from "../samples";
 
 const TIMEOUT_MS = 1_800_000;

@@ -1,0 +1,73 @@
+import * as assert from "node:assert/strict";
+import { existsSync } from "node:fs";
+import * as path from "node:path";
+
+import { hasReleased } from "../../upgrade/released-program";
+import type { World } from "./world";
+
+/** One promise of the project, and the test of it. */
+export interface Scenario {
+  /** The promise as a sentence. `--grep` searches it. */
+  readonly name: string;
+  /** Whether it is part of `npm run test:lab`, and also runs without the Pulumi CLI. The others need the CLI. */
+  readonly core?: boolean;
+  /** The gate that it is part of: `--gate` runs the short one, and `--long-gate` the long one with all core scenarios. */
+  readonly gate?: "short" | "long";
+  /** `new`: it starts in an account that has nothing, not even a default VPC. @default one that others use, too */
+  readonly account?: "new";
+  /** Whether it counts failed requests, which a busy machine would cause. It then runs while no other scenario does. */
+  readonly alone?: boolean;
+  /** Why a driver cannot run it, though it is a core one. @default all can */
+  readonly skip?: Partial<Record<World["driver"]["kind"], string>>;
+  /** Throws if the promise is not kept. */
+  readonly run: (world: World) => Promise<void>;
+}
+
+/** Returns the scenario as a part of the long gate. */
+export const inLongGate = (scenario: Scenario): Scenario => ({ ...scenario, gate: "long" });
+
+/** Destroys the cluster after a scenario whose changes cannot be taken back, so that the next one does not start from them. */
+export function lastOfItsCluster(scenario: Scenario): Scenario {
+  return {
+    ...scenario,
+    async run(world) {
+      await scenario.run(world);
+      await world.destroy();
+      // Otherwise the next scenario would be blamed for the leftovers.
+      await world.eventually(60, "nothing to be left in the account", async () =>
+        assert.deepEqual(await world.lab.leftovers(), []),
+      );
+    },
+  };
+}
+
+/** Returns a scenario that begins without a cluster, and destroys the one that it makes. */
+export function ofItsOwnCluster(name: string, run: Scenario["run"]): Scenario {
+  return lastOfItsCluster({
+    name,
+    async run(world) {
+      if (world.hasRun) await world.destroy();
+      await run(world);
+    },
+  });
+}
+
+/** The error of a scenario that cannot run on this machine. Its message is the reason. */
+export class Skipped extends Error {
+  public override readonly name = "Skipped";
+}
+
+/** Returns the paths of programs. @throws Skipped if one of them is not on PATH. */
+export function needs(...programs: readonly string[]): string[] {
+  const folders = (process.env.PATH ?? "").split(path.delimiter);
+  return programs.map(program => {
+    const found = folders.map(folder => path.join(folder, program)).find(file => existsSync(file));
+    if (!found) throw new Skipped(`there is no ${program} on PATH`);
+    return found;
+  });
+}
+
+/** @throws Skipped if this clone lacks a released commit. */
+export function needsCommit(commit: string): void {
+  if (!hasReleased(commit)) throw new Skipped(`git has no commit ${commit} here: this clone is shallow`);
+}

@@ -1,0 +1,78 @@
+/** Upgrades of stacks whose last release did not go well. */
+import * as assert from "node:assert/strict";
+import * as path from "node:path";
+
+import { isBefore, RELEASED, releasedProgram } from "../../../upgrade/released-program";
+import { sleeper } from "../../fixtures/app-stack";
+import { run, swarm } from "../../clients/commands";
+import { inContainer } from "../../fixtures/data";
+import { needsCommit, ofItsOwnCluster } from "../../runner/scenario";
+import { failing, type World } from "../../runner/world";
+import { managers } from "../cluster/configs";
+
+/** Earlier commits have no `rollback`. */
+const COMMITS = RELEASED.filter(commit => !isBefore(commit, "3fa4e2bd"));
+
+function stackOf(VERSION: number, more: object = {}): { compose: string } {
+  const web = sleeper({
+    environment: { VERSION },
+    restart: "always",
+    depends_on: { migrate: { condition: "service_completed_successfully" } },
+    ...more,
+  });
+  const migrate = { image: "lab/workload:1", command: `echo ${VERSION}` };
+  return { compose: JSON.stringify({ services: { web, migrate } }) };
+}
+
+const configOf = (held: object, failed: object) => ({
+  managers: managers(1),
+  workers: {},
+  stacks: { held, failed },
+});
+
+export const UPGRADE_RELEASES = COMMITS.map(commit =>
+  ofItsOwnCluster(
+    `upgrade: stacks of ${commit} keep their history and their tasks, with a rollback that holds and after a failed release`,
+    world => upgradeStacks(world, commit),
+  ),
+);
+
+async function upgradeStacks(world: World, commit: string): Promise<void> {
+  needsCommit(commit);
+  const dir = path.join(world.dir, "released");
+  const program = releasedProgram(commit, dir);
+  const tasks = () =>
+    world.onControl("docker service ps --format '{{.Name}} {{.ID}}' $(docker service ls --quiet) | sort");
+  const versionOf = (stack: string) => inContainer(world, `${stack}_web`, "echo $VERSION");
+
+  for (const version of [1, 2]) await world.upgrade(program, configOf(stackOf(version), stackOf(version)));
+  const rolledBack = await swarm(world, ["rollback", "held", "--yes"], {
+    entry: path.join(dir, "commands/cli.ts"),
+  });
+  assert.equal(rolledBack.exitCode, 0, rolledBack.stderr);
+  const broken = configOf(stackOf(2), stackOf(2, { command: "false" }));
+  assert.match(await failing("up", world.upgrade(program, broken)), /The stack was rolled back/);
+  const before = await tasks();
+
+  await world.up(configOf(stackOf(2), stackOf(2)));
+  assert.equal(await tasks(), before);
+  assert.deepEqual([await versionOf("held"), await versionOf("failed")], ["1", "2"]);
+  const history = await run(world, "releases");
+  assert.deepEqual(
+    history
+      .match(/^\w+ +\d/gm)
+      ?.join()
+      .replaceAll(/ +/g, " "),
+    "failed 3,failed 2,failed 1,held 3,held 2,held 1",
+  );
+  assert.match(history, /held is rolled back to release 1/);
+
+  const { log } = await world.up(configOf({ ...stackOf(2), timeoutSeconds: 700 }, stackOf(2)));
+  assert.match(log, /keeps the rollback of held to release 1/);
+  assert.match(await run(world, "run held_migrate", 2), /was rolled back/);
+  assert.equal(await tasks(), before);
+
+  await run(world, "rollback held --to 2 --yes");
+  await run(world, "rollback failed --to 1 --yes");
+  assert.deepEqual([await versionOf("held"), await versionOf("failed")], ["2", "1"]);
+}

@@ -1,0 +1,225 @@
+import * as assert from "node:assert/strict";
+import { createHash } from "node:crypto";
+import { rm } from "node:fs/promises";
+import * as path from "node:path";
+
+import { withEditedScripts } from "../../../upgrade/edited-scripts";
+import { clustersOf, type Recipe } from "../../../upgrade/released-clusters";
+import { programFor, RELEASED, releasedProgram, withData } from "../../../upgrade/released-program";
+import { hasFile, moveAsAdvised, withStacks, write } from "../../fixtures/data";
+import { must } from "../../faults/fault";
+import { powerOff } from "../../faults/host";
+import { say } from "../../runner/make-world";
+import { needsCommit, type Scenario } from "../../runner/scenario";
+import { secured } from "../../security/cluster";
+import { underLoad } from "../../fixtures/service";
+import type { World } from "../../runner/world";
+import { BASE } from "../cluster/configs";
+
+const CLEANS_IMAGES = "systemctl is-active digitalocean-swarm-images.timer";
+
+/** Returns the PID of each node's engine, by the node's name. */
+async function engines(world: World): Promise<Record<string, string>> {
+  const pids = world.nodes.map(async node => {
+    const { stdout } = await world.inside(node, "systemctl show --property MainPID docker.service");
+    assert.match(stdout, /^MainPID=[1-9]/);
+    return [node.name, stdout.trim()] as const;
+  });
+  return Object.fromEntries(await Promise.all(pids));
+}
+
+/** Returns the lines that services have written into their data: one for each start, and for each migration. */
+async function diaries(world: World): Promise<string[]> {
+  const read = "find /var/lib/docker/volumes /mnt -name diary -exec grep -H '' {} +";
+  const all = await Promise.all(world.nodes.map(node => world.inside(node, read)));
+  return all.flatMap(({ stdout }) => stdout.match(/.+/g) ?? []).sort();
+}
+
+/** Returns the facts that an upgrade must not change. */
+async function identity(world: World) {
+  const { clusterId, controlEndpoint, workerToken, managerToken, unlockKey, dockerApi } = world.outputs;
+  const secrets = JSON.stringify([workerToken, managerToken, unlockKey, dockerApi]);
+  // A job that runs again has a new task, too.
+  const tasks = await world.onControl(
+    "docker service ls --quiet --filter label=com.docker.stack.namespace | xargs -r docker service ps --format '{{.Name}} {{.ID}} {{.DesiredState}}'",
+  );
+  return {
+    ...{ clusterId, controlEndpoint, secrets: createHash("sha256").update(secrets).digest("hex") },
+    droplets: (await world.lab.droplets()).map(({ id, hostname }) => `${id} ${hostname}`).sort(),
+    nodes: world.nodes.map(({ name, nodeId, publicAddress }) => `${name} ${nodeId} ${publicAddress}`),
+    engines: await engines(world),
+    tasks: [...(tasks.match(/.+/g) ?? [])].sort(),
+    diaries: await diaries(world),
+  };
+}
+
+/** Asserts that the current scripts can deploy the stacks without a restart or a migration. Only a job runs in each deployment. */
+async function deployAgain(world: World, { redeploy, env }: Recipe): Promise<void> {
+  if (!redeploy) return;
+  const withoutJob = async () => {
+    const { tasks, diaries: lines, ...others } = await identity(world);
+    return { ...others, lines: [...tasks, ...lines].filter(line => !line.includes("shop_job")) };
+  };
+  const before = await withoutJob();
+  for (const kind of [/^shop_\S+ \w+ Running$/, /diary:/])
+    assert.ok(
+      before.lines.some(line => kind.test(line)),
+      `nothing to compare matches ${String(kind)}`,
+    );
+  const { config, replace = [] } = redeploy;
+  const { steps } = await world.up(config, { env, replace });
+  for (const name of ["shop-stack-deploy", ...replace])
+    assert.ok(
+      steps.some(({ op, urn }) => op === "create-replacement" && urn.endsWith(`::${name}`)),
+      `${name} has not run`,
+    );
+  assert.deepEqual(await withoutJob(), before);
+}
+
+/** Makes a cluster with the program of a released commit, takes it over with the current one, and destroys it. */
+async function takeOver(world: World, commit: string, recipe: Recipe): Promise<void> {
+  const { configs, env, prepare, check } = recipe;
+  const dir = path.join(world.dir, "released");
+  try {
+    releasedProgram(commit, dir);
+    for (const config of configs) await world.upgrade(programFor(config, dir), config, { env });
+    await prepare?.(dir);
+    const load = await underLoad(world);
+    const found = await identity(world);
+    say(`     ${commit}, before: ${JSON.stringify(found)}`);
+    const config = configs.at(-1);
+    await world.use(programFor(config));
+    await world.up(config, { env });
+    assert.deepEqual(await identity(world), found);
+    for (const node of world.nodes) await must(world, node, CLEANS_IMAGES);
+    await world.unchanged(config, { env });
+    await deployAgain(world, recipe);
+    await check?.();
+    await load.check();
+    await world.destroy();
+  } finally {
+    await rm(dir, { recursive: true, force: true });
+  }
+}
+
+/**
+ * Returns whether tests/upgrade/preview.slow.test.ts is enough for a cluster. The secured one has all resources of the default one, and
+ * the first manager's differs from it in the same way in each release. ingress.ts upgrades the ingress of fc6bd78.
+ */
+const isOnlyPreviewed = (commit: string, name: string): boolean =>
+  name === "default" ||
+  (name === "ingress" && commit === "fc6bd78") ||
+  (name === "first manager's" && commit !== "6a7ebbe");
+
+const TAKEOVERS = RELEASED.flatMap(commit =>
+  Object.entries(clustersOf(commit))
+    .filter(([name]) => !isOnlyPreviewed(commit, name))
+    .map(([name, cluster]): Scenario => ({
+      name: `upgrade: the ${name} cluster of ${commit} is taken over as it is, while its service answers`,
+      gate: commit === RELEASED.at(-1) && name === "data" ? "long" : undefined,
+      async run(world) {
+        needsCommit(commit);
+        const before = await world.lab.leftovers();
+        await cluster(world, recipe => takeOver(world, commit, recipe));
+        assert.deepEqual(await world.lab.leftovers(), before);
+      },
+    })),
+);
+
+const WITH_DATA = withData();
+
+/** An upgrade touches no running node: scripts that run again check first, and find nothing to do. */
+export const UPGRADE: readonly Scenario[] = [
+  ...TAKEOVERS,
+  withStacks(
+    "upgrade: the first `up` after 730d06d loses no data, and replaces a node whose data is on a block volume",
+    async world => {
+      needsCommit("730d06d");
+      const dir = path.join(world.dir, "released");
+      try {
+        releasedProgram("730d06d", dir);
+        await world.upgrade(programFor(WITH_DATA, dir), WITH_DATA);
+      } finally {
+        await rm(dir, { recursive: true, force: true });
+      }
+      for (const service of ["shop_plain", "shop_block"]) await write(world, service);
+      const { db, worker } = WITH_DATA.workers;
+      const revised = {
+        ...WITH_DATA,
+        workers: { db: { ...db, revision: "r2" }, worker: { ...worker, revision: "r2" } },
+      };
+      const config = { ...revised, deleteData: ["shop_jobs", "shop_once"] };
+      const log = await world.upFails(config);
+      assert.match(log, /stays in the swarm, as it has data[^]*shop_rows, of the service shop_plain/);
+      await moveAsAdvised(world, log);
+      await world.up(config);
+      for (const service of ["shop_plain", "shop_block"]) await hasFile(world, service);
+    },
+  ),
+  withStacks("upgrade: the first `up` after 05cfbd2 replaces no node with data", async world => {
+    needsCommit("05cfbd2");
+    const [dir, config] = [
+      path.join(world.dir, "released"),
+      { managers: { count: 1 }, workers: { worker: { count: 1 } } },
+    ];
+    try {
+      await world.upgrade(releasedProgram("05cfbd2", dir), config);
+    } finally {
+      await rm(dir, { recursive: true, force: true });
+    }
+    await world.onControl(
+      "docker service create --quiet --no-resolve-image --init --name own --constraint node.role==worker --mount source=own,target=/data lab/workload:1 sleep 100000",
+    );
+    await write(world, "own");
+    const refused = /stays in the swarm, as it has data/;
+    assert.match(await world.upFails(config, { replace: ["swarm-worker-0"] }), refused);
+    const log = await world.upFails(config);
+    assert.match(log, refused);
+    await moveAsAdvised(world, log);
+    await world.up(config);
+    await hasFile(world, "own");
+  }),
+  {
+    name: "upgrade: a worker that is off holds nothing up, neither in a cluster of 05cfbd2 nor later",
+    async run(world) {
+      const commit = "05cfbd2";
+      needsCommit(commit);
+      const [released, edited] = [path.join(world.dir, "released"), path.join(world.dir, "edited")];
+      const config = BASE;
+      try {
+        await world.upgrade(releasedProgram(commit, released), config);
+        const heal = await powerOff(world, world.node("worker-1"));
+        assert.match(
+          (await world.up(config)).log,
+          /worker-1 does not respond to SSH, so a later `pulumi up` will apply `imageCleanup`/,
+        );
+        await world.unchanged(config);
+        await world.upgrade(withEditedScripts(edited), config);
+        await heal();
+        // The worker gets the scripts when something is to run there.
+        await world.up({ ...config, swarm: { reconcile: "1" } });
+        await must(world, world.node("worker-1"), CLEANS_IMAGES);
+      } finally {
+        for (const dir of [released, edited]) await rm(dir, { recursive: true, force: true });
+      }
+    },
+  },
+  {
+    name: "an upgrade that has another edition of every script: no node is replaced, no engine restarts, no token changes",
+    async run(world) {
+      const config = await secured(world);
+      await world.up(config);
+      const before = { outputs: world.outputs, engines: await engines(world) };
+      const copy = path.join(world.dir, "program");
+      try {
+        const { outputs, changes } = await world.upgrade(withEditedScripts(copy), config);
+        assert.deepEqual({ outputs, engines: await engines(world) }, before);
+        // The three managers get a new copy of the scripts. The two workers get theirs when something is to run there.
+        assert.deepEqual([changes.create, changes.replace, changes.delete], [0, 3, 2]);
+        assert.ok(changes.update > 0, "no script was another one");
+      } finally {
+        await rm(copy, { recursive: true, force: true });
+      }
+    },
+  },
+];
