@@ -3,12 +3,12 @@ import * as assert from "node:assert/strict";
 import { setTimeout as sleep } from "node:timers/promises";
 
 import { ask } from "../../tests/e2e/clients/account-api";
-import { command } from "../../tests/e2e/fixtures/data";
+import { command } from "../../tests/e2e/clients/commands";
 import { provideProxy, PROXY } from "../../tests/e2e/clients/https";
+import { megabytesBelow, TICKS_PER_SECOND } from "../../tests/e2e/clients/measured";
 import { awaiting } from "../../tests/e2e/images/images";
 import { DOMAIN, fileOf, server } from "../../tests/e2e/ingress/app";
 import { withWorlds } from "../../tests/e2e/runner/make-world";
-import { megabytesBelow, TICKS_PER_SECOND } from "../../tests/e2e/clients/measured";
 import type { World } from "../../tests/e2e/runner/world";
 import { IDLE, timed } from "./application/site";
 import { markdownTable, median, spread } from "./table";

@@ -4,8 +4,8 @@
  */
 import * as assert from "node:assert/strict";
 
-import { type Example, withFirstExample } from "../../tests/e2e/fixtures/first-example";
 import { pageOf } from "../../tests/e2e/clients/https";
+import { type Example, withFirstExample } from "../../tests/e2e/fixtures/first-example";
 import { say, withWorlds } from "../../tests/e2e/runner/make-world";
 import { timed } from "./application/site";
 import { markdownTable, median, spread } from "./table";

@@ -3,8 +3,8 @@ import * as assert from "node:assert/strict";
 import { writeFile } from "node:fs/promises";
 
 import { BuiltApp, STORE_FOLDER } from "../../tests/e2e/fixtures/built-app";
-import { say, speedUpPulumi, withWorlds } from "../../tests/e2e/runner/make-world";
 import { Outside } from "../../tests/e2e/fixtures/outside";
+import { say, speedUpPulumi, withWorlds } from "../../tests/e2e/runner/make-world";
 import { needs } from "../../tests/e2e/runner/scenario";
 import { timed } from "./application/site";
 import { markdownTable, median, spread } from "./table";

@@ -2,11 +2,11 @@
 import * as assert from "node:assert/strict";
 
 import { deployDirectly } from "../../tests/e2e/clients/direct-stack";
-import { say, withWorlds } from "../../tests/e2e/runner/make-world";
 import { uploadScriptsOf } from "../../tests/e2e/fixtures/released-scripts";
-import { managers, workers } from "../../tests/e2e/scenarios/cluster/configs";
 import { shell } from "../../tests/e2e/fixtures/workloads";
+import { say, withWorlds } from "../../tests/e2e/runner/make-world";
 import type { World } from "../../tests/e2e/runner/world";
+import { managers, workers } from "../../tests/e2e/scenarios/cluster/configs";
 import { timed } from "./application/site";
 import { markdownTable, spread } from "./table";
 

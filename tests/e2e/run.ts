@@ -6,13 +6,13 @@ import { writeFile } from "node:fs/promises";
 import { Command, Option } from "commander";
 
 import { chooseKind, type Driver } from "../../lab/drivers";
+import type { SelectionOptions } from "./runner/case-selection";
 import { type Choice, choose, type Group, parseShard } from "./runner/choose-scenarios";
 import { keptWorld, renewWorld, say, speedUpPulumi, withWorlds } from "./runner/make-world";
 import { Run } from "./runner/outcomes";
 import { runScenario } from "./runner/run-scenario";
-import { GROUPS } from "./scenarios";
-import type { SelectionOptions } from "./runner/case-selection";
 import type { World } from "./runner/world";
+import { GROUPS } from "./scenarios";
 
 interface Options extends Choice, SelectionOptions {
   readonly results?: string;

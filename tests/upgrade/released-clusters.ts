@@ -6,16 +6,16 @@ import execa from "execa";
 
 import { CliDriver } from "../../lab/drivers/cli";
 import { ask } from "../e2e/clients/account-api";
-import { cli } from "../e2e/clients/commands";
-import { command, hasFile, inContainer, write } from "../e2e/fixtures/data";
-import { withHeartbeat } from "../e2e/fixtures/heartbeat";
+import { cli, command } from "../e2e/clients/commands";
 import { labAuthority, pageOf, provideProxy, PROXY } from "../e2e/clients/https";
-import { awaiting } from "../e2e/images/images";
+import { hasFile, inContainer, write } from "../e2e/fixtures/data";
+import { withHeartbeat } from "../e2e/fixtures/heartbeat";
 import { Outside } from "../e2e/fixtures/outside";
+import { Storage } from "../e2e/fixtures/storage";
+import { awaiting } from "../e2e/images/images";
+import type { World } from "../e2e/runner/world";
 import { BASE, managers, workers } from "../e2e/scenarios/cluster/configs";
 import { operatorAddress } from "../e2e/security/hosts";
-import { Storage } from "../e2e/fixtures/storage";
-import type { World } from "../e2e/runner/world";
 import { BUILD_CONTEXT, isBefore, withData } from "./released-program";
 
 type Config = Readonly<Record<string, unknown>>;

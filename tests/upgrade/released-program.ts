@@ -2,8 +2,8 @@ import { spawnSync } from "node:child_process";
 import { cpSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
 
-import { managers, workers } from "../e2e/scenarios/cluster/configs";
 import { stacks, WITH_STACKS } from "../e2e/fixtures/with-stacks";
+import { managers, workers } from "../e2e/scenarios/cluster/configs";
 
 const ROOT = path.join(__dirname, "../..");
 

@@ -2,7 +2,8 @@
 import * as assert from "node:assert/strict";
 
 import { RunFailed, type UpOptions, type UpResult } from "../../lab/drivers";
-import { command, containersOf, hasFile, write } from "../e2e/fixtures/data";
+import { command } from "../e2e/clients/commands";
+import { containersOf, hasFile, write } from "../e2e/fixtures/data";
 import { say } from "../e2e/runner/make-world";
 import type { World } from "../e2e/runner/world";
 import type { Asked } from "./model";

@@ -11,12 +11,14 @@ import * as fc from "fast-check";
 import { PLAN_FILE } from "../../commands/verbs/replace/plan";
 import { RunFailed, type UpOptions } from "../../lab/drivers";
 import { askedNodes } from "../e2e/clients/asked";
-import { inContainer, keeper, startCommand } from "../e2e/fixtures/data";
+import { startCommand } from "../e2e/clients/commands";
+import { gone } from "../e2e/clients/swarm";
 import { damage } from "../e2e/disasters/disaster";
 import { firstError } from "../e2e/faults/first-error";
-import { say } from "../e2e/runner/make-world";
-import { gone } from "../e2e/clients/swarm";
+import { inContainer } from "../e2e/fixtures/data";
 import { stacks, WITH_STACKS } from "../e2e/fixtures/with-stacks";
+import { keeper } from "../e2e/fixtures/workloads";
+import { say } from "../e2e/runner/make-world";
 import type { World } from "../e2e/runner/world";
 import { performing, type Tell } from "./walk";
 

@@ -2,8 +2,8 @@
 import * as assert from "node:assert/strict";
 
 import { RunFailed } from "../../lab/drivers";
-import { webService } from "../e2e/fixtures/service";
 import { unknownDroplets } from "../e2e/clients/swarm";
+import { webService } from "../e2e/fixtures/service";
 import type { World } from "../e2e/runner/world";
 import { dataOf } from "./data";
 import { putBack } from "./edits";

@@ -5,8 +5,8 @@ import { tmpdir } from "node:os";
 import * as path from "node:path";
 
 import { provideProxy } from "../../../tests/e2e/clients/https";
-import { say, withWorlds } from "../../../tests/e2e/runner/make-world";
 import { Outside } from "../../../tests/e2e/fixtures/outside";
+import { say, withWorlds } from "../../../tests/e2e/runner/make-world";
 import type { World } from "../../../tests/e2e/runner/world";
 import { type Case, CASES } from "./cases";
 import { LATENCY_MS, withLatency } from "./latency";

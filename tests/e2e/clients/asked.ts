@@ -1,8 +1,8 @@
 import * as assert from "node:assert/strict";
 
 import type { StackConfig } from "../../../lab/drivers";
-import { members, type SeenNode } from "./swarm";
 import type { World } from "../runner/world";
+import { members, type SeenNode } from "./swarm";
 
 /** A node that a configuration asks for. It is computed without the component, which must not be its own judge. */
 interface AskedNode {

@@ -1,15 +1,18 @@
+/** Runs the commands of `digitalocean-swarm` and of the Pulumi CLI on a world's stack. */
 import * as assert from "node:assert/strict";
 import { randomUUID } from "node:crypto";
+import { once } from "node:events";
 import { rmSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
 import { createInterface } from "node:readline";
 
 import execa from "execa";
 
+import { CliDriver } from "../../../lab/drivers/cli";
 import type { World } from "../runner/world";
 
 const CLI = path.resolve(__dirname, "../../../commands/cli.ts");
-const LONGEST_MS = 300_000;
+const LONGEST_MS = 900_000;
 const LONGEST_BACKGROUND_MS = 1_800_000;
 
 /** Returns the arguments with which Node.js runs `digitalocean-swarm`. A run of all scenarios starts it as it starts the program. */
@@ -27,43 +30,84 @@ export interface CommandResult {
   readonly stderr: string;
 }
 
-export interface CommandOptions {
-  /** Changes to the stack's outputs, which the command gets. */
+export interface StartOptions extends execa.Options {
+  /** Gives the command a file of the stack's outputs, with these changes, instead of the Pulumi stack. */
   readonly outputs?: Readonly<Record<string, unknown>>;
-  readonly env?: Readonly<Record<string, string>>;
-  readonly cwd?: string;
   /** The command's source file in another version of the package. */
   readonly entry?: string;
+}
+
+/** Starts a command of `digitalocean-swarm`, as a user does. Without `outputs`, it runs in the folder of the Pulumi project. */
+export function startCommand(
+  world: World,
+  args: readonly string[],
+  { outputs, entry, ...options }: StartOptions = {},
+): execa.ExecaChildProcess {
+  const start = (source: readonly string[], place: execa.Options) =>
+    execa(process.execPath, [...cli(entry), ...source, ...args], {
+      ...place,
+      all: true,
+      reject: false,
+      timeout: LONGEST_MS * world.labs,
+      ...options,
+      env: { ...place.env, ...options.env },
+    });
+
+  if (!outputs) {
+    assert.ok(world.driver instanceof CliDriver);
+    return start(["--stack", "lab"], world.driver.place);
+  }
+
+  const file = path.join(world.dir, `outputs-${randomUUID()}.json`);
+  writeFileSync(file, JSON.stringify({ ...world.outputs, ...outputs }), { mode: 0o600 });
+  const child = start(["--outputs", file], { cwd: path.dirname(CLI), stdin: "ignore" });
+  void child.once("exit", () => rmSync(file));
+  return child;
+}
+
+/** Runs a command line, asserts its exit status, and returns all that it has printed. */
+export async function command(
+  world: World,
+  line: string,
+  status = 0,
+  options: StartOptions = {},
+): Promise<string> {
+  const child = startCommand(world, line.split(" "), options);
+  const exit = once(child, "exit");
+  // A command that refuses its input ends this wait before it has exited.
+  const [{ all = "" }] = await Promise.all([child, exit]);
+  world.report(`$ ${line}\n${all}\n`);
+  assert.equal(child.exitCode, status, `${line}:\n${all}`);
+  return all;
+}
+
+/** Runs `command` with the file of outputs, which spares the start of Pulumi, and works with the rehearsal. */
+export const run = (world: World, line: string, status = 0): Promise<string> =>
+  command(world, line, status, { outputs: {} });
+
+export interface CommandOptions extends StartOptions {
   /** Presses Ctrl-C when the command has printed this on stderr. */
   readonly interruptAt?: RegExp;
   /** Gets the first line on stdout. The command is interrupted when this has finished. */
   readonly meanwhile?: (line: string) => Promise<void>;
 }
 
-/** Runs a command of `digitalocean-swarm` on the world's stack, as a user does. */
+/** Runs a command with the file of outputs, may interrupt it, and returns its two streams separately. */
 export async function swarm(
   world: World,
   args: readonly string[],
-  { outputs = {}, env = {}, cwd = path.dirname(CLI), entry, interruptAt, meanwhile }: CommandOptions = {},
+  { interruptAt, meanwhile, ...options }: CommandOptions = {},
 ): Promise<CommandResult> {
-  const file = path.join(world.dir, `outputs-${randomUUID()}.json`);
-  writeFileSync(file, JSON.stringify({ ...world.outputs, ...outputs }), { mode: 0o600 });
-  try {
-    const child = execa(process.execPath, [...cli(entry), "--outputs", file, ...args], {
-      cwd,
-      env,
-      reject: false,
-      stdin: "ignore",
-      timeout: (meanwhile ? LONGEST_BACKGROUND_MS : LONGEST_MS) * world.labs,
-      detached: Boolean(interruptAt),
-    });
-    if (interruptAt) interrupt(child, interruptAt);
-    if (meanwhile) await afterFirstLine(child, meanwhile);
-    const { exitCode, stdout, stderr } = await child;
-    return { exitCode, stdout, stderr };
-  } finally {
-    rmSync(file);
-  }
+  const child = startCommand(world, args, {
+    outputs: {},
+    detached: Boolean(interruptAt),
+    ...(meanwhile && { timeout: LONGEST_BACKGROUND_MS * world.labs }),
+    ...options,
+  });
+  if (interruptAt) interrupt(child, interruptAt);
+  if (meanwhile) await afterFirstLine(child, meanwhile);
+  const { exitCode, stdout, stderr } = await child;
+  return { exitCode, stdout, stderr };
 }
 
 async function afterFirstLine(
@@ -89,11 +133,20 @@ function interrupt({ pid, stderr }: execa.ExecaChildProcess, pattern: RegExp): v
   });
 }
 
-/** Runs such a command, asserts its exit status, and returns all that it has printed. */
-export async function run(world: World, line: string, status = 0): Promise<string> {
-  const { exitCode, stdout, stderr } = await swarm(world, line.split(" "));
-  assert.equal(exitCode, status, `${line}:\n${stdout}${stderr}`);
-  return stdout + stderr;
+/** Runs a command of the Pulumi CLI on the world's stack. It must succeed. Returns its output. */
+export async function pulumi(
+  world: World,
+  args: readonly string[],
+  env: Readonly<Record<string, string>> = {},
+): Promise<string> {
+  assert.ok(world.driver instanceof CliDriver);
+  const { all = "" } = await execa("pulumi", [...args, "--stack", "lab"], {
+    ...world.driver.place,
+    env: { ...world.driver.place.env, ...env },
+    all: true,
+  });
+  world.report(all);
+  return all;
 }
 
 /** Calls `act` with a file of the stack's configuration, as the Pulumi CLI prints it. `changes` adds or replaces keys. */

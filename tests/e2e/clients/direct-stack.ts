@@ -7,13 +7,13 @@ import { PLACE } from "../../../components/swarm/commands/script-copy";
 import { ssh, type SshResult } from "../../../lab/ssh";
 import { type Contents, save } from "../../compose/folder";
 import { stackInput } from "../../stack-input";
-import { containerOf, containersOf, inContainer } from "../fixtures/data";
 import { must } from "../faults/fault";
+import { containerOf, containersOf, inContainer } from "../fixtures/data";
+import { SelectionPassed } from "../runner/case-selection";
 import { say } from "../runner/make-world";
 import type { Scenario } from "../runner/scenario";
-import { managers, workers } from "../scenarios/cluster/configs";
-import { SelectionPassed } from "../runner/case-selection";
 import type { OutputNode, World } from "../runner/world";
+import { managers, workers } from "../scenarios/cluster/configs";
 
 /** Enough for a deployment and its rollback. */
 const LONGEST_SECONDS = 900;

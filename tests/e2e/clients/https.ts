@@ -2,10 +2,9 @@
 import { readFile } from "node:fs/promises";
 
 import { provide } from "../images/images";
-import { say } from "../runner/make-world";
 import { needs } from "../runner/scenario";
-import { pageAt } from "./traffic";
 import type { World } from "../runner/world";
+import { pageAt, startTraffic } from "./traffic";
 
 /** The images of the ingress. */
 export const PROXY = ["traefik:v3.7", "haproxy:3.0-alpine"] as const;
@@ -37,22 +36,13 @@ export function pageOf(
   return pageAt(`https://${address}/`, 10, { servername: name, ca, headers: { host: name, ...headers } });
 }
 
-/** Begins a request each 200 ms during a change, and tries none again. It prints the counts, and returns why requests have failed. */
+/** Requests a site's page throughout a change, and returns why requests have failed. */
 export async function failuresDuring(
   site: Site,
   title: string,
   change: () => Promise<unknown>,
 ): Promise<string[]> {
-  const requests: Promise<unknown>[] = [];
-  const failures: { at: number; why: string }[] = [];
-  const timer = setInterval(() => {
-    const at = Date.now();
-    requests.push(pageOf(site).catch((error: unknown) => failures.push({ at, why: String(error) })));
-  }, 200);
-  await change().finally(() => clearInterval(timer));
-  await Promise.all(requests);
-  const times = failures.map(({ at }) => at);
-  const span = times.length > 0 ? `, within ${(Math.max(...times) - Math.min(...times)) / 1000} s` : "";
-  say(`       ${title}: ${failures.length} of ${requests.length} requests failed${span}`);
-  return failures.map(({ why }) => `${title}: ${why}`);
+  const traffic = startTraffic(title, () => pageOf(site));
+  await change().finally(() => traffic.stop());
+  return traffic.stop();
 }

@@ -2,8 +2,8 @@
 import * as assert from "node:assert/strict";
 
 import { type Container, containersOf } from "../fixtures/data";
-import { poll, type Poller } from "./poller";
 import type { World } from "../runner/world";
+import { poll, type Poller } from "./poller";
 
 /** The service of the database. */
 export const POSTGRES = {

@@ -7,8 +7,8 @@ import { LocalWorkspace, type Stack } from "@pulumi/pulumi/automation";
 import execa from "execa";
 
 import { forThisKernel } from "../../../lab/engine/mesh";
-import { consoleBlock } from "./readme";
 import type { World } from "../runner/world";
+import { consoleBlock } from "./readme";
 
 const ROOT = path.resolve(__dirname, "../../..");
 /** The time limit for a README's commands. */

@@ -12,9 +12,9 @@ import { installApprox } from "../../../lab/packages/approx";
 import { withCleanup } from "../../../lab/with-lab";
 import { type Fence, fencesOf } from "../../../tools/markdown";
 import { say } from "../runner/make-world";
+import type { World } from "../runner/world";
 import { copyExamples } from "./project";
 import { type Answers, Terminal } from "./terminal";
-import type { World } from "../runner/world";
 
 const ROOT = path.resolve(__dirname, "../../..");
 /** The files that are copied, not linked: `pulumi config set` writes beside the project's file. */

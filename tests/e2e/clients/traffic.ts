@@ -4,8 +4,6 @@ import * as https from "node:https";
 
 import { messageOf } from "../../../lab/engine/errors";
 import { say } from "../runner/make-world";
-import { poll } from "./poller";
-import type { World } from "../runner/world";
 
 /** An emulated machine takes its time. */
 const ANSWER_SECONDS = 20;
@@ -30,35 +28,30 @@ export function pageAt(
   });
 }
 
-/**
- * Asks some URLs again and again during a change, and prints the counts.
- *
- * @param urls - By the names that the counts get.
- * @returns The names of the URLs at which a request has failed.
- */
-export async function failingDuring(
-  world: World,
-  title: string,
-  urls: Readonly<Record<string, string>>,
-  change: () => Promise<unknown>,
-): Promise<string[]> {
-  const counts = Object.entries(urls).map(([name, url]) => ({ name, url, asked: 0, faults: [] as string[] }));
+/** Requests that are sent in the background of a scenario. */
+export interface Traffic {
+  /** Waits for the open requests, prints the counts, and returns why requests have failed. */
+  stop(): Promise<string[]>;
+}
+
+/** Begins a request every `everyMs`, even while earlier requests wait, as independent visitors do. */
+export function startTraffic(title: string, send: () => Promise<unknown>, everyMs = 200): Traffic {
   const started = Date.now();
-  const pollers = counts.map(count =>
-    poll(500, async () => {
-      count.asked++;
-      await pageAt(count.url).catch((error: unknown) =>
-        count.faults.push(`after ${Math.round((Date.now() - started) / 1000)} s, ${messageOf(error)}`),
-      );
-    }),
-  );
-  world.pollers.push(...pollers);
-  await change();
-  await Promise.all(pollers.map(poller => poller.stop()));
-  say(`     ${title}`);
-  for (const { name, asked, faults } of counts)
-    say(
-      `       ${name}: ${faults.length} of ${asked} failed${faults[0] ? ` (first ${faults[0]}; last ${faults.at(-1)})` : ""}`,
-    );
-  return counts.filter(({ faults }) => faults.length > 0).map(({ name }) => name);
+  const requests: Promise<unknown>[] = [];
+  const failures: { second: number; reason: string }[] = [];
+  const timer = setInterval(() => {
+    const second = (Date.now() - started) / 1000;
+    requests.push(send().catch((error: unknown) => failures.push({ second, reason: messageOf(error) })));
+  }, everyMs);
+
+  const finish = async () => {
+    clearInterval(timer);
+    await Promise.all(requests);
+    const seconds = failures.map(({ second }) => second);
+    const span = failures.length > 0 ? `, from ${Math.min(...seconds)} s to ${Math.max(...seconds)} s` : "";
+    say(`       ${title}: ${failures.length} of ${requests.length} requests failed${span}`);
+    return failures.map(({ reason }) => `${title}: ${reason}`);
+  };
+  let result: Promise<string[]> | undefined;
+  return { stop: () => (result ??= finish()) };
 }

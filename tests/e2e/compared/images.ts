@@ -5,11 +5,10 @@ import * as path from "node:path";
 import execa from "execa";
 
 import { save } from "../../compose/folder";
-import { sleeper } from "../fixtures/app-stack";
 import type { DirectStack } from "../clients/direct-stack";
-import { loadImage } from "../images/images";
 import type { Outside } from "../fixtures/outside";
-import { shell } from "../fixtures/workloads";
+import { shell, sleeper } from "../fixtures/workloads";
+import { loadImage } from "../images/images";
 import { assertStatus, forwardingTo, limit, routed, serving } from "./app";
 
 /** Builds and pushes an image from instructions that follow `FROM lab/workload:1`. Returns its name. */

@@ -4,9 +4,9 @@ import * as assert from "node:assert/strict";
 import { run } from "../clients/commands";
 import type { DirectStack } from "../clients/direct-stack";
 import type { Site } from "../clients/https";
+import { FOREVER, shell } from "../fixtures/workloads";
 import { loadImage } from "../images/images";
 import { visit } from "../ingress/app";
-import { FOREVER, shell } from "../fixtures/workloads";
 import { limit, READY, routed, serving } from "./app";
 
 const fileOf = (stack: DirectStack, script: string, more: object = {}) => ({

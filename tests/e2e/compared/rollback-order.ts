@@ -3,8 +3,8 @@ import * as assert from "node:assert/strict";
 
 import { deployDirectly, type DirectStack } from "../clients/direct-stack";
 import { uploadScriptsOf } from "../fixtures/released-scripts";
-import { needsCommit } from "../runner/scenario";
 import { shell } from "../fixtures/workloads";
+import { needsCommit } from "../runner/scenario";
 import { assertStatus, READY, routed, serving } from "./app";
 
 /** Version 0.9.0, whose specs have no rollback order if the compose file sets the update's order. */

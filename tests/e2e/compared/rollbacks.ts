@@ -6,10 +6,10 @@ import { LAYOUTS } from "../../layouts";
 import { run } from "../clients/commands";
 import { advised, deployDirectly, type DirectStack } from "../clients/direct-stack";
 import type { Site } from "../clients/https";
-import { visit } from "../ingress/app";
-import { say } from "../runner/make-world";
 import type { Outside } from "../fixtures/outside";
 import { shell } from "../fixtures/workloads";
+import { visit } from "../ingress/app";
+import { say } from "../runner/make-world";
 import { routed, serving } from "./app";
 
 /** Each layout goes back whole. The second release also upgrades its database, which stays. */

@@ -1,10 +1,9 @@
 /** Rollbacks of a release that upgrades a database together with a job and a service that share its image. */
 import * as assert from "node:assert/strict";
 
-import { sleeper } from "../fixtures/app-stack";
 import { run } from "../clients/commands";
 import { advised, type DirectStack } from "../clients/direct-stack";
-import { deriveImage, FOREVER, mounting, onNode, shell } from "../fixtures/workloads";
+import { deriveImage, FOREVER, mounting, onNode, shell, sleeper } from "../fixtures/workloads";
 
 const KEPT = { app: "1", db: "2", dump: "2", vacuum: "2" };
 

@@ -1,7 +1,7 @@
 /** A new task must do what the old one did. */
 import * as assert from "node:assert/strict";
 
-import { command } from "../fixtures/data";
+import { command } from "../clients/commands";
 import type { DirectStack } from "../clients/direct-stack";
 import { FOREVER, shell } from "../fixtures/workloads";
 import { assertStatus, limit, routed, serving } from "./app";

@@ -1,10 +1,10 @@
 import * as assert from "node:assert/strict";
 
+import { lose } from "../clients/swarm";
 import { must, onAll, seenDown } from "../faults/fault";
 import { shiftClock } from "../faults/host";
-import { workers } from "../scenarios/cluster/configs";
-import { lose } from "../clients/swarm";
 import type { World } from "../runner/world";
+import { workers } from "../scenarios/cluster/configs";
 import {
   apply,
   type Config,

@@ -1,8 +1,8 @@
 import * as assert from "node:assert/strict";
 
-import { managers } from "../scenarios/cluster/configs";
 import { lose } from "../clients/swarm";
 import type { World } from "../runner/world";
+import { managers } from "../scenarios/cluster/configs";
 import {
   apply,
   damage,

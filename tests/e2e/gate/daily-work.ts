@@ -4,8 +4,8 @@ import { randomBytes } from "node:crypto";
 import * as path from "node:path";
 
 import { quote } from "../../../components/common/quote";
-import { containerOf } from "../fixtures/data";
 import { must } from "../faults/fault";
+import { containerOf } from "../fixtures/data";
 import type { OutputNode } from "../runner/world";
 import type { Shop } from "./shop";
 

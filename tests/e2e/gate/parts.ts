@@ -1,7 +1,7 @@
 /** Runs the parts of the short gate, and measures each part. */
+import { SelectionPassed } from "../runner/case-selection";
 import { cpuSecondsOfRun } from "../runner/cpu-time";
 import { say } from "../runner/make-world";
-import { SelectionPassed } from "../runner/case-selection";
 import type { World } from "../runner/world";
 
 export class Parts {

@@ -7,14 +7,14 @@ import { quote } from "../../../components/common/quote";
 import { pack } from "../../package/consumer";
 import { checkOut, RELEASED } from "../../upgrade/released-program";
 import { ask } from "../clients/account-api";
+import { pageOf, provideProxy, PROXY, type Site } from "../clients/https";
+import { Reader } from "../clients/reader";
 import { FIRST_PASSWORD, trusting } from "../fixtures/first-example";
 import { type Ping, withHeartbeat } from "../fixtures/heartbeat";
-import { pageOf, provideProxy, PROXY, type Site } from "../clients/https";
+import { Outside } from "../fixtures/outside";
+import { Storage } from "../fixtures/storage";
 import { awaiting, provide } from "../images/images";
 import { DOMAIN } from "../ingress/app";
-import { Outside } from "../fixtures/outside";
-import { Reader } from "../clients/reader";
-import { Storage } from "../fixtures/storage";
 import type { World } from "../runner/world";
 
 export const LAST_RELEASE = RELEASED.at(-1) ?? assert.fail();

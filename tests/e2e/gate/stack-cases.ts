@@ -2,10 +2,10 @@
  * The cases of other scenarios that the short gate repeats on its cluster, without Pulumi.
  * Add a case only if the short gate then stays within the time limit in CONTRIBUTING.md.
  */
+import { onManager, onWorker, sideBySide } from "../clients/direct-stack";
 import * as causes from "../compared/causes";
 import * as tasks from "../compared/tasks";
 import * as urls from "../compared/urls";
-import { onManager, onWorker, sideBySide } from "../clients/direct-stack";
 import type { World } from "../runner/world";
 import * as copies from "../written/copies";
 import { buildNotes } from "../written/notes";

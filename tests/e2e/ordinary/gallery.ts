@@ -8,9 +8,9 @@ import { parse } from "yaml";
 
 import type { DirectStack } from "../clients/direct-stack";
 import type { Site } from "../clients/https";
+import type { Outside } from "../fixtures/outside";
 import { loadImage } from "../images/images";
 import { visit } from "../ingress/app";
-import type { Outside } from "../fixtures/outside";
 import type { World } from "../runner/world";
 
 const read = (name: string) => readFileSync(path.join(__dirname, name), "utf8");

@@ -1,12 +1,11 @@
 /** Releases and rollbacks while a registry fails. The cases need a manager, one worker and an ingress. */
 import * as assert from "node:assert/strict";
 
-import { sleeper } from "../fixtures/app-stack";
 import { run } from "../clients/commands";
-import { READY, routed, serving } from "../compared/app";
 import { advised, type DirectStack } from "../clients/direct-stack";
+import { READY, routed, serving } from "../compared/app";
+import { deriveImage, mounting, onNode, shell, sleeper } from "../fixtures/workloads";
 import { say } from "../runner/make-world";
-import { deriveImage, mounting, onNode, shell } from "../fixtures/workloads";
 import { FailingRegistry } from "./registry";
 
 const fileOf = (image: string, more: object = {}) => ({ services: { app: sleeper({ image, ...more }) } });

@@ -2,7 +2,7 @@
 import * as assert from "node:assert/strict";
 
 import { ask, type Balancer } from "../clients/account-api";
-import { command } from "../fixtures/data";
+import { command } from "../clients/commands";
 import { loadImage } from "../images/images";
 import { DOMAIN } from "../ingress/app";
 import type { World } from "../runner/world";

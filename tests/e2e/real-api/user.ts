@@ -7,10 +7,10 @@ import execa from "execa";
 import { parse, stringify } from "yaml";
 
 import { CliDriver } from "../../../lab/drivers/cli";
-import { command } from "../fixtures/data";
+import { command } from "../clients/commands";
 import { say } from "../runner/make-world";
-import { managers } from "../scenarios/cluster/configs";
 import type { World } from "../runner/world";
+import { managers } from "../scenarios/cluster/configs";
 
 export const ONE_NODE = { managers: managers(1), workers: {} };
 export const HOUR = 3_600_000;

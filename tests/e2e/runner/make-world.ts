@@ -7,8 +7,8 @@ import { chooseDriver, type Driver, labConfig } from "../../../lab/drivers";
 import { killOwnChildren } from "../../../lab/drivers/processes";
 import { type Lab, labDown, labStatus, labUp } from "../../../lab/lab";
 import { withCleanup } from "../../../lab/with-lab";
-import { keptSetup, removeCase, uploadScripts } from "./kept-cluster";
 import { Selection, type SelectionOptions, type Setup } from "./case-selection";
+import { keptSetup, removeCase, uploadScripts } from "./kept-cluster";
 import { World } from "./world";
 
 const ROOT = path.resolve(__dirname, "../../..");

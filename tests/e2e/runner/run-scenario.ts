@@ -2,12 +2,12 @@
 import * as assert from "node:assert/strict";
 
 import { asAsked } from "../clients/asked";
+import { SelectionPassed } from "./case-selection";
 import { withCpuTime } from "./cpu-time";
 import { keepCluster } from "./kept-cluster";
 import { say, unlessInterrupted } from "./make-world";
 import type { Outcome } from "./outcomes";
 import { type Scenario, Skipped } from "./scenario";
-import { SelectionPassed } from "./case-selection";
 import type { World } from "./world";
 
 const SHOWN = { passed: "ok  ", failed: "FAIL", skipped: "skip" };

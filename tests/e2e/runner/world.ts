@@ -15,10 +15,9 @@ import { messageOf } from "../../../lab/engine/errors";
 import { waitFor } from "../../../lab/engine/wait";
 import type { Lab } from "../../../lab/lab";
 import { ssh, type SshResult, type SshTarget } from "../../../lab/ssh";
-import type { Poller } from "../clients/poller";
 import { unlessOvertaken } from "../clients/refused";
-import { Selection } from "./case-selection";
 import { inProject } from "../fixtures/with-stacks";
+import { Selection } from "./case-selection";
 
 /** The time limit of a command on a node, on a machine with one lab. */
 const COMMAND_SECONDS = 60;
@@ -47,8 +46,8 @@ export class World {
   private otherDriver?: Driver;
   /** The host through which nodes are reached, if there is one. */
   public bastion?: SshTarget;
-  /** The pollers to stop after each scenario. */
-  public readonly pollers: Poller[] = [];
+  /** The pollers and the traffic to stop after each scenario. */
+  public readonly pollers: { stop(): Promise<unknown> }[] = [];
   /** The latest picture of a cluster's topology, in SVG. */
   public picture = "";
 

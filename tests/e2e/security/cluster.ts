@@ -1,9 +1,9 @@
 import * as assert from "node:assert/strict";
 
-import { BASE } from "../scenarios/cluster/configs";
-import { webService } from "../fixtures/service";
 import { settled } from "../clients/swarm";
+import { webService } from "../fixtures/service";
 import type { World } from "../runner/world";
+import { BASE } from "../scenarios/cluster/configs";
 import { operatorAddress } from "./hosts";
 import type { Place } from "./tcp";
 

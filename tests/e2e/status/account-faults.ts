@@ -2,7 +2,8 @@
 import * as assert from "node:assert/strict";
 
 import { ask, askToAct } from "../clients/account-api";
-import { command, hasFile, startCommand } from "../fixtures/data";
+import { command, startCommand } from "../clients/commands";
+import { hasFile } from "../fixtures/data";
 import { DOMAIN } from "../ingress/app";
 import { workers } from "../scenarios/cluster/configs";
 import { type Case, type Cases, casesOf, type Fault, reportedProblems } from "./cases";

@@ -1,8 +1,8 @@
 /** Runs tables of cases, one after the other on the same cluster. */
 import * as assert from "node:assert/strict";
 
-import { say } from "../runner/make-world";
 import { SelectionPassed } from "../runner/case-selection";
+import { say } from "../runner/make-world";
 import type { Cluster } from "./cluster";
 
 export type Case = (cluster: Cluster) => Promise<void>;

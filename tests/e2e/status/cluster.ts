@@ -3,12 +3,14 @@ import * as assert from "node:assert/strict";
 
 import type { UpOptions, UpResult } from "../../../lab/drivers";
 import { ask } from "../clients/account-api";
-import { command, keeper, on, pulumi } from "../fixtures/data";
+import { command, pulumi } from "../clients/commands";
 import { provideProxy, PROXY } from "../clients/https";
+import { on } from "../fixtures/data";
+import { keeper } from "../fixtures/workloads";
 import { awaiting } from "../images/images";
 import { DOMAIN, fileOf, server } from "../ingress/app";
-import { managers, workers } from "../scenarios/cluster/configs";
 import type { World } from "../runner/world";
+import { managers, workers } from "../scenarios/cluster/configs";
 
 type Config = Readonly<Record<string, unknown>>;
 

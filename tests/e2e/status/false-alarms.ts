@@ -1,7 +1,8 @@
 /** Situations in which nothing is wrong. */
 import * as assert from "node:assert/strict";
 
-import { command, write } from "../fixtures/data";
+import { command } from "../clients/commands";
+import { write } from "../fixtures/data";
 import { DOMAIN, server } from "../ingress/app";
 import { say } from "../runner/make-world";
 import type { Cases } from "./cases";

@@ -1,8 +1,9 @@
 /** Faults on the nodes and between the nodes. */
 import * as assert from "node:assert/strict";
 
-import { inContainer, startCommand } from "../fixtures/data";
+import { startCommand } from "../clients/commands";
 import { must } from "../faults/fault";
+import { inContainer } from "../fixtures/data";
 import { withHeartbeat } from "../fixtures/heartbeat";
 import { say } from "../runner/make-world";
 import { failing } from "../runner/world";

@@ -2,9 +2,9 @@
 import * as assert from "node:assert/strict";
 import { stripVTControlCharacters } from "node:util";
 
-import { say } from "../runner/make-world";
 import type { Reader } from "../clients/reader";
 import { FOREVER, shell } from "../fixtures/workloads";
+import { say } from "../runner/make-world";
 import { workerWithMonitor } from "./cases";
 
 /** The database's image has no file of the application, but its build context has them all. */

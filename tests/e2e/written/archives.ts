@@ -2,9 +2,8 @@
 import * as assert from "node:assert/strict";
 
 import { PLACE } from "../../../components/swarm/commands/script-copy";
-import { sleeper } from "../fixtures/app-stack";
 import { advised, type DirectStack } from "../clients/direct-stack";
-import { FOREVER, shell } from "../fixtures/workloads";
+import { FOREVER, shell, sleeper } from "../fixtures/workloads";
 import { savedFiles, server, upload } from "./copies";
 
 const IGNORE = "digitalocean-swarm.ignore-files";

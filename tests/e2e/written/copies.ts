@@ -2,11 +2,11 @@
 import * as assert from "node:assert/strict";
 
 import { quote } from "../../../components/common/quote";
-import { AppStack, sleeper } from "../fixtures/app-stack";
-import { run } from "../clients/commands";
-import { command, on } from "../fixtures/data";
+import { command, run } from "../clients/commands";
 import { advised, DirectStack } from "../clients/direct-stack";
-import { shell } from "../fixtures/workloads";
+import { AppStack } from "../fixtures/app-stack";
+import { on } from "../fixtures/data";
+import { shell, sleeper } from "../fixtures/workloads";
 import type { World } from "../runner/world";
 import { Notes, paste } from "./notes";
 

@@ -3,8 +3,8 @@ import * as assert from "node:assert/strict";
 import { chmodSync, chownSync } from "node:fs";
 import * as path from "node:path";
 
-import { sleeper } from "../fixtures/app-stack";
 import { advised, type DirectStack } from "../clients/direct-stack";
+import { sleeper } from "../fixtures/workloads";
 import { paste } from "./notes";
 
 const uploader = (user: string) => ({

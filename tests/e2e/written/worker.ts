@@ -2,14 +2,13 @@
 import * as assert from "node:assert/strict";
 
 import { quote } from "../../../components/common/quote";
-import { sleeper } from "../fixtures/app-stack";
-import { command } from "../fixtures/data";
+import { command } from "../clients/commands";
 import { advised, type DirectStack } from "../clients/direct-stack";
+import { lose } from "../clients/swarm";
 import { type Config, nextGeneration, powerOff, powerOn } from "../disasters/disaster";
 import { must } from "../faults/fault";
 import { withHeartbeat } from "../fixtures/heartbeat";
-import { lose } from "../clients/swarm";
-import { FOREVER, onNode, shell } from "../fixtures/workloads";
+import { FOREVER, onNode, shell, sleeper } from "../fixtures/workloads";
 import { assertNothingTemporary, MOUNT, savedFiles, server, upload, writeUnreadablePath } from "./copies";
 import { paste } from "./notes";
 

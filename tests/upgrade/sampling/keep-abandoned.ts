@@ -4,10 +4,10 @@ import * as path from "node:path";
 
 import { save } from "../../compose/folder";
 import { must } from "../../e2e/faults/fault";
-import { managers, workers } from "../../e2e/scenarios/cluster/configs";
 import { stacks } from "../../e2e/fixtures/with-stacks";
 import { mounting, onNode } from "../../e2e/fixtures/workloads";
 import type { World } from "../../e2e/runner/world";
+import { managers, workers } from "../../e2e/scenarios/cluster/configs";
 import { programFor } from "../released-program";
 import { SAMPLES } from "../samples";
 

@@ -8,10 +8,10 @@ import execa from "execa";
 
 import { commitAll, gitIn } from "../../checkout";
 import { save } from "../../compose/folder";
-import { say } from "../../e2e/runner/make-world";
 import { Outside } from "../../e2e/fixtures/outside";
-import { managers } from "../../e2e/scenarios/cluster/configs";
+import { say } from "../../e2e/runner/make-world";
 import type { World } from "../../e2e/runner/world";
+import { managers } from "../../e2e/scenarios/cluster/configs";
 import { type ConfigSpec, type RecordSample, SAMPLE_STACK, SAMPLES } from "../samples";
 import { applicationFiles, dockerfileFrom, ENV_FILE, LICENCE } from "./application";
 import { ReleasedProject } from "./released-project";

@@ -1,8 +1,8 @@
 import * as assert from "node:assert/strict";
 
 import { ask, type Vpc, vpcs, vpcsInUse } from "../../clients/account-api";
-import type { Scenario } from "../../runner/scenario";
 import { wellFormed } from "../../clients/swarm";
+import type { Scenario } from "../../runner/scenario";
 import { managers, workers } from "../cluster/configs";
 
 const SMALL = { managers: managers(1), workers: workers(1) };

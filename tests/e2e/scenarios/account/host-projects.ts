@@ -1,8 +1,8 @@
 import * as assert from "node:assert/strict";
 
 import { ask } from "../../clients/account-api";
-import type { Scenario } from "../../runner/scenario";
 import { wellFormed } from "../../clients/swarm";
+import type { Scenario } from "../../runner/scenario";
 import type { World } from "../../runner/world";
 import { managers, workers } from "../cluster/configs";
 

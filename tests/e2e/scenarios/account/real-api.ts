@@ -5,11 +5,11 @@ import * as path from "node:path";
 import type { StateResource } from "../../../../commands/pulumi/state";
 import { CliDriver } from "../../../../lab/drivers/cli";
 import { ask } from "../../clients/account-api";
+import { wellFormed } from "../../clients/swarm";
 import { DOMAIN } from "../../ingress/app";
 import { FAILED_CREATIONS } from "../../real-api/failed-creations";
 import { assertNothingLeft, countRequests, HOUR, inAccount, ONE_NODE, row, shell } from "../../real-api/user";
 import { needs, type Scenario } from "../../runner/scenario";
-import { wellFormed } from "../../clients/swarm";
 import type { World } from "../../runner/world";
 
 const OWN_PROVIDER = path.resolve(__dirname, "../../programs/own-provider.ts");

@@ -5,14 +5,14 @@ import { quote } from "../../../../components/common/quote";
 import { hasMesh } from "../../../../lab/engine/mesh";
 import { whilePacking } from "../../../package/consumer";
 import { ask, limitDroplets } from "../../clients/account-api";
-import { trusting } from "../../fixtures/first-example";
 import { labAuthority, provideProxy, PROXY } from "../../clients/https";
+import { ownAddress, Reader } from "../../clients/reader";
+import { CTRL_C } from "../../clients/terminal";
+import { trusting } from "../../fixtures/first-example";
+import { Outside } from "../../fixtures/outside";
 import { awaiting, awaitingOnStock, provide, provideBusybox } from "../../images/images";
 import { say } from "../../runner/make-world";
-import { Outside } from "../../fixtures/outside";
-import { ownAddress, Reader } from "../../clients/reader";
 import { ofItsOwnCluster, type Scenario } from "../../runner/scenario";
-import { CTRL_C } from "../../clients/terminal";
 import type { World } from "../../runner/world";
 
 const TOKEN = `dop_v1_${"5".repeat(64)}`;

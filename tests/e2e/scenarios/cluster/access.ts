@@ -5,10 +5,11 @@ import * as path from "node:path";
 
 import { execute, login, ssh } from "../../../../lab/ssh";
 import { ask } from "../../clients/account-api";
-import { AppStack, sleeper } from "../../fixtures/app-stack";
-import { makeBastion, pair } from "../../fixtures/bastion";
-import type { Scenario } from "../../runner/scenario";
 import { wellFormed } from "../../clients/swarm";
+import { AppStack } from "../../fixtures/app-stack";
+import { makeBastion, pair } from "../../fixtures/bastion";
+import { sleeper } from "../../fixtures/workloads";
+import type { Scenario } from "../../runner/scenario";
 import type { World } from "../../runner/world";
 import { managers, workers } from "./configs";
 

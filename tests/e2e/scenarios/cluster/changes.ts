@@ -2,9 +2,9 @@ import * as assert from "node:assert/strict";
 
 import type { UpResult } from "../../../../lab/drivers";
 import { asAsked } from "../../clients/asked";
-import type { Scenario } from "../../runner/scenario";
-import { type Mode, underLoad } from "../../fixtures/service";
 import { members, wellFormed } from "../../clients/swarm";
+import { type Mode, underLoad } from "../../fixtures/service";
+import type { Scenario } from "../../runner/scenario";
 import type { World } from "../../runner/world";
 import { BASE, managers, workers } from "./configs";
 

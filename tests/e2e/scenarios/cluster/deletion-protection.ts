@@ -4,12 +4,14 @@ import * as path from "node:path";
 
 import { releasedProgram } from "../../../upgrade/released-program";
 import { ask } from "../../clients/account-api";
-import { command, containerOf, hasFile, keeper, pulumi, write } from "../../fixtures/data";
+import { command, pulumi } from "../../clients/commands";
 import { failuresDuring, labAuthority, pageOf, provideProxy, PROXY } from "../../clients/https";
+import { lose } from "../../clients/swarm";
+import { containerOf, hasFile, write } from "../../fixtures/data";
+import { keeper } from "../../fixtures/workloads";
 import { awaiting, provideBusybox } from "../../images/images";
 import { DOMAIN, fileOf, server } from "../../ingress/app";
 import { needsCommit, ofItsOwnCluster, type Scenario } from "../../runner/scenario";
-import { lose } from "../../clients/swarm";
 import type { World } from "../../runner/world";
 import { managers, workers } from "./configs";
 

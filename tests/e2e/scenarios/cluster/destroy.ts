@@ -1,10 +1,10 @@
 import * as assert from "node:assert/strict";
 import * as path from "node:path";
 
-import type { Scenario } from "../../runner/scenario";
-import { secured } from "../../security/cluster";
 import { lose, wellFormed } from "../../clients/swarm";
+import type { Scenario } from "../../runner/scenario";
 import { failing, type World } from "../../runner/world";
+import { secured } from "../../security/cluster";
 import { BASE, managers, workers } from "./configs";
 
 const SMALL = { managers: managers(1), workers: workers(1) };

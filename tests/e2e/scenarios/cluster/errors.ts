@@ -9,11 +9,11 @@ import { parse, stringify } from "yaml";
 
 import { CliDriver, CLUSTER } from "../../../../lab/drivers/cli";
 import { install, pack, TYPESCRIPT } from "../../../package/consumer";
-import { sleeper } from "../../fixtures/app-stack";
-import { say } from "../../runner/make-world";
 import { type Measured, measured } from "../../clients/measured";
-import type { Scenario } from "../../runner/scenario";
 import { inProject } from "../../fixtures/with-stacks";
+import { sleeper } from "../../fixtures/workloads";
+import { say } from "../../runner/make-world";
+import type { Scenario } from "../../runner/scenario";
 import type { World } from "../../runner/world";
 
 const ROOT = path.resolve(__dirname, "../../../..");

@@ -4,10 +4,10 @@ import * as path from "node:path";
 
 import { releasedProgram } from "../../../upgrade/released-program";
 import { vpcs, vpcsInUse } from "../../clients/account-api";
-import { command } from "../../fixtures/data";
+import { command } from "../../clients/commands";
+import { wellFormed } from "../../clients/swarm";
 import { must } from "../../faults/fault";
 import type { Scenario } from "../../runner/scenario";
-import { wellFormed } from "../../clients/swarm";
 import { failing, type World } from "../../runner/world";
 import { managers, workers } from "./configs";
 

@@ -1,9 +1,9 @@
 import * as assert from "node:assert/strict";
 
-import { startingApp } from "../../fixtures/example-app";
-import type { Scenario } from "../../runner/scenario";
 import { findSecrets } from "../../clients/secrets";
 import { wellFormed } from "../../clients/swarm";
+import { startingApp } from "../../fixtures/example-app";
+import type { Scenario } from "../../runner/scenario";
 import { FIRST_RELEASE } from "../releases/first-release";
 import { TCP_SCAN } from "../security/security";
 

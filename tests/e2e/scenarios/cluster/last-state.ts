@@ -2,9 +2,11 @@ import * as assert from "node:assert/strict";
 import { readFile, writeFile } from "node:fs/promises";
 import * as path from "node:path";
 
-import { command, containerOf, hasFile, keeper, pulumi, write } from "../../fixtures/data";
-import type { Scenario } from "../../runner/scenario";
+import { command, pulumi } from "../../clients/commands";
+import { containerOf, hasFile, write } from "../../fixtures/data";
 import { stacks, WITH_STACKS } from "../../fixtures/with-stacks";
+import { keeper } from "../../fixtures/workloads";
+import type { Scenario } from "../../runner/scenario";
 import { managers, workers } from "./configs";
 
 const REFUSING = path.resolve(__dirname, "../../programs/refusing-engine.ts");

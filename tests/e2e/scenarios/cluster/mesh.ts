@@ -10,16 +10,17 @@ import { parse } from "yaml";
 import { hasMesh } from "../../../../lab/engine/mesh";
 import { fencesOf } from "../../../../tools/markdown";
 import { ask, type Balancer, makeBalancer } from "../../clients/account-api";
+import { command } from "../../clients/commands";
+import { pageAt, startTraffic } from "../../clients/traffic";
 import { AppStack, newPassword } from "../../fixtures/app-stack";
-import { command, containersOf, inContainer } from "../../fixtures/data";
+import { containersOf, inContainer } from "../../fixtures/data";
+import { shop } from "../../fixtures/shop";
+import { stacks, WITH_STACKS } from "../../fixtures/with-stacks";
 import { loadImage, provideBusybox } from "../../images/images";
 import { say } from "../../runner/make-world";
 import { lastOfItsCluster, type Scenario, Skipped } from "../../runner/scenario";
-import { tryFromHere } from "../../security/tcp";
-import { shop } from "../../fixtures/shop";
-import { failingDuring, pageAt } from "../../clients/traffic";
-import { stacks, WITH_STACKS } from "../../fixtures/with-stacks";
 import type { World } from "../../runner/world";
+import { tryFromHere } from "../../security/tcp";
 import { managers, workers } from "./configs";
 
 /** The limit for each wait, in seconds. The kernel with IPVS may be that of an emulated machine. */
@@ -169,11 +170,26 @@ async function answers(world: World): Promise<void> {
   assert.equal(await inContainer(world, "site_closed", tries.join("; ")), "1\n1\n1");
 }
 
+/** Requests each URL twice a second throughout a change, and returns the names of the URLs at which a request has failed. */
+async function failingUrls(
+  title: string,
+  urls: Readonly<Record<string, string>>,
+  change: () => Promise<unknown>,
+): Promise<string[]> {
+  const traffic = Object.entries(urls).map(([name, url]) =>
+    startTraffic(`${title}, ${name}`, () => pageAt(url), 500),
+  );
+  const stop = () => Promise.all(traffic.map(requests => requests.stop()));
+  await change().finally(stop);
+  const failures = await stop();
+  return Object.keys(urls).filter((_, index) => failures[index]?.length);
+}
+
 async function deployments(world: World): Promise<void> {
   const second = withSite(UPDATED_SITE);
   await withCluster(world);
   const urls = { ...onEachNode(world, 8082, "one replica, "), ...onEachNode(world, 8080, "two replicas, ") };
-  assert.deepEqual(await failingDuring(world, "a deployment", urls, () => world.up(second)), []);
+  assert.deepEqual(await failingUrls("a deployment", urls, () => world.up(second)), []);
   for (const url of Object.values(urls)) assert.match(await pageAt(url), /^2 /);
 }
 
@@ -236,7 +252,7 @@ async function application(world: World): Promise<void> {
   const deploy = (version: number) => app.up(file(version), { removeVolumes: true });
   assert.match((await deploy(1)).log, /services.echo publishes 5001\/udp, which the cluster's firewall/);
   const urls = onEachNode(world, 80);
-  assert.deepEqual(await failingDuring(world, "a release with a migration", urls, () => deploy(2)), []);
+  assert.deepEqual(await failingUrls("a release with a migration", urls, () => deploy(2)), []);
   for (const url of Object.values(urls)) assert.equal(await pageAt(url), "2 ('Swarm', 5)");
   for (const { publicAddress } of world.nodes) {
     assert.equal(await echoOf(publicAddress, 5000), "hello");
@@ -269,7 +285,7 @@ async function changes(world: World): Promise<void> {
 
   const change = async (title: string, more: object, mayFail: readonly string[]) => {
     const urls = { "the load balancer": url, ...onEachNode(world, 8080) };
-    const failing = await failingDuring(world, title, urls, () => world.up(config(more)));
+    const failing = await failingUrls(title, urls, () => world.up(config(more)));
     // The scenario ends at the first failure, while the affected nodes and their logs still exist.
     const unexpected = failing.filter(name => !mayFail.includes(name));
     assert.deepEqual(unexpected, [], `requests to ${unexpected.join(", ")} failed during ${title}`);

@@ -1,7 +1,7 @@
 import * as assert from "node:assert/strict";
 
 import { ask, askToAct, limitDroplets } from "../../clients/account-api";
-import { command } from "../../fixtures/data";
+import { command } from "../../clients/commands";
 import { createDroplet } from "../../fixtures/plain-droplet";
 import { removeDroplets } from "../../fixtures/prepared-droplet";
 import type { Scenario } from "../../runner/scenario";

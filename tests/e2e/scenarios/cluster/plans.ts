@@ -7,9 +7,9 @@ import execa from "execa";
 
 import { CliDriver } from "../../../../lab/drivers/cli";
 import type { UpOptions } from "../../../../lab/drivers/driver";
-import { sleeper } from "../../fixtures/app-stack";
-import type { Scenario } from "../../runner/scenario";
 import { wellFormed } from "../../clients/swarm";
+import { sleeper } from "../../fixtures/workloads";
+import type { Scenario } from "../../runner/scenario";
 import type { World } from "../../runner/world";
 import { managers, workers } from "./configs";
 

@@ -3,12 +3,12 @@ import * as path from "node:path";
 
 import { ssh } from "../../../../lab/ssh";
 import { ask } from "../../clients/account-api";
-import { makeBastion } from "../../fixtures/bastion";
 import { swarm } from "../../clients/commands";
+import { wellFormed } from "../../clients/swarm";
 import { must } from "../../faults/fault";
+import { makeBastion } from "../../fixtures/bastion";
 import { inside, versions } from "../../fixtures/prepared-droplet";
 import type { Scenario } from "../../runner/scenario";
-import { wellFormed } from "../../clients/swarm";
 import type { World } from "../../runner/world";
 import { managers, workers } from "./configs";
 

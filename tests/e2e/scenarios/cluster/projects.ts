@@ -1,8 +1,8 @@
 import * as assert from "node:assert/strict";
 
+import { UserProject } from "../../clients/project";
 import { makeBastion } from "../../fixtures/bastion";
 import { provideBusybox } from "../../images/images";
-import { UserProject } from "../../clients/project";
 import { needs, type Scenario } from "../../runner/scenario";
 import type { OutputNode, World } from "../../runner/world";
 

@@ -1,13 +1,13 @@
 import * as assert from "node:assert/strict";
 
+import { members, settled, wellFormed } from "../../clients/swarm";
 import { must } from "../../faults/fault";
 import { drop, NO_NEW_CONNECTIONS } from "../../faults/network";
 import type { Scenario } from "../../runner/scenario";
-import { members, settled, wellFormed } from "../../clients/swarm";
 import type { World } from "../../runner/world";
+import { faulty } from "../failures/under-load";
 import { managers, workers } from "./configs";
 import { DESTROY_AFTER_LOSS } from "./destroy";
-import { faulty } from "../failures/under-load";
 
 const GROWN = { managers: managers(3), workers: workers(3) };
 const reconciled = (value: string) => ({ ...GROWN, swarm: { reconcile: value } });

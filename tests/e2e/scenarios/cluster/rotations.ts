@@ -2,8 +2,8 @@ import * as assert from "node:assert/strict";
 
 import type { Scenario } from "../../runner/scenario";
 import type { World } from "../../runner/world";
-import { managers, workers } from "./configs";
 import { faulty } from "../failures/under-load";
+import { managers, workers } from "./configs";
 
 const FIRST = { managers: managers(1), workers: workers(2) };
 

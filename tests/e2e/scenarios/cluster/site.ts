@@ -3,20 +3,21 @@ import * as assert from "node:assert/strict";
 import { setTimeout as sleep } from "node:timers/promises";
 
 import { ask } from "../../clients/account-api";
-import { containersOf, hasFile, keeper, write } from "../../fixtures/data";
+import { failuresDuring, labAuthority, pageOf, provideProxy, PROXY, type Site } from "../../clients/https";
+import { poll } from "../../clients/poller";
+import { members, settled } from "../../clients/swarm";
 import { powerOff, powerOn } from "../../disasters/disaster";
 import { must } from "../../faults/fault";
-import { failuresDuring, labAuthority, pageOf, provideProxy, PROXY, type Site } from "../../clients/https";
+import { containersOf, hasFile, write } from "../../fixtures/data";
+import { versions } from "../../fixtures/prepared-droplet";
+import { keeper } from "../../fixtures/workloads";
 import { awaiting } from "../../images/images";
 import { DOMAIN, fileOf, server } from "../../ingress/app";
 import { say } from "../../runner/make-world";
-import { poll } from "../../clients/poller";
-import { versions } from "../../fixtures/prepared-droplet";
 import type { Scenario } from "../../runner/scenario";
-import { members, settled } from "../../clients/swarm";
 import type { World } from "../../runner/world";
-import { managers, workers } from "./configs";
 import { killedWhen, removeLost } from "../failures/kills";
+import { managers, workers } from "./configs";
 
 /** Four times the half minute that the manual gives. */
 const LONGEST_OUTAGE_SECONDS = 120;

@@ -1,9 +1,9 @@
 import * as assert from "node:assert/strict";
 
-import { command } from "../../fixtures/data";
-import type { Scenario } from "../../runner/scenario";
-import { serves } from "../../fixtures/service";
+import { command } from "../../clients/commands";
 import { wellFormed } from "../../clients/swarm";
+import { serves } from "../../fixtures/service";
+import type { Scenario } from "../../runner/scenario";
 import type { World } from "../../runner/world";
 import { managers, workers } from "./configs";
 

@@ -1,9 +1,11 @@
 import * as assert from "node:assert/strict";
 
-import { command, hasFile, keeper, write } from "../../fixtures/data";
+import { command } from "../../clients/commands";
 import { must } from "../../faults/fault";
-import type { Scenario } from "../../runner/scenario";
+import { hasFile, write } from "../../fixtures/data";
 import { stacks, WITH_STACKS } from "../../fixtures/with-stacks";
+import { keeper } from "../../fixtures/workloads";
+import type { Scenario } from "../../runner/scenario";
 import type { World } from "../../runner/world";
 import { managers, workers } from "../cluster/configs";
 

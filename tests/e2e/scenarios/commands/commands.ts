@@ -8,14 +8,14 @@ import { generatePrivateKey } from "sshpk";
 import type { StatusReport } from "../../../../commands/verbs/status/report";
 import { CliDriver } from "../../../../lab/drivers/cli";
 import { type CommandOptions, swarm, withConfig } from "../../clients/commands";
+import { outputSecrets } from "../../clients/secrets";
+import { settled, wellFormed } from "../../clients/swarm";
 import { powerOff, powerOn } from "../../disasters/disaster";
 import { fill, lostOf } from "../../disasters/kept";
 import { must } from "../../faults/fault";
+import { serves, webService } from "../../fixtures/service";
 import { say } from "../../runner/make-world";
 import { lastOfItsCluster, type Scenario } from "../../runner/scenario";
-import { outputSecrets } from "../../clients/secrets";
-import { serves, webService } from "../../fixtures/service";
-import { settled, wellFormed } from "../../clients/swarm";
 import type { OutputNode, World } from "../../runner/world";
 import { BASE, managers, workers } from "../cluster/configs";
 

@@ -1,10 +1,12 @@
 import * as assert from "node:assert/strict";
 
 import { ask, askToAct } from "../../clients/account-api";
-import { command, hasFile, inContainer, keeper, pulumi, write } from "../../fixtures/data";
-import type { Scenario } from "../../runner/scenario";
+import { command, pulumi } from "../../clients/commands";
 import { settled } from "../../clients/swarm";
+import { hasFile, inContainer, write } from "../../fixtures/data";
 import { stacks, WITH_STACKS } from "../../fixtures/with-stacks";
+import { keeper } from "../../fixtures/workloads";
+import type { Scenario } from "../../runner/scenario";
 import type { World } from "../../runner/world";
 import { managers } from "../cluster/configs";
 

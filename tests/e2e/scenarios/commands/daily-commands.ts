@@ -1,10 +1,10 @@
 /** `logs`, `exec` and `restart` on the README's example. */
 import * as assert from "node:assert/strict";
 
-import type { Example } from "../../fixtures/first-example";
 import { pageOf } from "../../clients/https";
-import { say } from "../../runner/make-world";
+import type { Example } from "../../fixtures/first-example";
 import type { Storage } from "../../fixtures/storage";
+import { say } from "../../runner/make-world";
 
 /** The cluster must have volume backups in `storage`. */
 export async function dailyCommands({ reader, site, swarm }: Example, storage: Storage): Promise<void> {

@@ -2,13 +2,13 @@
 import * as assert from "node:assert/strict";
 import { stripVTControlCharacters } from "node:util";
 
-import { type Example, FIRST_PASSWORD, withFirstExample } from "../../fixtures/first-example";
 import { pageOf, provideProxy } from "../../clients/https";
+import { PASSPHRASE, type Reader } from "../../clients/reader";
+import { type Answers, CTRL_C } from "../../clients/terminal";
+import { type Example, FIRST_PASSWORD, withFirstExample } from "../../fixtures/first-example";
 import { provide } from "../../images/images";
 import { say } from "../../runner/make-world";
-import { PASSPHRASE, type Reader } from "../../clients/reader";
 import type { Scenario } from "../../runner/scenario";
-import { type Answers, CTRL_C } from "../../clients/terminal";
 import type { World } from "../../runner/world";
 import { showScreens } from "./deploy-screens";
 

@@ -4,8 +4,8 @@ import * as path from "node:path";
 
 import { quote } from "../../../../components/common/quote";
 import { type Contents, save } from "../../../compose/folder";
-import { type Example, withFirstExample } from "../../fixtures/first-example";
 import { pageOf } from "../../clients/https";
+import { type Example, withFirstExample } from "../../fixtures/first-example";
 import type { Scenario } from "../../runner/scenario";
 
 /** Returns a site that stores the request's user agent as an order, if that starts with "order". */

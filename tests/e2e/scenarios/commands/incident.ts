@@ -3,8 +3,8 @@ import * as assert from "node:assert/strict";
 
 import type { StatusReport } from "../../../../commands/verbs/status/report";
 import { run, swarm } from "../../clients/commands";
-import { limit, servingFrom } from "../../compared/app";
 import type { DirectStack } from "../../clients/direct-stack";
+import { limit, servingFrom } from "../../compared/app";
 import { FOREVER, onNode, shell } from "../../fixtures/workloads";
 
 export const COUNTER = "i=0; while :; do i=$((i+1)); echo $i; echo $i >&2; sleep 0.05; done";

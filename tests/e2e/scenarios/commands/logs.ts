@@ -7,12 +7,12 @@ import { SCRIPTS } from "../../../../components/swarm/commands/script-archive";
 import { run, swarm } from "../../clients/commands";
 import { DirectStack } from "../../clients/direct-stack";
 import { must } from "../../faults/fault";
-import { COUNTER, numbersByTask } from "./incident";
+import { FOREVER, onNode, shell } from "../../fixtures/workloads";
 import { say } from "../../runner/make-world";
 import { ofItsOwnCluster, type Scenario } from "../../runner/scenario";
-import { FOREVER, onNode, shell } from "../../fixtures/workloads";
 import type { World } from "../../runner/world";
 import { managers, workers } from "../cluster/configs";
+import { COUNTER, numbersByTask } from "./incident";
 
 const CONFIG = { managers: managers(1), workers: workers(1) };
 const ROOT = "/var/lib/docker";

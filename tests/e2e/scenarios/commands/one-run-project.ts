@@ -3,11 +3,11 @@ import * as assert from "node:assert/strict";
 import { stripVTControlCharacters } from "node:util";
 
 import { PROXY } from "../../clients/https";
-import { awaiting } from "../../images/images";
-import { say } from "../../runner/make-world";
+import { ownAddress, type Reader } from "../../clients/reader";
 import type { Outside } from "../../fixtures/outside";
 import { inside } from "../../fixtures/prepared-droplet";
-import { ownAddress, type Reader } from "../../clients/reader";
+import { awaiting } from "../../images/images";
+import { say } from "../../runner/make-world";
 import type { World } from "../../runner/world";
 
 const COMPOSE = `services:

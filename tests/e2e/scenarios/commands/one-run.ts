@@ -4,10 +4,10 @@ import * as assert from "node:assert/strict";
 import { isOfRelease } from "../../../../components/last-state/cluster-hash";
 import { ask } from "../../clients/account-api";
 import { provideProxy } from "../../clients/https";
-import { Outside } from "../../fixtures/outside";
 import { PASSPHRASE, Reader } from "../../clients/reader";
-import type { Scenario } from "../../runner/scenario";
 import { CTRL_C } from "../../clients/terminal";
+import { Outside } from "../../fixtures/outside";
+import type { Scenario } from "../../runner/scenario";
 import { workerScreens } from "../../workers/screens";
 import {
   deploy,

@@ -2,21 +2,21 @@
 import * as assert from "node:assert/strict";
 
 import { ask } from "../../clients/account-api";
-import { sleeper } from "../../fixtures/app-stack";
-import { command, containersOf, inContainer, withStacks } from "../../fixtures/data";
+import { command } from "../../clients/commands";
 import { advised, DirectStack } from "../../clients/direct-stack";
-import { nextGeneration } from "../../disasters/disaster";
-import { type Ping, withHeartbeat } from "../../fixtures/heartbeat";
 import { provideProxy, PROXY } from "../../clients/https";
+import { lose } from "../../clients/swarm";
+import { nextGeneration } from "../../disasters/disaster";
+import { containersOf, inContainer } from "../../fixtures/data";
+import { type Ping, withHeartbeat } from "../../fixtures/heartbeat";
+import { Outside } from "../../fixtures/outside";
+import { Storage } from "../../fixtures/storage";
+import { stacks, withStacks } from "../../fixtures/with-stacks";
+import { FOREVER, shell, sleeper } from "../../fixtures/workloads";
 import { awaiting } from "../../images/images";
 import { DOMAIN } from "../../ingress/app";
 import { say } from "../../runner/make-world";
-import { Outside } from "../../fixtures/outside";
 import { ofItsOwnCluster } from "../../runner/scenario";
-import { Storage } from "../../fixtures/storage";
-import { lose } from "../../clients/swarm";
-import { stacks } from "../../fixtures/with-stacks";
-import { FOREVER, shell } from "../../fixtures/workloads";
 import type { World } from "../../runner/world";
 import { managers } from "../cluster/configs";
 

@@ -2,23 +2,22 @@
 import * as assert from "node:assert/strict";
 
 import { ask } from "../../clients/account-api";
-import { sleeper } from "../../fixtures/app-stack";
 import { swarm } from "../../clients/commands";
 import { DirectStack } from "../../clients/direct-stack";
+import { provideProxy, PROXY } from "../../clients/https";
+import { findSecrets } from "../../clients/secrets";
+import { settled } from "../../clients/swarm";
 import { powerOff, powerOn } from "../../disasters/disaster";
 import { must } from "../../faults/fault";
 import { CHECK, type Ping, withHeartbeat } from "../../fixtures/heartbeat";
-import { provideProxy, PROXY } from "../../clients/https";
+import { removeDroplets } from "../../fixtures/prepared-droplet";
+import { privateRegistry } from "../../fixtures/registry";
+import { Storage } from "../../fixtures/storage";
+import { mounting, onNode, sleeper } from "../../fixtures/workloads";
 import { awaiting } from "../../images/images";
 import { DOMAIN } from "../../ingress/app";
 import { say } from "../../runner/make-world";
-import { removeDroplets } from "../../fixtures/prepared-droplet";
-import { privateRegistry } from "../../fixtures/registry";
 import { inLongGate, ofItsOwnCluster, type Scenario } from "../../runner/scenario";
-import { findSecrets } from "../../clients/secrets";
-import { Storage } from "../../fixtures/storage";
-import { settled } from "../../clients/swarm";
-import { mounting, onNode } from "../../fixtures/workloads";
 import type { World } from "../../runner/world";
 import { managers, workers } from "../cluster/configs";
 

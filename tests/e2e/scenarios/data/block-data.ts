@@ -1,11 +1,13 @@
 import * as assert from "node:assert/strict";
 
 import { ask } from "../../clients/account-api";
-import { command, containerOf, hasFile, keeper, moveAsAdvised, on, withStacks, write } from "../../fixtures/data";
+import { command } from "../../clients/commands";
 import { must } from "../../faults/fault";
 import { powerOff } from "../../faults/host";
+import { containerOf, hasFile, moveAsAdvised, on, write } from "../../fixtures/data";
+import { stacks, withStacks } from "../../fixtures/with-stacks";
+import { keeper } from "../../fixtures/workloads";
 import type { Scenario } from "../../runner/scenario";
-import { stacks } from "../../fixtures/with-stacks";
 import { failing, type World } from "../../runner/world";
 
 const data = { size: 1 };

@@ -1,25 +1,24 @@
 import * as assert from "node:assert/strict";
 import { gzipSync } from "node:zlib";
 
+import { command } from "../../clients/commands";
+import { lose } from "../../clients/swarm";
+import { must } from "../../faults/fault";
 import { AppStack } from "../../fixtures/app-stack";
 import {
-  command,
   containerOf,
   containersOf,
   exported,
   hasFile,
   inContainer,
-  keeper,
   moveAsAdvised,
   on,
-  withStacks,
   write,
 } from "../../fixtures/data";
-import { must } from "../../faults/fault";
+import { stacks, withStacks } from "../../fixtures/with-stacks";
+import { keeper } from "../../fixtures/workloads";
 import { provideBusybox } from "../../images/images";
 import type { Scenario } from "../../runner/scenario";
-import { lose } from "../../clients/swarm";
-import { stacks } from "../../fixtures/with-stacks";
 import { failing } from "../../runner/world";
 import { managers, workers } from "../cluster/configs";
 

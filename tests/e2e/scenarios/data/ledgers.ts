@@ -1,14 +1,15 @@
 import * as assert from "node:assert/strict";
 
-import { command, containerOf, containersOf, moveAsAdvised, startCommand, withStacks } from "../../fixtures/data";
-import { awaiting, provide } from "../../images/images";
+import { command, startCommand } from "../../clients/commands";
 import { Ledger, POSTGRES } from "../../clients/ledger";
-import { say } from "../../runner/make-world";
-import { versions } from "../../fixtures/prepared-droplet";
-import type { Scenario } from "../../runner/scenario";
-import { Storage } from "../../fixtures/storage";
 import { gone, lose } from "../../clients/swarm";
-import { stacks } from "../../fixtures/with-stacks";
+import { containerOf, containersOf, moveAsAdvised } from "../../fixtures/data";
+import { versions } from "../../fixtures/prepared-droplet";
+import { Storage } from "../../fixtures/storage";
+import { stacks, withStacks } from "../../fixtures/with-stacks";
+import { awaiting, provide } from "../../images/images";
+import { say } from "../../runner/make-world";
+import type { Scenario } from "../../runner/scenario";
 import type { World } from "../../runner/world";
 
 const COMPOSE = {

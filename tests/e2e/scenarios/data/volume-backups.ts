@@ -3,16 +3,16 @@ import * as assert from "node:assert/strict";
 import { readdir, readFile, writeFile } from "node:fs/promises";
 
 import type { BackupList } from "../../../../commands/verbs/volumes/backups";
-import { BANK_NAMES, banksOn, transactionsIn } from "../../fixtures/banks";
 import { run } from "../../clients/commands";
 import { advised, DirectStack } from "../../clients/direct-stack";
+import { findSecrets } from "../../clients/secrets";
 import { must } from "../../faults/fault";
+import { BANK_NAMES, banksOn, transactionsIn } from "../../fixtures/banks";
+import { Storage } from "../../fixtures/storage";
+import { mounting, onNode } from "../../fixtures/workloads";
 import { loadImage } from "../../images/images";
 import { say } from "../../runner/make-world";
 import { ofItsOwnCluster, type Scenario } from "../../runner/scenario";
-import { findSecrets } from "../../clients/secrets";
-import { Storage } from "../../fixtures/storage";
-import { mounting, onNode } from "../../fixtures/workloads";
 import type { World } from "../../runner/world";
 import { managers, workers } from "../cluster/configs";
 

@@ -3,25 +3,22 @@ import * as assert from "node:assert/strict";
 import execa from "execa";
 
 import type { StatusReport } from "../../../../commands/verbs/status/report";
-import { swarm } from "../../clients/commands";
+import { command, startCommand, swarm } from "../../clients/commands";
+import { deployDirectly } from "../../clients/direct-stack";
+import { must } from "../../faults/fault";
 import {
-  command,
   containerOf,
   containersOf,
   hasFile,
   inContainer,
-  keeper,
   moveAsAdvised,
   on,
-  startCommand,
-  withStacks,
   write,
 } from "../../fixtures/data";
-import { deployDirectly } from "../../clients/direct-stack";
-import { must } from "../../faults/fault";
 import { deployAsReleased, LAST_RELEASE } from "../../fixtures/released-scripts";
+import { stacks, withStacks } from "../../fixtures/with-stacks";
+import { keeper } from "../../fixtures/workloads";
 import { needsCommit, type Scenario } from "../../runner/scenario";
-import { stacks } from "../../fixtures/with-stacks";
 import type { World } from "../../runner/world";
 import { managers, workers } from "../cluster/configs";
 

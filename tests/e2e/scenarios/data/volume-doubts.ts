@@ -6,11 +6,11 @@ import type { BackupList } from "../../../../commands/verbs/volumes/backups";
 import { run, swarm } from "../../clients/commands";
 import { advised, DirectStack } from "../../clients/direct-stack";
 import { type Ping, withHeartbeat } from "../../fixtures/heartbeat";
-import { say } from "../../runner/make-world";
 import { uploadScriptsOf } from "../../fixtures/released-scripts";
-import { needsCommit, ofItsOwnCluster } from "../../runner/scenario";
 import { Storage } from "../../fixtures/storage";
 import { shell } from "../../fixtures/workloads";
+import { say } from "../../runner/make-world";
+import { needsCommit, ofItsOwnCluster } from "../../runner/scenario";
 import type { World } from "../../runner/world";
 import { managers } from "../cluster/configs";
 

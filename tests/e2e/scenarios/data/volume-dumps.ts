@@ -5,16 +5,17 @@ import { readFile } from "node:fs/promises";
 import { parse } from "yaml";
 
 import type { BackupList } from "../../../../commands/verbs/volumes/backups";
-import { command, containerOf, containersOf, inContainer, withStacks } from "../../fixtures/data";
+import { command } from "../../clients/commands";
 import { advised } from "../../clients/direct-stack";
-import { nextGeneration } from "../../disasters/disaster";
-import { awaiting, provide } from "../../images/images";
 import { Ledger } from "../../clients/ledger";
-import { say } from "../../runner/make-world";
 import { blockOf } from "../../clients/reader";
-import { Storage } from "../../fixtures/storage";
 import { lose } from "../../clients/swarm";
-import { stacks } from "../../fixtures/with-stacks";
+import { nextGeneration } from "../../disasters/disaster";
+import { containerOf, containersOf, inContainer } from "../../fixtures/data";
+import { Storage } from "../../fixtures/storage";
+import { stacks, withStacks } from "../../fixtures/with-stacks";
+import { awaiting, provide } from "../../images/images";
+import { say } from "../../runner/make-world";
 import type { World } from "../../runner/world";
 import { managers } from "../cluster/configs";
 

@@ -1,14 +1,15 @@
 /** Restores of data that belongs together, on a manager and a worker with a block volume. */
 import * as assert from "node:assert/strict";
 
-import { command, withStacks } from "../../fixtures/data";
+import { command } from "../../clients/commands";
 import { advised, DirectStack } from "../../clients/direct-stack";
 import { must } from "../../faults/fault";
 import { withHeartbeat } from "../../fixtures/heartbeat";
+import { Storage } from "../../fixtures/storage";
+import { withStacks } from "../../fixtures/with-stacks";
+import { mounting, onNode, postgres, script, sql } from "../../fixtures/workloads";
 import { loadImage } from "../../images/images";
 import { say } from "../../runner/make-world";
-import { Storage } from "../../fixtures/storage";
-import { mounting, onNode, postgres, script, sql } from "../../fixtures/workloads";
 import type { World } from "../../runner/world";
 import { managers, workers } from "../cluster/configs";
 

@@ -1,11 +1,9 @@
 import * as assert from "node:assert/strict";
 
-import { sleeper } from "../../fixtures/app-stack";
-import { command, exported } from "../../fixtures/data";
+import { command } from "../../clients/commands";
 import { advised, deployDirectly, DirectStack, onThreeNodes, sideBySide } from "../../clients/direct-stack";
 import { must, seenDown } from "../../faults/fault";
-import { loadImage, provideBusybox } from "../../images/images";
-import type { Scenario } from "../../runner/scenario";
+import { exported } from "../../fixtures/data";
 import {
   addOrder,
   deriveImage,
@@ -15,8 +13,11 @@ import {
   orders,
   postgres,
   providePostgres,
+  sleeper,
   sql,
 } from "../../fixtures/workloads";
+import { loadImage, provideBusybox } from "../../images/images";
+import type { Scenario } from "../../runner/scenario";
 import type { World } from "../../runner/world";
 
 const WRITE = "echo orders >/data/file";

@@ -1,7 +1,7 @@
 /** Files that containers write outside their volumes, and the owners of new volumes. */
 import * as assert from "node:assert/strict";
 
-import { command } from "../../fixtures/data";
+import { command } from "../../clients/commands";
 import { DirectStack, onWorker, sideBySide } from "../../clients/direct-stack";
 import { say } from "../../runner/make-world";
 import type { Scenario } from "../../runner/scenario";

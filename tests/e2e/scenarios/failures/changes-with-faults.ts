@@ -2,12 +2,12 @@ import * as assert from "node:assert/strict";
 
 import { RunFailed } from "../../../../lab/drivers";
 import { waitFor } from "../../../../lab/engine/wait";
+import { members, settled, wellFormed } from "../../clients/swarm";
 import { fill, lostOf } from "../../disasters/kept";
 import { type Fault, type Heal, leader } from "../../faults/fault";
 import { firstError } from "../../faults/first-error";
-import type { Scenario } from "../../runner/scenario";
 import { serves, underLoad } from "../../fixtures/service";
-import { members, settled, wellFormed } from "../../clients/swarm";
+import type { Scenario } from "../../runner/scenario";
 import type { OutputNode, World } from "../../runner/world";
 import { managers, workers } from "../cluster/configs";
 

@@ -1,14 +1,14 @@
 import * as assert from "node:assert/strict";
 
 import { asAsked } from "../../clients/asked";
+import { settled } from "../../clients/swarm";
 import { CERTIFICATES } from "../../disasters/certificates";
 import type { Config, Disaster, Series } from "../../disasters/disaster";
 import { fill, lostOf } from "../../disasters/kept";
 import { LOST_MANAGERS } from "../../disasters/lost-managers";
+import { serves } from "../../fixtures/service";
 import { say } from "../../runner/make-world";
 import type { Scenario } from "../../runner/scenario";
-import { serves } from "../../fixtures/service";
-import { settled } from "../../clients/swarm";
 import type { World } from "../../runner/world";
 import { BASE, workers } from "../cluster/configs";
 

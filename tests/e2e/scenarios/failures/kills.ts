@@ -5,8 +5,8 @@ import execa from "execa";
 
 import { CliDriver } from "../../../../lab/drivers/cli";
 import { swarm } from "../../clients/commands";
-import type { Scenario } from "../../runner/scenario";
 import { gone, members, unknownDroplets, wellFormed } from "../../clients/swarm";
+import type { Scenario } from "../../runner/scenario";
 import type { World } from "../../runner/world";
 import { BASE, managers, workers } from "../cluster/configs";
 import { DESTROY_UNREACHABLE } from "../cluster/destroy";

@@ -1,7 +1,7 @@
 import * as assert from "node:assert/strict";
 
-import type { Scenario } from "../../runner/scenario";
 import { lose, settled, wellFormed } from "../../clients/swarm";
+import type { Scenario } from "../../runner/scenario";
 import { BASE, managers, workers } from "../cluster/configs";
 
 /** The nodes that are lost, one after the other, and whether each new one has the same address. */

@@ -3,16 +3,18 @@ import * as assert from "node:assert/strict";
 import * as path from "node:path";
 
 import { programFor, releasedProgram } from "../../../upgrade/released-program";
-import { AppStack } from "../../fixtures/app-stack";
-import { command, containersOf, exported, hasFile, inContainer, keeper, on, write } from "../../fixtures/data";
+import { command } from "../../clients/commands";
+import { Ledger } from "../../clients/ledger";
+import { lose } from "../../clients/swarm";
 import { type Config, damage, engineSays, nextGeneration, powerOff, powerOn } from "../../disasters/disaster";
 import { must } from "../../faults/fault";
-import { awaiting, provide } from "../../images/images";
-import { Ledger } from "../../clients/ledger";
-import { needsCommit, type Scenario } from "../../runner/scenario";
+import { AppStack } from "../../fixtures/app-stack";
+import { containersOf, exported, hasFile, inContainer, on, write } from "../../fixtures/data";
 import { Storage } from "../../fixtures/storage";
-import { lose } from "../../clients/swarm";
 import { stacks, WITH_STACKS } from "../../fixtures/with-stacks";
+import { keeper } from "../../fixtures/workloads";
+import { awaiting, provide } from "../../images/images";
+import { needsCommit, type Scenario } from "../../runner/scenario";
 import { failing, type OutputNode, type World } from "../../runner/world";
 import { managers, workers } from "../cluster/configs";
 

@@ -1,11 +1,11 @@
 import * as assert from "node:assert/strict";
 
-import type { Scenario } from "../../runner/scenario";
 import { gone, settled, wellFormed } from "../../clients/swarm";
+import type { Scenario } from "../../runner/scenario";
 import type { OutputNode, World } from "../../runner/world";
 import { BASE, managers, workers } from "../cluster/configs";
-import { faulty } from "./under-load";
 import { LOST_WHILE_CHANGING } from "./lost-hosts";
+import { faulty } from "./under-load";
 
 const GROWN = { ...BASE, workers: workers(3) };
 const REJOINED = { ...GROWN, swarm: { reconcile: "after-leave" } };

@@ -1,11 +1,11 @@
 import * as assert from "node:assert/strict";
 
 import { swarm } from "../../clients/commands";
+import { lose, members, settled, wellFormed } from "../../clients/swarm";
 import { versions } from "../../fixtures/prepared-droplet";
-import type { Scenario } from "../../runner/scenario";
 import { underLoad } from "../../fixtures/service";
 import { ageKey, Storage } from "../../fixtures/storage";
-import { lose, members, settled, wellFormed } from "../../clients/swarm";
+import type { Scenario } from "../../runner/scenario";
 import type { OutputNode, World } from "../../runner/world";
 import { managers, workers } from "../cluster/configs";
 

@@ -1,6 +1,6 @@
-import type { Scenario } from "../../runner/scenario";
-import { underLoad } from "../../fixtures/service";
 import { settled, wellFormed } from "../../clients/swarm";
+import { underLoad } from "../../fixtures/service";
+import type { Scenario } from "../../runner/scenario";
 import type { World } from "../../runner/world";
 import { BASE } from "../cluster/configs";
 

@@ -2,10 +2,10 @@ import * as assert from "node:assert/strict";
 
 import { plan } from "../../../walk/plan";
 import { walk } from "../../../walk/walk";
+import { members, wellFormed } from "../../clients/swarm";
 import { must } from "../../faults/fault";
 import { DEAF, drop } from "../../faults/network";
 import type { Scenario } from "../../runner/scenario";
-import { members, wellFormed } from "../../clients/swarm";
 import { BASE, managers, workers } from "../cluster/configs";
 
 /** The seed of the scenario's walk. `npm run walk -- --seed N` runs other walks. */

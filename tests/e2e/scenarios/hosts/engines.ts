@@ -3,13 +3,14 @@ import * as assert from "node:assert/strict";
 import type * as pulumi from "@pulumi/pulumi";
 
 import type { DockerApiOutput as Outputs } from "../../../../components/swarm/docker-api/docker-api";
-import { AppStack, sleeper } from "../../fixtures/app-stack";
-import { imageKey, versions } from "../../fixtures/prepared-droplet";
-import type { Scenario } from "../../runner/scenario";
-import { askEngine } from "../../security/docker-api";
-import { underLoad } from "../../fixtures/service";
 import { settled, wellFormed } from "../../clients/swarm";
+import { AppStack } from "../../fixtures/app-stack";
+import { imageKey, versions } from "../../fixtures/prepared-droplet";
+import { underLoad } from "../../fixtures/service";
+import { sleeper } from "../../fixtures/workloads";
+import type { Scenario } from "../../runner/scenario";
 import type { World } from "../../runner/world";
+import { askEngine } from "../../security/docker-api";
 import { managers, workers } from "../cluster/configs";
 
 type DockerApiOutput = pulumi.Unwrap<Outputs>;

@@ -1,8 +1,8 @@
 import * as assert from "node:assert/strict";
 
+import { wellFormed } from "../../clients/swarm";
 import { versions } from "../../fixtures/prepared-droplet";
 import type { Scenario } from "../../runner/scenario";
-import { wellFormed } from "../../clients/swarm";
 import { managers, workers } from "../cluster/configs";
 
 /** Firewalls that images and people's first-boot scripts turn on, and how each is opened for members. */

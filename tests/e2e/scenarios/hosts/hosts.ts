@@ -1,13 +1,13 @@
 import * as assert from "node:assert/strict";
 
 import { ask } from "../../clients/account-api";
+import { wellFormed } from "../../clients/swarm";
 import type { Scenario } from "../../runner/scenario";
+import type { OutputNode, World } from "../../runner/world";
 import { attemptsOf, checkAttempts } from "../../security/attempts";
 import { tryFrom } from "../../security/tcp";
-import { wellFormed } from "../../clients/swarm";
-import type { OutputNode, World } from "../../runner/world";
-import { managers, workers } from "../cluster/configs";
 import { PROJECT_OF_DROPLETS } from "../account/host-projects";
+import { managers, workers } from "../cluster/configs";
 
 const SMALL = { managers: managers(1), workers: workers(1) };
 const FEATURES = { monitoring: true, backups: true, ipv6: true };

@@ -2,9 +2,9 @@ import * as assert from "node:assert/strict";
 
 import { ask } from "../../clients/account-api";
 import { swarm } from "../../clients/commands";
+import { wellFormed } from "../../clients/swarm";
 import { imageKey, inside, LOG, MARKER, versions } from "../../fixtures/prepared-droplet";
 import type { Scenario } from "../../runner/scenario";
-import { wellFormed } from "../../clients/swarm";
 import type { World } from "../../runner/world";
 import { managers, workers } from "../cluster/configs";
 

@@ -1,7 +1,7 @@
 import * as assert from "node:assert/strict";
 
-import type { Scenario } from "../../runner/scenario";
 import { gone, settled } from "../../clients/swarm";
+import type { Scenario } from "../../runner/scenario";
 import type { World } from "../../runner/world";
 
 const BOTH = "a pool's nodes have volumes:";

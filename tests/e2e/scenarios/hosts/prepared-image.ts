@@ -1,9 +1,9 @@
 import * as assert from "node:assert/strict";
 
 import { swarm, withConfig } from "../../clients/commands";
+import { wellFormed } from "../../clients/swarm";
 import { must } from "../../faults/fault";
 import type { Scenario } from "../../runner/scenario";
-import { wellFormed } from "../../clients/swarm";
 import { managers, workers } from "../cluster/configs";
 
 /** The scenario of the command `image`. */

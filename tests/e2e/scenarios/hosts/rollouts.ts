@@ -1,11 +1,11 @@
 import * as assert from "node:assert/strict";
 
 import { ensureRepository, packageVersions } from "../../../../lab/packages/repository";
+import { members, settled, wellFormed } from "../../clients/swarm";
 import { must } from "../../faults/fault";
 import { versions } from "../../fixtures/prepared-droplet";
-import type { Scenario } from "../../runner/scenario";
 import { underLoad } from "../../fixtures/service";
-import { members, settled, wellFormed } from "../../clients/swarm";
+import type { Scenario } from "../../runner/scenario";
 import type { OutputNode, World } from "../../runner/world";
 import { managers, workers } from "../cluster/configs";
 

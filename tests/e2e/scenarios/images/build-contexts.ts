@@ -9,8 +9,8 @@ import fc from "fast-check";
 import { eachOf } from "../../../../commands/common/process";
 import { InvalidPattern } from "../../../../components/stack/build/dockerignore";
 import { Hasher } from "../../../../components/stack/build/hash";
-import { say } from "../../runner/make-world";
 import { Outside } from "../../fixtures/outside";
+import { say } from "../../runner/make-world";
 import type { Scenario } from "../../runner/scenario";
 
 const SAMPLE = { seed: Number(process.env.SEED ?? 1), numRuns: 300 };

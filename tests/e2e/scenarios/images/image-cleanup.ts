@@ -1,8 +1,9 @@
 import * as assert from "node:assert/strict";
 
-import { AppStack, sleeper } from "../../fixtures/app-stack";
 import { must } from "../../faults/fault";
+import { AppStack } from "../../fixtures/app-stack";
 import { onRegistry, privateRegistry } from "../../fixtures/registry";
+import { sleeper } from "../../fixtures/workloads";
 import type { Scenario } from "../../runner/scenario";
 import type { World } from "../../runner/world";
 import { managers, workers } from "../cluster/configs";

@@ -1,14 +1,15 @@
 /** Built images without a registry. */
 import * as assert from "node:assert/strict";
 
+import { command } from "../../clients/commands";
+import { advised } from "../../clients/direct-stack";
+import { gone } from "../../clients/swarm";
+import { must } from "../../faults/fault";
 import { makeBastion } from "../../fixtures/bastion";
 import { BuiltApp, STORE_FOLDER } from "../../fixtures/built-app";
-import { command, hasFile, inContainer, on, write } from "../../fixtures/data";
-import { advised } from "../../clients/direct-stack";
-import { must } from "../../faults/fault";
+import { hasFile, inContainer, on, write } from "../../fixtures/data";
 import { Outside } from "../../fixtures/outside";
 import { ofItsOwnCluster, type Scenario } from "../../runner/scenario";
-import { gone } from "../../clients/swarm";
 import type { World } from "../../runner/world";
 import { managers, workers } from "../cluster/configs";
 

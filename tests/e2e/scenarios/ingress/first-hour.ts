@@ -6,12 +6,13 @@ import * as path from "node:path";
 import execa from "execa";
 
 import { ask } from "../../clients/account-api";
-import { AppStack, newPassword, sleeper } from "../../fixtures/app-stack";
 import { pageOf, provideProxy, PROXY } from "../../clients/https";
-import { awaiting, provide } from "../../images/images";
-import { Outside } from "../../fixtures/outside";
 import { poll } from "../../clients/poller";
 import { UserProject } from "../../clients/project";
+import { AppStack, newPassword } from "../../fixtures/app-stack";
+import { Outside } from "../../fixtures/outside";
+import { sleeper } from "../../fixtures/workloads";
+import { awaiting, provide } from "../../images/images";
 import { needs, type Scenario } from "../../runner/scenario";
 import { failing, type World } from "../../runner/world";
 import { managers, workers } from "../cluster/configs";

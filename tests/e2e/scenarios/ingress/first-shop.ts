@@ -3,12 +3,12 @@ import { setTimeout as sleep } from "node:timers/promises";
 
 import { ask } from "../../clients/account-api";
 import { cli } from "../../clients/commands";
-import { containersOf } from "../../fixtures/data";
 import { failuresDuring, labAuthority, pageOf, provideProxy, PROXY } from "../../clients/https";
-import { awaitingOnStock, provide } from "../../images/images";
+import { UserProject } from "../../clients/project";
+import { containersOf } from "../../fixtures/data";
 import { Outside } from "../../fixtures/outside";
 import { inside } from "../../fixtures/prepared-droplet";
-import { UserProject } from "../../clients/project";
+import { awaitingOnStock, provide } from "../../images/images";
 import type { Scenario } from "../../runner/scenario";
 import type { OutputNode, World } from "../../runner/world";
 

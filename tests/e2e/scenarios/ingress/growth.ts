@@ -6,12 +6,12 @@ import * as path from "node:path";
 
 import { ask } from "../../clients/account-api";
 import { labAuthority, pageOf, provideProxy, PROXY, type Site } from "../../clients/https";
+import { pageAt } from "../../clients/traffic";
+import { Outside } from "../../fixtures/outside";
 import { awaiting, provide } from "../../images/images";
 import { DOMAIN } from "../../ingress/app";
 import { say } from "../../runner/make-world";
-import { Outside } from "../../fixtures/outside";
 import { ofItsOwnCluster, type Scenario } from "../../runner/scenario";
-import { pageAt } from "../../clients/traffic";
 import type { World } from "../../runner/world";
 import { managers } from "../cluster/configs";
 import { killedWhen } from "../failures/kills";

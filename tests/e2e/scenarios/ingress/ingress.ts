@@ -9,14 +9,14 @@ import { ask } from "../../clients/account-api";
 import { swarm } from "../../clients/commands";
 import { DirectStack, sideBySide } from "../../clients/direct-stack";
 import { failuresDuring, labAuthority, provideProxy, PROXY, type Site } from "../../clients/https";
+import { Outside } from "../../fixtures/outside";
 import { awaiting } from "../../images/images";
 import { DOMAIN, fileOf, idleWebsocket, server, upload, visit } from "../../ingress/app";
 import { casesOf, casesWithTraffic } from "../../ingress/cases";
 import { say } from "../../runner/make-world";
-import { Outside } from "../../fixtures/outside";
 import { lastOfItsCluster, needsCommit, type Scenario } from "../../runner/scenario";
-import { operatorAddress } from "../../security/hosts";
 import { failing, type World } from "../../runner/world";
+import { operatorAddress } from "../../security/hosts";
 import { managers, workers } from "../cluster/configs";
 
 const OTHER = "example.net";

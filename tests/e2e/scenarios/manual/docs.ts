@@ -2,11 +2,11 @@ import * as assert from "node:assert/strict";
 import * as path from "node:path";
 
 import { whilePacking } from "../../../package/consumer";
+import { blockOf, Reader } from "../../clients/reader";
+import { pageAt } from "../../clients/traffic";
 import { containersOf } from "../../fixtures/data";
 import { provideBusybox } from "../../images/images";
-import { blockOf, Reader } from "../../clients/reader";
 import type { Scenario } from "../../runner/scenario";
-import { pageAt } from "../../clients/traffic";
 import type { World } from "../../runner/world";
 import { EXISTING_SWARM } from "./existing-swarm";
 import { beginInClone, PLAIN_SWARM } from "./plain-swarm";
@@ -36,7 +36,9 @@ async function moveOutOfClone(world: World, reader: Reader): Promise<void> {
   await reader.run("cp ../clone/examples/hello/compose.yaml .");
   // The reader's clone consists of links, which npm does not pack.
   const commands = blockOf("docs/projects.md", "pulumi new").replace("cp CLONE", `cp ${reader.clone}`);
-  await whilePacking(() => reader.paste(commands.replaceAll("CLONE", path.resolve(__dirname, "../../../.."))));
+  await whilePacking(() =>
+    reader.paste(commands.replaceAll("CLONE", path.resolve(__dirname, "../../../.."))),
+  );
   reader.workIn("deploy");
   await reader.run("pulumi up --yes --skip-preview --expect-no-changes");
   assert.deepEqual(await containersOf(world, "hello_web"), containers);

@@ -2,13 +2,13 @@ import * as assert from "node:assert/strict";
 
 import { hasMesh } from "../../../../lab/engine/mesh";
 import { ask } from "../../clients/account-api";
-import { startingApp, THIS_CLUSTER, withApp } from "../../fixtures/example-app";
 import { provideProxy, PROXY } from "../../clients/https";
-import { awaiting, provide, provideBusybox } from "../../images/images";
 import { BalancedClient, poll } from "../../clients/poller";
-import { removeDroplets } from "../../fixtures/prepared-droplet";
 import { UserProject } from "../../clients/project";
+import { startingApp, THIS_CLUSTER, withApp } from "../../fixtures/example-app";
+import { removeDroplets } from "../../fixtures/prepared-droplet";
 import { privateRegistry } from "../../fixtures/registry";
+import { awaiting, provide, provideBusybox } from "../../images/images";
 import type { Scenario } from "../../runner/scenario";
 import type { World } from "../../runner/world";
 import { managers, workers } from "../cluster/configs";

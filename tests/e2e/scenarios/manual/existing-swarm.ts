@@ -7,8 +7,8 @@ import { generatePrivateKey } from "sshpk";
 import { ssh } from "../../../../lab/ssh";
 import { fencesOf } from "../../../../tools/markdown";
 import { ask } from "../../clients/account-api";
-import type { Scenario } from "../../runner/scenario";
 import { gone } from "../../clients/swarm";
+import type { Scenario } from "../../runner/scenario";
 import type { World } from "../../runner/world";
 
 const PAGE = path.resolve(__dirname, "../../../../docs/migrating.md");

@@ -7,12 +7,12 @@ import { MANIFEST } from "../../../../commands/common/package";
 import type { BackupList } from "../../../../commands/verbs/volumes/backups";
 import { STATE_FORMAT } from "../../../../components/last-state/format";
 import { pack } from "../../../package/consumer";
-import { FIRST_PASSWORD, isOlder } from "../../fixtures/first-example";
 import { pageOf, provideProxy } from "../../clients/https";
-import { provide } from "../../images/images";
 import { blockOf, runnableIn, VALUE } from "../../clients/reader";
-import { inLongGate, type Scenario } from "../../runner/scenario";
+import { FIRST_PASSWORD, isOlder } from "../../fixtures/first-example";
 import { addToCompose, REPOSITORY, type Tutorial, withTutorial } from "../../fixtures/tutorial";
+import { provide } from "../../images/images";
+import { inLongGate, type Scenario } from "../../runner/scenario";
 import { SWARM_PAGE } from "./plain-swarm";
 import {
   databasePassword,

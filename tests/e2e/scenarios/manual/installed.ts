@@ -4,12 +4,12 @@ import * as path from "node:path";
 
 import { forThisKernel } from "../../../../lab/engine/mesh";
 import { pack } from "../../../package/consumer";
-import { provideBusybox } from "../../images/images";
 import { UserProject } from "../../clients/project";
 import { Reader } from "../../clients/reader";
-import type { Scenario } from "../../runner/scenario";
 import { type Answers, CTRL_C } from "../../clients/terminal";
 import { pageAt } from "../../clients/traffic";
+import { provideBusybox } from "../../images/images";
+import type { Scenario } from "../../runner/scenario";
 import type { World } from "../../runner/world";
 
 const ROOT = path.resolve(__dirname, "../../../..");

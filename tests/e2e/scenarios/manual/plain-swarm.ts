@@ -4,10 +4,10 @@ import { stripVTControlCharacters } from "node:util";
 
 import { pack } from "../../../package/consumer";
 import { ask, limitDroplets } from "../../clients/account-api";
-import { createDroplet } from "../../fixtures/plain-droplet";
 import { blockOf, ownAddress, Reader, runnableIn } from "../../clients/reader";
-import { needs, type Scenario } from "../../runner/scenario";
 import { gone } from "../../clients/swarm";
+import { createDroplet } from "../../fixtures/plain-droplet";
+import { needs, type Scenario } from "../../runner/scenario";
 import type { World } from "../../runner/world";
 
 export const SWARM_PAGE = "docs/swarm.md";

@@ -5,9 +5,9 @@ import * as path from "node:path";
 import execa from "execa";
 
 import { ask } from "../../clients/account-api";
-import { FIRST_PASSWORD } from "../../fixtures/first-example";
 import { failuresDuring, pageOf } from "../../clients/https";
 import { blockOf, PASSPHRASE, type Reader, runnableIn } from "../../clients/reader";
+import { FIRST_PASSWORD } from "../../fixtures/first-example";
 import { addToCompose, type Tutorial } from "../../fixtures/tutorial";
 
 const PAGE = "docs/recipes.md";

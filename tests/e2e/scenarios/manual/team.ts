@@ -10,11 +10,11 @@ import { quote } from "../../../../components/common/quote";
 import { commitAll, gitIn } from "../../../checkout";
 import { save } from "../../../compose/folder";
 import { cli } from "../../clients/commands";
+import { ownAddress } from "../../clients/reader";
+import { pageAt } from "../../clients/traffic";
 import { fromAddress, isSshOpen } from "../../fixtures/other-address";
 import { Outside } from "../../fixtures/outside";
-import { ownAddress } from "../../clients/reader";
 import { ofItsOwnCluster, type Scenario } from "../../runner/scenario";
-import { pageAt } from "../../clients/traffic";
 import type { World } from "../../runner/world";
 import { workers } from "../cluster/configs";
 

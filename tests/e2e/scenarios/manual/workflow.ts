@@ -8,11 +8,11 @@ import { parse, stringify } from "yaml";
 
 import { pack } from "../../../package/consumer";
 import { limitDroplets } from "../../clients/account-api";
+import { ownAddress } from "../../clients/reader";
+import { pageAt } from "../../clients/traffic";
 import { fromAddress, isSshOpen } from "../../fixtures/other-address";
 import { Outside } from "../../fixtures/outside";
-import { ownAddress } from "../../clients/reader";
 import { ofItsOwnCluster, type Scenario } from "../../runner/scenario";
-import { pageAt } from "../../clients/traffic";
 import type { World } from "../../runner/world";
 
 const ROOT = path.resolve(__dirname, "../../../..");

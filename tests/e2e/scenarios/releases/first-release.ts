@@ -1,7 +1,7 @@
 import * as assert from "node:assert/strict";
 
-import { sleeper } from "../../fixtures/app-stack";
 import { inContainer } from "../../fixtures/data";
+import { sleeper } from "../../fixtures/workloads";
 import type { Scenario } from "../../runner/scenario";
 
 const READ = "cat /data/log; echo serves $VERSION";

@@ -1,9 +1,7 @@
 import * as assert from "node:assert/strict";
 
-import { sleeper } from "../../fixtures/app-stack";
 import { advised, type DirectStack, onThreeNodes, sideBySide } from "../../clients/direct-stack";
 import { must } from "../../faults/fault";
-import type { Scenario } from "../../runner/scenario";
 import {
   addOrder,
   deriveImage,
@@ -15,8 +13,10 @@ import {
   postgres,
   providePostgres,
   script,
+  sleeper,
   sql,
 } from "../../fixtures/workloads";
+import type { Scenario } from "../../runner/scenario";
 
 /** The node that has the images of these scenarios. */
 const NODE = "worker-0";

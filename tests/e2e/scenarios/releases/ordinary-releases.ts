@@ -2,8 +2,9 @@
 import * as assert from "node:assert/strict";
 
 import { ask } from "../../clients/account-api";
-import { sleeper } from "../../fixtures/app-stack";
 import { run } from "../../clients/commands";
+import { type DirectStack, onWorker, sideBySide } from "../../clients/direct-stack";
+import { provideProxy, PROXY } from "../../clients/https";
 import { assertStatus, limit, routed, serving } from "../../compared/app";
 import { assetWarnings, lostAssets } from "../../compared/assets";
 import * as causes from "../../compared/causes";
@@ -13,15 +14,13 @@ import { rollbackOrder, rollbackOrderAfterUpgrade } from "../../compared/rollbac
 import { hangingReleases, layouts, pushLayoutImages } from "../../compared/rollbacks";
 import * as tasks from "../../compared/tasks";
 import * as urls from "../../compared/urls";
-import { type DirectStack, onWorker, sideBySide } from "../../clients/direct-stack";
-import { provideProxy, PROXY } from "../../clients/https";
+import { Outside } from "../../fixtures/outside";
+import { provideVirtualIps } from "../../fixtures/virtual-ips";
+import { shell, sleeper } from "../../fixtures/workloads";
 import { awaiting, loadImage } from "../../images/images";
 import { DOMAIN, upload } from "../../ingress/app";
 import { buildGallery, Gallery } from "../../ordinary/gallery";
-import { Outside } from "../../fixtures/outside";
 import { ofItsOwnCluster } from "../../runner/scenario";
-import { provideVirtualIps } from "../../fixtures/virtual-ips";
-import { shell } from "../../fixtures/workloads";
 import type { World } from "../../runner/world";
 import { lateVolume } from "../../written/copies";
 import { managers } from "../cluster/configs";

@@ -1,9 +1,10 @@
 import * as assert from "node:assert/strict";
 
-import { newPassword, sleeper } from "../../fixtures/app-stack";
-import { errorAtPort } from "../../compared/urls";
 import { deployDirectly, DirectStack, onThreeNodes, sideBySide } from "../../clients/direct-stack";
+import { errorAtPort } from "../../compared/urls";
 import { must } from "../../faults/fault";
+import { newPassword } from "../../fixtures/app-stack";
+import { sleeper } from "../../fixtures/workloads";
 import type { Scenario } from "../../runner/scenario";
 import { WORKERS } from "../../workers/cases";
 

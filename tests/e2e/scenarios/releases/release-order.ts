@@ -1,7 +1,7 @@
 import * as assert from "node:assert/strict";
 
-import { sleeper } from "../../fixtures/app-stack";
 import { type DirectStack, onThreeNodes, sideBySide } from "../../clients/direct-stack";
+import { sleeper } from "../../fixtures/workloads";
 import type { Scenario } from "../../runner/scenario";
 
 const FOREVER = "exec sleep 100000";

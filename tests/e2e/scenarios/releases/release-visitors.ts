@@ -2,18 +2,18 @@
 import * as assert from "node:assert/strict";
 
 import { ask } from "../../clients/account-api";
-import { AppStack, sleeper } from "../../fixtures/app-stack";
-import { SHARED_IMAGES } from "../../compared/shared-images";
 import { type DirectStack, sideBySide } from "../../clients/direct-stack";
 import { failuresDuring, labAuthority, pageOf, provideProxy, PROXY } from "../../clients/https";
+import { SHARED_IMAGES } from "../../compared/shared-images";
+import { AppStack } from "../../fixtures/app-stack";
+import { removeDroplets } from "../../fixtures/prepared-droplet";
+import { onRegistry, privateRegistry } from "../../fixtures/registry";
+import { FOREVER, onNode, shell, sleeper } from "../../fixtures/workloads";
 import { awaiting } from "../../images/images";
 import { DOMAIN } from "../../ingress/app";
-import { say } from "../../runner/make-world";
-import { removeDroplets } from "../../fixtures/prepared-droplet";
 import { FAILING_PULLS, rollbackWithoutRegistry } from "../../pulls/cases";
-import { onRegistry, privateRegistry } from "../../fixtures/registry";
+import { say } from "../../runner/make-world";
 import { ofItsOwnCluster, type Scenario } from "../../runner/scenario";
-import { FOREVER, onNode, shell } from "../../fixtures/workloads";
 import type { World } from "../../runner/world";
 import { managers, workers } from "../cluster/configs";
 import { RELEASES_ON_WORKER } from "./ordinary-releases";

@@ -1,12 +1,13 @@
 import * as assert from "node:assert/strict";
 
-import { AppStack, newPassword, sleeper } from "../../fixtures/app-stack";
+import { AppStack, newPassword } from "../../fixtures/app-stack";
 import { containerOf, inContainer } from "../../fixtures/data";
+import { onRegistry, privateRegistry } from "../../fixtures/registry";
+import { GET, shop } from "../../fixtures/shop";
+import { sleeper } from "../../fixtures/workloads";
 import { awaiting, provide } from "../../images/images";
 import { say } from "../../runner/make-world";
-import { onRegistry, privateRegistry } from "../../fixtures/registry";
 import { ofItsOwnCluster, type Scenario } from "../../runner/scenario";
-import { GET, shop } from "../../fixtures/shop";
 import { managers, workers } from "../cluster/configs";
 
 /** Releases that need Pulumi, a registry or real images. */

@@ -1,9 +1,8 @@
 /** Deployments, drains and recovery agree on what fits on a node, and on what may be stopped. */
 import * as assert from "node:assert/strict";
 
-import { sleeper } from "../../fixtures/app-stack";
 import { DirectStack, onThreeNodes, sideBySide, THREE_NODES } from "../../clients/direct-stack";
-import { healthcheck, mounting, onNode } from "../../fixtures/workloads";
+import { healthcheck, mounting, onNode, sleeper } from "../../fixtures/workloads";
 import type { World } from "../../runner/world";
 import { workers } from "../cluster/configs";
 

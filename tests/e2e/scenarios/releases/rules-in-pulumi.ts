@@ -3,12 +3,11 @@ import { mkdir, writeFile } from "node:fs/promises";
 import * as path from "node:path";
 
 import { waitFor } from "../../../../lab/engine/wait";
-import { sleeper } from "../../fixtures/app-stack";
-import { containersOf, hasFile, inContainer, write } from "../../fixtures/data";
 import { onThreeNodes, THREE_NODES } from "../../clients/direct-stack";
-import { lastOfItsCluster, type Scenario } from "../../runner/scenario";
+import { containersOf, hasFile, inContainer, write } from "../../fixtures/data";
 import { stacks, WITH_STACKS } from "../../fixtures/with-stacks";
-import { healthcheck, mounting, onNode } from "../../fixtures/workloads";
+import { healthcheck, mounting, onNode, sleeper } from "../../fixtures/workloads";
+import { lastOfItsCluster, type Scenario } from "../../runner/scenario";
 import { workers } from "../cluster/configs";
 
 const withStacks = (...args: Parameters<typeof stacks>) => ({ ...THREE_NODES, ...stacks(...args) });

@@ -1,15 +1,14 @@
 /** Replicas stay spread over the nodes through releases. */
 import * as assert from "node:assert/strict";
 
-import { sleeper } from "../../fixtures/app-stack";
-import { STORE_FOLDER } from "../../fixtures/built-app";
 import { run, swarm } from "../../clients/commands";
 import { advised, DirectStack, sideBySide, THREE_NODES } from "../../clients/direct-stack";
 import { must } from "../../faults/fault";
+import { STORE_FOLDER } from "../../fixtures/built-app";
+import { storeImage } from "../../fixtures/stored-image";
+import { FOREVER, healthcheck, onNode, shell, sleeper } from "../../fixtures/workloads";
 import { say } from "../../runner/make-world";
 import type { Scenario } from "../../runner/scenario";
-import { storeImage } from "../../fixtures/stored-image";
-import { FOREVER, healthcheck, onNode, shell } from "../../fixtures/workloads";
 
 export const SPREAD: Scenario = {
   name: "spread: replicas stay on different nodes through releases, failures and interruptions",

@@ -2,13 +2,13 @@ import * as assert from "node:assert/strict";
 
 import { type AnyAuthMethod, utils } from "ssh2";
 
+import { settled, wellFormed } from "../../clients/swarm";
 import type { Scenario } from "../../runner/scenario";
+import type { OutputNode, World } from "../../runner/world";
 import { type Attempt, checkAttempts } from "../../security/attempts";
 import { secured } from "../../security/cluster";
 import { clusterVpc, withHosts } from "../../security/hosts";
 import { tryLogin } from "../../security/login";
-import { settled, wellFormed } from "../../clients/swarm";
-import type { OutputNode, World } from "../../runner/world";
 
 /** Scenarios about SSH keys, host keys and join tokens. */
 export const CREDENTIALS: readonly Scenario[] = [

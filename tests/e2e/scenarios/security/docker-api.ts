@@ -6,14 +6,14 @@ import type * as pulumi from "@pulumi/pulumi";
 import execa from "execa";
 
 import type { DockerApiOutput as Outputs } from "../../../../components/swarm/docker-api/docker-api";
+import { settled, wellFormed } from "../../clients/swarm";
 import { must } from "../../faults/fault";
+import { underLoad } from "../../fixtures/service";
 import type { Scenario } from "../../runner/scenario";
+import type { World } from "../../runner/world";
 import { type Attempt, checkAttempts } from "../../security/attempts";
 import { secured } from "../../security/cluster";
 import { askEngine, foreignAuthority, type Identity } from "../../security/docker-api";
-import { underLoad } from "../../fixtures/service";
-import { settled, wellFormed } from "../../clients/swarm";
-import type { World } from "../../runner/world";
 
 type DockerApiOutput = pulumi.Unwrap<Outputs>;
 

@@ -1,11 +1,11 @@
 import * as assert from "node:assert/strict";
 
 import type { Scenario } from "../../runner/scenario";
+import type { World } from "../../runner/world";
 import { type Attempt, checkAttempts } from "../../security/attempts";
 import { secured } from "../../security/cluster";
 import { withHosts } from "../../security/hosts";
 import { type Phase, type Sample, Timeline, watchFrom } from "../../security/watch";
-import type { World } from "../../runner/world";
 import { managers } from "../cluster/configs";
 
 /** The watched ports: those of sshd, of a manager, and of every member. */

@@ -1,13 +1,13 @@
 import * as assert from "node:assert/strict";
 
+import { wellFormed } from "../../clients/swarm";
 import type { Scenario } from "../../runner/scenario";
+import type { World } from "../../runner/world";
 import { attemptsOf, checkAttempts } from "../../security/attempts";
 import { places, secured } from "../../security/cluster";
 import { sendFrom } from "../../security/datagrams";
 import { clusterVpc, withHosts } from "../../security/hosts";
 import { everyPort, tryFrom } from "../../security/tcp";
-import { wellFormed } from "../../clients/swarm";
-import type { World } from "../../runner/world";
 import { managers, workers } from "../cluster/configs";
 
 const TCP = [2377, 2378, 7946];

@@ -1,10 +1,10 @@
 import * as assert from "node:assert/strict";
 
-import type { Scenario } from "../../runner/scenario";
 import { findSecrets, outputSecrets } from "../../clients/secrets";
-import { secured } from "../../security/cluster";
 import { settled } from "../../clients/swarm";
+import type { Scenario } from "../../runner/scenario";
 import type { World } from "../../runner/world";
+import { secured } from "../../security/cluster";
 
 /** The secrets audit, with every secret that there can be and with Commands that fail. */
 export const SECRETS: readonly Scenario[] = [

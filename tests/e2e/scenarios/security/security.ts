@@ -1,6 +1,7 @@
 import * as assert from "node:assert/strict";
 
 import type { Scenario } from "../../runner/scenario";
+import type { World } from "../../runner/world";
 import { type Attempt, attemptsOf, checkAttempts } from "../../security/attempts";
 import { deployTasks, places, secured } from "../../security/cluster";
 import { type Datagram, type DatagramOutcome, sendFrom } from "../../security/datagrams";
@@ -13,7 +14,6 @@ import {
   tryFrom,
   tryFromHere,
 } from "../../security/tcp";
-import type { World } from "../../runner/world";
 
 /** The ports that a swarm with Docker's defaults may listen on, and those that the tasks publish. */
 const PORTS = [22, 80, 2375, 2376, 2377, 4789, 7946, 8080];

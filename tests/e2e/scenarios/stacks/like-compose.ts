@@ -1,12 +1,11 @@
 /** Compose files that need a translation to work on a swarm. tests/compose/like-compose.test.ts has the forms of each. */
 import * as assert from "node:assert/strict";
 
-import { sleeper } from "../../fixtures/app-stack";
-import { command } from "../../fixtures/data";
+import { command } from "../../clients/commands";
 import { DirectStack, onThreeNodes, sideBySide } from "../../clients/direct-stack";
-import { cancelledRestart, checkedRestart, longLog, orderedLogs, usageByService } from "../commands/incident";
+import { mounting, onNode, sleeper } from "../../fixtures/workloads";
 import type { Scenario } from "../../runner/scenario";
-import { mounting, onNode } from "../../fixtures/workloads";
+import { cancelledRestart, checkedRestart, longLog, orderedLogs, usageByService } from "../commands/incident";
 
 const web = (keys: object) => ({ services: { web: sleeper(keys) } });
 const server = (keys: object = {}) =>

@@ -5,12 +5,15 @@ import * as path from "node:path";
 import execa from "execa";
 
 import { save } from "../../../compose/folder";
-import { AppStack, sleeper } from "../../fixtures/app-stack";
-import { command, containerOf, inContainer, withStacks } from "../../fixtures/data";
-import { awaiting, provide } from "../../images/images";
+import { command } from "../../clients/commands";
 import { POSTGRES } from "../../clients/ledger";
-import { say } from "../../runner/make-world";
+import { AppStack } from "../../fixtures/app-stack";
+import { containerOf, inContainer } from "../../fixtures/data";
 import { imageKey } from "../../fixtures/prepared-droplet";
+import { withStacks } from "../../fixtures/with-stacks";
+import { sleeper } from "../../fixtures/workloads";
+import { awaiting, provide } from "../../images/images";
+import { say } from "../../runner/make-world";
 import { ofItsOwnCluster, type Scenario } from "../../runner/scenario";
 import { managers, workers } from "../cluster/configs";
 

@@ -2,9 +2,9 @@ import * as assert from "node:assert/strict";
 
 import { DECLARED, SERVICE_VALUES } from "../../../stack-changes";
 import { deployDirectly } from "../../clients/direct-stack";
-import { provideBusybox } from "../../images/images";
 import { imageKey, versions } from "../../fixtures/prepared-droplet";
 import { deployAsReleased, LAST_RELEASE } from "../../fixtures/released-scripts";
+import { provideBusybox } from "../../images/images";
 import { needsCommit, ofItsOwnCluster, type Scenario } from "../../runner/scenario";
 import type { World } from "../../runner/world";
 import { managers, workers } from "../cluster/configs";

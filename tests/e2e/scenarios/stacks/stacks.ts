@@ -2,12 +2,13 @@ import * as assert from "node:assert/strict";
 
 import execa from "execa";
 
-import { AppStack, newPassword, scenariosOfApps, sleeper } from "../../fixtures/app-stack";
 import { swarm } from "../../clients/commands";
-import { provideBusybox } from "../../images/images";
 import { poll } from "../../clients/poller";
-import type { Scenario } from "../../runner/scenario";
 import { members } from "../../clients/swarm";
+import { AppStack, newPassword, scenariosOfApps } from "../../fixtures/app-stack";
+import { sleeper } from "../../fixtures/workloads";
+import { provideBusybox } from "../../images/images";
+import type { Scenario } from "../../runner/scenario";
 import { failing, type World } from "../../runner/world";
 import { managers, workers } from "../cluster/configs";
 

@@ -3,9 +3,9 @@ import * as assert from "node:assert/strict";
 import * as path from "node:path";
 
 import { isBefore, RELEASED, releasedProgram } from "../../../upgrade/released-program";
-import { sleeper } from "../../fixtures/app-stack";
 import { run, swarm } from "../../clients/commands";
 import { inContainer } from "../../fixtures/data";
+import { sleeper } from "../../fixtures/workloads";
 import { needsCommit, ofItsOwnCluster } from "../../runner/scenario";
 import { failing, type World } from "../../runner/world";
 import { managers } from "../cluster/configs";

@@ -6,14 +6,15 @@ import * as path from "node:path";
 import { withEditedScripts } from "../../../upgrade/edited-scripts";
 import { clustersOf, type Recipe } from "../../../upgrade/released-clusters";
 import { programFor, RELEASED, releasedProgram, withData } from "../../../upgrade/released-program";
-import { hasFile, moveAsAdvised, withStacks, write } from "../../fixtures/data";
 import { must } from "../../faults/fault";
 import { powerOff } from "../../faults/host";
+import { hasFile, moveAsAdvised, write } from "../../fixtures/data";
+import { underLoad } from "../../fixtures/service";
+import { withStacks } from "../../fixtures/with-stacks";
 import { say } from "../../runner/make-world";
 import { needsCommit, type Scenario } from "../../runner/scenario";
-import { secured } from "../../security/cluster";
-import { underLoad } from "../../fixtures/service";
 import type { World } from "../../runner/world";
+import { secured } from "../../security/cluster";
 import { BASE } from "../cluster/configs";
 
 const CLEANS_IMAGES = "systemctl is-active digitalocean-swarm-images.timer";
