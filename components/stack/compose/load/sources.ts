@@ -39,7 +39,7 @@ export interface Sources {
 /** The variable that contains the hash of the current Git commit. */
 export const COMMIT_VARIABLE = "DIGITALOCEAN_SWARM_COMMIT";
 
-interface Loaded {
+export interface Loaded {
   /** The merged compose files, not yet validated. */
   readonly tree: Tree;
   readonly project: string;
