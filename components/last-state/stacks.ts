@@ -95,7 +95,7 @@ export async function historyOf(namePrefix: string, name: string): Promise<Stack
     state.byName<CommandOutputs>("CopyToRemote").get(`${namePrefix}-stack-scripts`)?.triggers ?? [];
   const deployedFor = state.byName<CommandOutputs>("Command").get(`${namePrefix}-stack-deploy`)?.triggers;
 
-  // The deploy Command's second trigger holds the settings of the last deployment: see `triggers` in stack/deploy.ts.
+  // The deploy Command's second trigger holds the settings of the last deployment: see stack/triggers.ts.
   const settings = deployedFor?.[1] as { readonly versions?: { readonly folders?: object } } | undefined;
   const mountsByCommand = savedMountsOf(state);
   const namesakes = lastStacks.filter(stack => stack.name === name);

@@ -1,4 +1,4 @@
-"""The deployment request of a SwarmStack, which components/stack/deploy.ts sends to this script as JSON."""
+"""The deployment request of a SwarmStack, which components/stack/request.ts sends to this script as JSON."""
 
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field

@@ -1,0 +1,79 @@
+/** Brings the deployment script to the manager, and builds the command line that runs it. */
+import { remote } from "@pulumi/command";
+import * as pulumi from "@pulumi/pulumi";
+
+import { stackForAdvice, usesSeparators } from "../common/log";
+import { quote } from "../common/quote";
+import { oncePerRun } from "../common/run";
+import { SilenceWatch } from "../ssh/silence";
+import { ARCHIVE, scriptArchive } from "../swarm/commands/script-copy";
+import type { StackContext } from "./context";
+import { replaceOnNewSwarm } from "./triggers";
+
+/**
+ * The deployment script extends `timeoutSeconds` by the waits that the compose file asks for, such as `stop_grace_period`.
+ * This is the upper limit of that extension, in seconds. See scripts/deploy/plan/order.py.
+ */
+const MAX_EXTRA_SECONDS = 3600;
+
+/**
+ * Returns the folder on the manager that holds a stack's scripts. Each stack has its own folder, because one stack may
+ * upload its scripts while another stack's scripts are running.
+ */
+const folderOf = (stack: string): string => `swarm-stacks/${stack}`;
+
+/**
+ * Uploads the scripts before each deployment attempt, because the cluster's address may have moved to another manager
+ * since the last upload.
+ */
+export function copyScripts(context: StackContext, attempt: pulumi.Output<string>): pulumi.Resource {
+  const { resourceName, name, parent, cluster, connection } = context;
+  const copied = new remote.CopyToRemote(
+    `${resourceName}-stack-scripts`,
+    {
+      connection,
+      source: scriptArchive(),
+      remotePath: `${folderOf(name)}/${ARCHIVE}`,
+      triggers: [attempt],
+    },
+    {
+      parent,
+      protect: false,
+      dependsOn: cluster?.dependencies(),
+      replaceOnChanges: replaceOnNewSwarm(cluster),
+    },
+  );
+  watchManager(context, attempt, copied);
+  return copied;
+}
+
+/** All stacks share one watch, so that they warn only once. */
+const silence = oncePerRun(() => new SilenceWatch());
+
+/** Warns if the manager does not respond to SSH while the upload of the scripts is waiting for it. */
+function watchManager(
+  { connection, cluster }: StackContext,
+  attempt: pulumi.Output<string>,
+  copied: pulumi.Resource,
+): void {
+  if (pulumi.runtime.isDryRun()) return;
+  // The upload begins when `attempt` has resolved, which is after the images are built.
+  pulumi.output({ login: connection, sshFrom: cluster?.sshFrom, attempt }).apply(({ login, sshFrom }) => {
+    // `begin` starts the watch, and returns the function that ends it. The URN resolves when the upload has finished.
+    const { host, port = 22 } = login.proxy ?? login;
+    copied.urn.apply(silence().begin({ host, port, sshFrom: login.proxy ? undefined : sshFrom }));
+  });
+}
+
+/** Returns the shell command that deploys the stack. The command also names the stacks that are being removed. */
+export async function deployCommandLine({ name, seconds, history }: StackContext): Promise<string> {
+  const { removed } = await history;
+  const names = [name, ...removed.map(stack => stack.name)].join(" ");
+  // The time limit covers waiting for other deployments, removing network aliases, deploying, checking routes and
+  // rolling back.
+  const limit = 12 * (seconds + MAX_EXTRA_SECONDS) + 600;
+  const stack = stackForAdvice();
+  const environment = stack === undefined ? "" : `STACK_FOR_ADVICE=${quote(stack)} `;
+  const separators = usesSeparators() ? "WITH_SEPARATORS=1 " : "";
+  return `cd ${folderOf(name)} &&\ntar -xf ${ARCHIVE} &&\n${environment}${separators}timeout ${limit} python3 -ES deploy-stack.py ${names}`;
+}
