@@ -21,8 +21,8 @@ from checks import backups as checks
 from client.parse import iso_time
 from data import contents
 from deploy.inspect import backups as inspection
-from deploy.main import Preparation
 from deploy.model.facts import Facts
+from deploy.prepare import reserve
 from jobs import runs
 from model.backups import Target
 from model.jobs import History
@@ -247,10 +247,10 @@ def test_a_success_from_before_the_outcome_labels_ends_no_incomplete_tag(job):
 @pytest.mark.usefixtures("site")
 def test_a_copy_that_had_a_writer_is_not_spare_again(monkeypatch):
     for step in ("claim", "pin_running_services", "record_new_data", "save_data_labels"):
-        monkeypatch.setattr(f"deploy.main.{step}", Mock())
+        monkeypatch.setattr(f"deploy.prepare.{step}", Mock())
     record_origins([{"name": name, "spare": "a backup"} for name in (NAME, "rehearsal")])
     cluster, asked = Cluster(1), request({"db": service("dumps", "rows")})
-    Preparation.reserve(Mock(request=asked), Mock(), cluster.swarm, cluster.plan(asked))
+    reserve("", asked.name, Mock(), cluster.swarm, cluster.plan(asked))
     assert contents.read_origins("") == {NAME: contents.RESTORED, "rehearsal": "a backup"}
 
 

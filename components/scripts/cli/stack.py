@@ -64,8 +64,9 @@ class LiveStack:
 
         # A deployment first finishes the copy of a volume.
         seconds = self.request.seconds + COPY_SECONDS if takeover_reason else 0
-        lock = DeploymentLock(self.console, self.request.owner, seconds, takeover_reason)
-        SwarmLock(self.console, self.request.seconds)
+        lock = DeploymentLock(self.console, self.request.owner)
+        lock.acquire(seconds, takeover_reason)
+        SwarmLock(self.console, self.request.seconds).acquire()
         return_to_user(Path("../.deploying"))
         if store.is_installed():
             store.keep_files(COMMAND)

@@ -51,15 +51,23 @@ def try_reserve_replicas(capacity: Capacity, spec: ServiceSpec, nodes: Sequence[
 class Relocation:
     """The move of one service."""
 
-    def __init__(self, who: str, service: Service, node_ids: Collection[str]) -> None:
-        """Starts the move with a forced update. node_ids: the nodes that the service must leave."""
+    def __init__(
+        self, who: str, service: Service, node_ids: Collection[str], forced_spec: ServiceSpec
+    ) -> None:
+        """node_ids: the nodes that the service must leave.
+        forced_spec: the spec of the forced update that has started the move."""
         self.who = who
         self.service_before_move = self.service = service
         self.node_ids = node_ids
         self.running_since: dict[str, float] = {}
         # How many tasks have run on other nodes for STEADY_SECONDS.
         self.moved_task_count = 0
-        self.forced_spec = update_service(who, service.id, ServiceSpec.forced)
+        self.forced_spec = forced_spec
+
+    @classmethod
+    def start(cls, who: str, service: Service, node_ids: Collection[str]) -> "Relocation":
+        """Starts the move with a forced update."""
+        return cls(who, service, node_ids, update_service(who, service.id, ServiceSpec.forced))
 
     def observe(self, service: Service) -> None:
         """Counts the tasks that run steadily on other nodes, and resumes an update that the swarm has paused.
@@ -108,7 +116,7 @@ def relocate(who: str, services: Sequence[Service], node_ids: Collection[str], s
     up, so a slow update is not a failure."""
     names = ", ".join(service.name for service in services)
     say(who, f"starts {names} on other nodes first")
-    moves = [Relocation(who, service, node_ids) for service in services]
+    moves = [Relocation.start(who, service, node_ids) for service in services]
 
     def poll_moves() -> bool:
         """Inspects the services, and returns whether every move has finished or failed."""

@@ -42,7 +42,7 @@ class Upload:
         digest, size: the hash and the length in bytes of the compressed layer.
         """
         store.checked(diff_id, DIGEST)
-        blob = store.PartialBlob(digest)
+        blob = store.PartialBlob.open(digest)
         # containerd keeps a compressed and an unpacked copy.
         store.require_room(self.engine_bytes + 3 * size - blob.size)
         respond({"offset": blob.size})

@@ -4,6 +4,7 @@ REPOSITORY:TAG, and for each layer's diff ID: engines compress a layer different
 
 import fcntl
 import hashlib
+import io
 import json
 import os
 import re
@@ -124,17 +125,23 @@ def chunks_of(stream: BufferedIOBase, size: int) -> Iterator[bytes]:
 class PartialBlob:
     """A blob that is being received. What has arrived survives an interruption."""
 
-    def __init__(self, digest: str) -> None:
-        """Opens and locks the blob's partial file, or a new file if another process is using that file."""
+    def __init__(self, digest: str, path: Path, file: io.BufferedRandom) -> None:
         self.digest = digest
-        self.path = ROOT / "partial" / blob_path(digest).name
-        self.file = self.path.open("a+b")
-        if not try_lock(self.file.fileno(), fcntl.LOCK_EX) or not self.path.exists():
+        self.path = path
+        self.file = file
+        self.size = file.seek(0, os.SEEK_END)
+
+    @classmethod
+    def open(cls, digest: str) -> "PartialBlob":
+        """Opens and locks the blob's partial file, or a new file if another process is using that file."""
+        path = ROOT / "partial" / blob_path(digest).name
+        file = path.open("a+b")
+        if not try_lock(file.fileno(), fcntl.LOCK_EX) or not path.exists():
             # Another process is receiving the same blob, or has just finished.
-            self.file.close()
-            self.path = self.path.with_name(f"{digest}-{time.time_ns()}")
-            self.file = self.path.open("x+b")
-        self.size = self.file.seek(0, os.SEEK_END)
+            file.close()
+            path = path.with_name(f"{digest}-{time.time_ns()}")
+            file = path.open("x+b")
+        return cls(digest, path, file)
 
     def complete(self, chunks: Iterable[bytes], resumes: bool = False) -> None:
         """Writes the chunks to the partial file, and moves the file into the store. If the hash is wrong,
@@ -162,7 +169,7 @@ class PartialBlob:
 
 def add_bytes(content: bytes) -> str:
     digest = f"sha256:{hashlib.sha256(content).hexdigest()}"
-    PartialBlob(digest).complete([content])
+    PartialBlob.open(digest).complete([content])
     return digest
 
 

@@ -77,7 +77,7 @@ def fetch_blob(managers: list[str], digest: str) -> None:
     with response:
         size = int(response.headers["Content-Length"])
         store.require_room(size)
-        store.PartialBlob(digest).complete(store.chunks_of(response, size))
+        store.PartialBlob.open(digest).complete(store.chunks_of(response, size))
 
 
 def await_second_copy(who: str, images: Collection[Image]) -> str:

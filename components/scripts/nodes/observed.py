@@ -36,14 +36,16 @@ LAGGING_REPORTS = 3
 class Watch:
     """Keeps the latest report of one node."""
 
-    def __init__(self, node_id: str, stack: str) -> None:
-        """Starts a background thread that receives a node's reports about the containers of a stack."""
+    def __init__(self) -> None:
         self.containers: Containers = {}
         self.reports = 0
         self.error = ""
         self.deadline = time.monotonic() + START_SECONDS + SILENT_SECONDS
         self.gone: set[str] = set()
         self.changed = threading.Condition()
+
+    def start(self, node_id: str, stack: str) -> None:
+        """Starts a background thread that receives a node's reports about the containers of a stack."""
         threading.Thread(target=self.run, args=(node_id, stack), daemon=True).start()
 
     def run(self, node_id: str, stack: str) -> None:
@@ -106,7 +108,8 @@ def watch_nodes(swarm: Swarm, stack: str) -> None:
     tasks = (task for service in services for task in service.live_tasks)
     for node_id in {task.node_id for task in tasks if swarm.is_up(task.node_id)}:
         if node_id != local_node_id() and (node_id not in watches or watches[node_id].may_restart):
-            watches[node_id] = Watch(node_id, stack)
+            watches[node_id] = Watch()
+            watches[node_id].start(node_id, stack)
 
 
 def use_report(node_id: str, containers: Containers) -> None:

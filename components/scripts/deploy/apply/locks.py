@@ -41,12 +41,11 @@ def return_to_user(*paths: Path) -> None:
 
 
 class DeploymentLock:
-    """Locks the stack's folder until the script exits. With 0 `seconds`, it never takes over. reason: the
-    error with which a running deployment of `owner` then fails."""
+    """The lock on a stack's folder, which a deployment hands over to a later deployment of the same
+    `owner`."""
 
-    def __init__(self, console: Console, owner: str, seconds: int, reason: str = TAKEN_OVER) -> None:
+    def __init__(self, console: Console, owner: str) -> None:
         self.console = console
-        self.reason = reason
         # Through this named pipe, a deployment that is still running hands its rollback specs to a new one.
         # The pipe's name is derived from the Pulumi stack, so that only a deployment of the same Pulumi stack
         # can take over. That is safe: Pulumi runs one `up` per stack at a time, so the earlier `up` must have
@@ -57,11 +56,17 @@ class DeploymentLock:
         )
         # After a takeover: the specs that the earlier deployment would have restored in a rollback.
         self.inherited: Optional[Specs] = None
+
+    def acquire(self, seconds: int, reason: str = TAKEN_OVER) -> None:
+        """Locks the stack's folder until the script exits.
+
+        seconds: how long to wait for a running deployment to hand over. With 0, fails instead.
+        reason: the error with which the running deployment fails."""
         folder = os.open(".", os.O_RDONLY)
         if not try_lock(folder):
-            self.take_lock_from_running_deployment(folder, seconds)
+            self.take_lock_from_running_deployment(folder, seconds, reason)
 
-    def take_lock_from_running_deployment(self, folder: int, seconds: int) -> None:
+    def take_lock_from_running_deployment(self, folder: int, seconds: int, reason: str) -> None:
         """Tells the running deployment to exit, and waits for its lock on the file descriptor `folder`.
         Stores the specs that the deployment sends for a rollback in `inherited`."""
         # A timeout of 0 means that the caller must not interrupt a running deployment.
@@ -72,7 +77,7 @@ class DeploymentLock:
         # The running deployment polls for this named pipe. Once the pipe has a reader, that deployment
         # writes its specs to the pipe, and exits with the text of the reason file as its error.
         self.takeover_pipe.unlink(missing_ok=True)
-        TAKEOVER_REASON_FILE.write_text(self.reason, encoding="utf-8")
+        TAKEOVER_REASON_FILE.write_text(reason, encoding="utf-8")
         os.mkfifo(self.takeover_pipe, 0o600)
         return_to_user(self.takeover_pipe, TAKEOVER_REASON_FILE)
         reader = os.open(self.takeover_pipe, os.O_RDONLY | os.O_NONBLOCK)
@@ -139,7 +144,6 @@ class SwarmLock:
         self.console = console
         self.seconds = seconds
         self.file = os.open("../.deploying", os.O_RDONLY | os.O_CREAT, 0o600)
-        self.acquire(fcntl.LOCK_SH)
 
     @contextmanager
     def alone(self) -> Iterator[None]:
@@ -148,7 +152,7 @@ class SwarmLock:
         yield
         self.acquire(fcntl.LOCK_SH)
 
-    def acquire(self, kind: int) -> None:
+    def acquire(self, kind: int = fcntl.LOCK_SH) -> None:
         """Waits for the lock in the mode `kind`, which is LOCK_SH or LOCK_EX."""
         # Release the shared lock first. Otherwise two deployments that both want the exclusive lock would
         # deadlock.

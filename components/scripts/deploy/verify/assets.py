@@ -28,9 +28,16 @@ class AssetCheck:
         # The pages that have failed the deployment.
         self.failed: Mapping[Url, PageAssets] = {}
         # The pages that must keep loading their assets, each with the assets that were already failing.
-        self.required: Mapping[str, set[str]] = {}
-        if statuses.is_strict and self.plan.kind is Kind.UP:
-            self.required = self.working_pages()
+        self.required: Mapping[str, set[str]] = self.working_pages() if self.is_enabled else {}
+
+    @property
+    def is_enabled(self) -> bool:
+        return self.statuses.is_strict and self.plan.kind is Kind.UP
+
+    def save_baseline(self) -> None:
+        """Stores in the swarm which pages load their assets, for the next deployment if this deployment
+        fails."""
+        if self.is_enabled:
             self.attempt.replace(pages_with_assets=self.required)
 
     def working_pages(self) -> Mapping[str, set[str]]:

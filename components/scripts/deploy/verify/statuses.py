@@ -76,7 +76,11 @@ class StatusCheck:
         self.already_failing = failing - self.working
         # These have failed since an earlier deployment. They fail this one too, but undo none of its repairs.
         self.unrepaired = earlier - self.working
-        self.attempt.add(working_urls=self.working - earlier)
+        self.newly_working = self.working - earlier
+
+    def save_baseline(self) -> None:
+        """Stores in the swarm which URLs work, for the next deployment if this deployment fails."""
+        self.attempt.add(working_urls=self.newly_working)
 
     def changes_behind(self, front: str) -> list[ServicePlan]:
         """Returns the changed services that may take part in a response of the service `front`."""
