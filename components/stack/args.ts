@@ -82,7 +82,7 @@ export interface SwarmStackArgs {
    */
   readonly prune?: boolean;
   /**
-   * Whether to roll the stack back if a service fails. A rollback does not rerun one-off services such as migrations, and
+   * Whether to roll the stack back if a service fails. A rollback does not rerun one-offs, and
    * downgrades a database only if the failure is its own. @default true
    */
   readonly rollback?: boolean;

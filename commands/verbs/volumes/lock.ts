@@ -7,7 +7,7 @@ export interface VolumeLock {
   readonly stopped: readonly string[];
   /** How long the services may take to stop. */
   readonly seconds: number;
-  /** The one-off (run-once) services that had already completed. They were scaled to 0, so that they do not run again. */
+  /** The one-offs that had already completed. They were scaled to 0, so that they do not run again. */
   readonly completed: readonly string[];
 }
 

@@ -52,7 +52,7 @@ class Output:
 
 
 def run(name: str, force: bool = False) -> None:
-    """Runs a job or a one-off, such as a migration, and streams its log to the CLI.
+    """Runs a job or a one-off, and streams its log to the CLI.
     force: whether to run a one-off even if its version failed or was rolled back."""
     services = parse_services(list_objects(COMMAND, "services"), list_objects(COMMAND, "tasks"))
     runnable = [

@@ -20,9 +20,8 @@ PAUSED_LABEL = "digitalocean-swarm.paused"
 
 
 def prepare_drain(who: str, node_ids: Collection[str], seconds: int) -> list[str]:
-    """Prepares nodes for a drain in two steps: waits for their run-once services (one-offs) to finish, and
-    moves the services that can start on another node before they stop. Returns the reasons why the nodes must
-    not be drained.
+    """Prepares nodes for a drain in two steps: waits for their one-offs to finish, and moves the services
+    that can start on another node before they stop. Returns the reasons why the nodes must not be drained.
 
     seconds: the time limit for each step.
     """
@@ -54,8 +53,8 @@ def prepare_drain(who: str, node_ids: Collection[str], seconds: int) -> list[str
 
 def services_to_wait_for(swarm: Swarm, node_ids: Collection[str]) -> list[str]:
     """Returns the names of the services that should finish before these nodes are drained. These are the
-    running one-offs (services that run once, such as migrations), and the services that look like one-offs,
-    because they started recently and are set not to restart."""
+    running one-offs, and the services that look like one-offs, because they started recently and are set not
+    to restart."""
     probable_one_offs = {
         name
         for name, service in swarm.services.items()

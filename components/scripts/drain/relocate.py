@@ -24,7 +24,7 @@ def services_to_relocate(swarm: Swarm, node_ids: Collection[str]) -> list[Servic
         spec = service.spec
         if spec.mode is not Mode.REPLICATED or not spec.starts_first or spec.is_pinned or spec.data:
             continue
-        # A move would repeat a run-once service, and cannot succeed for a service that keeps crashing.
+        # A move would repeat a one-off, and cannot succeed for a service that keeps crashing.
         if service.lifecycle is Lifecycle.ONE_OFF or crash_loop_failures(swarm, service):
             continue
 

@@ -67,8 +67,8 @@ def is_replaced(swarm: Swarm, node: Node, name: str, writers: list[Service]) -> 
 
 
 def current_writers(swarm: Swarm, name: str) -> list[Service]:
-    """Returns the services that write to the volume or path `name`. Run-once services, such as migrations,
-    count only if their stack has no other writer, because they may still be tied to an old node."""
+    """Returns the services that write to the volume or path `name`. One-offs count only if their stack has no
+    other writer, because they may still be tied to an old node."""
 
     writers = swarm.writers(name)
     stacks_with_servers = {writer.spec.stack for writer in writers if not is_one_off_or_completed(writer)}

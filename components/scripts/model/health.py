@@ -27,8 +27,8 @@ AS_IN_A_REBOOT = re.compile(r"non-zero exit \((137|143|255)\)$|No such container
 
 
 def task_counts(swarm: Swarm, service: Service) -> tuple[int, int]:
-    """Returns a service's numbers of running and desired tasks. A run-once service no longer needs the tasks
-    that have completed. For a job or a temporary service, both numbers are the number of active tasks."""
+    """Returns a service's numbers of running and desired tasks. A one-off no longer needs the tasks that have
+    completed. For a job or a temporary service, both numbers are the number of active tasks."""
     if service.spec.mode.is_job or service.spec.is_hook_or_helper:
         active = len(swarm.active_tasks(service))
         return active, active
@@ -40,7 +40,7 @@ def task_counts(swarm: Swarm, service: Service) -> tuple[int, int]:
 
 def wanted_tasks(swarm: Swarm, service: Service) -> int:
     """Returns how many tasks a service should have: its replica count, or for a global service, its tasks on
-    nodes that are up. A run-once service that was scaled down ("parked") needs no task.
+    nodes that are up. A one-off that was scaled down ("parked") needs no task.
 
     A global service needs at least one task if it is a server, or if all its matching nodes are drained or
     down. A service that runs nowhere is therefore reported."""

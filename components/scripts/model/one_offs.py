@@ -1,4 +1,4 @@
-"""Recognizes one-offs: services such as migrations, which run once and must not be stopped or repeated.
+"""Recognizes one-offs (see `Lifecycle`), which must not be stopped or repeated.
 
 deploy/plan/lifecycle.py uses these rules to choose the lifecycle that a service's label stores.
 """
@@ -28,9 +28,9 @@ def is_one_off_or_completed(service: Service) -> bool:
 
 
 def has_acted_as_one_off(service: Service, lifecycle: Lifecycle) -> bool:
-    """Returns whether a service runs only once, like a migration, so that a rollback must not repeat it.
-    Either `lifecycle` says so, or `lifecycle` is undecided and a replica has completed. A service that only
-    stores a job's definition never counts."""
+    """Returns whether a service counts as a one-off, so that a rollback must not repeat it. Either
+    `lifecycle` says so, or `lifecycle` is undecided and a replica has completed. A service that only stores a
+    job's definition never counts."""
     if service.spec.defines_job:
         return False
 
@@ -42,8 +42,6 @@ def may_be_one_off(spec: ServiceSpec, lifecycle: Lifecycle, running: Optional[Se
     """Returns whether a service that is set to always restart may still turn out to be a one-off, by exiting
     with status 0. False for a service that the swarm has already been restarting, such as a queue worker that
     exits regularly.
-
-    A one-off is a service that runs once, such as a migration.
 
     running: the service as it is deployed now, or None if it is new."""
     is_worker = (
@@ -72,16 +70,16 @@ def has_completed_by_itself(swarm: Swarm, service: Service, seconds: int) -> boo
 
 
 def unfinished_tasks(swarm: Swarm, service: Service) -> Sequence[Task]:
-    """Returns the pending and running tasks of a run-once service, such as a migration, on nodes that are up.
-    These tasks must not be stopped. Returns an empty list for any other service."""
+    """Returns the pending and running tasks of a one-off on nodes that are up. These tasks must not be
+    stopped. Returns an empty list for any other service."""
     if service.lifecycle is not Lifecycle.ONE_OFF:
         return []
     return [task for task in service.live_tasks if swarm.is_up(task.node_id)]
 
 
 def one_offs_running_on(swarm: Swarm, node_ids: Collection[str]) -> list[str]:
-    """Returns the names of the run-once services, such as migrations, that have an unfinished task on these
-    nodes. A task that only waits to retry after a failure does not count."""
+    """Returns the names of the one-offs that have an unfinished task on these nodes. A task that only waits
+    to retry after a failure does not count."""
     return sorted(
         {
             name

@@ -111,7 +111,7 @@ def node_for_lost_volumes(swarm: Swarm, waiting: Sequence[Service], nodes: Seque
             group += [other for other in missing.get(pin, []) if other not in group]
 
     constraints = {text for service in group for text in service.spec.template.constraints}
-    # No node meets the pins to lost copies yet, and run-once services need no lasting room.
+    # No node meets the pins to lost copies yet, and one-offs need no lasting room.
     constraints -= {pin_to_copy(*pin) for pin in missing}
     specs = [service.spec for service in group if service.lifecycle is not Lifecycle.ONE_OFF]
     capacity = occupied_capacity(swarm, {service.name for service in group})

@@ -56,7 +56,7 @@ class UpdateState(Enum):
 class Lifecycle(Enum):
     # A long-running service. Any exit is a failure, even with status 0.
     SERVER = "server"
-    # A service that is done once it has exited with status 0.
+    # A service that is finished once it exits with status 0, such as a migration.
     ONE_OFF = "one-off"
     # Neither the compose file nor the service's tasks have shown whether the service is a server or a
     # one-off.
@@ -256,7 +256,7 @@ class Service:
     def has_completed(self) -> bool:
         """Whether all replicas of the current version have exited with 0, and are not started again.
 
-        A run-once service that was scaled to 0 after its run ("parked") counts too."""
+        A one-off that was scaled to 0 after its run ("parked") counts too."""
         done = [task for task in self.replicas if task.state is State.COMPLETE and self.is_current(task)]
         return self.spec.is_parked or (self.may_exit and len(done) >= self.wanted > 0)
 
@@ -309,8 +309,8 @@ class Service:
 
     @cached_property
     def lifecycle(self) -> Lifecycle:
-        """Whether the service is a long-running server, runs once (a one-off), or could be either. This is
-        judged from its mode, labels, ports and past tasks, without the compose file."""
+        """Whether the service is a server, is a one-off, or could be either. This is judged from its mode,
+        labels, ports and past tasks, without the compose file."""
         spec = self.spec
         label = self.spec.label(LIFECYCLE_LABEL)
         if spec.mode.is_job or spec.is_hook_or_helper or label == Lifecycle.ONE_OFF.value:
@@ -325,8 +325,8 @@ class Service:
 
     @property
     def is_compose_one_off(self) -> bool:
-        """Whether the service is a compose file's run-once service, such as a migration. Job definitions, job
-        runs, hooks and a deployment's temporary services do not count."""
+        """Whether the service is a compose file's one-off. Job definitions, job runs, hooks and a
+        deployment's temporary services do not count."""
         spec = self.spec
         return self.lifecycle is Lifecycle.ONE_OFF and not (
             spec.defines_job or spec.is_run or spec.is_hook_or_helper

@@ -57,7 +57,7 @@ class AttemptStore:
         deployments use this to recognize the same code, and do not deploy it again.
 
         versions: the new version of each service.
-        steps: the names of the run-once services, such as migrations, and of the `pre_start` hooks.
+        steps: the names of the one-offs and of the `pre_start` hooks.
         codes: for each of `steps`, a hash of its image, command and configs.
         redeploy: the value of the stack's `redeploy` setting."""
         attempted = {name: asdict(version) for name, version in versions.items()}
@@ -100,8 +100,8 @@ def with_legacy_files(value: Json) -> Json:
 
 
 def is_rejected(who: str, one_off: ServiceSpec) -> bool:
-    """Returns whether a one-off (a run-once service, such as a migration) has the version of a deployment
-    that failed or was rolled back. Always False for a job, and for a stack without releases."""
+    """Returns whether a one-off has the version of a deployment that failed or was rolled back. Always False
+    for a job, and for a stack without releases."""
     history = read_releases(who, one_off.stack)
     if not history or one_off.defines_job:
         return False

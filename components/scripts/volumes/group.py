@@ -24,8 +24,8 @@ class Group:
 
     @property
     def running_servers(self) -> list[Service]:
-        """The group's running services, except those that run once and exit. They are stopped while their
-        data is copied, and must be started again afterwards."""
+        """The group's running services, except the services that are meant to exit. The servers are stopped
+        while their data is copied, and must be started again afterwards."""
         return [
             service
             for service in self.services

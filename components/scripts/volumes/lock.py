@@ -84,8 +84,8 @@ def pin_service(inventory: Inventory, group: Group, service: Service, is_complet
 
 
 def scaled_to_zero(spec: ServiceSpec) -> ServiceSpec:
-    """Returns the spec of a swarm job or a run-once service that has completed, scaled to 0 so that it does
-    not run again."""
+    """Returns the spec of a swarm job or a one-off that has completed, scaled to 0 so that it does not run
+    again."""
     if spec.mode is Mode.REPLICATED_JOB:
         settings = {**spec.body["Mode"][spec.mode.value], "TotalCompletions": 0}
         return spec.changed(Mode={spec.mode.value: settings})

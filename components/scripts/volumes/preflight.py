@@ -29,8 +29,8 @@ def refuse_if_any(*checks: Iterable[str]) -> None:
 
 def reasons_not_to_stop(swarm: Swarm, group: Group) -> Iterator[str]:
     """Yields the reasons why a group's services cannot be stopped safely while their data is copied: the node
-    is paused, a run-once service (a one-off) would be killed, a finished service would run again, or a
-    service cannot be constrained to the node."""
+    is paused, a one-off would be killed, a finished service would run again, or a service cannot be
+    constrained to the node."""
     node = group.node
     if group.running_servers and node.availability is Availability.PAUSE:
         yield f"{node.title} is paused, so the swarm would not stop its tasks: make the node active first"
@@ -50,7 +50,7 @@ def reasons_not_to_stop(swarm: Swarm, group: Group) -> Iterator[str]:
 
 
 def may_be_scaled_down(service: Service) -> bool:
-    """Returns whether a service that runs once, such as a migration, may be scaled to 0.
+    """Returns whether a one-off or a swarm job may be scaled to 0.
 
     A swarm job always may, because a deployment runs it regardless of its scale.
     Any other service must have completed, because the next deployment takes 0 replicas to mean that.

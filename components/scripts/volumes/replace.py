@@ -118,7 +118,7 @@ def check(names: Sequence[str], places: Places) -> None:
     writers = {service.name: service for name in names for service in swarm.writers(name)}.values()
     stacks = {service.spec.stack for service in writers if not service.spec.defines_job} - {""}
     services = [service for _, service in sorted(swarm.services.items()) if service.spec.stack in stacks]
-    # After a rollback, deployments skip (hold) some run-once services, such as migrations.
+    # After a rollback, deployments skip some one-offs.
     live_releases = (record for stack in stacks for record in read_releases(COMMAND, stack)[-1:])
     held_one_offs = {one_off for record in live_releases for one_off in record.hold.steps}
 

@@ -44,8 +44,8 @@ def restarting_worker_warnings(monitor: Monitor) -> Iterator[str]:
 
 
 def unknown_lifecycle_notes(monitor: Monitor) -> Iterator[str]:
-    """Yields notes about the new services that may be either long-running servers or run-once commands
-    (one-offs). There is one note for each restart policy, which says what happens if a service exits."""
+    """Yields notes about the new services that may be either servers or one-offs. There is one note for each
+    restart policy, which says what happens if a service exits."""
     specs = [
         watched.spec
         for name, watched in sorted(monitor.watched.items())

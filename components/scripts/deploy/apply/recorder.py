@@ -41,9 +41,9 @@ class ReleaseRecorder:
         self.request = replace(client.request, shown=client.request.shown[:1])
 
     def begin(self) -> None:
-        """Stores in the swarm which service versions and one-offs (run-once services, such as migrations) a
-        deployment is about to run, so that they are known after an interruption. A rollback that has stopped
-        a running deployment (TAKEOVER) instead marks that deployment's one-offs as unfinished or failed."""
+        """Stores in the swarm which service versions and one-offs a deployment is about to run, so that they
+        are known after an interruption. A rollback that has stopped a running deployment (TAKEOVER) instead
+        marks that deployment's one-offs as unfinished or failed."""
         if self.plan.kind is Kind.TAKEOVER:
             services = self.swarm.services_of(self.request.name).values()
             one_offs = [
@@ -92,9 +92,9 @@ class ReleaseRecorder:
 
     def close_attempt(self) -> None:
         """Updates the deployment progress that is stored in the swarm, once the plan has passed its checks. A
-        deployment clears the progress, except for the run-once services and hooks that it has postponed. A
-        rollback or a restart only takes the services that it has changed or removed off the `unproven` list,
-        which names the services whose version has not passed the checks."""
+        deployment clears the progress, except for the one-offs and hooks that it has postponed. A rollback or
+        a restart only takes the services that it has changed or removed off the `unproven` list, which names
+        the services whose version has not passed the checks."""
         if self.plan.kind is Kind.UP:
             self.attempt.replace(
                 unproven=[],

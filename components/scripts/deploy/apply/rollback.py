@@ -40,9 +40,9 @@ class RolledBack:
 
 
 def one_offs_to_protect(client: StackClient, monitor: Monitor, plan: Plan) -> Mapping[str, frozenset[str]]:
-    """Finds the one-offs (run-once services, such as migrations) that are still running, and that a rollback
-    must not disturb. Maps each name to a set of that name and the one-off's dependencies. Leaves out a
-    one-off that has already failed in this deployment."""
+    """Finds the one-offs that are still running, and that a rollback must not disturb. Maps each name to a
+    set of that name and the one-off's dependencies. Leaves out a one-off that has already failed in this
+    deployment."""
     protected = {}
     for name, service in monitor.services.items():
         watched = monitor.watched.get(name)
@@ -80,7 +80,7 @@ class Rollback:
 
     def run(self) -> RolledBack:
         """Decides which services to restore, remove or keep, rolls the stack back, and returns the outcome.
-        One-offs (run-once services, such as migrations) are never run again."""
+        One-offs are never run again."""
         services = {
             name: service
             for name, service in self.deployment_monitor.services.items()
@@ -149,7 +149,7 @@ class Rollback:
         """Performs the rollback, and returns errors for the services that do not become healthy.
         `working_upgrades` are the services whose new image has started on existing data, and has not failed.
         `restored` has the specs to return to. `removed` names the services to remove, including the failed
-        run-once services in `failed_one_offs`."""
+        one-offs in `failed_one_offs`."""
         client = self.client
         services = self.deployment_monitor.services
         changed = {name: spec for name, spec in sorted(restored.items()) if self.needs_restoring(spec)}
@@ -315,14 +315,14 @@ class Rollback:
         return []
 
     def is_one_off(self, name: str) -> bool:
-        """Returns whether the service `name` runs once and exits, as a migration does."""
+        """Returns whether the service `name` has to be treated as a one-off."""
         service = self.deployment_monitor.services[name]
         watched = self.deployment_monitor.watched.get(name)
         lifecycle = watched.lifecycle if watched else service.lifecycle
         return has_acted_as_one_off(service, lifecycle)
 
     def has_one_off_failed(self, name: str) -> bool:
-        """Returns whether the run-once service `name` has failed in this deployment, or could not start a
+        """Returns whether the one-off `name` has failed in this deployment, or could not start a
         container."""
         if (
             name not in self.deployment_monitor.watched

@@ -47,7 +47,7 @@ class Stages:
         while True:
             self.before_poll()
 
-            # Scale down the run-once services that have completed, and forget those that no longer run.
+            # Scale down the one-offs that have completed, and forget those that no longer run.
             self.scale_down_completed_services()
             active = self.running_one_offs.items()
             self.running_one_offs = {
@@ -132,10 +132,10 @@ class Stages:
             return health is Health.COMPLETED or service.spec.replicas == 0
 
         # Do not wait for a dependency that was already failing, so that a hotfix can be deployed. A one-off
-        # such as a migration still waits for the dependency to be healthy, because it gets only one attempt.
-        is_migration = dependent.lifecycle is Lifecycle.ONE_OFF and dependent.action.changes_tasks
+        # still waits for the dependency to be healthy, because it gets only one attempt.
+        will_run_as_one_off = dependent.lifecycle is Lifecycle.ONE_OFF and dependent.action.changes_tasks
         return health.is_started or (
-            service.was_failing and not (is_migration and condition is Condition.HEALTHY)
+            service.was_failing and not (will_run_as_one_off and condition is Condition.HEALTHY)
         )
 
     def is_blocked_by_one_off(self, service: ServicePlan) -> bool:
@@ -154,8 +154,8 @@ class Stages:
         }
 
     def awaited_one_offs(self) -> list[str]:
-        """Returns the run-once services (such as migrations) of earlier deployments that must finish first,
-        because this deployment removes them, changes them or changes a service that they depend on."""
+        """Returns the one-offs of earlier deployments that must finish first, because this deployment removes
+        them, changes them or changes a service that they depend on."""
         changing = {name for name, service in self.unsent.items() if service.action.changes_tasks}
         return [
             name

@@ -88,7 +88,7 @@ def plan_service(
 
 def choose_action(facts: Facts, draft: Draft, spec: ServiceSpec, is_on_wrong_node: bool) -> Action:
     """Decides whether to create, restart, scale or keep a service. If an earlier deployment started a
-    migration and did not see its result, the action is to wait for that run.
+    one-off and did not see its result, the action is to wait for that run.
 
     spec: the service's final spec."""
     running = draft.running
@@ -118,7 +118,7 @@ def needs_retry(facts: Facts, draft: Draft, running: Service) -> bool:
     # A long-running service is restarted whatever its exit status was.
     if draft.lifecycle is Lifecycle.SERVER:
         return bool(stopped)
-    # A run-once service, or a service never confirmed as healthy, is rerun unless it exited with 0.
+    # A one-off, or a service never confirmed as healthy, is rerun unless it exited with 0.
     unfinished = [task for task in stopped if task.state is not State.COMPLETE]
     if draft.lifecycle is Lifecycle.ONE_OFF or draft.name in facts.unproven:
         return bool(unfinished)

@@ -127,7 +127,7 @@ def plan_isolation(
 
 def aliases_to_drop(index: NameIndex, visible: VisibleNames) -> Iterator[tuple[str, str]]:
     """Yields the (network, alias) pairs that a service must drop because another stack needs the alias. A
-    run-once service, for which `answers` is False, keeps its aliases, because any change would run it again.
+    one-off, for which `answers` is False, keeps its aliases, because any change would run it again.
 
     index: the DNS names of all services.
     visible: the DNS names of this service."""

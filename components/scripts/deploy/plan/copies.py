@@ -125,8 +125,8 @@ class CopyFinder:
 
     def node_bound_mounts(self, draft: Draft) -> Sequence[str]:
         """Returns the names of the mounts that may tie a service to one node: its volumes and host paths with
-        local data, and the tmpfs volumes that it shares. Empty for a global service, and for a run-once
-        service that will not run again."""
+        local data, and the tmpfs volumes that it shares. Empty for a global service, and for a one-off that
+        will not run again."""
         spec = draft.spec
         if spec.mode.is_global or draft.needs_no_rerun:
             return []

@@ -153,7 +153,7 @@ def plan_services(
     """Returns the plan of each service, preceded by the plans of its `pre_start` hooks.
 
     needs: each service's dependencies.
-    hold: what stays rolled back. Its `steps` are the migrations and hooks that must not run."""
+    hold: what stays rolled back. Its `steps` are the one-offs and hooks that must not run."""
     sites = Sites(request, drafts, needs)
     services = {}
     for draft in drafts:

@@ -147,8 +147,7 @@ def one_off_versions(services: Mapping[str, Service]) -> Mapping[str, str]:
     """Returns the version hash of each deployed one-off, and of each service's completed `pre_start`
     hooks.
 
-    A one-off is a service that runs once, such as a migration. A parked one-off was scaled to 0 after it
-    completed."""
+    A parked one-off was scaled to 0 after it completed."""
     versions = {}
     for name, service in services.items():
         spec = service.spec

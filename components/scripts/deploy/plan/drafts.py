@@ -60,7 +60,7 @@ class Draft:
     def needs_scheduling(self) -> bool:
         """Whether the deployment may have to find nodes for tasks of this service: the service is new, is a
         swarm job, or gets another version, replica count or placement."""
-        # Neither a service without replicas nor a migration that will not run again needs a node.
+        # Neither a service without replicas nor a one-off that will not run again needs a node.
         if self.spec.replicas == 0 or self.needs_no_rerun:
             return False
         if self.running is None or not self.has_same_version or self.spec.mode.is_job:
@@ -117,7 +117,7 @@ def draft_services(
             drafts.append(Draft(key, spec, lifecycle, before, has_same_version=False, needs_no_rerun=False))
             continue
 
-        # The service is unchanged. Check whether it is a run-once service that need not be started again.
+        # The service is unchanged. Check whether it is a one-off that need not be started again.
         is_left_running = lifecycle is Lifecycle.ONE_OFF and (
             bool(swarm.active_tasks(before)) or before.name in facts.unfinished
         )
@@ -161,7 +161,7 @@ def matches_compose_file(
     written_template = written.template.with_restart(Restart.ANY)
     running_template = with_written_timing(running.template.with_restart(Restart.ANY), written_template)
 
-    # Deployments disable the health check of a run-once service, and may add a check where there is none.
+    # Deployments disable the health check of a one-off, and may add a check where there is none.
     has_health_check = running_template.has_health_check or written_template.has_health_check
     if lifecycle is Lifecycle.ONE_OFF or (running_version and not has_health_check):
         running_template = running_template.with_container(Healthcheck=None)

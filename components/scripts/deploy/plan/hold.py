@@ -40,7 +40,7 @@ def keep_hold(request: Request, swarm: Swarm, live: ReleaseRecord, specs: Specs)
     if not held:
         return KeptHold(), specs
 
-    # Find the migrations and hooks that must not run.
+    # Find the one-offs and hooks that must not run.
     rejected_images = [service.rejected for service in held.values() if IMAGE in service.parts]
     hashes = one_off_hashes(request)
     # A one-off or hook is skipped only while its code is still the rejected code.
@@ -198,10 +198,10 @@ def without_one_offs(services: Mapping[str, ServicePlan], hold: KeptHold) -> Map
     """Returns the plans without the one-offs of a rolled-back version. A service that depends on such a
     one-off inherits the one-off's dependencies.
 
-    A one-off is a service that runs once, such as a migration. `hold.steps` names the one-offs to skip."""
+    `hold.steps` names the one-offs to skip."""
 
     def needs_of(service: ServicePlan) -> Needs:
-        """Returns a service's dependencies. Each rolled-back migration (in `hold.steps`) will not run, and is
+        """Returns a service's dependencies. Each rolled-back one-off (in `hold.steps`) will not run, and is
         replaced with its own dependencies."""
         skipped = (needs_of(services[name]) for name in service.needs if name in hold.steps)
         return {
@@ -259,7 +259,7 @@ def with_kept_hold(record: ReleaseRecord, live: ReleaseRecord, kept: KeptHold, s
 
     record: the new release.
     live: the release before it.
-    kept: the services that stayed rolled back, and the migrations and hooks that were skipped."""
+    kept: the services that stayed rolled back, and the one-offs and hooks that were skipped."""
 
     def carried_over(rejected: Versions) -> Versions:
         """Returns, for each service that stays rolled back, the version that it would now have without the
@@ -296,7 +296,7 @@ def with_kept_hold(record: ReleaseRecord, live: ReleaseRecord, kept: KeptHold, s
         ],
     )
 
-    # Skipped migrations and hooks keep their earlier versions.
+    # Skipped one-offs and hooks keep their earlier versions.
     one_offs = {
         **{one_off: version for one_off, version in record.steps.items() if one_off not in kept.steps},
         **{one_off: version for one_off, version in live.steps.items() if one_off in kept.steps},

@@ -21,7 +21,6 @@ def decide(request: Request, swarm: Swarm, facts: Facts, key: str, spec: Service
     """Decides whether a service is a long-running server or a one-off, or whether that is still unknown. The
     compose file takes precedence over the behaviour of earlier tasks.
 
-    A one-off runs once and exits, like a migration.
     key: the service's name in the compose file."""
     release = request.release_of(key)
     running = swarm.services.get(spec.name)
@@ -45,9 +44,9 @@ def decide(request: Request, swarm: Swarm, facts: Facts, key: str, spec: Service
 
 
 def with_lifecycle(spec: ServiceSpec, lifecycle: Lifecycle, release: Release) -> ServiceSpec:
-    """Returns the spec with the restart policy, health check and labels that suit its lifecycle. A run-once
-    service loses its health check, and by default is not restarted after a success. A long-running service is
-    always restarted, unless the compose file has a restart policy.
+    """Returns the spec with the restart policy, health check and labels that suit its lifecycle. A one-off
+    loses its health check, and by default is not restarted after a success. A long-running service is always
+    restarted, unless the compose file has a restart policy.
 
     release: the service's compose settings that Docker's spec lacks."""
     template = spec.template

@@ -165,8 +165,8 @@ def routes_to_check(decided: Decisions) -> list[Route]:
 def running_one_offs(
     request: Request, swarm: Swarm, services: Mapping[str, ServicePlan]
 ) -> Mapping[str, frozenset[str]]:
-    """Maps each running one-off, such as a migration, to the services that must not change until it exits:
-    the one-off itself, the service that it belongs to, and its dependencies."""
+    """Maps each running one-off to the services that must not change until it exits: the one-off itself, the
+    service that it belongs to, and its dependencies."""
     blocked_by_one_off = {}
     for name, service in swarm.services_of(request.name).items():
         lifecycle = services[name].lifecycle if name in services else service.lifecycle
@@ -184,9 +184,7 @@ def blocked_one_offs(
     request: Request, swarm: Swarm, services: Mapping[str, ServicePlan], placement: Placement
 ) -> Iterator[str]:
     """Refuses each one-off that depends on a service whose node is unavailable, because the one-off would
-    only wait until the deployment times out.
-
-    A one-off is a service that runs once, such as a migration."""
+    only wait until the deployment times out."""
     blocked = {request.scoped(key) for key in placement.blocked}
     for service in services.values():
         if service.lifecycle is Lifecycle.ONE_OFF and service.action.changes_tasks and service.spec.replicas:

@@ -360,9 +360,7 @@ class RollbackPlanner:
         )
 
     def later_one_offs(self) -> set[str]:
-        """Returns the one-offs and hooks whose deployed versions differ from those of the target release.
-
-        A one-off is a service that runs once, such as a migration."""
+        """Returns the one-offs and hooks whose deployed versions differ from those of the target release."""
         return {
             one_off
             for one_off, version in one_off_versions(self.running).items()
@@ -415,7 +413,7 @@ class RollbackPlanner:
             if self.is_last_deployed
             else {**{name: live.versions[name] for name in changed}, **earlier.rejected}
         )
-        # Later deployments must also skip the migrations and hooks that are newer than the target.
+        # Later deployments must also skip the one-offs and hooks that are newer than the target.
         skipped_one_offs = {
             *earlier.steps,
             *self.later_one_offs(),
@@ -439,7 +437,7 @@ class RollbackPlanner:
 
     def with_interrupted_deployment(self, hold: Hold, restored: Versions) -> Hold:
         """Returns `hold`, the list of what later deployments must not bring back, extended with the service
-        versions, migrations and hooks of the deployment that this rollback interrupts.
+        versions, one-offs and hooks of the deployment that this rollback interrupts.
 
         restored: the versions that run after the rollback."""
         facts = self.facts

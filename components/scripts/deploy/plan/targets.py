@@ -114,8 +114,7 @@ def one_offs_since(target: ReleaseRecord, history: History, facts: Facts) -> Ite
     """Yields the one-offs and `pre_start` hooks that have run in a different version since release
     `target`.
 
-    A one-off is a service that runs once, such as a migration. Includes the hooks that unfinished deployments
-    have started, which are stored as `SERVICE:VERSION`."""
+    Includes the hooks that unfinished deployments have started, which are stored as `SERVICE:VERSION`."""
     for record in history:
         if record.summary.number > target.summary.number and not record.summary.restores:
             yield from (
