@@ -5,35 +5,38 @@ import { ClusterGates } from "./cluster/gates";
 import { outputsOf } from "./cluster/outputs";
 import {
   assignWorkerAddresses,
-  createNetwork,
-  createPools,
-  createSwarm,
+  type ClusterContext,
+  clusterTags,
   createUserTags,
   type Pools,
+  sharedPoolArgs,
+  swarmInternals,
+  swarmNodes,
 } from "./cluster/parts";
 import { type ClusterSettings, resolve } from "./cluster/resolve";
 import { ClusterResources } from "./cluster/resources";
-import { warnOfUnknownKeys } from "./common/arguments";
-import { log } from "./common/log";
+import { warnOfArguments } from "./cluster/warnings";
 import { known } from "./common/run";
-import { orLastValue } from "./common/skipped";
+import { ifCreated, orLastValue } from "./common/skipped";
+import { warnOfDeletedFirewall } from "./guards/console-changes";
 import { DeletionProtection } from "./guards/deletion-protection";
+import { releaseVolumes } from "./guards/lost-volumes";
 import { STATE_FORMAT } from "./last-state/format";
 import { lastOutput } from "./last-state/outputs";
-import { isWorld } from "./network/cidr";
 import { openPorts } from "./network/firewall";
-import { cutsConnections } from "./network/mesh";
+import { Network } from "./network/network";
 import type { OpenPortsOutput } from "./network/ports";
+import type { UserTags } from "./network/tags";
 import { vpcOf } from "./network/vpc";
-import { warningOf } from "./nodes/daemon";
-import { warnOfSameNames } from "./nodes/droplet-names";
-import type { NodeOutput } from "./nodes/node";
+import type { NodeOutput, SwarmNode } from "./nodes/node";
+import { NodePool } from "./nodes/node-pool";
+import { assignToProject } from "./nodes/project";
 import { type AccessOutput, registerCluster } from "./ssh/access";
 import type { SshProxyOutput } from "./ssh/args";
-import { loginKey } from "./ssh/login-key";
+import { type LoginKey, loginKey } from "./ssh/login-key";
 import { proxyOutput } from "./ssh/resolve";
 import type { DockerApiOutput } from "./swarm/docker-api/docker-api";
-import type { Swarm } from "./swarm/swarm";
+import { Swarm } from "./swarm/swarm";
 import { completePlainMocks } from "./testing/mocks";
 
 /** A Docker Swarm on DigitalOcean. This repository's own Pulumi program exports this component's outputs as stack outputs. */
@@ -117,12 +120,15 @@ export class SwarmCluster extends pulumi.ComponentResource {
     // URN, and a warning that waits for that URN would block all later log messages.
     this.urn.apply(() => warnOfArguments(settings, this));
 
-    // Create the SSH key, the network, the droplets and the swarm.
     const context = { name, settings, gates, child: { parent: this } };
     const key = loginKey(name, settings.args.ssh, context.child);
     const userTags = createUserTags(context);
+
+    // Step 1: create the droplets behind a firewall.
     const network = createNetwork(context, userTags);
-    const pools = createPools(context, network, key);
+    const pools = createDroplets(context, network, key);
+
+    // Steps 2 to 5: initialise the swarm, read the tokens, join, and promote. See `formSwarm` in swarm/swarm.ts.
     const swarm = createSwarm(context, network, key, pools);
     assignWorkerAddresses(context, pools, swarm);
 
@@ -220,29 +226,58 @@ export class SwarmCluster extends pulumi.ComponentResource {
   }
 }
 
-/** Warns about arguments that are valid but probably a mistake. */
-function warnOfArguments({ args, ignored, software }: ClusterSettings, cluster: pulumi.Resource): void {
-  warnOfSameNames(cluster);
-  warnOfUnknownKeys(ignored, cluster);
-  pulumi.output(args.firewall.sshFrom).apply(ranges => {
-    if (ranges.some(isWorld))
-      void log.warn(
-        "firewall.sshFrom opens SSH to the world; allowing only your own address is enough",
-        cluster,
-      );
-  });
+/** Creates the cluster's tag and firewall, and its VPC and reserved IP if the arguments ask for them. */
+function createNetwork({ name, settings, gates, child }: ClusterContext, userTags: UserTags): Network {
+  const { errorPrefix, region, swarm } = settings;
+  const { ports, addressPools } = swarm;
+  const network = new Network(
+    name,
+    { ...settings.network, errorPrefix, region, ports, addressPools, found: gates.found, userTags },
+    child,
+  );
 
-  pulumi.all(Object.values(software).map(({ daemon }) => daemon)).apply(daemons => {
-    const warning = daemons.map(warningOf).find(Boolean);
-    if (warning) void log.warn(warning, cluster);
-  });
+  void warnOfDeletedFirewall(network.firewall, gates.last);
+  return network;
+}
 
-  pulumi.all(Object.values(software).map(({ dockerVersion }) => dockerVersion)).apply(versions => {
-    const affectedVersion = versions.find(cutsConnections);
-    if (affectedVersion)
-      void log.warn(
-        `Docker ${affectedVersion} drops established connections in the routing mesh whenever a task stops; set dockerVersion to 29.2.0 or later`,
-        cluster,
-      );
-  });
+/** Creates the droplets and volumes of all pools. Each droplet waits for the firewall. */
+function createDroplets(context: ClusterContext, network: Network, key: LoginKey): Pools {
+  const { name, settings, gates, child } = context;
+  const sharedTags = clusterTags(context, network);
+  const shared = { ...sharedPoolArgs(context, network, key), firewall: network.firewall };
+
+  // The first entry is always the manager pool: `resolve` lists that pool first, and rejects a cluster without
+  // managers.
+  const [managers, ...workers] = Object.entries(settings.software).map(([pool, software]) => {
+    const nodes = settings.nodes.filter(node => node.pool === pool);
+    const tags = pulumi.all([sharedTags, settings.poolTags[pool] ?? []]).apply(lists => lists.flat());
+    return new NodePool(`${name}-${pool}`, { ...shared, nodes, software, tags }, child);
+  }) as [NodePool, ...NodePool[]];
+
+  const [firstManager] = managers.nodes as [SwarmNode];
+  releaseVolumes(gates.preflight, managers);
+  if (settings.project !== undefined) assignToProject(name, settings.project, [managers, ...workers], child);
+  return { managers, workers, firstManager };
+}
+
+/** Forms a swarm from the droplets of all pools. */
+function createSwarm(context: ClusterContext, network: Network, key: LoginKey, pools: Pools): Swarm {
+  const { name, settings, child } = context;
+  const { reservedIp } = network;
+  return new Swarm(
+    name,
+    {
+      nodes: swarmNodes(context, pools),
+      ssh: { ...settings.ssh, privateKey: key.privateKey },
+      controlAddress: reservedIp
+        ? ifCreated(reservedIp, reservedIp.ipAddress)
+        : pools.firstManager.host.apply(({ publicAddress }) => publicAddress),
+      reservedIp,
+      deletedWith: network.tag,
+      dockerApi: settings.dockerApi,
+      deleteData: settings.args.deleteData,
+      internal: swarmInternals(context, network, pools),
+    },
+    child,
+  );
 }

@@ -1,26 +1,25 @@
-/** The steps that create the parts of a `SwarmCluster`, in the order in which its constructor calls them. */
+/** Prepares the arguments and the smaller resources for the steps in ../swarm-cluster.ts. */
 import * as pulumi from "@pulumi/pulumi";
 
-import { ifCreated } from "../common/skipped";
-import { warnOfAddress, warnOfDeletedFirewall } from "../guards/console-changes";
+import { warnOfAddress } from "../guards/console-changes";
 import { requireRunning } from "../guards/lost-managers";
-import { refuseUncheckedDataLoss, releaseVolumes } from "../guards/lost-volumes";
+import { refuseUncheckedDataLoss } from "../guards/lost-volumes";
 import { stacksOn } from "../last-state/stacks";
 import { lastSwarm } from "../last-state/swarm";
 import { openPorts } from "../network/firewall";
-import { Network } from "../network/network";
+import type { Network } from "../network/network";
 import { httpRanges } from "../network/ports";
 import { UserTags } from "../network/tags";
 import type { SwarmNode } from "../nodes/node";
-import { NodePool } from "../nodes/node-pool";
-import { assignToProject } from "../nodes/project";
+import type { NodePool, NodePoolArgs } from "../nodes/node-pool";
 import { hasPersistentDockerVolumes } from "../nodes/volumes";
 import type { LoginKey } from "../ssh/login-key";
-import { Swarm } from "../swarm/swarm";
+import type { SwarmInternals } from "../swarm/resolved";
+import type { Swarm } from "../swarm/swarm";
 import type { ClusterGates } from "./gates";
 import type { ClusterSettings } from "./resolve";
 
-/** The cluster's name, settings and resource options, which are passed to each function in this file. */
+/** The cluster's name, settings and resource options, which are passed to each step. */
 export interface ClusterContext {
   readonly name: string;
   readonly settings: ClusterSettings;
@@ -43,29 +42,21 @@ export function createUserTags({ name, settings, child }: ClusterContext): UserT
   return new UserTags(name, lists, child);
 }
 
-/** Creates the cluster's tag and firewall, and its VPC and reserved IP if the arguments ask for them. */
-export function createNetwork({ name, settings, gates, child }: ClusterContext, userTags: UserTags): Network {
-  const { errorPrefix, region, swarm } = settings;
-  const { ports, addressPools } = swarm;
-  const network = new Network(
-    name,
-    { ...settings.network, errorPrefix, region, ports, addressPools, found: gates.found, userTags },
-    child,
-  );
-
-  void warnOfDeletedFirewall(network.firewall, gates.last);
-  return network;
-}
-
-/** Creates the droplets and volumes of all pools. */
-export function createPools(context: ClusterContext, network: Network, key: LoginKey): Pools {
-  const { name, settings, gates, child } = context;
-  const clusterTags = pulumi.all([network.tag.name, settings.tags]).apply(async ([clusterTag, userTags]) => {
+/** Returns the tags of every droplet. The Output fails if creating or replacing droplets could lose data unchecked. */
+export function clusterTags({ settings, gates }: ClusterContext, network: Network): pulumi.Output<string[]> {
+  return pulumi.all([network.tag.name, settings.tags]).apply(async ([clusterTag, userTags]) => {
     refuseUncheckedDataLoss(settings, await gates.found, clusterTag);
     return [clusterTag, ...userTags];
   });
+}
 
-  const shared = {
+/** Returns the arguments that all pools have in common, apart from the firewall. */
+export function sharedPoolArgs(
+  { name, settings, gates }: ClusterContext,
+  network: Network,
+  key: LoginKey,
+): Omit<NodePoolArgs, "nodes" | "software" | "tags" | "firewall"> {
+  return {
     cluster: name,
     region: settings.region,
     vpcId: network.vpcId,
@@ -75,79 +66,60 @@ export function createPools(context: ClusterContext, network: Network, key: Logi
     ports: settings.swarm.ports,
     user: settings.ssh.user,
     bootSeconds: settings.swarm.timeouts.boot,
-    firewall: network.firewall,
     addressSeconds: settings.swarm.timeouts.ssh,
     found: gates.found,
     last: gates.last,
     missing: gates.preflight.then(({ missing }) => missing),
     deletionPermitted: gates.deleteDataSaved,
   };
-
-  // The first entry is always the manager pool: `resolve` lists that pool first, and rejects a cluster without
-  // managers.
-  const [managers, ...workers] = Object.entries(settings.software).map(([pool, software]) => {
-    const nodes = settings.nodes.filter(node => node.pool === pool);
-    const tags = pulumi.all([clusterTags, settings.poolTags[pool] ?? []]).apply(lists => lists.flat());
-    return new NodePool(`${name}-${pool}`, { ...shared, nodes, software, tags }, child);
-  }) as [NodePool, ...NodePool[]];
-
-  const [firstManager] = managers.nodes as [SwarmNode];
-  releaseVolumes(gates.preflight, managers);
-  if (settings.project !== undefined) assignToProject(name, settings.project, [managers, ...workers], child);
-  return { managers, workers, firstManager };
 }
 
-/** Forms a swarm from the droplets of all pools. */
-export function createSwarm(context: ClusterContext, network: Network, key: LoginKey, pools: Pools): Swarm {
-  const { name, settings, gates, child } = context;
-  const { managers, workers, firstManager } = pools;
-
+/** Returns the nodes of all pools, starting with the first manager. */
+export function swarmNodes(
+  { name, settings, gates }: ClusterContext,
+  { managers, workers, firstManager }: Pools,
+): SwarmNode[] {
   // The user raises `generation` to recover a broken swarm, which needs a running first manager.
   const { generation } = settings.swarm;
-
   const first =
     generation > 0
       ? requireRunning(firstManager, generation, Promise.all([gates.found, lastSwarm(name)]))
       : firstManager;
 
-  return new Swarm(
-    name,
-    {
-      nodes: [first, ...[managers, ...workers].flatMap(({ nodes }) => nodes).slice(1)],
-      ssh: { ...settings.ssh, privateKey: key.privateKey },
-      controlAddress: network.reservedIp
-        ? ifCreated(network.reservedIp, network.reservedIp.ipAddress)
-        : firstManager.host.apply(({ publicAddress }) => publicAddress),
-      reservedIp: network.reservedIp,
-      deletedWith: network.tag,
-      dockerApi: settings.dockerApi,
-      backup: settings.backup,
-      snapshots: settings.snapshots && {
-        ...settings.snapshots,
-        volumes: workers.flatMap(({ volumes }) => volumes),
-      },
-      volumeBackups: settings.volumeBackups,
-      alertUrl: settings.alertUrl,
-      deleteData: settings.args.deleteData,
-      cluster: {
-        found: gates.found,
-        isNew: network.isNew,
-        sshFrom: settings.network.firewall.sshFrom,
-        httpPorts: openPorts(settings.network.firewall).apply(httpRanges),
-        stacks: () => stacksOn(child.parent),
-        isProtected: settings.args.deletionProtection ?? false,
-        unmatched: gates.preflight.then(({ unmatched }) => unmatched),
-        withPersistentVolumes: settings.nodes.filter(hasPersistentDockerVolumes).map(node => node.name),
-        onPermitted: command => gates.watchDeleteData(command),
-        onAssigned: assignment => void warnOfAddress(assignment, gates.last),
-      },
-      imageCleanup: settings.imageCleanup,
-      logDays: settings.logDays,
-      settings: settings.swarm,
-      rollout: settings.rollout,
+  return [first, ...[managers, ...workers].flatMap(({ nodes }) => nodes).slice(1)];
+}
+
+/** Returns what a cluster passes to its `Swarm` besides the public arguments of `Swarm`. */
+export function swarmInternals(
+  { settings, gates, child }: ClusterContext,
+  network: Network,
+  { workers }: Pools,
+): SwarmInternals {
+  return {
+    settings: settings.swarm,
+    rollout: settings.rollout,
+    backup: settings.backup,
+    snapshots: settings.snapshots && {
+      ...settings.snapshots,
+      volumes: workers.flatMap(({ volumes }) => volumes),
     },
-    child,
-  );
+    volumeBackups: settings.volumeBackups,
+    alertUrl: settings.alertUrl,
+    imageCleanup: settings.imageCleanup,
+    logDays: settings.logDays,
+    cluster: {
+      found: gates.found,
+      isNew: network.isNew,
+      sshFrom: settings.network.firewall.sshFrom,
+      httpPorts: openPorts(settings.network.firewall).apply(httpRanges),
+      stacks: () => stacksOn(child.parent),
+      isProtected: settings.args.deletionProtection ?? false,
+      unmatched: gates.preflight.then(({ unmatched }) => unmatched),
+      withPersistentVolumes: settings.nodes.filter(hasPersistentDockerVolumes).map(node => node.name),
+      onPermitted: command => gates.watchDeleteData(command),
+      onAssigned: assignment => void warnOfAddress(assignment, gates.last),
+    },
+  };
 }
 
 /** Assigns the workers' reserved IPs to their droplets, once all nodes have joined the swarm. */

@@ -75,11 +75,20 @@ export class SwarmCluster extends TodaysCluster {
    */
   public constructor(name: string, args: Lenient<SwarmClusterArgs>, opts?: pulumi.ComponentResourceOptions) {
     super(name, toCurrentArgs(name, args), opts);
-    const api = this.dockerApi;
-    // In release 6a7ebbe, `dockerApi` was a single Output, so existing programs may call `dockerApi.apply`. The added
-    // property is not enumerable, which keeps it out of the stack's outputs.
-    if (api) Object.defineProperty(api, "apply", { value: applyOf(pulumi.output({ ...api })) });
+    addApplyToDockerApi(this);
   }
+
+  /** Not for users: makes `instanceof` accept the cluster of `swarmFromConfig`, which is an instance of the base class. */
+  public static override [Symbol.hasInstance](value: unknown): boolean {
+    return Function.prototype[Symbol.hasInstance].call(this === SwarmCluster ? TodaysCluster : this, value);
+  }
+}
+
+/** In release 6a7ebbe, `dockerApi` was a single Output, so existing programs may call `dockerApi.apply`. */
+export function addApplyToDockerApi({ dockerApi }: TodaysCluster): void {
+  // The added property is not enumerable, which keeps it out of the stack's outputs.
+  if (dockerApi)
+    Object.defineProperty(dockerApi, "apply", { value: applyOf(pulumi.output({ ...dockerApi })) });
 }
 
 type DockerApiValues = pulumi.UnwrappedObject<DockerApiOutput>;
@@ -89,7 +98,7 @@ function applyOf(values: pulumi.Output<DockerApiValues>): pulumi.Output<DockerAp
 }
 
 /** Converts a cluster's arguments, which may have deprecated keys in `swarm`, to the current arguments. */
-function toCurrentArgs(name: string, { swarm, ...args }: Lenient<SwarmClusterArgs>): Args {
+export function toCurrentArgs(name: string, { swarm, ...args }: Lenient<SwarmClusterArgs>): Args {
   return {
     ...args,
     ...(swarm ? { swarm: toCurrentOptions(`SwarmCluster "${name}"`, "swarm", swarm) } : {}),

@@ -1,4 +1,4 @@
-/** Declares the types of the arguments of nodes and pools, for ../table.ts. */
+/** Declares the types of the arguments of nodes and pools, for ../cluster/table.ts. */
 import {
   all,
   anything,

@@ -3,13 +3,14 @@ import * as pulumi from "@pulumi/pulumi";
 import { outputsOf } from "../cluster/outputs";
 import { CLUSTER_REPOSITORY } from "../common/image-store";
 import { skipUnusedTraces } from "../common/stack-traces";
-import { SwarmCluster } from "../compatibility/released-programs";
+import { addApplyToDockerApi, toCurrentArgs } from "../compatibility/released-programs";
 import { refuseClusterRename } from "../guards/fixed-settings";
 import { refuseNewerState } from "../guards/state-format";
 import { STATE_FORMAT } from "../last-state/format";
 import { hadImageStore } from "../last-state/image-store";
 import { pendingCommands } from "../last-state/read";
 import { recordOtherResources } from "../stack/preview/other-resources";
+import { SwarmCluster } from "../swarm-cluster";
 import { createApplications } from "./applications";
 import { type ClusterConfig, readConfig } from "./config";
 
@@ -57,8 +58,9 @@ export async function swarmFromConfig(options: ProgramOptions = {}): Promise<Rec
   await refuseClusterRename(config.name);
   const cluster = new SwarmCluster(config.name, {
     ...((await needsImageStore(config)) && { imageStore: true }),
-    ...config.args,
+    ...toCurrentArgs(config.name, config.args),
   });
+  addApplyToDockerApi(cluster);
 
   const outputs = {
     ...outputsOf(cluster),

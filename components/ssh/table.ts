@@ -1,4 +1,4 @@
-/** Declares the types of the `ssh` arguments, for ../table.ts. */
+/** Declares the types of the `ssh` arguments, for ../cluster/table.ts. */
 import { all, type Keys, keys, list, number, plain, required, string } from "../common/kinds";
 import type { SshOptions, SshProxyOptions } from "./args";
 

@@ -60,9 +60,21 @@ interface ClusterFacts {
   readonly onAssigned: (assignment: digitalocean.ReservedIpAssignment) => void;
 }
 
-/** The validated arguments of a `Swarm`. */
-export interface ResolvedSwarmArgs extends SwarmHosts {
+/** The hosts of a `Swarm`, with validated SSH settings. */
+interface ResolvedHosts extends SwarmHosts {
   readonly ssh: SshSettings & { readonly privateKey: pulumi.Input<string> };
+}
+
+/** The arguments that a `SwarmCluster` passes to its `Swarm`. The cluster has already validated them. */
+export interface ClusterSwarmArgs extends ResolvedHosts {
+  readonly internal: SwarmInternals;
+}
+
+/** The validated arguments of a `Swarm`. */
+export interface ResolvedSwarmArgs extends ResolvedHosts, SwarmInternals {}
+
+/** The validated settings of a `Swarm`. Only a `SwarmCluster` can set the members other than `settings` and `backup`. */
+export interface SwarmInternals {
   readonly settings: SwarmSettings;
   /** The Docker version, daemon settings and maintenance to apply in place to running hosts. @default none */
   readonly rollout?: RolloutSettings;

@@ -3,7 +3,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { readArguments, warnOfUnknownKeys } from "../common/arguments";
 import { introduceProgram } from "../common/deploy-session";
 import { Reader } from "../common/reader";
-import { isUnitTest, known } from "../common/run";
+import { isUnitTest } from "../common/run";
 import { orLastValue } from "../common/skipped";
 import { lastOutput } from "../last-state/outputs";
 import type { HostFacts, NodeOutput, Role } from "../nodes/node";
@@ -15,15 +15,19 @@ import { backUp } from "./backup/backup";
 import { resolveBackup } from "./backup/resolve";
 import { saveSettings, SwarmContext } from "./commands/context";
 import { DockerApi, type DockerApiOutput } from "./docker-api/docker-api";
-import { unlockKey } from "./membership/credentials";
-import { joinAll, reconcileNodes } from "./membership/form";
-import { nodeOutput } from "./membership/reconcile-pool";
+import { initSwarm } from "./membership/bootstrap";
+import { joinTokens, readUnlockKey } from "./membership/credentials";
+import { permitDeletion, saveDataLabels } from "./membership/data";
+import { type Joined, joinNodes } from "./membership/join";
+import { leave } from "./membership/leave";
+import { assignRoles, nodeOutput, type SettledPool } from "./membership/reconcile-pool";
+import { existingNodes, onceApiIsServed } from "./outputs";
 import { retireRotations } from "./released-states";
 import { resolveSwarm, resolveSwarmNodes } from "./resolve";
-import type { ResolvedSwarmArgs } from "./resolved";
+import type { ClusterSwarmArgs, ResolvedSwarmArgs } from "./resolved";
 import { SWARM } from "./table";
 import { applySettings } from "./updates/node-settings";
-import { planUpdates } from "./updates/plan";
+import { planUpdates, type UpdatePlan } from "./updates/plan";
 import { rollOut } from "./updates/rollout";
 
 /**
@@ -72,9 +76,9 @@ export class Swarm extends pulumi.ComponentResource {
    * deployments depend on it.
    */
   public readonly recorded: pulumi.Resource;
-  /** The Commands that change the nodes' timers, such as those of `volumeBackups`. */
+  /** Not for users: the Commands that change the nodes' timers, such as those of a cluster's `volumeBackups`. */
   public readonly scheduled: pulumi.Output<pulumi.Resource[]>;
-  /** Creates Commands that run on the swarm's hosts. */
+  /** Not for users: the object with which this package creates the Commands that run on the swarm's hosts. */
   public readonly context: SwarmContext;
   /**
    * The first manager's host. Resolves once that host has joined the swarm, after which you can point the control endpoint
@@ -93,81 +97,157 @@ export class Swarm extends pulumi.ComponentResource {
    */
   public constructor(
     name: string,
-    args: SwarmArgs | ResolvedSwarmArgs,
+    args: SwarmArgs | ClusterSwarmArgs,
     opts?: pulumi.ComponentResourceOptions,
   ) {
     const unknownKeys: string[] = [];
-    const resolved = "settings" in args ? args : resolveArgs(name, args, unknownKeys);
+    const resolved =
+      "internal" in args ? { ...args, ...args.internal } : resolveArgs(name, args, unknownKeys);
     completePlainMocks();
     super("digitalocean-swarm:index:Swarm", name, {}, opts);
     introduceProgram();
     warnOfUnknownKeys(unknownKeys, this);
 
     // Decide which running hosts need updates, and prepare the SSH connections and certificates.
-    const { software, timers, copyOf } = planUpdates(name, resolved, this);
-    const context = new SwarmContext(name, resolved, this, copyOf);
+    const updates = planUpdates(name, resolved, this);
+    const context = new SwarmContext(name, resolved, this, updates.copyOf);
     const api = new DockerApi(
       `${name}-docker-api`,
       { context, managers: context.managers, renewal: resolved.dockerApi?.renewal },
       { parent: this },
     );
 
-    // Form the swarm, and apply the nodes' roles and labels.
-    const joined = joinAll(context, api, software);
-    const { clusterId, members } = joined;
-    const { pools, recorded } = reconcileNodes(context, joined);
+    const swarm = formSwarm(context, api, updates);
+    const recorded = protectData(context, swarm);
     retireRotations(context);
-    this.settled = pools.map(({ reconciled }) => reconciled);
-    if (resolved.settings.autolock && pools[0])
-      this.unlockKey = unlockKey(context, clusterId, pools[0].reconciled);
+    const { unlockKey, apiCommands, scheduled } = maintainHosts(context, api, updates, swarm, recorded);
 
-    // Changing the Docker API's settings restarts the engines, so such changes are applied only after all nodes have
-    // joined and have their roles and labels.
-    const change = saveSettings(`${name}-managers`, settingsOfManagers(resolved), this);
-    const apiCommands = api.reconcile(change, [...this.settled, recorded], this.unlockKey);
-
-    // Install the timers and backups, and then update the hosts' software.
-    this.scheduled = applySettings(context, members, timers);
-    backUp(context, clusterId, change, this.settled);
-    if (software)
-      rollOut(context, {
-        pools,
-        change: software,
-        parallel: resolved.rollout?.parallel,
-        clusterId,
-        after: this.scheduled.apply(timerCommands => [...apiCommands, ...timerCommands, recorded]),
-        unlockKey: this.unlockKey,
-      });
-
+    const { clusterId, pools } = swarm;
     const nodesOf = (role: Role) =>
       pools
         .filter(pool => pool.role === role)
         .flatMap(pool => pool.members.map(member => nodeOutput(member, pool.reconciled)));
     this.context = context;
     this.clusterId = orLastValue(clusterId, lastOutput("Swarm", name, "clusterId"));
-    this.workerToken = joined.tokens.worker;
-    this.managerToken = joined.tokens.manager;
-    this.firstManager = joined.firstHost;
-    this.controlAddress = joined.controlAddress;
+    this.workerToken = swarm.tokens.worker;
+    this.managerToken = swarm.tokens.manager;
+    this.firstManager = swarm.firstHost;
+    this.controlAddress = swarm.controlAddress;
     this.managers = existingNodes(nodesOf("manager"), lastOutput("Swarm", name, "managers"));
     this.workers = existingNodes(nodesOf("worker"), lastOutput("Swarm", name, "workers"));
+    this.settled = pools.map(({ reconciled }) => reconciled);
     this.recorded = recorded;
+    this.scheduled = scheduled;
+    if (unlockKey) this.unlockKey = unlockKey;
     if (api.output) this.dockerApi = onceApiIsServed(api.output, apiCommands);
     this.registerOutputs({ clusterId: this.clusterId, managers: this.managers, workers: this.workers });
   }
 }
 
-/** Lists the nodes. If Pulumi has skipped a node, lists the nodes of the last update, and the nodes that have joined since. */
-function existingNodes(
-  nodes: pulumi.Output<NodeOutput>[],
-  last: Promise<unknown>,
-): pulumi.Output<NodeOutput[]> {
-  return orLastValue(pulumi.output(nodes), async () => {
-    const former = (await last) as NodeOutput[] | undefined;
-    const joined = (await Promise.all(nodes.map(known))).flatMap(node => node ?? []);
-    // Merge the lists by name. A node's current entry replaces its former entry.
-    return former && [...new Map([...former, ...joined].map(node => [node.name, node])).values()];
-  });
+/** A swarm whose nodes have joined, and have their roles, labels and availability. */
+interface FormedSwarm extends Joined {
+  readonly clusterId: pulumi.Output<string>;
+  /** The join token for each role. Secret. */
+  readonly tokens: Readonly<Record<Role, pulumi.Output<string>>>;
+  readonly pools: readonly SettledPool[];
+}
+
+/**
+ * Forms the swarm in five steps. Steps 2 to 5 register Commands, which are Pulumi resources that run a script over SSH.
+ * The functions only prepare a script's input, so the comments name the script that does the work in ../scripts.
+ */
+function formSwarm(context: SwarmContext, api: DockerApi, { software }: UpdatePlan): FormedSwarm {
+  // Step 1 is the caller's: `createDroplets` in ../swarm-cluster.ts creates the hosts behind a firewall.
+
+  // Step 2: bootstrap.sh runs `docker swarm init` on the first manager.
+  const initialised = initSwarm(context, software);
+  const { clusterId } = initialised.bootstrapped;
+
+  // Step 3: shared/tokens.py reads the tokens from the engine, like `docker swarm join-token`. They are part of the secret
+  // output of bootstrap.sh.
+  const tokens = joinTokens(context, initialised);
+
+  // Step 4: join.sh joins each further host as a worker, like `docker swarm join`.
+  const joined = joinNodes(context, initialised.bootstrapped, tokens, api);
+
+  // Step 5: `promote` in reconcile-pool.py promotes the further managers, like `docker node promote`. It sends the engine
+  // a node's spec with the role "manager", from shared/pool.py.
+  const pools = assignRoles(context, clusterId, joined);
+
+  return { ...joined, clusterId, tokens, pools };
+}
+
+/**
+ * Records in the swarm which nodes have data and which data may be deleted, and creates the Commands that check those
+ * records before they remove a node. Returns the Command that records the nodes' data.
+ */
+function protectData(
+  context: SwarmContext,
+  { clusterId, members, first, controlAddress, pools }: FormedSwarm,
+): pulumi.Resource {
+  // Wait until the control endpoint points to the first manager, because `deleteData` is written and nodes are removed
+  // through that endpoint. A new cluster skips this wait, because it removes no nodes.
+  const afterAssignment = context.isNew
+    .apply(isNew => (isNew ? pulumi.output("") : controlAddress))
+    .apply(() => first.joined);
+  const deleteDataCommand = permitDeletion(context, clusterId, [first.joined, afterAssignment]);
+  context.args.cluster?.onPermitted(deleteDataCommand);
+
+  const recorded = saveDataLabels(context, members, clusterId, [
+    ...pools.map(pool => pool.reconciled),
+    deleteDataCommand,
+  ]);
+
+  for (const member of members) leave(context, member, clusterId, recorded);
+  return recorded;
+}
+
+/** The results of {@link maintainHosts}. */
+interface Maintenance {
+  /** Secret. Set only with `autolock`. */
+  readonly unlockKey?: pulumi.Output<string>;
+  /** The Commands that turn the managers' Docker API on or off. */
+  readonly apiCommands: readonly pulumi.Resource[];
+  /** The Commands that change the nodes' timers. */
+  readonly scheduled: pulumi.Output<pulumi.Resource[]>;
+}
+
+/**
+ * Applies the settings of the running hosts: the Docker API, the timers, the backups, and then the updates of the hosts'
+ * software.
+ *
+ * @param recorded - The Command that records the nodes' data.
+ */
+function maintainHosts(
+  context: SwarmContext,
+  api: DockerApi,
+  { software, timers }: UpdatePlan,
+  { clusterId, members, pools }: FormedSwarm,
+  recorded: pulumi.Resource,
+): Maintenance {
+  const { namePrefix, args, settings, parent } = context;
+  const settled = pools.map(({ reconciled }) => reconciled);
+  const unlockKey =
+    settings.autolock && settled[0] ? readUnlockKey(context, clusterId, settled[0]) : undefined;
+
+  // Changing the Docker API's settings restarts the engines, so such changes are applied only after all nodes have
+  // joined and have their roles and labels.
+  const change = saveSettings(`${namePrefix}-managers`, settingsOfManagers(args), parent);
+  const apiCommands = api.reconcile(change, [...settled, recorded], unlockKey);
+
+  const scheduled = applySettings(context, members, timers);
+  backUp(context, clusterId, change, settled);
+  if (software)
+    rollOut(context, {
+      pools,
+      change: software,
+      parallel: args.rollout?.parallel,
+      clusterId,
+      after: scheduled.apply(timerCommands => [...apiCommands, ...timerCommands, recorded]),
+      unlockKey,
+    });
+
+  return { unlockKey, apiCommands, scheduled };
 }
 
 /**
@@ -193,19 +273,4 @@ function resolveArgs(name: string, given: SwarmArgs, unknownKeys: string[]): Res
   if (!isUnitTest()) reader.errors.push(...machineErrors());
   reader.raise();
   return { ...args, nodes, settings, backup, ssh: { ...ssh, privateKey: args.ssh.privateKey } };
-}
-
-/**
- * Returns the Docker API's address and credentials as Outputs that resolve once all managers serve the API. The Outputs
- * wait for the URNs of the managers' Commands rather than their results, so that the values stay known in a preview.
- */
-function onceApiIsServed(api: DockerApiOutput, apiCommands: readonly pulumi.Resource[]): DockerApiOutput {
-  const commandsFinished = pulumi.all(apiCommands.map(({ urn }) => urn));
-  const wait = (value: pulumi.Output<string>) => commandsFinished.apply(() => value);
-  return {
-    host: wait(api.host),
-    ca: wait(api.ca),
-    certificate: wait(api.certificate),
-    key: pulumi.secret(wait(api.key)),
-  };
 }

@@ -164,3 +164,24 @@ test("npm run has all commands that it had", () => {
     expect.arrayContaining(["demo", "lab", "orphans", "rehearse", "swarm", "test"]),
   );
 });
+
+test("the cluster of swarmFromConfig is a SwarmCluster, and accepts the former names", async () => {
+  const world = await startRecording();
+  pulumi.runtime.setAllConfig({
+    "digitalocean-swarm:region": "fra1",
+    "digitalocean-swarm:managers": '{"count": 1}',
+    "digitalocean-swarm:firewall": '{"sshFrom": ["192.0.2.7/32"], "dockerApiFrom": ["192.0.2.7/32"]}',
+    "digitalocean-swarm:swarm": '{"rejoin": "again"}',
+  });
+  const resources: pulumi.Resource[] = [];
+  await pulumi.runtime.runInPulumiStack(async () => {
+    pulumi.runtime.registerStackTransformation(({ resource }) => void resources.push(resource));
+    expect(await everything.swarmFromConfig()).toHaveProperty("dockerApi.apply");
+  });
+  await quiet();
+
+  class OwnCluster extends SwarmCluster {}
+  expect(resources.filter(resource => resource instanceof SwarmCluster)).toHaveLength(1);
+  expect(resources.filter(resource => resource instanceof OwnCluster)).toEqual([]);
+  expect(world.get("swarm-manager-0-join").inputs.triggers).toContain("0 again");
+});

@@ -1,6 +1,8 @@
-import type { SwarmClusterArgs } from "../../components";
-import { makeCluster, sharedCluster } from "./cluster";
+import { SwarmCluster, type SwarmClusterArgs } from "../../components";
+import { SCRIPTS_VERSION } from "../../components/swarm/commands/script-archive";
+import { CLUSTER, makeCluster, sharedCluster } from "./cluster";
 import type { Recorded, Recording } from "./mocks";
+import { keyOf, runUpdate } from "./updates";
 
 const SSH = { sshFrom: ["192.0.2.7/32"] };
 /** The arguments that turn on every feature that makes or changes Commands. */
@@ -120,3 +122,27 @@ test("nodes leave and tokens rotate through the control endpoint; the rest dials
     "web-1-leave": CONTROL,
   });
 });
+
+test.each([0, 1])(
+  "other scripts run neither the bootstrap nor a join again, in generation %i",
+  async generation => {
+    const program = () => new SwarmCluster("demo", { ...CLUSTER, swarm: { generation } });
+    const first = await runUpdate(program);
+    const withOtherScripts = first.resources.map(resource => ({
+      ...resource,
+      inputs: JSON.parse(
+        JSON.stringify(resource.inputs).replaceAll(SCRIPTS_VERSION, "0000000"),
+      ) as Recorded["inputs"],
+    }));
+
+    const next = await runUpdate(program, { last: { ...first, resources: withOtherScripts } });
+
+    const operationsOn = (name: RegExp) =>
+      next.resources
+        .filter(resource => name.test(resource.name))
+        .map(resource => next.operations.get(keyOf(resource)));
+    expect(operationsOn(/manager-0-scripts$/)).toEqual(["replace"]);
+    expect(operationsOn(/-bootstrap/)).toEqual(["same"]);
+    expect(operationsOn(/-join$/)).toEqual(Array(5).fill("same"));
+  },
+);

@@ -42,11 +42,11 @@ const RESTORE_SECONDS = 900;
 /**
  * Creates the Command that initialises the swarm on the first manager, or restores it from a backup. Returns facts
  * about the swarm, such as its ID, and its first join tokens. The Command runs again only when the user raises
- * `swarm.generation`.
+ * `swarm.generation`, because `docker swarm init` on a replaced first manager would create a second swarm.
  *
  * @param change - The hosts' desired software settings, if the program has any.
  */
-export function bootstrap(context: SwarmContext, change?: SoftwareChange): Initialised {
+export function initSwarm(context: SwarmContext, change?: SoftwareChange): Initialised {
   const { firstManager, settings } = context;
   const { timeouts } = settings;
   // Increasing `generation` recovers a broken swarm by initialising a new one. The script must first check that the old

@@ -78,7 +78,7 @@ export function joinTokens(
  * Returns the key that unlocks managers, and rotates it if requested. The key is read again whenever the managers' settings
  * were applied, because turning autolock off and on again generates a new key.
  */
-export function unlockKey(
+export function readUnlockKey(
   context: SwarmContext,
   clusterId: pulumi.Output<string>,
   managersReconciled: remote.Command,

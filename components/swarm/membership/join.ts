@@ -1,13 +1,17 @@
 import type { remote } from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
 
-import type { SwarmNode } from "../../nodes/node";
+import { known } from "../../common/run";
+import type { HostFacts, Role, SwarmNode } from "../../nodes/node";
 import type { SwarmContext } from "../commands/context";
 import { relayWarnings, resultOf } from "../commands/result";
 import { input, type Inputs, type ServerFiles } from "../commands/script";
+import type { DockerApi } from "../docker-api/docker-api";
+import { rejoinTriggers } from "../released-states";
 import { engineAddresses } from "./addresses";
 import type { Bootstrap } from "./bootstrap";
-import type { MembershipOf } from "./known-members";
+import { assignToFirstManager } from "./control-endpoint";
+import { knownMembers, type MembershipOf } from "./known-members";
 
 /** A node, and the Command that joined it to the swarm. */
 export interface Member {
@@ -17,8 +21,18 @@ export interface Member {
   readonly id: pulumi.Output<string>;
 }
 
+/** The hosts of a swarm, once they have joined. */
+export interface Joined {
+  readonly members: readonly Member[];
+  readonly first: Member;
+  /** The first manager's host. Resolves once that host has joined the swarm. */
+  readonly firstHost: pulumi.Output<HostFacts>;
+  /** The control endpoint. Resolves once it points to the first manager. */
+  readonly controlAddress: pulumi.Output<string>;
+}
+
 /** Everything that a node needs to join the swarm. */
-export interface Admission {
+interface Admission {
   readonly clusterId: string;
   /** The join token. Secret. */
   readonly token: string;
@@ -27,7 +41,7 @@ export interface Admission {
 }
 
 /** The inputs of a join that differ between nodes. */
-export interface JoinDetails {
+interface JoinDetails {
   readonly admission: pulumi.Output<Admission>;
   /** Looks up whether the managers already list a host as a swarm node, and with which ID and role. */
   readonly membershipOf: MembershipOf;
@@ -37,11 +51,53 @@ export interface JoinDetails {
   readonly server?: pulumi.Output<ServerFiles>;
 }
 
+/** Joins all hosts to the swarm, and points the control endpoint to the first manager. */
+export function joinNodes(
+  context: SwarmContext,
+  bootstrapped: pulumi.Output<Bootstrap>,
+  tokens: Readonly<Record<Role, pulumi.Output<string>>>,
+  api: DockerApi,
+): Joined {
+  const { firstManager, settings, args } = context;
+  const { clusterId } = bootstrapped;
+  const triggers = rejoinTriggers(settings, bootstrapped);
+
+  // Before other hosts join, the managers may be queried for an existing swarm node of that host. Skip the query for the
+  // first manager. Either it initialised the swarm and is a member already, or it is a replacement host.
+  const first = join(context, firstManager, {
+    admission: admission(context, bootstrapped, tokens.manager),
+    membershipOf: () => ({ KNOWN: "manager" }),
+    triggers,
+    server: api.filesOf(firstManager),
+  });
+
+  const firstHost = hostOnceJoined(first, bootstrapped);
+  const controlAddress = assignToFirstManager(context, firstHost);
+  const membershipOf = knownMembers(context, clusterId, first.joined);
+
+  // All other hosts join with the workers' token. Managers are promoted afterwards, because hosts that join
+  // as managers at the same time make each other fail.
+  const workerAdmission = admission(context, bootstrapped, tokens.worker);
+
+  const members = args.nodes.map(node =>
+    node === firstManager
+      ? first
+      : join(context, node, {
+          admission: workerAdmission,
+          membershipOf,
+          triggers,
+          server: api.filesOf(node),
+        }),
+  );
+
+  return { members, first, firstHost, controlAddress };
+}
+
 /**
  * Joins a host to the swarm, once. The host joins again only if `generation` or `reconcile` changes. A new join token or a
  * new version of the script does not affect a host that has already joined.
  */
-export function join(context: SwarmContext, node: SwarmNode, details: JoinDetails): Member {
+function join(context: SwarmContext, node: SwarmNode, details: JoinDetails): Member {
   const { settings } = context;
   const { timeouts } = settings;
   const { imageCleanup } = context.args;
@@ -106,7 +162,7 @@ export function join(context: SwarmContext, node: SwarmNode, details: JoinDetail
  * Waiting for all managers' addresses does not slow down a new cluster, which has to wait for every manager's host anyway.
  * Replacing a manager changes `peers`, but does not make other nodes join again, because `join` ignores that change.
  */
-export function admission(
+function admission(
   context: SwarmContext,
   bootstrapped: pulumi.Output<Bootstrap>,
   token: pulumi.Output<string>,
@@ -127,4 +183,22 @@ export function admission(
       token: secret,
       peers: [...new Set([address, ...otherPeers.flat()])],
     }));
+}
+
+/**
+ * Returns the first manager's name and addresses once its host is in the swarm. The host that initialised the swarm
+ * is a member at once. A replacement host waits for its node ID, which resolves when the host has joined.
+ *
+ * @param bootstrapped - The report of the swarm's initialisation, which names the host that ran it.
+ */
+function hostOnceJoined(
+  { node, id }: Member,
+  bootstrapped: pulumi.Output<Bootstrap>,
+): pulumi.Output<HostFacts> {
+  // A preview does not know the report if this host is about to initialise the swarm.
+  const mustJoin = Promise.all([known(bootstrapped), known(node.host)]).then(
+    ([report, host]) => report !== undefined && report.hostname !== host?.hostname,
+  );
+  const joined = pulumi.output(mustJoin).apply(waits => pulumi.output(waits ? id : ""));
+  return pulumi.all([node.host, bootstrapped, joined]).apply(([host]) => host);
 }

@@ -7,7 +7,8 @@ import type { SwarmContext } from "../commands/context";
 import { BOUNDS, input, type Inputs, type RosterEntry, type SwarmWide } from "../commands/script";
 import { reusableLegacyStdin } from "../released-states";
 import type { SwarmSettings } from "../resolve";
-import type { Member } from "./join";
+import type { Joined, Member } from "./join";
+import { warnOfWrongRoles } from "./roles";
 
 /** A group of nodes whose labels and availability are applied together. */
 export interface Pool {
@@ -16,11 +17,50 @@ export interface Pool {
   readonly members: readonly Member[];
 }
 
+/** A pool, and the Command that applies the role, labels and availability of its nodes. */
+export interface SettledPool extends Pool {
+  readonly reconciled: remote.Command;
+}
+
+/**
+ * Promotes the further managers, and gives all nodes their labels and availability. Returns the pools, starting with the
+ * managers.
+ */
+export function assignRoles(
+  context: SwarmContext,
+  clusterId: pulumi.Output<string>,
+  { members, first }: Joined,
+): SettledPool[] {
+  const pools = poolsOf(members).map(pool => ({
+    ...pool,
+    reconciled: reconcilePool(context, pool, clusterId, first.joined),
+  }));
+
+  warnOfWrongRoles(context, pools);
+  return pools;
+}
+
+/** Groups the members into pools: the managers first, then each pool of workers. */
+function poolsOf(members: readonly Member[]): Pool[] {
+  const pools = new Map<string, Pool & { readonly members: Member[] }>();
+  for (const member of members) {
+    const { role, pool } = member.node;
+    const key = role === "manager" ? role : `worker ${pool}`;
+    const group = pools.get(key) ?? { name: pool, role, members: [] };
+    group.members.push(member);
+    pools.set(key, group);
+  }
+
+  return [...pools.values()].sort(
+    (pool, other) => Number(other.role === "manager") - Number(pool.role === "manager"),
+  );
+}
+
 /**
  * Applies the role, labels and availability of a pool's nodes, in one SSH session on the first manager. For the manager
  * pool, also applies the swarm-wide settings.
  */
-export function reconcilePool(
+function reconcilePool(
   context: SwarmContext,
   { name, role, members }: Pool,
   clusterId: pulumi.Output<string>,
