@@ -25,10 +25,20 @@ test.each([...PAGES.keys()])("%s: its links lead to files and headings that exis
   expect(broken).toEqual([]);
 });
 
-test("README.md links to every page of docs/", () => {
-  const listed = linksOf(pageAt("README.md")).map(link => inside("README.md", link)?.file);
+test("the README links to the index, and the index links to every page of docs/", () => {
+  const index = "docs/README.md";
+  expect(linksOf(pageAt("README.md"))).toContain(index);
+  const listed = [index, ...linksOf(pageAt(index)).map(link => inside(index, link)?.file)];
   const pages = [...PAGES.keys()].filter(page => /^docs\/[^/]+\.md$/.test(page));
   expect(pages.filter(page => !listed.includes(page))).toEqual([]);
+});
+
+test("the tutorial deploys the README's compose file", () => {
+  const [inReadme, inTutorial] = ["README.md", "docs/first-site.md"].map(
+    page => fencesOf(pageAt(page)).find(({ text }) => text.startsWith("# compose.yaml\n"))?.text,
+  );
+  expect(inReadme).toContain("services:");
+  expect(inTutorial).toBe(inReadme);
 });
 
 test("the manual installs this version, and the changelog begins with it", () => {

@@ -1,5 +1,5 @@
 /**
- * Size limits for a stack's files, as listed in docs/compose.md. They are needed because YAML anchors, variables and
+ * Size limits for a stack's files, as listed in docs/limits.md. They are needed because YAML anchors, variables and
  * `include` can expand a small file enormously.
  */
 

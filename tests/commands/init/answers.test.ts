@@ -116,9 +116,9 @@ test.each([
   expect(printed.includes("existing cluster belongs to this project")).toBe(name !== undefined);
 });
 
-test("the README's example takes at most 10 prompts when nothing is preset", async () => {
-  const readme = readFileSync(path.join(__dirname, "../../../README.md"), "utf8");
-  const block = (name: string) => readme.split(`\n# ${name}\n`)[1]?.split("```")[0] ?? "";
+test("the tutorial's application takes at most 10 prompts when nothing is preset", async () => {
+  const tutorial = readFileSync(path.join(__dirname, "../../../docs/first-site.md"), "utf8");
+  const block = (name: string) => tutorial.split(`\n# ${name}\n`)[1]?.split("```")[0] ?? "";
   delete process.env.DIGITALOCEAN_TOKEN;
   delete process.env.PULUMI_CONFIG_PASSPHRASE;
 

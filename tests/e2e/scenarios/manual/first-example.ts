@@ -26,7 +26,7 @@ export const FIRST_EXAMPLE: readonly Scenario[] = [
     gate: "long",
     run: world =>
       Storage.with(world, storage =>
-        withFirstExample(world, { storage }, async example => {
+        withFirstExample(world, { storage, isAsPrinted: true }, async example => {
           const { reader, site } = example;
           assert.equal(await pageOf(site), "Dockerfile\ncgi-bin\npage.sh\n");
           assert.deepEqual(
@@ -46,7 +46,7 @@ export const FIRST_EXAMPLE: readonly Scenario[] = [
     name: "docs: the tutorial works, from a Git URL to a site with backups and alerts",
     gate: "long",
     run: world =>
-      withTutorial(world, { source: REPOSITORY, registry: "available" }, async project => {
+      withTutorial(world, { source: REPOSITORY, registry: "available", isAsPrinted: true }, async project => {
         await world.selection.once("tutorial", () => tutorial(project));
         // The package from Git lacks changes that are not committed.
         await uploadScripts(world);
