@@ -7,7 +7,7 @@ runtime:
   name: nodejs
   options:
     packagemanager: npm
-    # Type checking would slow down every `pulumi up`, so `npm run check` does it instead. See docs/architecture.md.
+    # Type checking would slow down every `pulumi up`, so `npm run check` does it instead.
     typescript: false
     # `--conditions` resolves `import "digitalocean-swarm"` to the sources in components/, so the clone needs no build step.
     nodeargs: --require ts-node/register/transpile-only --conditions=digitalocean-swarm-source

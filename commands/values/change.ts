@@ -1,4 +1,8 @@
-/** Sets or removes a value where it takes effect, for some services and for no others. */
+/**
+ * Sets or removes a value where it takes effect, for some services and for no others.
+ *
+ * The deployments' own parser finds that place. A second definition would silently outrank the first definition.
+ */
 import { isDeepStrictEqual } from "node:util";
 
 import { isEnvFile } from "../../components/stack/compose/load/env-file";

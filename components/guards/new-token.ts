@@ -1,4 +1,9 @@
-/** Notices that the API token was replaced since the last update. */
+/**
+ * Notices that the API token was replaced since the last update.
+ *
+ * Pulumi refreshes with the token in its state, so messages then advise `--run-program`. A deployment would store the
+ * new token, but its preview is refused while no manager runs.
+ */
 import * as pulumi from "@pulumi/pulumi";
 
 import { apiToken } from "../common/log";

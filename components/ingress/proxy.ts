@@ -1,4 +1,8 @@
-/** Generates the proxy's compose file: Traefik, and an HAProxy that filters Traefik's requests to the Docker API. */
+/**
+ * Generates the proxy's compose file: Traefik, and an HAProxy that filters Traefik's requests to the Docker API.
+ *
+ * Proxies never share certificates. Either the load balancer holds the certificates, or there is a single proxy.
+ */
 import type * as pulumi from "@pulumi/pulumi";
 
 import { ADDRESS_LABEL, INGRESS_LABEL, INGRESS_NETWORK } from "../network/ingress";

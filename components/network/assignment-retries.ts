@@ -2,6 +2,8 @@
  * Repeats the assignment of a reserved IP that DigitalOcean has refused or not completed. That is safe, because an
  * assignment creates nothing that is billed.
  * https://github.com/digitalocean/terraform-provider-digitalocean/issues/1034
+ *
+ * No other request is repeated. For the provider's other errors, `deploy` adds advice.
  */
 import { setTimeout as sleep } from "node:timers/promises";
 

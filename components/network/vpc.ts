@@ -88,7 +88,10 @@ function existingVpc({
   });
 }
 
-/** Creates the cluster's VPC. Refuses to create a region's first VPC, which DigitalOcean would never delete. */
+/**
+ * Creates the cluster's VPC. Refuses to create a region's first VPC, which DigitalOcean would never delete. For that reason,
+ * and because each further VPC needs a free IP range, a cluster uses the region's default VPC unless `vpc` is set.
+ */
 async function createVpc(
   { errorPrefix, region, range, found: existingCluster }: WantedVpc,
   parent: pulumi.Resource,

@@ -58,7 +58,13 @@ export interface NodePoolArgs extends VolumeSite, AddressSearch {
   readonly deletionPermitted: Promise<unknown>;
 }
 
-/** The droplets of one pool, and the SSH host key that they share. */
+/**
+ * The droplets of one pool, and the SSH host key that they share.
+ *
+ * The component generates the host key, because DigitalOcean's API does not report a droplet's host keys. The managers
+ * share one key, because the control endpoint moves between them. Each pool of workers has its own key, so that a
+ * worker cannot impersonate a manager.
+ */
 export class NodePool extends pulumi.ComponentResource {
   /** The pool's nodes, each with its droplet's name and addresses. */
   public readonly nodes: readonly SwarmNode[];

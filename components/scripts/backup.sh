@@ -19,6 +19,7 @@ turn_on_backups() {
   require_python
   require_schedule backup.schedule "$SCHEDULE"
   require_age
+  # A stop of the engine would stop its tasks, and the swarm considers a node down after five seconds of silence. So
   # take-backup.py pauses the Docker engine. The unit's ExecStopPost line resumes the engine even if that script fails or is
   # killed.
   start_timer backup take-backup.py "$SCHEDULE" "$SETTINGS" 'ExecStopPost=-systemctl kill --signal=SIGCONT docker.service'

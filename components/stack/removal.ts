@@ -20,6 +20,10 @@ net.connect(PORT, HOST, () => process.exit(0)).on("error", fail).setTimeout(1500
  *
  * The Command's name contains the stack's name in the swarm. Changing that name therefore creates a new Command, even if the
  * `SwarmStack` has an alias, and Pulumi removes the old stack.
+ *
+ * The deploy Command cannot remove the stack, because Pulumi would not delete a Command that has failed. The script
+ * leaves a service alone if the service's owner label has a different URN, so giving a `SwarmStack` a new parent
+ * removes no service.
  */
 export function removal(context: StackContext): pulumi.Resource {
   const { resourceName, name, args, parent, cluster, connection, seconds } = context;

@@ -1,4 +1,8 @@
-/** Decides when a stack is deployed again. last-state/stacks.ts reads the triggers of the last deployment. */
+/**
+ * Decides when a stack is deployed again. last-state/stacks.ts reads the triggers of the last deployment.
+ *
+ * A preview shows the triggers, so they contain an HMAC of each secret. A plain hash would allow guessing the secret.
+ */
 import { createHmac } from "node:crypto";
 import { isDeepStrictEqual } from "node:util";
 

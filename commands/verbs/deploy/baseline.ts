@@ -1,6 +1,13 @@
 /**
  * Caches the hashes of the settings, the state and the resources after a complete, successful update. While all three stay the same,
  * only a release can change anything. Without the cache, `deploy` runs a preview.
+ *
+ * `deploy` compares the hash of the settings before it starts Pulumi. The program compares the hash of the state under
+ * Pulumi's lock, and the hash of all that it registers for the skipped resources. That third hash covers any lookup in
+ * the account without naming the lookup.
+ *
+ * The cache is on the user's machine. Reading the hashes from the state would need another Pulumi process, and a
+ * targeted update would overwrite an output while changes are still pending.
  */
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import * as path from "node:path";

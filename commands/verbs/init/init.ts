@@ -1,4 +1,10 @@
-/** `digitalocean-swarm init`. It writes no file until it has asked and checked everything. */
+/**
+ * `digitalocean-swarm init`. It writes no file until it has asked and checked everything.
+ *
+ * The finders in review/ return their changes as data, site/ asks about routes and ports, and values/ handles
+ * variables, passwords and signing keys. draft/ turns the accepted changes into an override file, variables and stored
+ * files.
+ */
 import { writeFileSync } from "node:fs";
 import * as path from "node:path";
 

@@ -1,4 +1,9 @@
-/** Detects changes made in DigitalOcean's console by comparing the account with the stack's state. */
+/**
+ * Detects changes made in DigitalOcean's console by comparing the account with the stack's state.
+ *
+ * Only `status` can detect a deleted reserved IP. The provider cannot read the IP's assignment, so `pulumi up
+ * --refresh` fails before it starts the program.
+ */
 import { otherVpcProblem, removedTagMessage } from "../../../components/account/checks";
 import { outagesOf } from "../../../components/account/outages";
 import type { Problem } from "../../../components/common/problem";

@@ -1,4 +1,7 @@
-"""Reports the findings of `checks` to a heartbeat URL, in the convention of https://healthchecks.io."""
+"""Reports the findings of `checks` to a heartbeat URL, in the convention of https://healthchecks.io.
+
+Alerts are a heartbeat, because a cluster that is gone cannot report a failure.
+"""
 
 from pathlib import Path
 

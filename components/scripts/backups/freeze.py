@@ -1,4 +1,9 @@
-"""Makes a consistent local copy of data, by pausing its writers. The copy is what a crash would leave."""
+"""Makes a consistent local copy of data, by pausing its writers. The copy is what a crash would leave.
+
+The copy is uploaded after the pause. A copy without a pause is not enough: PostgreSQL starts on such a copy,
+but has wrong rows. A second pass of restic or rsync misses writes through mmap, which may change no
+timestamp.
+"""
 
 import os
 import shutil

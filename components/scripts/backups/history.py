@@ -1,4 +1,8 @@
-"""Reads and writes what the bucket remembers of data, beyond the life of a swarm. Runs on managers."""
+"""Reads and writes what the bucket remembers of data, beyond the life of a swarm. Runs on managers.
+
+Only the bucket survives a destroy, so a deployment searches the bucket for backups of each new volume. The
+deletion of a volume is recorded in the swarm first, so that the deletion never waits for the bucket.
+"""
 
 import time
 from collections.abc import Callable, Collection, Mapping, Sequence

@@ -2,6 +2,9 @@
 
 The managers remove a run's container soon after it has ended. So the plan says how each job's last run
 ended, and the engine's events show what has happened since.
+
+The fact that a job's output is possibly incomplete is stored twice. A label of the swarm outlives the job,
+and a tag on each backup outlives the swarm. A restore sets the label from the tag.
 """
 
 import subprocess

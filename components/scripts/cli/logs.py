@@ -1,4 +1,7 @@
-"""The manager's part of `logs`: sends the old lines of each task, then a summary, and then follows."""
+"""The manager's part of `logs`: sends the old lines of each task, then a summary, and then follows.
+
+Each task is read separately, because Docker's log of a service with many tasks stalls, and can omit tasks.
+"""
 
 import json
 import re

@@ -2,6 +2,8 @@
 
 One node label says what the list should contain, and another says what the node has written. The leader
 compares both labels each minute, so a node that was down gets its list when it returns.
+
+The marks follow the services' pins, so a rollback or a label that was set by hand corrects them.
 """
 
 import json

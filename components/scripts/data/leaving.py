@@ -1,5 +1,9 @@
 """Finds the reasons why a node must not leave the swarm: the node has data, or runs services that no other
-node can run."""
+node can run.
+
+The preview cannot do this check. Only the swarm knows where the volumes are, and a deployment in the same
+`pulumi up` may make a volume disposable.
+"""
 
 import re
 import shlex

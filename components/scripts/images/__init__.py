@@ -3,6 +3,13 @@
 `receive` fills it over SSH, `serve` reads it over HTTP, and `sync` copies images between managers and deletes
 the old ones. shared/image-store.sh installs this package, `shared` and release/index.py outside the SSH
 user's home folder, so this package must import nothing else.
+
+Engines pull instead of loading archives. A pull repairs a prune or a missed release, and gives the same
+digest on both of Docker's image stores. Those stores compress layers differently, so a layer is identified by
+its diff ID, and the manager writes the manifest.
+
+A manager fetches an image from other managers only if a service in the swarm refers to that image. Another
+manager can trigger the fetch, but cannot push an image.
 """
 
 import re

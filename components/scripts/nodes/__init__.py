@@ -4,6 +4,10 @@
 packs. There, `run_call` calls the function, and prints its result as `messages` encodes it.
 
 `observed` and `listening` use such calls to track the containers of all nodes.
+
+A task is the only way to reach another node. The swarm's API shows no container's files or sockets, SSH
+between nodes would need a key, and a daemon would need a port. A node's answer is untrusted: it comes through
+the task's log, has a size limit, and is parsed into the expected type.
 """
 
 

@@ -1,6 +1,7 @@
 # shellcheck shell=bash
 # Makes the engine serve the Docker API over TLS on port 2376, in addition to the addresses in docker.service. This needs a
 # restart of the engine. Used by docker-api.sh, and by join.sh before a host becomes a manager.
+# The address is in a systemd drop-in, because `hosts` in daemon.json conflicts with the unit's `-H fd://`.
 . shared/engine-unit.sh
 
 # In: CA, CERTIFICATE, KEY (secret); UNLOCK_KEY (secret) of a manager that may be locked.

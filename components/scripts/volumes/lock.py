@@ -1,4 +1,8 @@
-"""Stops the services that use a volume or path while the CLI copies it, and starts them again afterwards."""
+"""Stops the services that use a volume or path while the CLI copies it, and starts them again afterwards.
+
+The services are stopped by a change of the node label that they require, so their specs stay unchanged. The
+manager starts the services again if the CLI is silent for a minute.
+"""
 
 from collections.abc import Iterator, Sequence
 from contextlib import contextmanager

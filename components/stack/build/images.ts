@@ -1,6 +1,8 @@
 /**
  * Provides images for services that have a `build`. A preview only computes the image tags, and an update also builds the
  * missing images.
+ *
+ * A build is not a Pulumi resource, because it leaves nothing to delete, and its secrets must stay out of the state.
  */
 import * as pulumi from "@pulumi/pulumi";
 

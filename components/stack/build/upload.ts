@@ -1,4 +1,9 @@
-/** Builds the images that the cluster's image store lacks, and sends them. */
+/**
+ * Builds the images that the cluster's image store lacks, and sends them.
+ *
+ * The upload is not a Pulumi resource. It runs before the old deploy Command is deleted, and only if that Command will
+ * be replaced.
+ */
 import { spawnSync } from "node:child_process";
 import { setMaxListeners } from "node:events";
 

@@ -1,4 +1,9 @@
-/** Converts ordinary Docker Compose files into a single file that contains only what Swarm supports. */
+/**
+ * Converts ordinary Docker Compose files into a single file that contains only what Swarm supports.
+ *
+ * The program parses the files itself, so that a preview finds mistakes without Docker. An unset variable is an error
+ * only if its field survives overrides and profiles.
+ */
 import * as path from "node:path";
 
 import { type ComposeError, ErrorCollector } from "./errors";

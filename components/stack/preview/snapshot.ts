@@ -1,4 +1,10 @@
-/** Reduces a deployment to what a preview compares. */
+/**
+ * Reduces a deployment to what a preview compares.
+ *
+ * The preview reads the last deployment from the secret input of its Command, so the comparison needs no manager and no
+ * further trigger. A failure may remove that Command from the state. The Command in ../mounts.ts therefore also stores
+ * hashes of that input, as a secret.
+ */
 import { createHash } from "node:crypto";
 
 import type { Attempts, Deployment, ServiceSnapshot, Snapshot, StackHistory } from "../../last-state/stacks";

@@ -96,6 +96,9 @@ export function joinNodes(
 /**
  * Joins a host to the swarm, once. The host joins again only if `generation` or `reconcile` changes. A new join token or a
  * new version of the script does not affect a host that has already joined.
+ *
+ * Only a new `generation` or `reconcile` can force a host out of a swarm, and only if the managers do not list the
+ * host, or if its certificate has expired.
  */
 function join(context: SwarmContext, node: SwarmNode, details: JoinDetails): Member {
   const { settings } = context;

@@ -38,6 +38,9 @@ export interface Rollout {
  * `pulumi up` resumes at that node.
  *
  * The Commands for this exist only while the program sets a Docker version, daemon settings or `maintenance`.
+ *
+ * A rollout is a chain of Commands, because a single Command would need SSH between nodes, and a swarm job cannot
+ * restart its own engine. A node label keeps the availability from before the drain.
  */
 export function rollOut(context: SwarmContext, rollout: Rollout): void {
   const { pools, parallel, unlockKey } = rollout;

@@ -1,4 +1,9 @@
-/** Describes the arguments that become timers on the nodes. */
+/**
+ * Describes the arguments that become timers on the nodes.
+ *
+ * A new node gets `imageCleanup` from its `join` Command, so a new cluster needs no further resources. The same Command
+ * installs the image store, because a global service starts as soon as its node has joined.
+ */
 import { createHmac } from "node:crypto";
 
 import * as pulumi from "@pulumi/pulumi";

@@ -1,5 +1,8 @@
 """Removes network aliases (short names) from running services with a rolling update. The services may belong
-to other stacks."""
+to other stacks.
+
+That is a deployment's only change to another stack, and it happens only while no other deployment runs.
+"""
 
 from collections import defaultdict
 from collections.abc import Sequence

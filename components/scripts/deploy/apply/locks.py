@@ -3,6 +3,9 @@ one stack at a time chooses nodes and network aliases.
 
 A deployment runs in the folder `swarm-stacks/STACK`. If its `pulumi up` is interrupted, the deployment keeps
 running on the manager until it finishes or the next deployment or `rollback` takes over.
+
+A running deployment hands its old specs to `rollback` through a pipe, because the specs contain secrets. If
+the deployment's script was killed, `rollback` has only the release records.
 """
 
 import fcntl

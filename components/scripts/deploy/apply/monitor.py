@@ -1,4 +1,8 @@
-"""Follows the tasks of a stack, from before a change until its services are healthy."""
+"""Follows the tasks of a stack, from before a change until its services are healthy.
+
+The update state `paused` is no proof of a failure. The swarm also pauses an update for an exit with status 0,
+or while a database restarts.
+"""
 
 import time
 from collections.abc import Iterable, Mapping, Sequence

@@ -1,4 +1,7 @@
-"""Resolves image tags to digests, and reads the configs of images."""
+"""Resolves image tags to digests, and reads the configs of images.
+
+Docker's CLI would drop the digest if the registry does not respond, which restarts the service.
+"""
 
 import socket
 from collections.abc import Iterable, Mapping, Sequence

@@ -1,5 +1,9 @@
 """Rules for mounts of local folders: a folder that already exists as a volume in the swarm remains a volume,
-and a new volume must not hide existing files."""
+and a new volume must not hide existing files.
+
+The preview cannot refuse a local folder with data. Only the swarm knows whether the folder's volume exists,
+and an import of the files needs the cluster.
+"""
 
 from collections.abc import Collection, Iterator
 from dataclasses import replace

@@ -1,5 +1,9 @@
 """The readiness check: a health check for routed services that have none. It keeps requests away from a new
-task until that responds, and never stops a task."""
+task until that responds, and never stops a task.
+
+Only a health check makes the swarm keep the old task. The readiness check proves only that a task has
+started, so all other checks treat the service as having no health check.
+"""
 
 from collections.abc import Collection
 from dataclasses import replace

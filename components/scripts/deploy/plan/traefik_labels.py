@@ -3,6 +3,12 @@
 Traefik drops a router or middleware that two swarm services define differently. If two swarm services define
 the same Traefik service, it balances requests across both. So a name that is already taken gets the swarm
 service's name as a suffix, and keeps that suffix in later deployments.
+
+Every other name stays unchanged, so that other stacks can refer to it. The suffix lets a renamed service run
+beside the old service.
+
+Each URL has a second router without the user's middlewares, for HEAD requests with a secret header. Otherwise
+a login would hide a wrong port from the check.
 """
 
 from collections import defaultdict

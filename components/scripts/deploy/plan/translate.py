@@ -1,5 +1,8 @@
 """Translates a service of a compose file into the spec that `docker stack deploy` would send:
 https://github.com/docker/cli/tree/v28.5.2/cli/compose/convert. An end-to-end test compares both specs.
+
+The deployment sends complete specs to the Engine API itself. `docker stack deploy` cannot set every field,
+and a second update for the other fields would restart each task twice.
 """
 
 import re

@@ -219,7 +219,10 @@ def versions_of(request: Request, kind: ContentKind, salt: str) -> Iterator[tupl
 
 
 def version_of(file: compose.File, service: compose.Service) -> str:
-    """Returns a hash of all settings that affect the containers of a resolved service."""
+    """Returns a hash of all settings that affect the containers of a resolved service.
+
+    The input of this hash must never change, or every migration would run again.
+    """
     volumes = [file["volumes"].get(mount.get("source", "")) for mount in service.get("volumes", [])]
     contents = [file[kind][entry["source"]] for kind in CONTENT_KINDS for entry in service.get(kind, [])]
     networks = [file["networks"].get(key) for key in networks_of(service)]
