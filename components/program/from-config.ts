@@ -32,8 +32,9 @@ const LONG_OUTPUTS = ["dockerApi", "managers", "openPorts", "sshHostKey", "sshPr
 /** Options of `swarmFromConfig`. */
 export interface ProgramOptions {
   /**
-   * Keeps the outputs short, so that the result of `pulumi up` fits on one screen. Omits those that neither the commands nor
-   * another stack's `access` need, and marks long ones as secret.
+   * Keeps the outputs short, so that the result of `pulumi up` fits on one screen. Omits the outputs that neither the commands
+   * nor another stack's `access` need: `dockerHost`, `firewallId`, `managerToken`, `services`, `tag`, `tags`, `vpcId`,
+   * `vpcRange` and `workerToken`. Marks long outputs as secret, because Pulumi prints a secret in one line.
    * @default false
    */
   readonly briefOutputs?: boolean;
