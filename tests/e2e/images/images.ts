@@ -69,6 +69,7 @@ const IMAGES = {
     entrypoint: "/usr/bin/prometheus-node-exporter",
   },
   debian: { packages: [], isSystem: true, entrypoint: "/usr/bin/env" },
+  caddy: { packages: ["caddy"], entrypoint: "/usr/bin/env" },
   haproxy: { packages: ["haproxy"], entrypoint: "/usr/sbin/haproxy" },
   pebble: { packages: ["pebble"], entrypoint: "/usr/bin/pebble" },
   traefik: { packages: ["tzdata"], programs: ["traefik"], entrypoint: "/usr/bin/traefik" },

@@ -21,6 +21,8 @@ import {
   hasBooks,
   largerDroplet,
   leavingColleague,
+  maintenancePage,
+  managedDatabase,
   moreReplicas,
   moveState,
   newLaptop,
@@ -28,6 +30,7 @@ import {
   redirectWww,
   refusesOldKey,
   secondRepository,
+  sendLogs,
   staging,
 } from "./recipes";
 
@@ -56,6 +59,9 @@ const STEPS: Readonly<Record<string, Step>> = {
   backups: follow("backups"),
   slowSite: follow("recipes", "A slow site"),
   existingDump,
+  maintenancePage,
+  sendLogs,
+  managedDatabase,
   redirectWww,
   databasePassword,
   moveState,

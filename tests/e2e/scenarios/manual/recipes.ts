@@ -1,17 +1,23 @@
 /** Follows each section of docs/recipes.md, and checks what it promises. */
 import * as assert from "node:assert/strict";
+import { once } from "node:events";
 import * as path from "node:path";
+import { createServer, type TLSSocket } from "node:tls";
 
 import execa from "execa";
 
 import { ask } from "../../clients/account-api";
-import { failuresDuring, pageOf } from "../../clients/https";
+import { failuresDuring, pageOf, type Site } from "../../clients/https";
 import { blockOf, PASSPHRASE, type Reader, runnableIn } from "../../clients/reader";
 import { FIRST_PASSWORD } from "../../fixtures/first-example";
 import { addToCompose, type Tutorial } from "../../fixtures/tutorial";
+import { loadImage } from "../../images/images";
+import { visit } from "../../ingress/app";
+import type { World } from "../../runner/world";
 
 const PAGE = "docs/recipes.md";
 const PASSWORD = "the-second-password";
+const LOGIN_PASSWORD = "only for the $team";
 const PAYMENT_KEY = "live-Zq7Lw2Xv9Rk4TpNe";
 
 export async function hasBooks({ world, swarm }: Tutorial, stack = "prod"): Promise<void> {
@@ -24,6 +30,10 @@ const sqlOf = (reader: Reader) => (text: string) =>
   reader.run(
     `digitalocean-swarm exec db psql --username postgres --no-align --tuples-only --command '${text}'`,
   );
+
+/** Returns production's droplets. */
+const nodesOf = async (world: World) =>
+  (await world.lab.droplets()).filter(({ hostname }) => hostname.startsWith("swarm-"));
 
 async function webContainers(reader: Reader, status: "running" | "exited"): Promise<string[]> {
   const filters = `--filter name=shop_web --filter status=${status}`;
@@ -133,6 +143,62 @@ export async function redirectWww({ world, reader, site }: Tutorial): Promise<vo
   });
 }
 
+export async function maintenancePage({ world, reader, site, swarm }: Tutorial): Promise<void> {
+  await loadImage(world, "caddy", "2", await nodesOf(world));
+  await reader.save("compose.maintenance.yaml", reader.adapted(blockOf(PAGE, "caddy respond")));
+  await reader.run("pulumi config set --path 'stacks.shop.overrides[0]' compose.maintenance.yaml");
+  assert.doesNotMatch(await swarm("deploy --yes"), /warning/);
+  assert.equal(await visit(site, "/cart"), "503 We will be back soon.");
+  assert.match(await swarm("status"), /shop_web .*([1-9])\/\1/);
+
+  await reader.run("pulumi config rm --path stacks.shop.overrides");
+  await swarm("deploy --yes");
+  assert.match(await visit(site), /^200 /);
+}
+
+/** The log service is a TLS server on this machine. The recipe's warning about an unreachable log service is checked too. */
+export async function sendLogs({ world, reader, site, storage, swarm }: Tutorial): Promise<void> {
+  let received = "";
+  const connections: TLSSocket[] = [];
+  const server = createServer(await storage.tlsOptions(), socket => {
+    connections.push(socket);
+    socket.setEncoding("utf8").on("data", (text: string) => (received += text));
+    socket.on("error", error => world.report(`a connection to the log service has failed: ${error.message}`));
+  });
+  const host = new URL(world.lab.dockerMirror).hostname;
+  await once(server.listen(6514, host), "listening");
+
+  const original = await reader.run("cat ../compose.yaml");
+  try {
+    await addToCompose(reader, blockOf(PAGE, "syslog-address").replace("logs.example.com", host));
+    await swarm("deploy --yes");
+    await swarm("exec web sh -c 'echo sent-elsewhere >/proc/1/fd/1'");
+    await world.eventually(60, "the line in both logs", async () => {
+      assert.match(received, /shop_web\.\d.* sent-elsewhere/);
+      assert.match(await swarm("logs web"), /sent-elsewhere/);
+    });
+  } finally {
+    server.close();
+    for (const socket of connections) socket.destroy();
+  }
+
+  assert.match(await swarm("restart web", 1), /failed to initialize logging driver/);
+  await pageOf(site);
+  await reader.save("../compose.yaml", original);
+  await swarm("deploy --yes");
+}
+
+/** The lab has no managed databases, so this checks only the tag. */
+export async function managedDatabase({ world, reader }: Tutorial): Promise<void> {
+  await reader.follow(PAGE, "A managed database");
+  assert.equal(await taggedDroplets(world), 1);
+}
+
+async function taggedDroplets(world: World): Promise<number> {
+  const { droplets } = await ask<{ droplets: unknown[] }>(world, "GET", "droplets?tag_name=shop-prod");
+  return droplets.length;
+}
+
 /** Logs in through the container's own address, at which PostgreSQL asks for the password. */
 function logIn({ reader }: Tutorial, password: string, stack = "prod"): Promise<string> {
   return reader.run(
@@ -239,13 +305,16 @@ export async function staging(tutorial: Tutorial): Promise<void> {
   const before = await production();
 
   await reader.save("compose.staging.yaml", reader.adapted(blockOf(PAGE, "!override")));
+  const trusted = await taggedDroplets(world);
   await reader.follow(PAGE, "Staging");
+  assert.equal(await taggedDroplets(world), trusted, "production's managed database would trust staging");
+  const address = await reader.run("pulumi stack output --stack staging ingressAddress");
+  const stagingSite = { ...site, name: "staging.example.org", address };
+  await world.eventually(120, "staging's certificate", () => pageOf(stagingSite));
+  await stagingLogin(tutorial, stagingSite);
+  await reader.follow(PAGE, "Copy production's data");
   await hasBooks(tutorial, "staging");
   await logIn(tutorial, "$POSTGRES_PASSWORD", "staging");
-  const address = await reader.run("pulumi stack output --stack staging ingressAddress");
-  await world.eventually(120, "staging's certificate", () =>
-    pageOf({ ...site, name: "staging.example.org", address }),
-  );
   assert.doesNotMatch(await swarm("status --stack staging"), /invoices/);
   assert.match(await swarm("ssh --stack staging manager-0 hostname"), /^staging-manager-0/m);
 
@@ -256,6 +325,19 @@ export async function staging(tutorial: Tutorial): Promise<void> {
 
   await reader.paste("pulumi destroy --stack staging --remove");
   assert.equal(await production(), before);
+}
+
+async function stagingLogin({ reader, site }: Tutorial, stagingSite: Site): Promise<void> {
+  const override = reader.adapted(blockOf(PAGE, "basicauth"));
+  await reader.save("compose.staging.yaml", `${override}jobs: !reset null\n`);
+  await reader.follow(PAGE, "A login in front of staging", [[/Password: /, LOGIN_PASSWORD]]);
+
+  const visitWith = (password: string) =>
+    visit(stagingSite, "/", { authorization: `Basic ${btoa(`team:${password}`)}` });
+  assert.match(await visit(stagingSite), /^401 /);
+  assert.match(await visitWith("wrong"), /^401 /);
+  assert.match(await visitWith(LOGIN_PASSWORD), /^200 /);
+  assert.match(await visit(site), /^200 /);
 }
 
 async function inheritsNoSecret({ reader, swarm, storage, url }: Tutorial): Promise<void> {
@@ -297,6 +379,9 @@ async function namesStaging({ reader, swarm }: Tutorial): Promise<void> {
   ]);
   assert.match(question, /Continue in the Pulumi stack staging\?/);
 
+  // `status` cannot see a page behind a login.
+  await reader.save("compose.staging.yaml", reader.adapted(blockOf(PAGE, "!override")));
+  await swarm("deploy --stack staging --yes");
   // The health check must keep passing, or the swarm replaces the containers.
   const breakPage = `docker exec {} sh -c "sed -i s/shop.example/staging.example/ cgi-bin/index.cgi; touch /broken"`;
   await swarm(`ssh --stack staging manager-0 'docker ps -q -f name=shop_web | xargs -I {} ${breakPage}'`);
@@ -336,7 +421,7 @@ export async function refusesOldKey(tutorial: Tutorial): Promise<void> {
 }
 
 async function loginsWithOldKey({ world, reader }: Tutorial): Promise<string[]> {
-  const nodes = (await world.lab.droplets()).filter(({ hostname }) => hostname.startsWith("swarm-"));
+  const nodes = await nodesOf(world);
   const ssh =
     "ssh -F none -i ~/old-key -o BatchMode=yes -o StrictHostKeyChecking=no -o UserKnownHostsFile=/dev/null";
   return Promise.all(
