@@ -13,6 +13,7 @@ import { hasMesh } from "./engine/mesh";
 import { removeObjects } from "./engine/objects";
 import { LAB_LABEL, labDirectory } from "./engine/paths";
 import { type Report, requireLinux } from "./engine/prerequisites";
+import { loadTunnelModules } from "./engine/tunnel";
 import { ensureAuthority } from "./hosts/certificate";
 import { execIn, type ExecResult } from "./hosts/exec";
 import { removeImages } from "./image/image";
@@ -230,6 +231,7 @@ export async function labUp(choices: LabChoices, report: Report): Promise<Lab> {
   const engine = await ensureEngine(report);
   await raise(INOTIFY, report);
   if (await hasMesh()) await raise(INHERITANCE, report);
+  await loadTunnelModules(report);
   if (!(await responds(settings))) {
     report(`starting the lab "${settings.name}"`);
     await startServer(settings, report);

@@ -73,6 +73,8 @@ export interface HostView {
    * boot ...". Empty if the host is fully provisioned.
    */
   readonly lacking: string;
+  /** Whether the host has all parts of the tunnel for encrypted overlay networks. */
+  readonly hasTunnel?: boolean;
   /** The period in which the node's certificate is valid. Missing if it has none. */
   readonly certificate?: { readonly from: Date; readonly to: Date };
 }
@@ -126,6 +128,7 @@ export async function inspectHost(ssh: Ssh, name: string): Promise<HostView> {
     usage: parseUsage(printed),
     inventory: parseInventory(printed),
     lacking: fields.get("lacking") ?? "",
+    hasTunnel: fields.has("tunnel"),
     ...(pem === "" ? {} : { certificate: validityPeriod(new X509Certificate(pem)) }),
   };
 }

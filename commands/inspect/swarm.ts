@@ -90,6 +90,8 @@ export interface SwarmView extends ServiceList, JobList {
   readonly assets?: readonly AssetProblem[];
   /** Whether `volumeBackups` and `backup` are set. */
   readonly backsUp?: { readonly volumes: boolean; readonly swarm: boolean };
+  /** Whether every node should have the tunnel of `swarm.encryptedOverlays`. */
+  readonly hasTunnel?: boolean;
   /** The live release of each stack. */
   readonly releases?: readonly Release[];
   readonly raft: Raft;

@@ -6,8 +6,8 @@ import * as pulumi from "@pulumi/pulumi";
 
 import type { SwarmClusterArgs as Args } from "../cluster/args";
 import { resolve } from "../cluster/resolve";
-import { InvalidArgsError, raise, type ValidationError } from "../common/errors";
-import { boolean, type Keys, plain, string } from "../common/kinds";
+import { InvalidArgsError, type ValidationError } from "../common/errors";
+import { type Keys, plain, string } from "../common/kinds";
 import type { HostFacts, SwarmNode as TodaysSwarmNode } from "../nodes/node";
 import type { SwarmArgs as TodaysSwarmArgs } from "../swarm/args";
 import type { DockerApiOutput } from "../swarm/docker-api/docker-api";
@@ -35,18 +35,15 @@ type Lenient<T> = T extends pulumi.OutputInstance<unknown> | Promise<unknown> | 
       ? { readonly [Key in keyof T]: Lenient<T[Key]> }
       : T;
 
-/** Keys of `swarm` that were removed or renamed. */
+/** Keys of `swarm` that were renamed. */
 export interface FormerSwarmOptions {
   /** The former name of `reconcile`. */
   readonly rejoin?: string | number;
-  /** Omit this key. Traffic of encrypted overlay networks cannot pass a DigitalOcean firewall, so `true` is refused. */
-  readonly encryptedOverlays?: boolean;
 }
 
 /** Keys of `swarm` that only earlier releases had. */
 export const FORMER_SWARM = {
   rejoin: plain(string),
-  encryptedOverlays: plain(boolean),
 } satisfies Keys<FormerSwarmOptions>;
 
 /** Arguments of `SwarmCluster`. */
@@ -57,7 +54,7 @@ export interface SwarmClusterArgs extends Omit<Args, "swarm"> {
 /** Returns all validation errors in the arguments of a `SwarmCluster` named `name`. The list is empty if they are valid. */
 export function validate(name: string, args: Lenient<SwarmClusterArgs>): ValidationError[] {
   try {
-    resolve(name, toCurrentArgs(name, args));
+    resolve(name, toCurrentArgs(args));
     return [];
   } catch (error) {
     if (error instanceof InvalidArgsError) return [...error.faults];
@@ -74,7 +71,7 @@ export class SwarmCluster extends TodaysCluster {
    * @throws InvalidArgsError that lists every validation error, before any resource is created.
    */
   public constructor(name: string, args: Lenient<SwarmClusterArgs>, opts?: pulumi.ComponentResourceOptions) {
-    super(name, toCurrentArgs(name, args), opts);
+    super(name, toCurrentArgs(args), opts);
     addApplyToDockerApi(this);
   }
 
@@ -98,32 +95,15 @@ function applyOf(values: pulumi.Output<DockerApiValues>): pulumi.Output<DockerAp
 }
 
 /** Converts a cluster's arguments, which may have deprecated keys in `swarm`, to the current arguments. */
-export function toCurrentArgs(name: string, { swarm, ...args }: Lenient<SwarmClusterArgs>): Args {
+export function toCurrentArgs({ swarm, ...args }: Lenient<SwarmClusterArgs>): Args {
   return {
     ...args,
-    ...(swarm ? { swarm: toCurrentOptions(`SwarmCluster "${name}"`, "swarm", swarm) } : {}),
+    ...(swarm ? { swarm: toCurrentOptions(swarm) } : {}),
   } as Args;
 }
 
-/**
- * Converts deprecated swarm options: renames `rejoin` to `reconcile`, and refuses `encryptedOverlays`.
- *
- * @param errorPrefix - Names the component in the error.
- * @param path - The name of the argument that contains the options.
- */
-function toCurrentOptions(
-  errorPrefix: string,
-  path: string,
-  { rejoin, encryptedOverlays, ...options }: Lenient<SwarmOptions & FormerSwarmOptions>,
-): SwarmOptions {
-  if (encryptedOverlays)
-    raise(errorPrefix, [
-      {
-        path: `${path}.encryptedOverlays`,
-        reason:
-          "is not supported: encrypted overlay networks use ESP (IP protocol 50), which a DigitalOcean firewall cannot allow, so no traffic would pass between nodes. Use TLS in the application for traffic that must not be readable in the VPC",
-      },
-    ]);
+/** Converts deprecated swarm options: renames `rejoin` to `reconcile`. */
+function toCurrentOptions({ rejoin, ...options }: Lenient<SwarmOptions & FormerSwarmOptions>): SwarmOptions {
   return { ...options, ...(rejoin === undefined ? {} : { reconcile: String(rejoin) }) } as SwarmOptions;
 }
 
@@ -163,7 +143,7 @@ export class Swarm extends TodaysSwarm {
    */
   public constructor(name: string, args: SwarmArgs, opts?: pulumi.ComponentResourceOptions) {
     // Convert the deprecated forms of the arguments to the current forms, which the base class takes.
-    const options = args.options && toCurrentOptions(`Swarm "${name}"`, "options", args.options);
+    const options = args.options && toCurrentOptions(args.options);
     const deletedWith = "lifetime" in args ? args.lifetime : args.deletedWith;
     const currentArgs = {
       ...("nodes" in args ? args : flattenPools(args)),

@@ -15,6 +15,7 @@ import type { MissingVolume } from "../nodes/missing-volumes";
 import { requirePreview } from "../stack/preview/confirmation";
 import { missingVolumes, warnOfDroplets } from "./console-changes";
 import { refuseUnguardedRemovals } from "./deletion-protection";
+import { refuseToCutEncryptedNetworks } from "./encrypted-networks";
 import { refuseFixedSettings } from "./fixed-settings";
 import { refuseToDropImages } from "./image-store";
 import { checkManagers } from "./lost-managers";
@@ -58,6 +59,7 @@ export async function runPreflightChecks(
   await refuseUnguardedRemovals(name, wanted);
   await refuseToDropImages(name, wanted);
   checkManagers(wanted, existingCluster, swarm);
+  await refuseToCutEncryptedNetworks(wanted, swarm);
 
   const missing = await missingVolumes(wanted, existingCluster);
   if (missing.length > 0) await requirePreview("a volume is missing");

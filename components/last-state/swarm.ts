@@ -1,5 +1,5 @@
 /** Extracts facts about a swarm's Command resources from the Pulumi state saved by the last update. */
-import { type CommandOutputs, valuesIn } from "./commands";
+import { type CommandOutputs, type LastLogin, valuesIn } from "./commands";
 import { lastState, pendingCommands } from "./read";
 import type { LastResource, LastState } from "./state";
 
@@ -9,7 +9,12 @@ export interface LastNode {
    * The inputs of the Command that joined the node to the swarm. `rejoinTrigger` is the arguments `swarm.generation` and
    * `swarm.reconcile`, separated by a space. `imageDays` is missing if an earlier release ran the Command.
    */
-  readonly join?: { readonly identity?: string; readonly rejoinTrigger: string; readonly imageDays?: number };
+  readonly join?: {
+    readonly identity?: string;
+    readonly rejoinTrigger: string;
+    readonly imageDays?: number;
+    readonly hasTunnel?: boolean;
+  };
   /** The path on the node to which the scripts were uploaded. */
   readonly copiedTo?: string;
   /** The triggers of the node's last software update. */
@@ -60,6 +65,7 @@ export class LastSwarm {
     const joinInputsOf = ({ triggers = [], stdin }: Partial<CommandOutputs>) => ({
       identity: triggers[0],
       imageDays: valuesIn(stdin).image_days as number | undefined,
+      hasTunnel: valuesIn(stdin).tunnel_address !== undefined,
     });
 
     return {
@@ -84,6 +90,16 @@ export class LastSwarm {
   /** Returns the stdin of the last Command that reconciled a pool. */
   public sentTo(pool: string): string | undefined {
     return this.command(`${pool}-reconcile`)?.stdin;
+  }
+
+  /**
+   * Whether all nodes have got the tunnel of `encryptedOverlays`, and the login of the first manager. `undefined` if no
+   * update with that setting has ever got so far.
+   */
+  public get tunnel(): { readonly isOn: boolean; readonly login?: LastLogin } | undefined {
+    const { triggers, connection } = this.command("encrypted-overlays") ?? {};
+    const login = connection?.host ? { ...connection, host: connection.host } : undefined;
+    return triggers && { isOn: triggers[0] === "on", login };
   }
 
   /** Whether the join tokens or the root CA have been replaced. */

@@ -69,7 +69,7 @@ const DOCKER_API = tcp(DOCKER_API_PORT);
  * Returns the swarm's internal ports, which only its own nodes may connect to:
  * https://docs.docker.com/engine/swarm/swarm-tutorial/#open-protocols-and-ports-between-the-hosts
  */
-function internalSwarmPorts({ listen, dataPath, report, store }: SwarmPorts): GuardedPort[] {
+function internalSwarmPorts({ listen, dataPath, report, store, tunnel }: SwarmPorts): GuardedPort[] {
   const port = (what: string, number: number, protocol: "tcp" | "udp") => ({
     what: `${what} (${number}/${protocol})`,
     ofSwarm: true,
@@ -84,6 +84,7 @@ function internalSwarmPorts({ listen, dataPath, report, store }: SwarmPorts): Gu
     port("the overlay networks' port", dataPath, "udp"),
     ...(report ? [port("the port on which nodes report for `alerts`", report, "tcp")] : []),
     ...(store ? [port("the port of `imageStore`", store, "tcp")] : []),
+    ...(tunnel ? [port("the port of `swarm.encryptedOverlays`", tunnel, "udp")] : []),
   ];
 }
 

@@ -17,6 +17,8 @@ export interface SwarmPorts {
   readonly report?: number;
   /** The TCP port from which nodes pull built images. Set only with `imageStore`. */
   readonly store?: number;
+  /** The UDP port of the tunnel for encrypted overlay networks. Set only with `encryptedOverlays`. */
+  readonly tunnel?: number;
 }
 
 /** The ports that a cluster's firewall opens for services, such as `80/tcp` and `8000-8100/udp`. */
@@ -32,6 +34,8 @@ export const DOCKER_API_PORT = 2376;
 export const GOSSIP_PORT = 7946;
 /** scripts/checks/hosts.py has the same number. */
 export const REPORT_PORT = 7947;
+/** scripts/boot/tunnel.sh has the same number. */
+export const TUNNEL_PORT = 7949;
 
 const PORT_RANGE_PATTERN = /^(\d+)(?:-(\d+))?(?:\/(tcp|udp))?$/;
 
@@ -61,10 +65,15 @@ export function accessTo(port: number, protocol: string, open: OpenPortsOutput):
 
 /** Returns the ports configured in a swarm's options. The defaults are Docker's own: 2377/tcp and 4789/udp. */
 export function swarmPorts(
-  options: { listenPort?: number; dataPathPort?: number } = {},
+  options: { listenPort?: number; dataPathPort?: number; encryptedOverlays?: boolean } = {},
   ssh = 22,
 ): SwarmPorts {
-  return { ssh, listen: options.listenPort ?? 2377, dataPath: options.dataPathPort ?? 4789 };
+  return {
+    ssh,
+    listen: options.listenPort ?? 2377,
+    dataPath: options.dataPathPort ?? 4789,
+    ...(options.encryptedOverlays && { tunnel: TUNNEL_PORT }),
+  };
 }
 
 /** The usual ports of mail, SSH, DNS, databases and message brokers. */

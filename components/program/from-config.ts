@@ -59,7 +59,7 @@ export async function swarmFromConfig(options: ProgramOptions = {}): Promise<Rec
   await refuseClusterRename(config.name);
   const cluster = new SwarmCluster(config.name, {
     ...((await needsImageStore(config)) && { imageStore: true }),
-    ...toCurrentArgs(config.name, config.args),
+    ...toCurrentArgs(config.args),
   });
   addApplyToDockerApi(cluster);
 

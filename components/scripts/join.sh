@@ -4,6 +4,7 @@
 # In: CLUSTER (the swarm's ID), ROLE (manager or worker), MANAGERS (ip:port, as words in order of preference), TOKEN (secret),
 #     ADVERTISE (ip:port), LISTEN (ip:port), DATA_PATH (ip or empty), DATA_PATH_PORT, BOOT_SECONDS, JOIN_SECONDS, GENERATION,
 #     RECONCILE, KNOWN. On droplets also IMAGE_DAYS, as for image-cleanup.sh. With `imageStore` also STORE_PORT.
+#     With `encryptedOverlays` also TUNNEL_ADDRESS, as for tunnel.sh.
 #     For a manager that is to serve the Docker API: CA, CERTIFICATE, KEY (secret).
 #     KNOWN lists this host's entries in the swarm's node list: "ID:ROLE ...", or "nothing" if it has none. KNOWN is empty
 #       if the node list was not queried. For the first manager it is "manager", and the host's engine must report that role.
@@ -18,6 +19,7 @@
 . shared/units.sh
 . shared/image-store.sh
 . shared/host-image.sh
+. shared/tunnel.sh
 
 main() {
   # shellcheck disable=SC2153 # from stdin
@@ -25,6 +27,7 @@ main() {
   wait_for_host "$BOOT_SECONDS"
   # A global service starts as soon as the node has joined.
   [[ ! ${STORE_PORT-} ]] || install_store "$ROLE" "${ADVERTISE%:*}" "$STORE_PORT"
+  [[ ! ${TUNNEL_ADDRESS-} ]] || install_tunnel "$TUNNEL_ADDRESS" "$DATA_PATH_PORT"
   local -r desired_membership="$GENERATION $RECONCILE"
   local is_new=''
   # Do not search PATHS on a host that has never been a swarm member. Such a host has no service data, even if `cloudInit`

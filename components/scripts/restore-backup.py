@@ -13,9 +13,11 @@ import struct
 import subprocess
 import tempfile
 
+from model.labels import TUNNEL_LABEL
 from shared.engine import EngineError, Json, ask, look_at_engine
 from shared.progress import WAIT_SECONDS, fail, run_step, say, wait_until
 from shared.removal import remove
+from shared.settings import label_swarm
 from shared.storage import Storage, get_backup, newest_backup
 from shared.swarm import change_node, labels_of, list_nodes, look_at_swarm, why_no_manager
 
@@ -49,6 +51,8 @@ def main(
     if not wait_until(node, WAIT_SECONDS, "the swarm to have a leader", look_at_swarm):
         fail(node, why_no_manager(node))
     remove_labels(node)
+    # The new hosts may lack the tunnel of the backup's hosts. If they get it, record-tunnel.py says so again.
+    label_swarm(node, {TUNNEL_LABEL: None})
     what = f"the swarm to find this manager at {advertise}"
     if not wait_until(node, WAIT_SECONDS, what, lambda: correct_address(f"{state}/certificates", advertise)):
         fail(node, "the restored swarm takes this manager for one at another address; run 'pulumi up' again")

@@ -44,7 +44,7 @@ export function closedPortWarnings({ file }: Compose, open: OpenPortsOutput): st
  * scripts/deploy/plan/conflicts.py.
  */
 export function reservedPortErrors({ file }: Compose, ports: Partial<SwarmPorts>): ValidationError[] {
-  const { ssh, listen, dataPath, report, store } = ports;
+  const { ssh, listen, dataPath, report, store, tunnel } = ports;
   const purposeByPort = new Map([
     [`${DOCKER_API_PORT}/tcp`, "the Docker API"],
     [`${GOSSIP_PORT}/tcp`, "the swarm's gossip"],
@@ -55,6 +55,7 @@ export function reservedPortErrors({ file }: Compose, ports: Partial<SwarmPorts>
   if (report) purposeByPort.set(`${report}/tcp`, "alerts");
   if (store) purposeByPort.set(`${store}/tcp`, "the image store");
   if (dataPath) purposeByPort.set(`${dataPath}/udp`, "the swarm's overlay networks");
+  if (tunnel) purposeByPort.set(`${tunnel}/udp`, "encrypted overlay networks");
 
   return Object.entries(file.services).flatMap(([name, service]) =>
     portsOf(service).flatMap(({ published = 0, target, protocol = "tcp" }) => {

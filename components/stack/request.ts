@@ -94,6 +94,7 @@ function detailsOf(context: StackContext, { real, redacted }: Plan): object {
     // Without an ingress, these ports and the manager's address make up the stack's URLs.
     http_ranges: pulumi.output(context.openPorts).apply(open => httpRanges(open ?? ALL_PORTS)),
     setting_prefix: context.settingPrefix,
+    was_deployed: context.history.then(last => Boolean(last.deployedFor ?? last.savedMounts?.wasDeployed)),
     // The record of a release stores only values that these files show. The second is that of the last deployment.
     shown: redacted.apply(async ({ file }) => [
       file,

@@ -39,6 +39,14 @@ export interface SwarmOptions {
    */
   readonly dataPathPort?: number;
   /**
+   * Lets overlay networks that have the option `encrypted` work through a firewall that drops ESP, as DigitalOcean's does.
+   * Each node gets a tunnel that carries those networks on port 7949/udp. The setting itself encrypts no network. Turning
+   * it on restarts no engine and no task. Turning it off is refused while an encrypted network exists.
+   * @default false
+   * @change applied
+   */
+  readonly encryptedOverlays?: boolean;
+  /**
    * CIDR ranges that overlay networks get their subnets from. They must not overlap the VPC, or any other range that the first
    * manager has a route to.
    * @default ["10.192.0.0/11"]

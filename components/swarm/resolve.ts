@@ -2,7 +2,7 @@ import type * as pulumi from "@pulumi/pulumi";
 
 import { checkTrigger, integer, oneOf, parseEnum, type Reader, type Report } from "../common/reader";
 import { DEFAULT_POOLS, parsePools } from "../network/address-pools";
-import { DOCKER_API_PORT, GOSSIP_PORT, type SwarmPorts, swarmPorts } from "../network/ports";
+import { DOCKER_API_PORT, GOSSIP_PORT, type SwarmPorts, swarmPorts, TUNNEL_PORT } from "../network/ports";
 import { Availability } from "../nodes/args";
 import type { Role, SwarmNode } from "../nodes/node";
 import { checkLabels } from "../nodes/resolve";
@@ -58,6 +58,10 @@ export function resolveSwarm(
   for (const key of ["listenPort", "dataPathPort"] as const)
     if ([sshPort, DOCKER_API_PORT, GOSSIP_PORT].includes(swarm[key] ?? NaN))
       reportAt(key)(`is ${swarm[key]}, which is in use on every node: choose another port`);
+  if (swarm.encryptedOverlays && swarm.dataPathPort === TUNNEL_PORT)
+    reportAt("encryptedOverlays")(
+      `needs the port ${TUNNEL_PORT}/udp, which is this swarm's \`dataPathPort\`: choose another \`dataPathPort\` for a new swarm, or remove \`encryptedOverlays\``,
+    );
   readInteger("listenPort", 0, [1024, 65535]);
   readInteger("dataPathPort", 0, [1024, 49151]);
   oneOf(swarm.advertise, Object.values(NodeAddress), reportAt("advertise"));

@@ -29,6 +29,7 @@ import { SWARM } from "./table";
 import { applySettings } from "./updates/node-settings";
 import { planUpdates, type UpdatePlan } from "./updates/plan";
 import { rollOut } from "./updates/rollout";
+import { applyTunnel } from "./updates/tunnel";
 
 /**
  * Turns any hosts that are reachable over SSH into a Docker Swarm.
@@ -118,7 +119,8 @@ export class Swarm extends pulumi.ComponentResource {
     );
 
     const swarm = formSwarm(context, api, updates);
-    const recorded = protectData(context, swarm);
+    const tunnels = applyTunnel(context, swarm, updates.tunnel);
+    const recorded = protectData(context, swarm, tunnels);
     retireRotations(context);
     const { unlockKey, apiCommands, scheduled } = maintainHosts(context, api, updates, swarm, recorded);
 
@@ -180,10 +182,13 @@ function formSwarm(context: SwarmContext, api: DockerApi, { software }: UpdatePl
 /**
  * Records in the swarm which nodes have data and which data may be deleted, and creates the Commands that check those
  * records before they remove a node. Returns the Command that records the nodes' data.
+ *
+ * @param tunnels - The Commands of `encryptedOverlays`. The returned Command waits for them, because stacks wait for it.
  */
 function protectData(
   context: SwarmContext,
   { clusterId, members, first, controlAddress, pools }: FormedSwarm,
+  tunnels: pulumi.Output<pulumi.Resource[]>,
 ): pulumi.Resource {
   // Wait until the control endpoint points to the first manager, because `deleteData` is written and nodes are removed
   // through that endpoint. A new cluster skips this wait, because it removes no nodes.
@@ -193,10 +198,13 @@ function protectData(
   const deleteDataCommand = permitDeletion(context, clusterId, [first.joined, afterAssignment]);
   context.args.cluster?.onPermitted(deleteDataCommand);
 
-  const recorded = saveDataLabels(context, members, clusterId, [
-    ...pools.map(pool => pool.reconciled),
-    deleteDataCommand,
-  ]);
+  const before = [...pools.map(pool => pool.reconciled), deleteDataCommand];
+  const recorded = saveDataLabels(
+    context,
+    members,
+    clusterId,
+    tunnels.apply(commands => [...before, ...commands]),
+  );
 
   for (const member of members) leave(context, member, clusterId, recorded);
   return recorded;

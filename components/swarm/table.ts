@@ -32,7 +32,7 @@ export const SWARM = {
     externalCas: list(string),
     ...all(plain(number), "workerTokenRotation", "managerTokenRotation", "caRotation", "unlockKeyRotation"),
     ...all(plain(number), "certificateDays", "generation"),
-    ...all(plain(boolean), "autolock", "allowMissingReplicas"),
+    ...all(plain(boolean), "autolock", "allowMissingReplicas", "encryptedOverlays"),
     reconcile: plain(string),
   } satisfies Keys<SwarmOptions>),
   backup: keys({

@@ -42,6 +42,13 @@ export const INHERITANCE: KernelSetting = {
   why: "with this value, Docker's routing mesh in the droplets cannot forward responses",
 };
 
+/** Keeps the module ipip from adding a device tunl0 to every network namespace, as a real node does before loading it. */
+export const NO_FALLBACK_TUNNELS: KernelSetting = {
+  name: "net.core.fb_tunnels_only_for_init_net",
+  minimum: 1,
+  why: "with this value, the module ipip adds a device tunl0 to every container on this machine",
+};
+
 /**
  * Raises a sysctl setting if it is below the minimum, and saves the previous value so that it can be restored.
  * @param root - The directory of the kernel's settings.
@@ -72,7 +79,7 @@ export async function raise(setting: KernelSetting, report: Report, root = "/pro
 
 /** Restores the settings that {@link raise} changed, unless somebody else has changed them since. */
 export async function restoreKernel(report: Report, root = "/proc/sys"): Promise<void> {
-  for (const { name, minimum } of [FORWARDING, INOTIFY, INHERITANCE]) {
+  for (const { name, minimum } of [FORWARDING, INOTIFY, INHERITANCE, NO_FALLBACK_TUNNELS]) {
     if (!(await readdir(savedValuesDirectory()).catch((): string[] => [])).includes(name)) continue;
     const before = (await readFile(path.join(savedValuesDirectory(), name), "utf8")).trim();
     if (Number(await readFile(fileOf(root, name), "utf8")) === minimum) {

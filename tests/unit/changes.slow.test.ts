@@ -136,6 +136,7 @@ const EDITS: Record<string, Edit> = {
     generation: [1],
     autolock: [true],
     allowMissingReplicas: [true],
+    encryptedOverlays: [true],
     reconcile: ["monday"],
   }),
   ...below(

@@ -96,12 +96,9 @@ test("validate gives the errors, and raise throws them", () => {
   expect(() => raise("mine", faults)).toThrow(InvalidArgsError);
 });
 
-test("`rejoin` acts as `reconcile`, and `encryptedOverlays: true` is an error", async () => {
+test("`rejoin` acts as `reconcile`", async () => {
   const { inputs } = (await makeCluster({ swarm: { rejoin: 2 } })).get("demo-web-0-join");
   expect(inputs.triggers).toEqual([expect.any(String), "0 2"]);
-  expect(validate("demo", { ...CLUSTER, swarm: { encryptedOverlays: true } })).toMatchObject([
-    { path: "swarm.encryptedOverlays" },
-  ]);
 });
 
 test("with controlEndpoint firstManager the address is the first manager's, and there is no reserved IP", async () => {

@@ -86,6 +86,7 @@ print_host() {
   print_field tasks "$(echo "$2" | listeners 2>/dev/null)"
   [ -z "$1" ] || volume_inventory
   print_field lacking "$(what_is_lacking)"
+  ! /usr/local/sbin/digitalocean-swarm-tunnel check 2>/dev/null || print_field tunnel up
   print_field certificate "$(base64 --wrap=0 "$root/swarm/certificates/swarm-node.crt" 2>/dev/null)"
 }
 

@@ -9,7 +9,7 @@ import type { Cluster } from "../../pulumi/cluster";
 import type { AccountView } from "./account-view";
 import { overlayProblems, withConsequences } from "./consequences";
 import { anonymousVolumeProblems } from "./data";
-import { lostRulesProblem, unusableHostProblems } from "./hosts";
+import { lostRulesProblem, missingTunnelProblem, unusableHostProblems } from "./hosts";
 import { isLocked, nodeProblems, rejoinedNode } from "./nodes";
 import { damagedStateProblems, fullDiskProblems, sshOutageProblems } from "./outages";
 import { failedCheckProblems, killedProcessProblems, missingStackProblems } from "./services";
@@ -73,6 +73,7 @@ export function diagnose(
         ...("error" in host ? [] : hostProblems(name, host.view, now)).filter(
           problem => !causes.includes(problem),
         ),
+        ...(swarm?.hasTunnel && "view" in host && !host.view.hasTunnel ? [missingTunnelProblem(name)] : []),
       ];
     }),
     ...(swarm

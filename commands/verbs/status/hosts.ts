@@ -116,3 +116,12 @@ export function lostRulesProblem(
     todo: `Docker restores its settings when it restarts, which also restarts that node's containers: ${onNode(name, `systemctl restart ${units}`)}. Restart a manager only while all other managers are reachable`,
   };
 }
+
+/** Returns the problem of a node that lacks the tunnel of `swarm.encryptedOverlays`, or a part of that tunnel. */
+export function missingTunnelProblem(name: string): Problem {
+  return {
+    about: name,
+    what: `the tunnel for encrypted networks is missing or incomplete on ${name}, so those networks may not reach that node`,
+    todo: "Set `swarm.reconcile` to another value and deploy, which sets the tunnel up again or reports why it cannot",
+  };
+}

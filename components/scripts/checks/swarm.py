@@ -10,6 +10,7 @@ from checks.images import lost_images
 from checks.jobs import failed_jobs
 from checks.services import isolation_violations, removed_services, violations
 from checks.violation import Rule, Violation
+from client.inspect import has_cloud_firewall
 from model.backups import how_to_restore
 from model.health import task_counts
 from model.labels import INCOMING, MEMORY
@@ -30,6 +31,7 @@ def check_swarm(swarm: Swarm, quorum: Quorum, backups: Sequence[BackupState] = (
         *overdue_backups(swarm),
         *failed_volume_backups(backups),
         *ingress_address_shortage(swarm),
+        *blocked_encrypted_networks(swarm),
         *lost_data(swarm),
         *lost_images(swarm),
         *temporary_volume_states(swarm),
@@ -79,6 +81,26 @@ def ingress_address_shortage(swarm: Swarm) -> Iterator[Violation]:
             "Create a larger ingress network before published services need more tasks: docs/networking.md"
             " says how",
         )
+
+
+def blocked_encrypted_networks(swarm: Swarm) -> Iterator[Violation]:
+    """Reports each encrypted network whose tasks run on several droplets that lack the tunnel."""
+    if swarm.has_tunnel or not has_cloud_firewall():
+        return
+
+    for name, network in sorted(swarm.networks.items()):
+        users = [
+            service for service in swarm.services.values() if network.id in service.spec.template.networks
+        ]
+        node_ids = {task.node_id for service in users for task in swarm.active_tasks(service)}
+        if network.is_encrypted and len(node_ids) > 1:
+            yield Violation(
+                Rule.OVERLAY,
+                name,
+                f"the encrypted network {name} carries nothing between nodes, because DigitalOcean's firewall"
+                " drops its packets",
+                "Set `swarm.encryptedOverlays` to true, and deploy",
+            )
 
 
 def lost_data(swarm: Swarm) -> Iterator[Violation]:

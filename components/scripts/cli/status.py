@@ -79,6 +79,7 @@ def status(checks_assets: bool = False, node_ids: Optional[Mapping[str, str]] = 
             **describe_jobs(swarm),
             "releases": releases,
             **({"assets": asset_problems(swarm, pages)} if checks_assets else {}),
+            "hasTunnel": swarm.has_tunnel,
             "backsUp": {"volumes": has_volume_backups(), "swarm": timer_of("backup").exists()},
             "ports": [{**route.as_json, "isHttp": route.key in http_ports} for route in served_ports(swarm)],
             "tasks": [task for task in tasks if task["DesiredState"] == "running"],

@@ -1,6 +1,7 @@
 """Reads the state of the swarm from the manager's engine."""
 
 import json
+import os
 import time
 from collections.abc import Mapping, Sequence
 from functools import cache
@@ -16,6 +17,13 @@ from shared.service_labels import CALLER_LABEL, RUN_LABEL, STACK_LABEL, UNAVAILA
 from shared.swarm import labels_of, look_at_swarm
 
 NOT_FOUND = 404
+# Only the droplets of a SwarmCluster have this file: see components/nodes/user-data.ts.
+PREPARE_SCRIPT = "/usr/local/sbin/digitalocean-swarm-prepare"
+
+
+def has_cloud_firewall() -> bool:
+    """Returns whether this manager belongs to a SwarmCluster, whose nodes are behind a cloud firewall."""
+    return os.path.exists(PREPARE_SCRIPT)
 
 
 @cache

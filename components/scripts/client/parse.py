@@ -7,7 +7,7 @@ from collections import defaultdict
 from collections.abc import Iterable, Mapping
 from typing import Optional
 
-from model.labels import DELETE_LABEL, KNOWN_LABEL
+from model.labels import DELETE_LABEL, KNOWN_LABEL, TUNNEL_LABEL
 from model.mounts import is_global
 from model.service import Service, State, Task, UpdateState
 from model.spec import ServiceSpec, TaskTemplate, parse_ports
@@ -27,6 +27,7 @@ def parse_swarm(
         parse_services(services, tasks),
         may_be_deleted=frozenset(json.loads(labels.get(DELETE_LABEL, "[]"))),
         data_path_port=settings.get("DataPathPort") or Swarm.data_path_port,
+        has_tunnel=TUNNEL_LABEL in labels,
         task_history=settings["Spec"]
         .get("Orchestration", {})
         .get("TaskHistoryRetentionLimit", Swarm.task_history),

@@ -130,6 +130,11 @@ class Network:
     subnets: Sequence[str] = ()
     is_ingress: bool = False
 
+    @property
+    def is_encrypted(self) -> bool:
+        """Whether Docker encrypts the network's traffic between nodes. Docker ignores the option's value."""
+        return self.driver == "overlay" and "encrypted" in self.options
+
 
 @dataclass(frozen=True)
 class Swarm:
@@ -145,6 +150,12 @@ class Swarm:
     # The ports that the nodes themselves use, each with its purpose: `{"22/tcp": "SSH"}`.
     reserved_ports: Mapping[str, str] = field(default_factory=dict)
     data_path_port: int = 4789
+    # Whether the nodes have the tunnel for encrypted networks.
+    has_tunnel: bool = False
+    # Whether the nodes are the droplets of a SwarmCluster, and whether its `swarm.generation` was ever
+    # raised. Both are inspected only for the planner.
+    has_cloud_firewall: bool = False
+    was_recovered: bool = False
     # How many tasks of a replica the swarm keeps, with their containers. Negative for all.
     task_history: int = 5
     # When the swarm was created, in the engine's timestamp format.

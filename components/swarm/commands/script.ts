@@ -87,11 +87,14 @@ export interface Inputs {
     readonly KNOWN: string;
     readonly IMAGE_DAYS?: number;
     readonly STORE_PORT?: number;
+    readonly TUNNEL_ADDRESS?: string;
     readonly PATHS?: string;
   } & Partial<ServerFiles>;
   readonly "image-cleanup": { readonly IMAGE_DAYS: number };
   readonly "log-retention": { readonly LOG_DAYS: number };
   readonly "image-store": { readonly ROLE: string; readonly ADDRESS: string; readonly STORE_PORT: number };
+  readonly tunnel: { readonly TUNNEL_ADDRESS: string; readonly DATA_PATH_PORT: number };
+  readonly "record-tunnel": { readonly CLUSTER: string; readonly IS_ON: boolean };
   readonly "sync-images": Readonly<Record<string, never>>;
   readonly "clean-images": { readonly DAYS: number };
   readonly members: { readonly CLUSTER: string; readonly ASKED: string; readonly JOIN_SECONDS: number };
@@ -244,6 +247,8 @@ const INTERPRETERS: Readonly<Record<ScriptName, "bash" | "python3">> = {
   "image-cleanup": "bash",
   "log-retention": "bash",
   "image-store": "bash",
+  tunnel: "bash",
+  "record-tunnel": "python3",
   "sync-images": "python3",
   "clean-images": "python3",
   "take-snapshots": "python3",

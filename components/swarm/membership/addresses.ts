@@ -25,3 +25,11 @@ export function engineAddresses(
     dataPath: swarm.dataPath === undefined ? "" : addressOf(swarm.dataPath),
   };
 }
+
+/** Returns the address at which a node's tunnel for encrypted overlay networks ends: that of its container traffic. */
+export function tunnelAddress(
+  node: { privateAddress: string; publicAddress: string },
+  { advertise, dataPath = advertise }: Pick<SwarmSettings, "advertise" | "dataPath">,
+): string {
+  return dataPath === "private" ? node.privateAddress : node.publicAddress;
+}

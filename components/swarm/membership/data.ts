@@ -52,7 +52,7 @@ export function saveDataLabels(
   context: SwarmContext,
   members: readonly Member[],
   clusterId: pulumi.Output<string>,
-  after: readonly pulumi.Resource[],
+  after: pulumi.Output<pulumi.Resource[]>,
 ): remote.Command {
   const { settings, args } = context;
   const { deleteData = [], cluster } = args;
@@ -128,7 +128,7 @@ export function saveDataLabels(
           : ((await context.last).triggersOf("data")?.slice(2) ?? [])),
       ]),
     },
-    { dependsOn: [...after] },
+    { dependsOn: after },
   );
 
   relayWarnings(

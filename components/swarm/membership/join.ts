@@ -8,7 +8,7 @@ import { relayWarnings, resultOf } from "../commands/result";
 import { input, type Inputs, type ServerFiles } from "../commands/script";
 import type { DockerApi } from "../docker-api/docker-api";
 import { rejoinTriggers } from "../released-states";
-import { engineAddresses } from "./addresses";
+import { engineAddresses, tunnelAddress } from "./addresses";
 import type { Bootstrap } from "./bootstrap";
 import { assignToFirstManager } from "./control-endpoint";
 import { knownMembers, type MembershipOf } from "./known-members";
@@ -127,6 +127,7 @@ function join(context: SwarmContext, node: SwarmNode, details: JoinDetails): Mem
         ...membership,
         ...(imageCleanup ? { IMAGE_DAYS: imageCleanup.days } : {}),
         ...(settings.ports.store ? { STORE_PORT: settings.ports.store } : {}),
+        ...(settings.ports.tunnel ? { TUNNEL_ADDRESS: tunnelAddress(facts, settings) } : {}),
         ...files,
       } satisfies Inputs["join"]);
     });

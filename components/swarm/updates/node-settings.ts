@@ -7,9 +7,13 @@ import type { LastNode, LastSwarm } from "../../last-state/swarm";
 import { loginAddress, type SwarmNode } from "../../nodes/node";
 import { isPortOpen } from "../../ssh/silence";
 import type { SwarmContext } from "../commands/context";
+import { relayWarnings } from "../commands/result";
 import type { ScriptName } from "../commands/script";
 import type { Member } from "../membership/join";
 import type { ResolvedSwarmArgs } from "../resolved";
+
+/** The version of a setting that is turned off. */
+export const OFF = "off";
 
 export interface NodeSetting {
   /** The argument's name, for messages. */
@@ -22,6 +26,8 @@ export interface NodeSetting {
   readonly initial: (join: LastNode["join"]) => string;
   /** Returns the reason for leaving a node unchanged, or `undefined` if the setting applies to the node. */
   readonly exemption?: (join: LastNode["join"]) => string | undefined;
+  /** Whether the script's warnings become Pulumi's warnings. @default false */
+  readonly relaysWarnings?: boolean;
 }
 
 /** Describes the Command that applies a setting on one node. */
@@ -87,18 +93,22 @@ export function planSetting(
   return { ...setting, neededCommands: new Map(nodes.map(node => [node, neededCommandOf(node)])) };
 }
 
-/** Creates the Commands of all settings. Each setting waits for the earlier ones. */
+/**
+ * Creates the Commands of all settings. Each setting waits for the earlier ones.
+ * @param before - Commands that the first setting waits for. The result includes them.
+ */
 export function applySettings(
   context: SwarmContext,
   members: readonly Member[],
   settings: readonly PlannedSetting[],
+  before = pulumi.output<pulumi.Resource[]>([]),
 ): pulumi.Output<pulumi.Resource[]> {
   return settings.reduce(
     (earlier, setting) =>
       pulumi
         .all([earlier, applySetting(context, members, setting, earlier)])
         .apply(commandLists => commandLists.flat()),
-    pulumi.output<pulumi.Resource[]>([]),
+    before,
   );
 }
 
@@ -109,7 +119,7 @@ export function applySettings(
 function applySetting(
   context: SwarmContext,
   members: readonly Member[],
-  { script, stdin, neededCommands }: PlannedSetting,
+  { script, stdin, neededCommands, relaysWarnings }: PlannedSetting,
   earlier: pulumi.Output<pulumi.Resource[]>,
 ): pulumi.Output<pulumi.Resource[]> {
   const commandsOf = (group: readonly Member[], after: pulumi.Input<unknown>) => {
@@ -130,7 +140,15 @@ function applySetting(
         );
 
       const neededCommand = await neededCommands.get(node);
-      return neededCommand ? [create(neededCommand)] : [];
+      if (!neededCommand) return [];
+
+      const command = create(neededCommand);
+      if (relaysWarnings)
+        relayWarnings(
+          command,
+          context.last.then(last => last.triggersOf(`${node.name}-${script}`)),
+        );
+      return [command];
     });
     return pulumi.output(Promise.all(commandsByNode)).apply(commandLists => commandLists.flat());
   };

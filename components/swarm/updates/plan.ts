@@ -10,11 +10,13 @@ import type { ResolvedSwarmArgs } from "../resolved";
 import { type PlannedSetting, planSetting } from "./node-settings";
 import { saveSoftwareChange, type SoftwareChange } from "./software";
 import { timerSettings } from "./timers";
+import { tunnelSetting } from "./tunnel";
 
 /** The changes that this `pulumi up` makes to running hosts. */
 export interface UpdatePlan {
   /** The software change, if the program requests one. */
   readonly software?: SoftwareChange;
+  readonly tunnel: PlannedSetting;
   readonly timers: readonly PlannedSetting[];
   /**
    * Uploads the scripts to a node if it needs them. Managers get every new version of the scripts. Workers get a new
@@ -24,7 +26,7 @@ export interface UpdatePlan {
 }
 
 /**
- * Compares the swarm's arguments with the last Pulumi state. Returns the software change, the timer settings to
+ * Compares the swarm's arguments with the last Pulumi state. Returns the software change, the settings to
  * apply, and a function (`copyOf`) that uploads the scripts to a node if necessary.
  */
 export function planUpdates(
@@ -34,6 +36,7 @@ export function planUpdates(
 ): UpdatePlan {
   const last = lastSwarm(namePrefix);
   const software = saveSoftwareChange(namePrefix, args, last, parent);
+  const tunnel = planSetting(tunnelSetting(args), args, last, parent);
   const timers = timerSettings(namePrefix, args, parent).map(timer => planSetting(timer, args, last, parent));
   const rejoinTrigger = `${args.settings.generation} ${args.settings.reconcile}`;
   // The scripts are stored in the SSH user's home folder, so a different user needs a new copy.
@@ -41,20 +44,20 @@ export function planUpdates(
   const { id, isApplied = false } = software ?? {};
   const softwareTrigger = id ? [id] : [];
 
-  // A worker keeps its older scripts unless it must join again, update its software or change a timer.
+  // A worker keeps its older scripts unless it must join again, update its software or change a setting.
   const workerNeedsUpload = async (node: SwarmNode): Promise<boolean> => {
     const { join, copiedTo, updatedFor } = (await last).node(node.name);
 
     // A new worker needs the upload. An existing upload of the current scripts stays registered.
     if (!join || copiedTo === REMOTE_ARCHIVE_PATH) return true;
 
-    const timerCommands = await Promise.all(
-      timers.map(async ({ neededCommands }) => neededCommands.get(node)),
+    const settingCommands = await Promise.all(
+      [tunnel, ...timers].map(async ({ neededCommands }) => neededCommands.get(node)),
     );
     const isJoined = join.identity === (await known(node.identity)) && join.rejoinTrigger === rejoinTrigger;
     const isUpdated =
       !id || (await known(isApplied)) === true || updatedFor.includes((await known(id)) ?? "");
-    return !isJoined || !isUpdated || timerCommands.some(command => command?.runs);
+    return !isJoined || !isUpdated || settingCommands.some(command => command?.runs);
   };
   // `upload` registers an upload that is repeated when a trigger changes. Each version of the scripts has a different
   // `VERSION_FOLDER`, so managers get every version.
@@ -66,5 +69,5 @@ export function planUpdates(
             isNeeded ? [upload([node.identity, rejoinTrigger, ...softwareTrigger, ...userTrigger])] : [],
           ),
         );
-  return { software, timers, copyOf };
+  return { software, tunnel, timers, copyOf };
 }

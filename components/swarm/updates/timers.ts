@@ -13,9 +13,7 @@ import { saveSettings } from "../commands/context";
 import { input, type Inputs } from "../commands/script";
 import { SCRIPTS_VERSION } from "../commands/script-archive";
 import type { ResolvedSwarmArgs } from "../resolved";
-import type { NodeSetting } from "./node-settings";
-
-const OFF = "off";
+import { type NodeSetting, OFF } from "./node-settings";
 
 /**
  * Returns the settings that install timers and services on the nodes, in the order in which they are

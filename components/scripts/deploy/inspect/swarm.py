@@ -4,10 +4,14 @@ import os
 from collections.abc import Mapping
 from dataclasses import replace
 
-from client.inspect import inspect_networks, list_objects
+from client.inspect import has_cloud_firewall, inspect_networks, list_objects
 from deploy.model.request import CONTENT_KINDS, Request
 from images import PORT, store
 from model.swarm import ContentKind, Swarm
+from shared.swarm import noted_generation
+
+# boot/tunnel.sh has the same number.
+TUNNEL_PORT = 7949
 
 
 def inspect_for_plan(who: str, swarm: Swarm, request: Request) -> Swarm:
@@ -17,6 +21,8 @@ def inspect_for_plan(who: str, swarm: Swarm, request: Request) -> Swarm:
         networks=inspect_networks(who),
         external_contents={kind: external_contents(who, request, kind) for kind in CONTENT_KINDS},
         reserved_ports=reserved_ports(swarm),
+        has_cloud_firewall=has_cloud_firewall(),
+        was_recovered=noted_generation() > 0,
     )
 
 
@@ -39,6 +45,7 @@ def reserved_ports(swarm: Swarm) -> Mapping[str, str]:
         **{f"{address.rpartition(':')[2]}/tcp": "the swarm's managers" for address in addresses},
         f"{swarm.data_path_port}/udp": "the swarm's overlay networks",
         **({f"{PORT}/tcp": "the image store"} if store.is_installed() else {}),
+        **({f"{TUNNEL_PORT}/udp": "encrypted overlay networks"} if swarm.has_tunnel else {}),
         # The last field of SSH_CONNECTION is the server port of this SSH session.
         f"{os.environ.get('SSH_CONNECTION', '22').split()[-1]}/tcp": "SSH",
     }

@@ -111,6 +111,8 @@ class Request:
     earlier_mounts: Sequence[str] = ()
     # The volumes and paths that no earlier deployment has mounted.
     new_mounts: Sequence[str] = ()
+    # Whether a deployment of the stack has ever succeeded, according to Pulumi's state.
+    was_deployed: bool = False
     # The stacks that the same `pulumi up` removes, after it has deployed this stack.
     removed_stacks: Sequence[str] = ()
     # Without an ingress: the address of the stack's URLs, and the ranges of the ports that have one.

@@ -2,7 +2,7 @@
 settings after creating it."""
 
 from collections.abc import Iterator, Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from ipaddress import ip_network
 
 from deploy.model.request import Request
@@ -13,6 +13,9 @@ from shared.service_labels import STACK_LABEL
 
 # A driver option that the swarm adds to every overlay network. It is not in the compose file.
 VXLAN_OPTION = "com.docker.network.driver.overlay.vxlanid_list"
+MTU_OPTION = "com.docker.network.driver.mtu"
+# The MTU of the tunnel in boot/tunnel.sh. Docker subtracts its own headers from this size.
+TUNNEL_MTU = "1472"
 
 
 @dataclass(frozen=True)
@@ -30,12 +33,20 @@ def plan_networks(request: Request, swarm: Swarm, in_use: frozenset[str]) -> Net
     staying = {name: network for name, network in swarm.networks.items() if network not in unused}
     return NetworkPlan(
         to_remove=unused,
-        to_create=[network for network in wanted.values() if network.name not in staying],
+        to_create=[with_tunnel_mtu(network) for network in wanted.values() if network.name not in staying],
         refusals=[
             *network_conflict_errors(request, wanted, staying),
             *missing_network_errors(request, swarm),
         ],
     )
+
+
+def with_tunnel_mtu(network: Network) -> Network:
+    """Gives an encrypted network the MTU at which the tunnel need not fragment its packets, unless the
+    compose file sets an MTU. The tunnel may be turned on later, and a network's MTU cannot change."""
+    if not network.is_encrypted:
+        return network
+    return replace(network, options={MTU_OPTION: TUNNEL_MTU, **network.options})
 
 
 def wanted_networks(request: Request) -> Mapping[str, Network]:
@@ -127,6 +138,8 @@ def missing_network_errors(request: Request, swarm: Swarm) -> Iterator[str]:
 def changed_network_keys(wanted: Network, existing: Network) -> list[str]:
     """Returns the compose keys in which an existing network differs from the wanted network. Subnets are
     compared only if the compose file sets them."""
+    if MTU_OPTION in existing.options:
+        wanted = with_tunnel_mtu(wanted)
 
     def settings(network: Network) -> Mapping[str, object]:
         """Returns a network's settings under their compose keys, without the values that Docker assigns."""

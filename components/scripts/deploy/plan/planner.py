@@ -10,6 +10,7 @@ from deploy.plan.conflicts import conflicts, other_owner_errors, volume_label_wa
 from deploy.plan.continuity import continuity_refusals, continuity_warnings
 from deploy.plan.decisions import Decisions, decide
 from deploy.plan.drafts import settings_warnings
+from deploy.plan.encryption import check_encryption
 from deploy.plan.folders import folder_refusals
 from deploy.plan.hold import hold_warnings
 from deploy.plan.operations import (
@@ -97,6 +98,7 @@ def refusals_of(decided: Decisions) -> Iterator[str]:
     yield from decided.isolation.refusals
     yield from conflicts(request, swarm, drafts)
     yield from decided.networks.refusals
+    yield from check_encryption(request, swarm, facts).refusals
     yield from continuity_refusals(request, swarm, drafts)
     yield from folder_refusals(request, swarm, decided.data_to_restore)
     yield from ownership_refusals(request, swarm, drafts, facts.claims)
@@ -120,6 +122,7 @@ def warnings_of(decided: Decisions) -> Iterator[PlanWarning]:
     yield from decided.cycle_warnings
     yield from decided.kept_volume_warnings
     yield from decided.isolation.warnings
+    yield from check_encryption(request, swarm, decided.facts).warnings
     yield from label_warnings(swarm, decided.written)
     yield from volume_label_warnings(request, swarm, decided.drafts)
     for draft in decided.planned_drafts:

@@ -1,0 +1,51 @@
+import { reasonOf, UserError } from "../common/errors";
+import type { LastSwarm } from "../last-state/swarm";
+import { type Login, RemoteProgram } from "../ssh/remote-program";
+import type { Wanted } from "./wanted";
+
+/** Prints the swarm's overlay networks as one line of JSON. Without a leader, only `docker node ls` fails. */
+const LIST_NETWORKS = `docker node ls --quiet >/dev/null &&
+  ids=$(docker network ls --quiet --filter driver=overlay) &&
+  networks=$(echo $ids | xargs -r docker network inspect) &&
+  printf '{"networks": %s}' "\${networks:-[]}" | tr -d '\\n' && echo`;
+const SECONDS = 60;
+
+interface EngineNetwork {
+  readonly Name: string;
+  readonly Options?: Readonly<Record<string, string>> | null;
+}
+
+/**
+ * Refuses to turn `swarm.encryptedOverlays` off while the swarm has an encrypted network. scripts/record-tunnel.py
+ * repeats the check, but only after the firewall has closed the tunnel's port.
+ */
+export async function refuseToCutEncryptedNetworks(
+  { errorPrefix, swarm }: Wanted,
+  { tunnel }: LastSwarm,
+): Promise<void> {
+  if (swarm.ports.tunnel !== undefined || !tunnel?.isOn || !tunnel.login) return;
+
+  const names = await encryptedNetworks(tunnel.login).catch((error: unknown) => {
+    throw new UserError(
+      `${errorPrefix}: \`swarm.encryptedOverlays\` can be turned off only if the swarm has no encrypted network, but the first manager cannot list the networks (${reasonOf(error)}). Nothing was changed. Keep \`swarm.encryptedOverlays: true\` until a deployment has succeeded and that manager responds`,
+    );
+  });
+  if (names.length > 0)
+    throw new UserError(
+      `${errorPrefix}: without \`swarm.encryptedOverlays\`, these encrypted networks would carry nothing between nodes: ${names.join(", ")}. Nothing was changed. Keep \`swarm.encryptedOverlays: true\` until you have removed those networks from their compose files and deployed. Remove an external network with \`docker network rm\``,
+    );
+}
+
+/** Returns the names of the swarm's encrypted networks. Docker ignores the value of the option `encrypted`. */
+async function encryptedNetworks(login: Login): Promise<string[]> {
+  const program = new RemoteProgram(login, LIST_NETWORKS);
+  try {
+    const { networks } = await program.response<{ networks: EngineNetwork[] }>(SECONDS);
+    return networks
+      .filter(({ Options }) => Options?.encrypted !== undefined)
+      .map(({ Name }) => Name)
+      .sort();
+  } finally {
+    program.close();
+  }
+}

@@ -1,0 +1,66 @@
+# shellcheck shell=bash
+# Installs and removes a node's tunnel for encrypted overlay networks: see boot/tunnel.sh.
+. shared/host-firewall.sh
+. shared/packages.sh
+. shared/units.sh
+
+# commands/inspect/scripts/inspect.sh has this path too.
+TUNNEL=${TUNNEL:-/usr/local/sbin/digitalocean-swarm-tunnel}
+TUNNEL_UNIT=digitalocean-swarm-tunnel.service
+TUNNEL_PORT=7949
+
+# install_tunnel ADDRESS DATA_PATH_PORT: sets the tunnel up now, and at every boot. Restarts neither Docker nor a task.
+# If a first installation fails, nothing of it remains, because Pulumi would not know that it has anything to remove.
+install_tunnel() {
+  local reason
+  require_encrypting_engine "$2"
+  require_package nft "filters the tunnel of encrypted overlay networks" nftables
+  reason=$(sh boot/tunnel.sh modules 2>&1) ||
+    fail "encryptedOverlays: $reason. Check that this node's kernel has the module, and that no file in /etc/modprobe.d blocks it, or remove the setting"
+
+  if [[ ! -e $TUNNEL ]] && reason=$(active_host_firewall "$TUNNEL_PORT"); then
+    say "warning: on this host $reason. For encryptedOverlays, that firewall must let the other nodes reach $TUNNEL_PORT/udp, and must accept the packets of the interface swarm-esp"
+  fi
+
+  if ! reason=$(sh boot/tunnel.sh up "$1" 2>&1); then
+    [[ -e $TUNNEL ]] || sh boot/tunnel.sh down
+    fail "encryptedOverlays: the tunnel could not be set up ($reason). Stop any program on this node that uses $TUNNEL_PORT/udp ('ss -lunp'), or remove the setting"
+  fi
+
+  install --mode 755 boot/tunnel.sh "$TUNNEL"
+  # Starting nftables.service deletes all tables, so the unit runs again whenever that service restarts.
+  cat >"$UNITS/$TUNNEL_UNIT" <<UNIT
+[Unit]
+Description=Carry Docker's encrypted overlay networks in UDP
+After=network-online.target nftables.service
+Before=docker.service
+PartOf=nftables.service
+ReloadPropagatedFrom=nftables.service
+[Service]
+Type=oneshot
+RemainAfterExit=yes
+ExecStart=$TUNNEL up $1
+ExecReload=$TUNNEL up $1
+UNIT
+  enable_unit "$TUNNEL_UNIT" multi-user
+  systemctl daemon-reload
+  systemctl restart "$TUNNEL_UNIT" || fail "encryptedOverlays: the tunnel's unit did not start; see 'journalctl -u $TUNNEL_UNIT' on the node"
+}
+
+# require_encrypting_engine DATA_PATH_PORT: fails if the engine may leave the traffic on that port unencrypted:
+# https://github.com/moby/moby/issues/45635
+require_encrypting_engine() {
+  (($1 != 4789)) || return 0
+  local version
+  version=$(swarm_field .ServerVersion) || true
+  [[ $version =~ ^([0-9]+)\. ]] || fail "encryptedOverlays: the Docker engine does not report its version; see 'journalctl -u docker' on the node"
+  ((BASH_REMATCH[1] >= 25)) ||
+    fail "encryptedOverlays needs Docker 25 or later if dataPathPort is not 4789, and this node has Docker $version. Remove the setting, and set it again after you have upgraded Docker"
+}
+
+remove_tunnel() {
+  [[ ! -e $UNITS/$TUNNEL_UNIT ]] || systemctl stop "$TUNNEL_UNIT"
+  sh boot/tunnel.sh down
+  rm -f "$TUNNEL" "$UNITS/$TUNNEL_UNIT" "$UNITS/multi-user.target.wants/$TUNNEL_UNIT"
+  systemctl daemon-reload
+}
