@@ -88,6 +88,7 @@ import { CONTAINERS } from "./security/containers";
 import { CONTROL_PLANE } from "./security/control-plane";
 import { CREDENTIALS } from "./security/credentials";
 import { DOCKER_API } from "./security/docker-api";
+import { ENCRYPTED_NETWORKS } from "./security/encrypted-networks";
 import { LIFETIME } from "./security/lifetime";
 import { PLANES } from "./security/planes";
 import { SECRETS } from "./security/secrets";
@@ -177,6 +178,7 @@ export const GROUPS: readonly (readonly Scenario[])[] = [
   KILLS,
   [...SECURITY, ...CONTAINERS, ...CREDENTIALS],
   ...inParts(INTERRUPTED_BOOTS, 1),
+  ...inParts(ENCRYPTED_NETWORKS, 1),
   CONTROL_PLANE,
   DOCKER_API,
   ...inParts(EXAMPLES, 1),

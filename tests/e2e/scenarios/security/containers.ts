@@ -1,6 +1,6 @@
 import * as assert from "node:assert/strict";
 
-import { type Scenario, Skipped } from "../../runner/scenario";
+import type { Scenario } from "../../runner/scenario";
 import type { OutputNode, World } from "../../runner/world";
 import { type Attempt, attemptsOf, checkAttempts } from "../../security/attempts";
 import { deployTasks, secured } from "../../security/cluster";
@@ -23,10 +23,6 @@ export const CONTAINERS: readonly Scenario[] = [
   {
     name: "security: containers are no members: the swarm's ports are closed to them, and overlay networks carry on",
     run: strangers,
-  },
-  {
-    name: "security: an encrypted overlay network carries nothing, as ESP does not pass a cloud firewall",
-    run: encrypted,
   },
 ];
 
@@ -119,47 +115,4 @@ async function overOverlay(world: World, from: OutputNode, to: OutputNode): Prom
     intended: "open",
     seen: code === 0 ? "open" : stderr.trim(),
   };
-}
-
-async function encrypted(world: World): Promise<void> {
-  await world.ensure(await secured(world));
-  const [from, to] = [world.node("worker-0"), world.node("worker-1")];
-  // This dummy key between documentation addresses only shows whether the kernel has ESP.
-  const state = "src 192.0.2.1 dst 192.0.2.2 proto esp spi 0x1000";
-  const add = `ip xfrm state add ${state} mode transport aead 'rfc4106(gcm(aes))' 0x$(printf '%040d' 0) 128`;
-  const { code, stderr } = await world.inside(from, `${add} && ip xfrm state delete ${state}`);
-  if (code !== 0)
-    throw new Skipped(
-      `this kernel lacks what encrypted overlays need (ip xfrm: ${stderr.trim().split("\n")[0] ?? ""})`,
-    );
-  try {
-    await world.onControl(
-      "docker network create --driver overlay --attachable --opt encrypted sealed >/dev/null",
-    );
-    const start = await world.inside(
-      to,
-      "docker run --detach --rm --name sealed --network sealed lab/workload:1 httpd -f -p 80 -h /etc >/dev/null && " +
-        "docker inspect --format '{{.NetworkSettings.Networks.sealed.IPAddress}}' sealed",
-    );
-    assert.equal(start.code, 0, start.stderr);
-    const ask = `docker run --rm --network sealed lab/workload:1 wget -q -T 5 -O /dev/null http://${start.stdout.trim()}/hostname`;
-    const answer = await world.inside(from, ask);
-    checkAttempts([
-      {
-        from: `a container on ${from.name}`,
-        to: `a container on ${to.name}`,
-        what: "80/tcp inside the network",
-        intended: "nothing gets through",
-        // Any other failure, such as a container that does not start, says nothing about the network.
-        seen: /wget: .*(timed out|No route)/.test(answer.stderr)
-          ? "nothing gets through"
-          : answer.stderr || "open",
-      },
-    ]);
-  } finally {
-    await world.inside(to, "docker rm --force sealed");
-    await world.eventually(30, "the network to go", async () => {
-      await world.onControl("docker network rm sealed");
-    });
-  }
 }
