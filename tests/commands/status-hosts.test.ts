@@ -121,6 +121,14 @@ test("a flushed ruleset is one problem, whose repair restores both kinds of rule
   );
 });
 
+test("a node without the tunnel is a problem only if the swarm should have the tunnel", () => {
+  const hosts = Object.fromEntries(
+    CLUSTER.nodes.map(({ name }) => [name, { ...HOST, hasTunnel: name !== "web-0" }]),
+  );
+  expect(said(found({ hasTunnel: true }, hosts))).toEqual(one(/^the tunnel .* on web-0, .*swarm\.reconcile/));
+  expect(said(found({ hasTunnel: false }, hosts))).toEqual([]);
+});
+
 describe("the overlay networks", () => {
   const problem = { about: "web-0", what: "no packets", todo: "Open the port", nodeId: "id-of-web-0" };
   const overlay = { problems: [problem], unchecked: [] };

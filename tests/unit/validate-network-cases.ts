@@ -143,6 +143,12 @@ export const NETWORK_CASES: Record<string, Case[]> = {
       "is 2376, which is in use on every node: choose another port",
     ],
     [
+      "the tunnel's port as the data port",
+      { swarm: { dataPathPort: 7949, encryptedOverlays: true } },
+      "swarm.encryptedOverlays",
+      "needs the port 7949/udp, which is this swarm's `dataPathPort`: choose another `dataPathPort` for a new swarm, or remove `encryptedOverlays`",
+    ],
+    [
       "a high data port",
       { swarm: { dataPathPort: 49152 } },
       "swarm.dataPathPort",

@@ -5,6 +5,7 @@
 # ADDRESS is the node's data path address. A systemd unit runs `up` at every boot: see shared/tunnel.sh.
 set -eu
 
+MODULES=${MODULES:-/sys/module}
 DEVICE=swarm-esp
 TABLE=digitalocean-swarm-tunnel
 # The UDP port, which also numbers the routing table and its rule. components/network/ports.ts has the same number.
@@ -20,7 +21,7 @@ has_device() { ip link show $DEVICE >/dev/null 2>&1; }
 has_rule() { ip rule show priority $PORT | grep -q "fwmark $MARK"; }
 has_route() { ip route show table $PORT 2>/dev/null | grep -q "dev $DEVICE"; }
 has_filter() { nft list table ip $TABLE >/dev/null 2>&1; }
-has_module() { [ -e "/sys/module/$1" ] || grep -qs "/$1\.ko" "/lib/modules/$(uname -r)/modules.builtin"; }
+has_module() { [ -e "$MODULES/$1" ] || grep -qs "/$1\.ko" "/lib/modules/$(uname -r)/modules.builtin"; }
 
 load_modules() {
   for module in xfrm_user esp4 fou ipip; do

@@ -16,7 +16,7 @@ install_tunnel() {
   require_encrypting_engine "$2"
   require_package nft "filters the tunnel of encrypted overlay networks" nftables
   reason=$(sh boot/tunnel.sh modules 2>&1) ||
-    fail "encryptedOverlays: $reason. Check that this node's kernel has the module, and that no file in /etc/modprobe.d blocks it, or remove the setting"
+    fail "encryptedOverlays: $reason. Check that this node's kernel has the module, and that no file in /etc/modprobe.d blocks it, or remove the setting. Then run 'pulumi up' again"
 
   if [[ ! -e $TUNNEL ]] && reason=$(active_host_firewall "$TUNNEL_PORT"); then
     say "warning: on this host $reason. For encryptedOverlays, that firewall must let the other nodes reach $TUNNEL_PORT/udp, and must accept the packets of the interface swarm-esp"
@@ -24,7 +24,7 @@ install_tunnel() {
 
   if ! reason=$(sh boot/tunnel.sh up "$1" 2>&1); then
     [[ -e $TUNNEL ]] || sh boot/tunnel.sh down
-    fail "encryptedOverlays: the tunnel could not be set up ($reason). Stop any program on this node that uses $TUNNEL_PORT/udp ('ss -lunp'), or remove the setting"
+    fail "encryptedOverlays: the tunnel could not be set up ($reason). Stop any program on this node that uses $TUNNEL_PORT/udp (see 'ss -lunp'), or remove the setting"
   fi
 
   install --mode 755 boot/tunnel.sh "$TUNNEL"
@@ -55,7 +55,7 @@ require_encrypting_engine() {
   version=$(swarm_field .ServerVersion) || true
   [[ $version =~ ^([0-9]+)\. ]] || fail "encryptedOverlays: the Docker engine does not report its version; see 'journalctl -u docker' on the node"
   ((BASH_REMATCH[1] >= 25)) ||
-    fail "encryptedOverlays needs Docker 25 or later if dataPathPort is not 4789, and this node has Docker $version. Remove the setting, and set it again after you have upgraded Docker"
+    fail "encryptedOverlays needs Docker 25 or later if dataPathPort is not 4789, and this node has Docker $version. Remove the setting, and run 'pulumi up' again. Turn the setting on after you have upgraded Docker"
 }
 
 remove_tunnel() {

@@ -1,7 +1,9 @@
 /** `swarm.encryptedOverlays`, behind the lab's firewall, which drops ESP as DigitalOcean's does. */
 import * as assert from "node:assert/strict";
 
+import { command, input } from "../../../../components/swarm/commands/script";
 import { hasTunnelModules } from "../../../../lab/engine/tunnel";
+import { ssh } from "../../../../lab/ssh";
 import { swarm } from "../../clients/commands";
 import { DirectStack } from "../../clients/direct-stack";
 import { must } from "../../faults/fault";
@@ -130,6 +132,11 @@ export const TUNNEL_STEPS: Readonly<Record<string, (world: World) => Promise<voi
     const off = cluster(2, { reconcile: "1" });
     assert.match(await world.upFails(off), /would carry nothing between nodes: early, sealed_default\./);
     await assertSealed(world, "manager-0", "worker-0");
+
+    // A `Swarm` on a user's own hosts has only the check on the manager.
+    const stdin = input({ CLUSTER: world.output("clusterId"), IS_ON: false });
+    const { stderr } = await ssh(world.target(), command("record-tunnel", "swarm", 120), stdin, 180);
+    assert.match(stderr, /error: .*has encrypted networks: early, sealed_default\./);
 
     await new DirectStack(world, "sealed").deploy(fileServerOn({ name: "opened" }));
     await world.onControl("docker network rm early");
