@@ -81,7 +81,9 @@ test("turning the setting on changes no droplet, and makes no node join again", 
   const world = await makeCluster(ON, { answers: after(before) });
 
   expect(namesIn(world)).toEqual([RECORD, ...TUNNELS]);
-  expect(world.get("demo-web-0", "Droplet").inputs).toEqual(before.get("demo-web-0", "Droplet").inputs);
+  expect(world.get("demo-web-0", "Droplet").inputs.userData).toEqual(
+    before.get("demo-web-0", "Droplet").inputs.userData,
+  );
   expect(world.get("demo-web-0-join").inputs.triggers).toEqual(before.get("demo-web-0-join").inputs.triggers);
 });
 

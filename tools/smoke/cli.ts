@@ -176,6 +176,7 @@ const program = new Command("npm run smoke --")
   .option("--load-balancer", "with --domain: serve HTTPS through a load balancer")
   .option("--address <address>", "this machine's public IPv4 address; by default a service is asked")
   .option("--set <path=value...>", "further keys of the configuration, as for `pulumi config set --path`", [])
+  .option("--no-encryption", "skip the last step, which sends a file through an encrypted network")
   .option("--keep", "do not destroy the cluster, which then costs money until --cleanup")
   .option("--cleanup", "test nothing: wait for an earlier run to exit, and destroy what it has left")
   .option("--yes", "do not ask");

@@ -16,11 +16,16 @@ export class Report {
 
   public constructor(private readonly transcript: Transcript) {}
 
-  /** Runs a step, and returns whether it has succeeded. */
+  /** Runs a step, and returns whether the test may continue. */
   public run([title, act]: Step, signal?: AbortSignal): Promise<boolean> {
     const start = Date.now();
     const addRow = (result: string) =>
       this.rows.push(`| ${title} | ${result} | ${Math.round((Date.now() - start) / 1000)} |`);
+
+    if (typeof act === "string") {
+      addRow(`skipped (${act})`);
+      return Promise.resolve(true);
+    }
 
     return this.transcript.during(title, async () => {
       try {

@@ -1,5 +1,5 @@
 /** What a smoke test does with its cluster. It takes the README's path: `init`, `deploy`, and then the other commands. */
-import { randomBytes } from "node:crypto";
+import { createHash, randomBytes } from "node:crypto";
 
 import { CommandFailed } from "../../commands/common/process";
 import { awaitPage } from "./page";
@@ -9,6 +9,8 @@ import type { Project } from "./project";
 export const APPLICATION = "app";
 /** The port that app/compose.yaml publishes. */
 const PORT = 8080;
+/** The number of lines in the file that app/encrypted.yaml serves. */
+const LINES = 1_000_000;
 
 export interface Settings {
   readonly region: string;
@@ -18,12 +20,14 @@ export interface Settings {
   readonly address: string;
   readonly domain?: string;
   readonly loadBalancer?: boolean;
+  /** Whether to test an encrypted network. */
+  readonly encryption: boolean;
   /** Further keys of the configuration, each as `PATH=VALUE`. */
   readonly set: readonly string[];
 }
 
-/** A title, and a function that may return a remark for the report. */
-export type Step = readonly [title: string, act: () => Promise<string | undefined>];
+/** A title, and a function that may return a remark for the report. A step that is skipped has the reason instead. */
+export type Step = readonly [title: string, act: (() => Promise<string | undefined>) | string];
 
 /** Returns the steps in their order. Each step continues with the cluster that the previous step has left. */
 export function stepsOf(project: Project, settings: Settings, signal: AbortSignal): Step[] {
@@ -40,6 +44,10 @@ export function stepsOf(project: Project, settings: Settings, signal: AbortSigna
     ["Read the row", () => user.readRow()],
     ["Check the status", () => user.checkStatus()],
     ["Check that nothing is left to change", () => user.expectNoChanges()],
+    [
+      "Send a file through an encrypted network",
+      settings.encryption ? () => user.sendEncrypted() : "--no-encryption",
+    ],
   ];
 }
 
@@ -125,6 +133,20 @@ class User {
 
   public async expectNoChanges(): Promise<undefined> {
     await this.pulumi("up", "--yes", "--suppress-outputs", "--suppress-progress", "--expect-no-changes");
+  }
+
+  /** Turns `swarm.encryptedOverlays` on, deploys a stack with an encrypted network, and downloads its file. */
+  public async sendEncrypted(): Promise<string> {
+    await this.configure("swarm.encryptedOverlays=true", "stacks.encrypted.compose=../encrypted.yaml");
+    await this.swarm("deploy", "--yes");
+
+    const file = Array.from({ length: LINES }, (_, index) => `${index + 1}\n`).join("");
+    const checksum = createHash("sha256").update(file).digest("hex");
+    const download = "wget -q -T 30 -O /dev/shm/file http://sender/file && sha256sum /dev/shm/file";
+    const received = await this.swarm("exec", "encrypted_receiver", "sh", "-c", download);
+    if (!received.startsWith(checksum))
+      throw new CommandFailed("the file has changed on its way to the other node");
+    return `${(file.length / 1e6).toFixed(1)} MB`;
   }
 
   /** The site gets a name of its own below the domain, so that the test touches no record that exists. */

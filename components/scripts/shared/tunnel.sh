@@ -1,5 +1,6 @@
 # shellcheck shell=bash
 # Installs and removes a node's tunnel for encrypted overlay networks: see boot/tunnel.sh.
+. shared/engine.sh
 . shared/host-firewall.sh
 . shared/packages.sh
 . shared/units.sh
@@ -52,7 +53,7 @@ UNIT
 require_encrypting_engine() {
   (($1 != 4789)) || return 0
   local version
-  version=$(swarm_field .ServerVersion) || true
+  version=$(running_version)
   [[ $version =~ ^([0-9]+)\. ]] || fail "encryptedOverlays: the Docker engine does not report its version; see 'journalctl -u docker' on the node"
   ((BASH_REMATCH[1] >= 25)) ||
     fail "encryptedOverlays needs Docker 25 or later if dataPathPort is not 4789, and this node has Docker $version. Remove the setting, and run 'pulumi up' again. Turn the setting on after you have upgraded Docker"

@@ -3,6 +3,7 @@ import * as assert from "node:assert/strict";
 
 import { quote } from "../../../../components/common/quote";
 import { hasMesh } from "../../../../lab/engine/mesh";
+import { hasTunnelModules } from "../../../../lab/engine/tunnel";
 import { whilePacking } from "../../../package/consumer";
 import { ask, limitDroplets } from "../../clients/account-api";
 import { labAuthority, provideProxy, PROXY } from "../../clients/https";
@@ -144,7 +145,10 @@ async function passes(world: World, reader: Reader, flags: readonly string[]): P
 
   const before = await world.lab.leftovers();
   const settings = ["--set", `dockerMirror=${world.lab.dockerMirror}`, `cloudInit=${cloudInit}`];
-  const report = await smoke(world, reader, 0, [...flags, ...settings]);
+  const encryption = hasTunnelModules() ? [] : ["--no-encryption"];
+  const report = await smoke(world, reader, 0, [...flags, ...encryption, ...settings]);
+  const result = hasTunnelModules() ? "ok (6.9 MB)" : "skipped (--no-encryption)";
+  assert.ok(report.includes(`| Send a file through an encrypted network | ${result} |`));
   for (const step of ["Request the new page", "Replace the database's node", "Read the row"])
     assert.ok(report.includes(`| ${step} | ok |`), step);
   if (!flags.includes("--keep")) assert.deepEqual(await world.lab.leftovers(), before);
