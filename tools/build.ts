@@ -1,10 +1,12 @@
 /** `npm run build` compiles the component into `dist/`. The scripts for the nodes are copied beside the code that reads them. */
 import "../commands/common/broken-pipe";
 
-import { cpSync, readdirSync, rmSync } from "node:fs";
+import { cpSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
 
 import execa from "execa";
+
+import { compressedArchive, PREPACKED } from "../components/swarm/commands/script-archive";
 
 const ROOT = path.resolve(__dirname, "..");
 const DIST = path.join(ROOT, "dist");
@@ -25,3 +27,5 @@ for (const source of ["components", "commands"])
         // Python leaves __pycache__ behind when its files are tested. The README is for contributors.
         filter: file => !["__pycache__", "README.md"].includes(path.basename(file)),
       });
+// Packing the scripts would otherwise delay each run of the program.
+writeFileSync(path.join(DIST, path.relative(ROOT, PREPACKED)), compressedArchive());

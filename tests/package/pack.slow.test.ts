@@ -6,6 +6,7 @@ import * as path from "node:path";
 import execa from "execa";
 import { parse } from "yaml";
 
+import { compressedArchive } from "../../components/swarm/commands/script-archive";
 import { needing } from "../needs";
 import { CLUSTER, sharedCluster } from "../unit/cluster";
 import { DROPLET } from "../unit/mocks";
@@ -37,8 +38,8 @@ beforeAll(async () => {
 afterAll(() => rm(dir, { recursive: true, force: true }));
 
 describe("the package", () => {
-  test("is smaller than 2 MiB, with its sources and the manual", () => {
-    expect(packed.size).toBeLessThan(2 * 1024 * 1024);
+  test("is smaller than 2.5 MiB, with its sources, the packed scripts and the manual", () => {
+    expect(packed.size).toBeLessThan(2.5 * 1024 * 1024);
   });
 
   test("contains only the compiled component, its sources, the scripts for nodes, and the files that describe it", () => {
@@ -48,6 +49,7 @@ describe("the package", () => {
       /^docs\/[\w-]+\.md$/,
       /^dist\/([\w-]+\/)*[\w-]+\.(js|d\.ts|d\.ts\.map)$/,
       /^dist\/([\w-]+\/)*scripts\/([\w-]+\/)*[\w-]+\.(sh|py|pl)$/,
+      /^dist\/components\/scripts\.tar\.gz$/,
       /^template\/(Pulumi\.yaml|index\.js|package\.json|README\.md)$/,
       /^examples\/github-actions\/deploy\.yaml$/,
       /^components\/plugin\.js$/,
@@ -57,6 +59,13 @@ describe("the package", () => {
     expect(packed.files).toEqual(
       expect.arrayContaining(["README.md", "LICENSE", "CHANGELOG.md", "examples/github-actions/deploy.yaml"]),
     );
+  });
+
+  test("has the same archive of the scripts that a clone packs", () => {
+    const prepacked = readFileSync(
+      path.join(dir, "node_modules/digitalocean-swarm/dist/components/scripts.tar.gz"),
+    );
+    expect(prepacked.equals(compressedArchive())).toBe(true);
   });
 
   test("has each of its sources compiled, with a declaration map that leads to the source", () => {

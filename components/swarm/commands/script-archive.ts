@@ -1,14 +1,18 @@
 /** Packs the scripts that the Pulumi program runs into one tar file, and defines where it is stored on a host. */
 import { createHash } from "node:crypto";
-import { readdirSync, readFileSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync } from "node:fs";
 import * as path from "node:path";
+import { gunzipSync } from "node:zlib";
 
+import { gzipSync } from "fflate";
 import { createTar } from "nanotar";
 
 /** Folder of the scripts that run on hosts. */
 export const SCRIPTS = path.join(__dirname, "..", "..", "scripts");
 /** Name of the tar file on a host. */
 export const ARCHIVE = "scripts.tar";
+/** The compressed tar file that `npm run build` adds to `dist/`. A clone has no such file, and packs its scripts in each run. */
+export const PREPACKED = `${SCRIPTS}.tar.gz`;
 
 /**
  * Derives a time before 2005, in ms, from a file's content. Python reuses a compiled module while its source has the same time
@@ -17,9 +21,9 @@ export const ARCHIVE = "scripts.tar";
 const mtimeOf = (data: Buffer): number =>
   1000 * (createHash("sha256").update(data).digest().readUInt32BE() >>> 2);
 
-/** The scripts in tar format. Metadata is fixed, so that the same scripts give the same bytes on every machine. */
-const FILES = createTar(
-  readdirSync(SCRIPTS, { recursive: true, encoding: "utf8" })
+/** Returns the scripts in tar format. Metadata is fixed, so that the same scripts give the same bytes on every machine. */
+function packScripts(): Buffer {
+  const files = readdirSync(SCRIPTS, { recursive: true, encoding: "utf8" })
     .filter(file => /\.(sh|py|pl)$/.test(file))
     .map(file => file.replaceAll(path.sep, "/"))
     // The CLI uploads these itself.
@@ -28,14 +32,22 @@ const FILES = createTar(
     .map(name => {
       const data = readFileSync(path.join(SCRIPTS, name));
       return { name, data, attrs: { mtime: mtimeOf(data) } };
-    }),
-  { attrs: { mode: "644", uid: 0, gid: 0 } },
-);
+    });
+
+  // `tar` prints a warning unless two empty blocks end the file, and nanotar omits those blocks for some sizes.
+  return Buffer.concat([createTar(files, { attrs: { mode: "644", uid: 0, gid: 0 } }), Buffer.alloc(1024)]);
+}
+
+let compressed: Uint8Array | undefined = existsSync(PREPACKED) ? readFileSync(PREPACKED) : undefined;
+
+/** The uncompressed tar file. */
+export const BYTES = compressed ? gunzipSync(compressed) : packScripts();
+
 /**
- * The complete tar file, padded with two empty blocks. `tar` prints a warning if those blocks are missing, and the
- * nanotar library omits them for some archive sizes.
+ * Returns the file that is uploaded. `tar` recognizes the compression. Unlike zlib, fflate gives the same bytes on every
+ * machine.
  */
-export const BYTES = Buffer.concat([FILES, Buffer.alloc(1024)]);
+export const compressedArchive = (): Uint8Array => (compressed ??= gzipSync(BYTES, { level: 1, mtime: 0 }));
 
 /** The version of the scripts: a hash of their contents. */
 export const SCRIPTS_VERSION = createHash("sha256").update(BYTES).digest("hex").slice(0, 7);

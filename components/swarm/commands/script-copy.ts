@@ -9,9 +9,8 @@ import * as path from "node:path";
 
 import { remote } from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
-import { gzipSync } from "fflate";
 
-import { BYTES, COPY, SCRIPTS_VERSION } from "./script-archive";
+import { compressedArchive, COPY, SCRIPTS_VERSION } from "./script-archive";
 
 export { ARCHIVE, COPY, VERSION_FOLDER as PLACE, SCRIPTS } from "./script-archive";
 
@@ -54,8 +53,7 @@ export function scriptArchive(): pulumi.asset.FileAsset {
 function writeArchive(): string {
   const file = path.join(tmpdir(), `digitalocean-swarm-${process.getuid?.() ?? 0}-${SCRIPTS_VERSION}.tar`);
   const temporaryFile = `${file}.${randomUUID()}`;
-  // `tar` recognizes the compression. Unlike zlib, fflate gives the same bytes on every machine.
-  writeFileSync(temporaryFile, gzipSync(BYTES, { level: 1, mtime: 0 }), { flag: "wx", mode: 0o600 });
+  writeFileSync(temporaryFile, compressedArchive(), { flag: "wx", mode: 0o600 });
   renameSync(temporaryFile, file);
   return file;
 }
