@@ -59,7 +59,7 @@ samples() {
   local id pid
   while read -r id _ pid _; do
     ((pid > 0)) || continue
-    sample "$id" && sleep 0.5 && sample "$id" &
+    sample "$id" && sleep 0.25 && sample "$id" &
   done
   wait
 }
