@@ -42,6 +42,8 @@ export interface SavedMounts {
   readonly clusterId?: string;
   /** Set when a deployment follows a successful one, whose Command a failure would remove from the state. */
   readonly wasDeployed?: true;
+  /** The trigger of the last deployment that was begun. Versions up to 0.10.0 do not save it. */
+  readonly attempt?: string;
   /** Current only if the last attempt has failed. */
   readonly attempts?: Attempts;
 }
@@ -60,15 +62,19 @@ export interface StackHistory {
    * of these stacks under a new name.
    */
   readonly removed: readonly LastStack[];
-  /** The number of the next deployment attempt. It increases if the last attempt uploaded the scripts and then failed. */
+  /** The number of the next deployment attempt. It increases if the last attempt was begun and then failed. */
   readonly attempt: number;
   /** The triggers of the last deployment that succeeded. */
   readonly deployedFor?: readonly string[];
+  /** The triggers of the last upload of the scripts. */
+  readonly uploadedFor?: readonly string[];
   /** Whether the last attempt has succeeded. */
   readonly hasSucceeded: boolean;
   /** The input of the last successful deployment, if the state still has its Command. */
   readonly deployment?: Deployment;
   readonly login?: LastLogin;
+  /** The ID of the droplet to which this Pulumi stack has assigned the address of `login`. */
+  readonly managerId?: number;
   /** The keys of the volumes that the last deployment created from local folders. */
   readonly folders: readonly string[];
   /** Absent if the stack is new, or if the state has format 4 or lower. */
@@ -89,37 +95,47 @@ export async function historyOf(namePrefix: string, name: string): Promise<Stack
   const state = await lastState();
   const lastStacks = stacksIn(state);
 
-  // The trigger of the last upload of the scripts has the form `HASH #ATTEMPT`. If that attempt succeeded, the deploy
-  // Command has the same trigger.
-  const [uploadTrigger = "#0"] =
-    state.byName<CommandOutputs>("CopyToRemote").get(`${namePrefix}-stack-scripts`)?.triggers ?? [];
+  const mountsByCommand = savedMountsOf(state);
+  const ownMounts = mountsByCommand.get(`${namePrefix}-stack-mounts`);
+  const uploadedFor = state
+    .byName<CommandOutputs>("CopyToRemote")
+    .get(`${namePrefix}-stack-scripts`)?.triggers;
+  // An attempt's trigger has the form `HASH #NUMBER`. If the attempt has succeeded, the deploy Command has that trigger
+  // too. Versions up to 0.10.0 upload the scripts for each attempt, and record the attempt only in that upload.
+  const lastAttempt = ownMounts?.attempt ?? uploadedFor?.[0] ?? "#0";
   const deployedFor = state.byName<CommandOutputs>("Command").get(`${namePrefix}-stack-deploy`)?.triggers;
 
   // The deploy Command's second trigger holds the settings of the last deployment: see stack/triggers.ts.
   const settings = deployedFor?.[1] as { readonly versions?: { readonly folders?: object } } | undefined;
-  const mountsByCommand = savedMountsOf(state);
   const namesakes = lastStacks.filter(stack => stack.name === name);
   const lastStack = namesakes.find(stack => stack.namePrefix === namePrefix) ?? namesakes.at(0);
   const stdin =
     lastStack && state.byName<CommandOutputs>("Command").get(`${lastStack.namePrefix}-stack-deploy`)?.stdin;
 
   // A renamed `SwarmStack` has no triggers under its new name.
-  const hasSucceeded = deployedFor?.includes(uploadTrigger) ?? stdin !== undefined;
+  const hasSucceeded = deployedFor?.includes(lastAttempt) ?? stdin !== undefined;
   return {
     // A renamed `SwarmStack` finds its saved mounts by the name in the swarm.
-    savedMounts:
-      mountsByCommand.get(`${namePrefix}-stack-mounts`) ??
-      [...mountsByCommand.values()].find(({ stack }) => stack === name),
+    savedMounts: ownMounts ?? [...mountsByCommand.values()].find(({ stack }) => stack === name),
     isKnown: state.readError === undefined,
     isNew: !lastStack,
     removed: undeclaredStacks(state),
-    attempt: Number(uploadTrigger.split("#")[1]) + (deployedFor?.includes(uploadTrigger) ? 0 : 1),
+    attempt: Number(lastAttempt.split("#")[1]) + (deployedFor?.includes(lastAttempt) ? 0 : 1),
     deployedFor,
+    uploadedFor,
     hasSucceeded,
     deployment: stdin ? (JSON.parse(stdin) as Deployment) : undefined,
     login: lastStack?.login,
+    managerId: dropletAt(state, lastStack?.login?.host),
     folders: Object.keys(settings?.versions?.folders ?? {}),
   };
+}
+
+/** Returns the ID of the droplet to which a reserved IP was assigned. */
+function dropletAt(state: LastState, address?: string): number | undefined {
+  return state
+    .all<{ ipAddress: string; dropletId: number }>("ReservedIpAssignment")
+    .find(({ outputs }) => outputs.ipAddress === address)?.outputs.dropletId;
 }
 
 const stacksInProgram = oncePerRun(

@@ -1,6 +1,6 @@
 /** Runs a program on a host with the system's `ssh`, for work that a Command cannot do. */
 import { type ChildProcessWithoutNullStreams, spawn } from "node:child_process";
-import { createInterface } from "node:readline";
+import { createInterface, type Interface } from "node:readline";
 import type { Writable } from "node:stream";
 
 import { atExit } from "./at-exit";
@@ -37,6 +37,7 @@ export class RemoteError extends Error {
 /** A running program that responds with one line of JSON at a time. */
 export class RemoteProgram {
   private readonly child: ChildProcessWithoutNullStreams;
+  private readonly reader: Interface;
   private readonly lines: AsyncIterator<string, undefined>;
   private readonly exit: Promise<RemoteError>;
   private readonly folder = new PrivateFolder();
@@ -57,7 +58,8 @@ export class RemoteProgram {
 
     // The exit status says why a write has failed.
     this.child.stdin.on("error", () => undefined);
-    this.lines = createInterface({ input: this.child.stdout })[Symbol.asyncIterator]();
+    this.reader = createInterface({ input: this.child.stdout });
+    this.lines = this.reader[Symbol.asyncIterator]();
 
     // The keys are not needed after the login.
     this.child.stdout.once("data", this.folder.remove);
@@ -96,6 +98,8 @@ export class RemoteProgram {
     atExit.delete(this.close);
     this.folder.remove();
     this.child.kill();
+    // This ends a wait for a response, whose timer would keep the process alive.
+    this.reader.close();
     // The connection to a bastion may hold these open.
     for (const stream of this.child.stdio) stream?.destroy();
   };

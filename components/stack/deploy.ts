@@ -5,8 +5,10 @@ import { logMessage } from "../common/log";
 import { known } from "../common/run";
 import type { Deployment, Snapshot } from "../last-state/stacks";
 import { relayWarnings } from "../swarm/commands/result";
+import type { Upload } from "./build/upload";
 import type { Compose } from "./compose/compose";
 import type { StackContext } from "./context";
+import { closeLogins, logInEarly, usableLogins } from "./early-logins";
 import { saveMounts } from "./mounts";
 import type { Plan } from "./plan";
 import { confirmed } from "./preview/confirmation";
@@ -37,13 +39,13 @@ export function deploy(context: StackContext, plan: Plan, removal: pulumi.Resour
   plan.redacted.apply(compose => logServices(context, compose));
 
   const previewed = previewRelease(context, plan, snapshot, triggers.attempt, request.json);
-  // Each resource of the release has this value as an input, and so waits for the confirmation.
-  const attempt = triggers.attempt.apply(async next => {
-    await previewed;
-    await confirmed(context);
-    return attemptAfterUpload(context, plan.upload, next);
-  });
-  const copied = copyScripts(context, attempt);
+  const confirmation = () => previewed.then(() => confirmed(context));
+  // Each resource of the release has a part of this value as an input, and so waits for the confirmation.
+  const { attempt, needsScripts } = triggers.attempt.apply(async next => ({
+    attempt: next,
+    ...(await prepareManager(context, await plan.upload, next, confirmation)),
+  }));
+  const copied = copyScripts(context, attempt, needsScripts);
   const savedMounts = saveMounts(context, request.mounts, snapshot, attempt, copied);
 
   const command = new remote.Command(
@@ -95,20 +97,29 @@ function logServices({ name, parent }: StackContext, { file }: Compose): void {
 }
 
 /**
- * Sends the built images to the cluster's image store unless the stack is unchanged, and then returns the trigger
- * `attempt`. The deploy Command waits for that trigger, so a failed build leaves the old Command in the state.
+ * Waits for the confirmation, sends the built images to the cluster's image store, and finds out whether the scripts
+ * must be uploaded. The deploy Command waits for the result, so a failed build leaves the old Command in the state.
  * @param attempt - Identifies this deployment's inputs. The stack is unchanged if the last successful deployment had
  * the same trigger.
  */
-async function attemptAfterUpload(
+async function prepareManager(
   context: StackContext,
-  planned: Plan["upload"],
+  upload: Upload | undefined,
   attempt: string,
-): Promise<string> {
-  const upload = await planned;
-  if (!upload || (await context.history).deployedFor?.includes(attempt)) return attempt;
-  // An Output would make the stack depend on the node pools.
-  const login = await known(context.connection);
-  if (login) await upload.send(login);
-  return attempt;
+  confirmation: () => Promise<void>,
+): Promise<{ needsScripts: boolean }> {
+  const isUnchanged = (await context.history).deployedFor?.includes(attempt);
+  const early = isUnchanged ? {} : await logInEarly(context, upload);
+  try {
+    await confirmation();
+    if (isUnchanged) return { needsScripts: false };
+
+    const { store, scripts } = await usableLogins(context, early);
+    // An Output would make the stack depend on the node pools.
+    const login = upload && (await known(context.connection));
+    if (login) await upload.send(login, store);
+    return { needsScripts: !(await scripts?.areOnManager()) };
+  } finally {
+    closeLogins(early);
+  }
 }

@@ -50,8 +50,8 @@ function mountSourcesIn(stack: string, file: unknown): string[] {
 
 /**
  * Saves the mounts in a Command that runs nothing. It is updated in place before each deployment, so the list survives
- * a deployment that fails or is interrupted. For the same reason, the Command stores what the next preview compares
- * with.
+ * a deployment that fails or is interrupted. For the same reason, the Command stores the attempt's trigger, and what
+ * the next preview compares with.
  * @param copied - The upload of the scripts. Waiting for it keeps a mount out of the list while the manager is
  * unreachable.
  * @param snapshot - The hashes of the settings that are about to be deployed.
@@ -75,6 +75,7 @@ export function saveMounts(
         clusterId: id,
         // The saved data changes only together with the stack, so that an unchanged `pulumi up` changes nothing.
         wasDeployed: deployedFor && !deployedFor.includes(next) ? true : savedMounts?.wasDeployed,
+        attempt: deployedFor?.includes(next) ? savedMounts?.attempt : next,
         attempts: deployedFor?.includes(next) ? savedMounts?.attempts : attemptsToSave(last, planned),
       } satisfies SavedMounts);
     });

@@ -1,11 +1,16 @@
 /** Brings the deployment script to the manager, and builds the command line that runs it. */
+import { createHash } from "node:crypto";
+import { isDeepStrictEqual } from "node:util";
+
 import { remote } from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
 
 import { stackForAdvice, usesSeparators } from "../common/log";
 import { quote } from "../common/quote";
 import { oncePerRun } from "../common/run";
+import { type Login, RemoteProgram } from "../ssh/remote-program";
 import { SilenceWatch } from "../ssh/silence";
+import { compressedArchive } from "../swarm/commands/script-archive";
 import { ARCHIVE, scriptArchive } from "../swarm/commands/script-copy";
 import type { StackContext } from "./context";
 import { replaceOnNewSwarm } from "./triggers";
@@ -15,6 +20,8 @@ import { replaceOnNewSwarm } from "./triggers";
  * This is the upper limit of that extension, in seconds. See scripts/deploy/plan/order.py.
  */
 const MAX_EXTRA_SECONDS = 3600;
+/** After this time, uploading the scripts is likely to be faster than waiting for the check. */
+const CHECK_SECONDS = 3;
 
 /**
  * Returns the folder on the manager that holds a stack's scripts. Each stack has its own folder, because one stack may
@@ -22,19 +29,50 @@ const MAX_EXTRA_SECONDS = 3600;
  */
 const folderOf = (stack: string): string => `swarm-stacks/${stack}`;
 
+/** An open login that can tell once whether the manager has this version's scripts in the stack's folder. */
+export interface ScriptCheck {
+  /** The manager looks at the folder only now. Returns `false` if the manager does not respond. */
+  areOnManager(): Promise<boolean>;
+  close(): void;
+}
+
+export function startScriptCheck(stack: string, login: Login): ScriptCheck {
+  // After the first output, `RemoteProgram` deletes its copy of the keys.
+  const script = `echo; read -r _ && printf '{"hash":"%.64s"}\\n' "$(sha256sum ${folderOf(stack)}/${ARCHIVE})"`;
+  const program = new RemoteProgram(login, script);
+  return {
+    areOnManager() {
+      program.stdin.end("\n");
+      return program.response<{ hash: string }>(CHECK_SECONDS).then(
+        ({ hash }) => hash === createHash("sha256").update(compressedArchive()).digest("hex"),
+        // The upload reports why the manager cannot be reached.
+        () => false,
+      );
+    },
+    close: program.close,
+  };
+}
+
 /**
- * Uploads the scripts before each deployment attempt, because the cluster's address may have moved to another manager
- * since the last upload.
+ * Uploads the scripts if `needsScripts` is true. The last upload proves nothing, because the cluster's address may
+ * have moved to another manager since.
  */
-export function copyScripts(context: StackContext, attempt: pulumi.Output<string>): pulumi.Resource {
-  const { resourceName, name, parent, cluster, connection } = context;
+export function copyScripts(
+  context: StackContext,
+  attempt: pulumi.Output<string>,
+  needsScripts: pulumi.Output<boolean>,
+): pulumi.Resource {
+  const { resourceName, name, parent, cluster, connection, history } = context;
+  const triggers = pulumi
+    .all([attempt, needsScripts])
+    .apply(async ([next, isNeeded]) => uploadTriggers(next, isNeeded, (await history).uploadedFor));
   const copied = new remote.CopyToRemote(
     `${resourceName}-stack-scripts`,
     {
       connection,
       source: scriptArchive(),
       remotePath: `${folderOf(name)}/${ARCHIVE}`,
-      triggers: [attempt],
+      triggers,
     },
     {
       parent,
@@ -45,6 +83,13 @@ export function copyScripts(context: StackContext, attempt: pulumi.Output<string
   );
   watchManager(context, attempt, copied);
   return copied;
+}
+
+/** Returns triggers that differ from the `last` triggers exactly if the upload is needed. */
+function uploadTriggers(attempt: string, isNeeded: boolean, last?: readonly string[]): string[] {
+  if (last && !isNeeded) return [...last];
+  // A reverted change repeats the trigger of an earlier attempt, which may have been the last to upload the scripts.
+  return isDeepStrictEqual(last, [attempt]) ? [attempt, "again"] : [attempt];
 }
 
 /** All stacks share one watch, so that they warn only once. */

@@ -14,15 +14,31 @@ const NO_STORE =
 const CONNECT_SECONDS = 60;
 /** The manager may first copy an image from another one, or check a large layer. */
 const RESPONSE_SECONDS = 900;
+/** After this time, an open connection counts as lost. */
+const RECHECK_SECONDS = 3;
 
 const nameInStore = (image: string): string => image.slice(STORE_PREFIX.length);
 
+/** A login to the store that was started before the images may be sent. */
+export interface EarlyStore {
+  /** Asks again which images the store lacks. Returns `undefined` if the login has failed or the connection is lost. */
+  resume(): Promise<Store | undefined>;
+  close(): void;
+}
+
 export class Store {
+  /** The images that the store did not have when it was last asked. */
+  public missing: readonly string[] = [];
+  private readonly program: RemoteProgram;
+
   private constructor(
-    private readonly program: RemoteProgram,
-    /** The images that the store did not have at the login. */
-    public readonly missing: readonly string[],
-  ) {}
+    login: Login,
+    private readonly images: readonly string[],
+  ) {
+    const sudo = (login.user ?? "root") === "root" ? "" : "sudo -n";
+    const command = `cd ${SCRIPTS} 2>/dev/null || { echo ${quote(NO_STORE)} >&2; exit 1; }; exec ${sudo} python3 -ES -m images.receive`;
+    this.program = new RemoteProgram(login, command);
+  }
 
   /**
    * Connects to the image store over SSH, and finds out which of the images the store lacks. A failed connection is
@@ -30,27 +46,26 @@ export class Store {
    * @throws RemoteError
    */
   public static async open(login: Login, images: readonly string[]): Promise<Store> {
-    const sudo = (login.user ?? "root") === "root" ? "" : "sudo -n";
-    const command = `cd ${SCRIPTS} 2>/dev/null || { echo ${quote(NO_STORE)} >&2; exit 1; }; exec ${sudo} python3 -ES -m images.receive`;
     const deadline = Date.now() + CONNECT_SECONDS * 1000;
     for (;;) {
-      const program = new RemoteProgram(login, command);
       try {
-        const { missing } = await request(program, {
-          action: "lacks-images",
-          names: images.map(nameInStore),
-        });
-        return new Store(
-          program,
-          missing.map(name => STORE_PREFIX + name),
-        );
+        return await new Store(login, images).findMissing(RESPONSE_SECONDS);
       } catch (error) {
-        program.close();
         if (!(error instanceof RemoteError && error.code === NO_CONNECTION) || Date.now() > deadline)
           throw error;
         await sleep(2000);
       }
     }
+  }
+
+  /** Tries once to do the work of `open` in the background. After a failure, the caller uses `open`, which reports the cause. */
+  public static openEarly(login: Login, images: readonly string[]): EarlyStore {
+    const store = new Store(login, images);
+    const opened = store.findMissing(RESPONSE_SECONDS).catch(() => undefined);
+    return {
+      resume: async () => (await opened)?.findMissing(RECHECK_SECONDS).catch(() => undefined),
+      close: () => store.close(),
+    };
   }
 
   /** Sends the layers that the store lacks, and then the config. @returns the number of bytes sent. */
@@ -97,6 +112,19 @@ export class Store {
     this.program.close();
   }
 
+  /** Updates `missing`. Closes the connection after a failure. */
+  private async findMissing(seconds: number): Promise<this> {
+    try {
+      const names = this.images.map(nameInStore);
+      const { missing } = await request(this.program, { action: "lacks-images", names }, seconds);
+      this.missing = missing.map(name => STORE_PREFIX + name);
+      return this;
+    } catch (error) {
+      this.close();
+      throw error;
+    }
+  }
+
   /**
    * Sends a layer's file from the offset `start`, and waits for the store's confirmation. The writes need no timeout:
    * ssh closes a dead connection, and the manager closes an idle connection.
@@ -115,7 +143,11 @@ export class Store {
   }
 }
 
-function request<Response = { missing: string[] }>(program: RemoteProgram, body: object): Promise<Response> {
+function request<Response = { missing: string[] }>(
+  program: RemoteProgram,
+  body: object,
+  seconds = RESPONSE_SECONDS,
+): Promise<Response> {
   program.stdin.write(`${JSON.stringify(body)}\n`);
-  return program.response(RESPONSE_SECONDS);
+  return program.response(seconds);
 }

@@ -19,7 +19,7 @@ import { type Login, NO_CONNECTION, RemoteError } from "../../ssh/remote-program
 import type { Compose } from "../compose/compose";
 import { buildAll, type BuildRun } from "./buildx";
 import { buildAndExport, cacheFolder, type ExportedImage } from "./exported";
-import { Store } from "./store";
+import { type EarlyStore, Store } from "./store";
 
 const PROGRESS_MS = 2000;
 
@@ -86,18 +86,21 @@ export class Upload {
     this.stopper.abort();
   }
 
+  /** Asks the store in the background which images it lacks. Sends no image. */
+  public logInEarly(login: Login): EarlyStore {
+    return Store.openEarly(login, this.images);
+  }
+
   /**
    * Builds the images that the cluster's image store lacks, and sends them to the store.
+   * @param early - A connection to the same store. If that connection is lost, this method logs in again.
    * @throws UserError if an image cannot be built or sent.
    */
-  public async send(login: Login): Promise<void> {
+  public async send(login: Login, early?: EarlyStore): Promise<void> {
     this.isSending = true;
     let store: Store | undefined;
     try {
-      store = await Store.open(
-        login,
-        this.runs.map(({ image }) => image),
-      );
+      store = (await early?.resume()) ?? (await Store.open(login, this.images));
       const { missing } = store;
       const runs = this.runs.filter(({ image }) => missing.includes(image));
       // Start showing the progress of the builds that have run silently in the background.
@@ -123,6 +126,10 @@ export class Upload {
       store?.close();
       this.stopBuilds();
     }
+  }
+
+  private get images(): string[] {
+    return this.runs.map(({ image }) => image);
   }
 
   /** Starts an image's build unless the build has already started, and returns the exported image. */
