@@ -4,11 +4,12 @@ import process from "node:process";
 const { PULUMI_SDK: sdk } = process.env;
 // These tests run the nodes' scripts and the lab, so they need Linux.
 const LINUX = "{tests/scripts,lab/tests}";
-// The files of `npm test`, `npm run test:scripts` and `npm run test:slow`.
+// The files of `npm test`, `npm run test:scripts` and `npm run test:slow`. `npm run test:properties` chooses from all.
 const SUITES = {
   unit: ["<rootDir>/tests/**/*.test.ts", `!**/${LINUX}/**`, "!**/*.slow.test.ts"],
   scripts: [`<rootDir>/${LINUX}/**/*.test.ts`, "!**/*.slow.test.ts"],
   slow: ["<rootDir>/tests/**/*.slow.test.ts"],
+  all: ["<rootDir>/tests/**/*.test.ts"],
 };
 
 /** @type {import("jest").Config} */
@@ -23,7 +24,7 @@ export default {
   // On a busy machine, a worker needs more than Jest's half second to free its memory, and Jest would report a leak.
   workerGracefulExitTimeout: 5000,
   // For what hangs: how long a test takes is the machine's business.
-  testTimeout: 120_000,
+  testTimeout: process.env.PROPERTY_EXAMPLES ? 3_600_000 : 120_000,
   // Each look at a global name of Jest's sandbox is slow, and Pulumi's SDK uses these all the time.
   sandboxInjectedGlobals: [
     "Array",

@@ -1,4 +1,4 @@
-# All scenarios, in fixed shards. To repeat one of them: npm run e2e -- --shard 3/12
+# All scenarios, in fixed shards, and the property tests. To repeat a shard: npm run e2e -- --shard 3/12
 name: scenarios
 on:
   schedule:
@@ -28,3 +28,13 @@ jobs:
         run: sudo --preserve-env env "PATH=$PATH" npm run e2e -- --shard "$SHARD" --labs 3 --no-skips
         env:
           SHARD: ${{ matrix.shard }}/${{ strategy.job-total }}
+  # The run prints its seed. A release does not wait for random examples.
+  properties:
+    if: github.ref_type != 'tag'
+    runs-on: ubuntu-24.04
+    timeout-minutes: 120
+    steps:
+      - uses: actions/checkout@v6
+      - uses: ./.github/actions/setup
+      - name: Run the property tests with a random seed and 1,000 examples
+        run: npm run test:properties

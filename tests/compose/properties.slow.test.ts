@@ -3,13 +3,12 @@ import * as path from "node:path";
 import fc from "fast-check";
 
 import { needing } from "../needs";
+import { sampling } from "../sampling";
 import { readBoth } from "./beside";
 import { inFolder, read } from "./folder";
 import { STACK, VARIABLES } from "./made-up";
 
-/** `COMPOSE_SEED=7 COMPOSE_RUNS=1000` tries other stacks. */
-const seed = Number(process.env.COMPOSE_SEED ?? 1);
-const numRuns = Number(process.env.COMPOSE_RUNS ?? 60);
+const { seed, numRuns } = sampling(60);
 
 /** The refusals of what Compose reads, each with what the files must have for its reason to be true. */
 const TRUE_REASONS: readonly [RegExp, RegExp][] = [
@@ -72,5 +71,5 @@ test("no input crashes the reader, and each refusal names a file", () => {
     expect(errors.filter(fault => !/^[\w./]*\.(yaml|env): /.test(fault))).toEqual([]);
     if (errors.length === 0) expect(JSON.stringify(file)).not.toContain("\\u0000");
   });
-  fc.assert(property, { seed, numRuns: 8 * numRuns, endOnFailure: true });
+  fc.assert(property, { ...sampling(480), endOnFailure: true });
 }, 3_600_000);

@@ -3,13 +3,13 @@ import os
 import pytest
 from hypothesis import HealthCheck, settings
 
-# The same examples in every run, and no limit that depends on the machine's speed.
+# The same examples in every run unless PROPERTY_SEED is set. No limit depends on the machine's speed.
 settings.register_profile(
     "seeded",
-    derandomize=True,
+    derandomize=not os.environ.get("PROPERTY_SEED"),
     database=None,
     deadline=None,
-    max_examples=100 if os.environ.get("CI") else 20,
+    max_examples=int(os.environ.get("PROPERTY_EXAMPLES") or (100 if os.environ.get("CI") else 20)),
     suppress_health_check=[HealthCheck.too_slow],
 )
 settings.load_profile("seeded")

@@ -3,6 +3,7 @@ import { execFileSync } from "node:child_process";
 import fc from "fast-check";
 
 import { overlap, parseCidr } from "../../components/network/cidr";
+import { sampling } from "../sampling";
 import { FakeHost, SCRIPTS } from "./fake-host";
 
 const SCRIPT = `cd ${SCRIPTS} && . shared/pool-overlap.sh`;
@@ -60,7 +61,7 @@ test("the script and the TypeScript code agree on which ranges overlap", () => {
       const mask = prefix === 32 ? 0xffffffff : ~(0xffffffff >>> prefix) >>> 0;
       return { mask, prefix, address: ((0x0a720000 + low) & mask) >>> 0 };
     });
-  const pairs = fc.sample(fc.tuple(range, range), 300);
+  const pairs = fc.sample(fc.tuple(range, range), sampling(300));
   const lines = pairs.map(
     ([{ address, prefix }, other]) =>
       `overlaps ${dotted(address)}/${prefix} ${other.address} ${other.mask} && echo true || echo false`,

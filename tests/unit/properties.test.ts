@@ -10,7 +10,10 @@ import { guardedPorts } from "../../components/network/firewall";
 import { swarmPorts } from "../../components/network/ports";
 import { indices, resolvePool } from "../../components/nodes/resolve";
 import { rosterOf } from "../../components/swarm/membership/reconcile-pool";
+import { sampling } from "../sampling";
 import { faultsOf } from "./cluster";
+
+fc.configureGlobal(sampling());
 
 /** Ranges within 10.0.0.0/24, small enough to list all their addresses. */
 const range = fc
@@ -173,7 +176,7 @@ test("quoted words come back from bash as they went in", () => {
       const out = execFileSync("bash", ["--norc", "-c", source], { encoding: "utf8" });
       expect(out.split("\0").slice(0, -1)).toEqual(list);
     }),
-    { numRuns: 60 },
+    sampling(60),
   );
 });
 

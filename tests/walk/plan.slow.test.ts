@@ -1,5 +1,6 @@
 import * as fc from "fast-check";
 
+import { sampling } from "../sampling";
 import { faultsOf } from "../unit/cluster";
 import { hasQuorum, type Model, START } from "./model";
 import { find, plan, sensible } from "./plan";
@@ -7,7 +8,7 @@ import { wayOut } from "./ups";
 
 const seeds = fc.integer({ min: 1, max: 1e6 });
 const LENGTH = 25;
-const SOME = { numRuns: 30 };
+const SOME = sampling(30);
 
 /** Returns the models that a walk leads through. */
 function modelsOf(walk: readonly string[]): Model[] {

@@ -4,4 +4,4 @@ set -euo pipefail
 cd "$(dirname "$0")/../.."
 source tools/python/tools.sh test
 export PYTHONPYCACHEPREFIX=$TOOLS/pycache HYPOTHESIS_STORAGE_DIRECTORY=$TOOLS/hypothesis
-pytest --quiet tests/python "$@"
+pytest --quiet tests/python ${PROPERTY_SEED:+--hypothesis-seed "$PROPERTY_SEED"} "$@"

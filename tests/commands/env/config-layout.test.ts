@@ -2,6 +2,7 @@ import fc from "fast-check";
 import { parse, stringify } from "yaml";
 
 import { withSortedSecrets } from "../../../commands/pulumi/config-layout";
+import { sampling } from "../../sampling";
 
 const secret = (key: string) => `  ${key}:\n    secure: v1:x\n`;
 
@@ -36,7 +37,7 @@ test("sorting changes no value of any configuration", () => {
     fc.property(tree, config => {
       expect(parse(withSortedSecrets(stringify({ config })))).toEqual({ config });
     }),
-    { numRuns: 500 },
+    sampling(500),
   );
 });
 

@@ -12,6 +12,7 @@ import { warningsOf } from "../../../commands/verbs/env/warnings";
 import { readCompose } from "../../../components/stack/compose/compose";
 import { parseEnvFile, valuesOf } from "../../../components/stack/compose/load/env-file";
 import { stackArgsFromConfig } from "../../../components/stack/stored-by-name";
+import { sampling } from "../../sampling";
 import { deployedWith, inStack, stackWith } from "./stack";
 
 const LISTED = { env_file: "app.env" };
@@ -81,7 +82,7 @@ describe("any text survives `set`, or is refused with its cause", () => {
           ).toEqual(wanted);
         else expect(deployedWith(changed)).toEqual({ web: wanted });
       }),
-      { numRuns: 100, examples: [[""], ["="], ["'${OTHER} $$"], ["a\0"], ['it\'s "$1" # \\\r\n']] },
+      { ...sampling(), examples: [[""], ["="], ["'${OTHER} $$"], ["a\0"], ['it\'s "$1" # \\\r\n']] },
     );
   });
 });

@@ -9,6 +9,7 @@ import type { Change } from "../../../commands/verbs/init/draft/suggestion";
 import { apply, verify } from "../../../commands/verbs/init/draft/verify";
 import * as protection from "../../../commands/verbs/init/protection";
 import { read, save } from "../../compose/folder";
+import { sampling } from "../../sampling";
 import {
   APP,
   built,
@@ -22,10 +23,6 @@ import {
   runInit,
   startOver,
 } from "./harness";
-
-/** `COMPOSE_SEED=7 COMPOSE_RUNS=100` tries other projects. */
-const seed = Number(process.env.COMPOSE_SEED ?? 1);
-const numRuns = Number(process.env.COMPOSE_RUNS ?? 8);
 
 /** Marks the values that must not be written in clear. */
 const PRIVATE = "qzkx";
@@ -199,9 +196,9 @@ test(
         for (const value of [PRIVATE, KEY, PASSWORD, password]) expect(plainText()).not.toContain(value);
         expect(plainText()).not.toMatch(/[\da-f]{64}/);
       }),
-      { seed, numRuns, endOnFailure: true },
+      { ...sampling(8), endOnFailure: true },
     ),
-  600_000,
+  3_600_000,
 );
 
 describe("an unlisted change", () => {
