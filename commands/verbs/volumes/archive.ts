@@ -32,12 +32,14 @@ export interface ExportOptions {
  * Writes the content of a volume or host path to `out`, as a tar archive. With `stop`, nothing writes to the
  * data during the export. Otherwise warns about the services that may write to the data.
  * @param requested - A volume's name, a path, or the beginning of an anonymous volume's name.
+ * @param earlier - The archive with files that this export will replace, if any. An empty export then fails.
  */
 export async function exportData(
   session: Session,
   requested: string,
   { from, stop = false }: ExportOptions,
   out: Writable,
+  earlier: string | undefined,
 ): Promise<void> {
   const { cluster, report } = session;
   const hostname = from === undefined ? "" : nodeOf(cluster, from).hostname;
@@ -47,6 +49,11 @@ export async function exportData(
   };
 
   const send = async (origin: Disk, writers: readonly string[], paused: readonly string[] = []) => {
+    if (earlier !== undefined && (await origin.inspect([name], false))[name]?.content === "empty")
+      throw new CommandFailed(
+        `${requested} on ${origin.name} is empty, and its export would replace ${earlier}, which has files. Nothing was exported. If you want an empty archive, export to another file`,
+      );
+
     if (writers.length > 0)
       report(
         `warning: ${writers.join(", ")} may write to ${requested} during the export. For a database, ${ANONYMOUS.test(name) ? "" : "add --stop or "}make a dump`,

@@ -8,6 +8,7 @@ import { inSession } from "../../remote/session";
 import { exportData, type ExportOptions, importData } from "./archive";
 import { backUp, backupsText, listBackups } from "./backups";
 import type { RestoreOptions } from "./choose-backup";
+import { earlierArchiveOf } from "./earlier-archive";
 import { listData, listText } from "./list";
 import { move as moveData } from "./move";
 import { removeData, type RemoveOptions } from "./remove";
@@ -33,7 +34,8 @@ export async function exportArchive(source: Source, name: string, options: Expor
   if (process.stdout.isTTY)
     throw new CommandFailed(`this command writes a tar archive to stdout: add \`${toFile("data.tar")}\``);
   const cluster = await (options.stop ? clusterToChange : currentCluster)(source);
-  await inSession(cluster, session => exportData(session, name, options, process.stdout));
+  const earlier = earlierArchiveOf(process.stdout.fd);
+  await inSession(cluster, session => exportData(session, name, options, process.stdout, earlier));
 }
 
 /** `volumes import`: creates a volume or path from the tar archive on stdin. */

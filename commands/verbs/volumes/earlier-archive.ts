@@ -1,0 +1,52 @@
+/**
+ * Finds the archive that an export is about to replace. The manual and all messages advise `>NAME.part && mv NAME.part NAME`,
+ * so the export can protect NAME by failing.
+ */
+import { closeSync, fstatSync, openSync, readdirSync, readlinkSync, readSync, statSync } from "node:fs";
+import { homedir } from "node:os";
+import * as path from "node:path";
+
+const PART = ".part";
+const BLOCK_BYTES = 512;
+
+/** Returns the path of the archive that the output to this file descriptor will replace, if that archive has files. */
+export function earlierArchiveOf(descriptor: number): string | undefined {
+  const archive = partFileOf(descriptor)?.slice(0, -PART.length);
+  if (archive === undefined || !statSync(archive, { throwIfNoEntry: false })?.isFile()) return undefined;
+  return isEmptyArchive(archive) ? undefined : archive;
+}
+
+/** Returns the path of the open file, if its name ends in `.part`. */
+function partFileOf(descriptor: number): string | undefined {
+  const output = fstatSync(descriptor);
+  if (!output.isFile()) return undefined;
+
+  // Only Linux names a descriptor's file. Other systems get a search of the folders that the manual uses.
+  const candidates =
+    process.platform === "linux"
+      ? [readlinkSync(`/proc/self/fd/${descriptor}`)]
+      : [process.cwd(), homedir()].flatMap(folder =>
+          readdirSync(folder).map(name => path.join(folder, name)),
+        );
+  return candidates.find(file => {
+    const stats = file.endsWith(PART) ? statSync(file, { throwIfNoEntry: false }) : undefined;
+    return stats?.dev === output.dev && stats.ino === output.ino;
+  });
+}
+
+/**
+ * Returns whether a file has no bytes, or is the export of an empty folder. Such an export has two blocks with the folder's
+ * extended header, one block for the folder, and then only zeros.
+ */
+function isEmptyArchive(file: string): boolean {
+  const start = Buffer.alloc(4 * BLOCK_BYTES);
+  const descriptor = openSync(file, "r");
+  try {
+    if (readSync(descriptor, start) === 0) return true;
+  } finally {
+    closeSync(descriptor);
+  }
+
+  const isFolder = start.toString("latin1", 2 * BLOCK_BYTES).startsWith("./\0");
+  return isFolder && start.subarray(3 * BLOCK_BYTES).every(byte => byte === 0);
+}
