@@ -10,10 +10,11 @@ export interface Copy {
   readonly services: readonly string[];
   /**
    * The state of the data on this node. `current`: in normal use. `held`: being copied, with its services stopped. `old`:
-   * left over after a move to another node, or abandoned in an earlier swarm. `incomplete`: written by a move or an import
-   * that has not finished.
+   * left over after a move to another node, or abandoned. `incomplete`: written by a move or an import that has not finished.
    */
   readonly state: "current" | "held" | "old" | "incomplete";
+  /** Set for an `old` copy that the services have gone on without. Its files may exist nowhere else. */
+  readonly isAbandoned?: true;
   /** Whether every service that uses this volume or path has a placement constraint that keeps the service on this node. */
   readonly isPinned: boolean;
   /** Whether the data is stored on a block volume, and so survives the loss of its node. */

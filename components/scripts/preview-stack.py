@@ -64,14 +64,15 @@ def planned_warnings(
     plan: Plan,
     uncertain: Collection[str],
 ) -> Iterator[str]:
-    """Yields warnings about rollbacks, outages and lost files. `uncertain` names the services that restart
-    only if their rebuilt image differs."""
+    """Yields warnings about rollbacks, abandoned copies, outages and lost files. `uncertain` names the
+    services that restart only if their rebuilt image differs."""
     # After a rollback, `hold` lists the services that are kept at their rolled-back versions.
     # The rollback ends if the running release keeps such versions, and the new plan keeps none.
     if live_release and live_release.hold.versions and not plan.hold.services:
         yield f"this release ends the rollback of {request.name} to release {live_release.summary.original}"
     for warning in (
         *(hold_warnings(request, live_release, plan.hold) if live_release else ()),
+        *(warning for warning in plan.warnings if warning.is_in_preview),
         *outage_warnings(request, plan, swarm, uncertain),
     ):
         yield warning.text

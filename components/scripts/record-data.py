@@ -27,11 +27,13 @@ from drain.tasks import is_up
 from images.sync import share_images
 from model import labels
 from model.backups import how_to_restore
-from model.labels import key_of, pin_to_node
+from model.copy import Copy
+from model.labels import pin_to_node
 from model.mounts import name_in_report
 from model.records import at_stake, missing_data, needs_no_data_label
 from model.spec import ServiceSpec
 from model.swarm import Node, titles
+from model.volume import Volume
 from shared.engine import Json
 from shared.leftovers import take_out
 from shared.progress import WAIT_SECONDS, fail, run_step, say, wait_until
@@ -89,7 +91,7 @@ def main(
     guard_earlier_versions()
 
     # Warn about entries of deleteData that match nothing.
-    data_names = {name for swarm_node in inventory.swarm.nodes for name in swarm_node.data_labels} | {
+    data_names = {name for swarm_node in inventory.swarm.nodes for name in swarm_node.copies} | {
         name for name, _ in missing_data(inventory.swarm)
     }
     for name in sorted(set(unmatched) - data_names):
@@ -143,11 +145,14 @@ def copy_labels_to_rejoined_nodes(inventory: Inventory, members: list[str]) -> N
     for old_entry in [
         swarm_node
         for swarm_node in inventory.swarm.nodes
-        if swarm_node.id not in members and swarm_node.data_labels
+        if swarm_node.id not in members and swarm_node.copies
     ]:
         new_entry = members_by_hostname.get(old_entry.hostname)
         if new_entry and wait_until_down(inventory, old_entry):
-            inventory.set_data_labels(new_entry, old_entry.data_labels).save()
+            inventory.set_copies(new_entry, old_entry.copies)
+            if marks := old_entry.labels.get(labels.ABANDONED_LABEL):
+                inventory.label(new_entry, labels.ABANDONED_LABEL, marks)
+            inventory.save()
             remove_from_swarm(inventory, old_entry, "whose host has joined again")
 
 
@@ -157,7 +162,7 @@ def remove_lost_nodes(inventory: Inventory, gone: list[str]) -> None:
     gone: the IDs of the nodes whose droplets no longer exist.
     """
     for lost_node in [
-        swarm_node for swarm_node in inventory.swarm.nodes if swarm_node.id in gone and swarm_node.data_labels
+        swarm_node for swarm_node in inventory.swarm.nodes if swarm_node.id in gone and swarm_node.copies
     ]:
         if wait_until_down(inventory, lost_node):
             for name in at_stake(inventory.swarm, lost_node):
@@ -204,7 +209,7 @@ def label_reported_data(inventory: Inventory, reports: list[tuple[Node, Json]], 
             names_on_disk = set(filter(None, map(name_in_report, lines)))
             label_reported_abandoned_copies(inventory, node, abandoned, names_on_disk)
             for name in sorted(names_on_disk):
-                if name not in inventory.current(node).data_labels and not needs_no_data_label(
+                if name not in inventory.current(node).copies and not needs_no_data_label(
                     inventory.swarm, name
                 ):
                     nodes_by_name[name].append(node)
@@ -212,17 +217,17 @@ def label_reported_data(inventory: Inventory, reports: list[tuple[Node, Json]], 
     # Then choose each label's value (the copy ID). Prefer a value that a waiting service's constraint
     # requires, so that the service can start.
     for name, nodes in nodes_by_name.items():
-        missing_copy_ids = {copy_id for other, copy_id in missing_data(inventory.swarm) if other == name}
+        missing_copy_ids = Volume(inventory.swarm, name).missing_ids
         for node in nodes:
             for copy_id in missing_copy_ids & {node.name, node.hostname}:
-                inventory.label(node, key_of(name), copy_id)
+                inventory.set_copies(node, {name: Copy(copy_id)})
                 missing_copy_ids.remove(copy_id)
 
         unlabelled = [node for node in nodes if not inventory.current(node).copy_id(name)]
         # Let the services that are missing this volume use the copy that a node found on its disk, but only
         # if just one node found a copy. With several copies, there is no way to know which is the newest.
         if len(unlabelled) == len(missing_copy_ids) == 1:
-            inventory.label(unlabelled[0], key_of(name), missing_copy_ids.pop())
+            inventory.set_copies(unlabelled[0], {name: Copy(missing_copy_ids.pop())})
         for node in unlabelled:
             inventory.label_copy(
                 node, name, is_first=len(unlabelled) == 1 and not inventory.swarm.writers(name)
@@ -232,7 +237,7 @@ def label_reported_data(inventory: Inventory, reports: list[tuple[Node, Json]], 
 def warn_of_missing_data(inventory: Inventory) -> None:
     """Warns of the services that cannot run because the node with their data is gone."""
     for (name, _), services in missing_data(inventory.swarm).items():
-        copies = titles(inventory.swarm.nodes_with(name))
+        copies = titles(Volume(inventory.swarm, name).current_nodes)
         fix = (
             f"There are copies on {copies}. Choose a copy: digitalocean-swarm volumes move {name} NODE"
             if copies

@@ -38,7 +38,7 @@ export function deploy(context: StackContext, plan: Plan, removal: pulumi.Resour
   const snapshot = plannedSnapshot(plan, request);
   plan.redacted.apply(compose => logServices(context, compose));
 
-  const previewed = previewRelease(context, plan, snapshot, triggers.attempt, request.json);
+  const previewed = previewRelease(context, plan, snapshot, triggers.attempt, request);
   const confirmation = () => previewed.then(() => confirmed(context));
   // Each resource of the release has a part of this value as an input, and so waits for the confirmation.
   const { attempt, needsScripts } = triggers.attempt.apply(async next => ({

@@ -154,17 +154,19 @@ def test_a_stack_that_shares_a_volume_cannot_become_its_second_owner():
     )
 
 
-@pytest.mark.xfail(strict=True, reason="a known fault: the planner refuses, although no task would start")
-def test_an_unpinned_reader_without_replicas_blocks_nothing_until_it_is_scaled_up():
-    def with_readers(replicas, image="app:2"):
-        reader = service("rows:ro", replicas=replicas, on="n0", image=image)
-        return request({"db": service("rows", image=image), "dump": reader})
+@pytest.mark.parametrize("idle_image", ["app:1", "app:2"])
+def test_an_unpinned_reader_without_replicas_blocks_nothing_until_it_is_scaled_up(idle_image):
+    def stack(replicas, image="app:2", dump_image=idle_image):
+        dump = service("rows:ro", replicas=replicas, on="n0", image=dump_image)
+        return request({"db": service("rows", image=image), "dump": dump})
 
     cluster = Cluster()
-    cluster.deploy(with_readers(0, "app:1"))
+    cluster.deploy(stack(0, "app:1", "app:1"))
     cluster.as_released("shop_db", ["n1"])
     cluster.as_released("shop_dump", [])
     cluster.set_data_label("n1", "shop_rows", "n1")
 
-    assert cluster.plan(with_readers(0)).refusals == []
-    assert "which its constraints exclude" in cluster.plan(with_readers(1)).refusals[0]
+    plan = cluster.plan(stack(0))
+    assert (plan.refusals, plan.services["shop_db"].spec.pins) == ([], {"shop_rows": "n1"})
+    assert plan.services["shop_dump"].spec.pins == {}
+    assert "which its constraints exclude" in cluster.plan(stack(1)).refusals[0]

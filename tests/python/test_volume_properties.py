@@ -151,10 +151,7 @@ def test_a_violation_that_exists_never_blocks_a_hotfix(history, data):
             )
     if last:
         before = {key: cluster.nodes_of(f"shop_{key}") for key in last}
-        # A new image for a service without replicas can still be refused: see the expected failure in
-        # test_exemptions.py.
-        running = {key: entry for key, entry in last.items() if entry["deploy"]["replicas"]}
-        hotfix = last | {key: {**entry, "image": "app:2"} for key, entry in running.items()}
+        hotfix = {key: {**entry, "image": "app:2"} for key, entry in last.items()}
         assert cluster.plan(request(hotfix)).refusals == []
         assert cluster.deploy(request(last)).refusals == []
         for key, entry in last.items():

@@ -222,6 +222,14 @@ test("the preview shows the planner's notes", async () => {
   expect(said).toContain("note: db may restart");
 });
 
+test("only a new stack with mounts asks the planner, which may warn of an abandoned copy", async () => {
+  response.mockResolvedValue({ warnings: ["db starts on an abandoned copy"] });
+  expect((await preview()).warnings).toEqual([]);
+
+  compose({ db: { ...DB, volumes: ["rows:/data"] } }, { volumes: { rows: null } });
+  expect((await preview()).warnings).toEqual(["db starts on an abandoned copy"]);
+});
+
 test("the planner does not wait for the cluster", async () => {
   const declare = async (last?: Recording) => {
     const world = await startRecording({ preview: last !== undefined, answers: last && after(last) });

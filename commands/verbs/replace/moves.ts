@@ -1,4 +1,5 @@
 /** Moves the volumes and host paths of an old node to the node that replaces it, for the `replace` command. */
+import { quote } from "../../../components/common/quote";
 import { CommandFailed } from "../../common/process";
 import type { Copy } from "../../inspect/data";
 import type { Cluster } from "../../pulumi/cluster";
@@ -34,6 +35,8 @@ export async function pendingMoves(
  */
 export function describeMove(state: readonly StateResource[], { node, copy }: PendingMove): string {
   const { name, services } = copy;
+  if (copy.isAbandoned)
+    return `the abandoned copy of ${name} does not move, and keeps ${node.name} from leaving. To delete that copy, run \`digitalocean-swarm volumes remove ${quote(name)} --from ${copy.hostname}\``;
   if ((dropletOf(state, node.dropletId)?.outputs?.volumeIds as unknown[] | undefined)?.length)
     throw new CommandFailed(
       `${node.name} has ${name} on its local disk. That data would be lost, because a droplet with block volumes is deleted before the new droplet is created. Move the data to another node now, and move it back after the replacement: \`digitalocean-swarm volumes move ${name} NODE\``,

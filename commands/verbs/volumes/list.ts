@@ -111,6 +111,13 @@ export function nodeName(nodes: Nodes, hostname: string): string {
 
 const STATE_NOTES = { current: "", held: "being copied", old: "old copy", incomplete: "incomplete copy" };
 
+function noteOn(copy: Copy): string {
+  if (copy.isAbandoned) return "abandoned copy";
+  return (
+    STATE_NOTES[copy.state] || (copy.isPinned ? (copy.spare ?? copy.backup?.warning ?? "") : "not pinned")
+  );
+}
+
 /**
  * Formats volumes and paths as a table. The last argument defines the size column: its heading, and a function that returns
  * each cell.
@@ -131,7 +138,7 @@ export function dataTable<Listed extends Copy>(
     copy.services.join(", "),
     copy.outlivesNode ? "yes" : "no",
     backupText(copy),
-    STATE_NOTES[copy.state] || (copy.isPinned ? (copy.spare ?? copy.backup?.warning ?? "") : "not pinned"),
+    noteOn(copy),
   ]);
 
   const gone = missed.map(({ name, services }) => [

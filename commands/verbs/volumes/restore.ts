@@ -177,7 +177,9 @@ class Restore {
       ({ hostname }) => hostnames.includes(hostname) && [hostname, ""].includes(to),
     );
     const hostsWithData = new Set<string>();
-    for (const { hostname } of copies.filter(isLiveCopyOf(name)))
+    // An abandoned copy is replaced only if the user has named its node.
+    const isChosen = (copy: Copy) => to !== "" && copy.isAbandoned === true && copy.name === name;
+    for (const { hostname } of copies.filter(copy => isLiveCopyOf(name)(copy) || isChosen(copy)))
       if ((await new Disk(this.session, hostname).inspect([name], false))[name]?.content !== "missing")
         hostsWithData.add(hostname);
     if (hostsWithData.size > 1)

@@ -12,11 +12,12 @@ from checks.services import isolation_violations, removed_services, violations
 from checks.violation import Rule, Violation
 from client.inspect import has_cloud_firewall
 from model.backups import how_to_restore
+from model.copy import CopyState
 from model.health import task_counts
-from model.labels import INCOMING, MEMORY
 from model.quorum import REMOVE_VOTER, Quorum
 from model.records import missing_data, writers_on
 from model.swarm import Swarm, titles
+from model.volume import Volume
 from shared.service_labels import COPYING_LABEL
 
 # The ingress network is reported if more than this fraction of its addresses is in use.
@@ -105,19 +106,20 @@ def blocked_encrypted_networks(swarm: Swarm) -> Iterator[Violation]:
 
 def lost_data(swarm: Swarm) -> Iterator[Violation]:
     """Reports the volumes for which services wait, because no node has the copy that the services need."""
-    for (name, copy_id), waiting in missing_data(swarm).items():
-        if copy_id == MEMORY:
+    for (name, copy), waiting in missing_data(swarm).items():
+        if copy.is_in_memory:
             continue
+        volume = Volume(swarm, name)
         quoted_name = shlex.quote(name)
         fix = (
-            f"If a copy on {titles(swarm.nodes_with(name))} is the correct data, select it by its node:"
+            f"If a copy on {titles(volume.current_nodes)} is the correct data, select it by its node:"
             f" `digitalocean-swarm volumes move {quoted_name} NODE`"
-            if swarm.nodes_with(name)
+            if volume.current_nodes
             else f"{how_to_restore(swarm, name)}, or add it to `deleteData` to start with an empty volume"
         )
         names = ", ".join(service.name for service in waiting)
         what = f"{names} waits for {name}, whose node is gone"
-        is_incoming = any(node.data_labels.get(name) == INCOMING for node in swarm.nodes)
+        is_incoming = CopyState.INCOMPLETE in volume.states
         if is_incoming and any(service.spec.label(COPYING_LABEL) for service in waiting):
             what = f"{names} waits for the copy of its files into {name}"
             fix = (
@@ -131,8 +133,8 @@ def temporary_volume_states(swarm: Swarm) -> Iterator[Violation]:
     """Reports two states of a volume that should be temporary: its services are stopped while it is copied,
     or it is listed in `deleteData` while a service writes to it."""
     for node in swarm.nodes:
-        for name in sorted(node.data_labels):
-            if node.is_copying(name) and node.copy_id(name) != MEMORY:
+        for name, copy in sorted(node.copies.items()):
+            if copy.state is CopyState.LOCKED and not copy.is_in_memory:
                 yield Violation(
                     Rule.DATA,
                     name,

@@ -1,7 +1,8 @@
 """Marks abandoned copies in a list on their node's disk, because node labels are lost with the swarm.
 
 One node label says what the list should contain, and another says what the node has written. The leader
-compares both labels each minute, so a node that was down gets its list when it returns.
+compares both labels each minute, so a node that was down gets its list when it returns. A worker gets no list
+while it is drained or paused, or if it lacks Python.
 
 The marks follow the services' pins, so a rollback or a label that was set by hand corrects them.
 """
@@ -15,7 +16,8 @@ from client.inspect import inspect_swarm
 from data.inventory import Inventory
 from data.local_records import save_abandoned
 from model.abandoned import abandoned_copies, known_abandoned
-from model.labels import ABANDONED, ABANDONED_LABEL, ABANDONED_ON_DISK_LABEL
+from model.copy import Copy, CopyState
+from model.labels import ABANDONED_LABEL, ABANDONED_ON_DISK_LABEL
 from model.swarm import Node
 from model.volume_templates import is_template
 from nodes import NodeError, NodeUnavailableError
@@ -97,8 +99,8 @@ def label_reported_abandoned_copies(
     for name in marked:
         # A template stands for volumes with other names, so the disk never lists the template itself.
         may_exist = name in on_disk or is_template(name)
-        if may_exist and name not in inventory.current(node).data_labels:
-            inventory.set_data_labels(node, {name: ABANDONED})
+        if may_exist and name not in inventory.current(node).copies:
+            inventory.set_copies(node, {name: Copy(state=CopyState.ABANDONED)})
 
     # One label says what the host's file should list, and the other says what the file lists now.
     if marked:

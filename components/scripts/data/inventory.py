@@ -7,10 +7,10 @@ from typing import Optional
 
 from client.inspect import inspect_swarm
 from client.update import Change, update_service
-from model.labels import HERE, key_of
-from model.records import missing_data, unused_copy_id
+from model.copy import ORIGINAL_ID, Copy, data_labels_for
 from model.service import Service
 from model.swarm import Node, Swarm
+from model.volume import Volume
 from shared.swarm import change_node, with_labels
 
 
@@ -41,7 +41,7 @@ class Inventory:
             for task in service.tasks if spec.data and not spec.is_pinned else []:
                 for name in sorted(spec.data & {mount.name or "" for mount in task.template.mounts}):
                     node = self.swarm.node(task.node_id)
-                    if node and task.has_container and name not in node.data_labels:
+                    if node and task.has_container and name not in node.copies:
                         self.label_copy(node, name, is_first=False)
         return self
 
@@ -49,26 +49,23 @@ class Inventory:
         """Labels a node as having a usable copy of the volume or path `name`. Keeps an existing label for a
         usable copy. The label's value (the copy ID) distinguishes this copy from those on other nodes.
 
-        is_first: whether the value may be HERE, which marks the original copy.
+        is_first: whether the copy may count as the original.
         """
         if not self.current(node).copy_id(name):
-            self.set_data_labels(
-                node, {name: unused_copy_id(self.swarm, node, name, () if is_first else (HERE,))}
-            )
+            copy_id = Volume(self.swarm, name).unused_id(node, () if is_first else (ORIGINAL_ID,))
+            self.set_copies(node, {name: Copy(copy_id)})
 
     def label_imported_copy(self, node: Node, name: str) -> None:
         """Labels a node as having the imported volume or path `name`. If the services that wait for that data
         all require the same label value, uses that value, so that they start on this node."""
-        required_label_values = [
-            copy_id for missing_name, copy_id in missing_data(self.swarm) if missing_name == name
-        ]
-        if len(required_label_values) == 1:
-            self.label(node, key_of(name), required_label_values[0])
+        if awaited_id := Volume(self.swarm, name).awaited_id:
+            self.set_copies(node, {name: Copy(awaited_id)})
         self.label_copy(node, name)
 
-    def set_data_labels(self, node: Node, values: Mapping[str, Optional[str]]) -> "Inventory":
-        for name, value in values.items():
-            self.label(node, key_of(name), value)
+    def set_copies(self, node: Node, copies: Mapping[str, Optional[Copy]]) -> "Inventory":
+        """Sets a node's data labels in memory. None removes a label."""
+        for key, value in data_labels_for(copies).items():
+            self.label(node, key, value)
         return self
 
     def label(self, node: Node, key: str, value: Optional[str]) -> None:

@@ -9,7 +9,7 @@ import re
 import shlex
 from dataclasses import replace
 
-from model.labels import LOCKED, MOVED
+from model.copy import CopyState
 from model.mounts import DISPOSABLE_LABEL
 from model.records import protected_data, writers_on
 from model.swarm import Node, Swarm
@@ -40,7 +40,7 @@ def data_in_the_way(swarm: Swarm, node: Node, leaves_first: bool = False) -> str
     caveat = " Deploy that label first, without the edit that removes this node." if leaves_first else ""
     lines += [
         f"  - Remove the abandoned copy: digitalocean-swarm volumes remove {quoted} --from {node.hostname}"
-        if node.has_abandoned(names[0])
+        if node.has(names[0], CopyState.ABANDONED)
         else f"  - Move it: digitalocean-swarm volumes move {quoted} {target}{source}",
         f"  - If it is a cache, give the volume or its service the label {DISPOSABLE_LABEL}=true.{caveat}",
         f"  - Allow its deletion: add {quoted} to the cluster's deleteData",
@@ -50,16 +50,16 @@ def data_in_the_way(swarm: Swarm, node: Node, leaves_first: bool = False) -> str
 
 def describe_use_of_copy(swarm: Swarm, node: Node, name: str) -> str:
     """Returns a phrase for an error message that says how a node's copy of a volume or path is used."""
-    label_value = node.data_labels[name]
+    state = node.copies[name].state
     users = writers_on(swarm, node, name)
-    if label_value == MOVED:
+    if state is CopyState.MOVED:
         return (
             "which was moved to a node where its service does not run yet: deploy a constraint that matches"
             " that node"
         )
-    if node.has_abandoned(name):
+    if state is CopyState.ABANDONED:
         return "which is an abandoned copy"
-    if label_value.startswith(LOCKED):
+    if state is CopyState.LOCKED:
         return "which is being copied"
     return f"of the service {', '.join(users)}" if users else "which no service mounts there now"
 

@@ -7,7 +7,7 @@ import os
 from collections.abc import Mapping, Sequence
 from pathlib import Path
 
-from model.labels import HERE, copy_id_in, name_in
+from model.copy import parse_copies
 from shared.progress import say
 
 DATA_LIST = Path("/var/lib/digitalocean-swarm/recorded")
@@ -38,18 +38,18 @@ def save_abandoned(names: Sequence[str]) -> None:
 
 def save_local_lists(node: str, labels: Mapping[str, str]) -> None:
     """Writes the names of this manager's volumes and paths to a file, so that a new swarm can find the data
-    after the node labels are lost. Lists only original copies (label value HERE), because a new swarm treats
-    every listed copy as the original.
+    after the node labels are lost. Lists only original copies, because a new swarm treats every listed
+    copy as the original.
 
     node: the manager's name, for warnings.
     labels: the manager's node labels.
     """
-    copy_ids = {name: copy_id_in(value) for key, value in labels.items() if (name := name_in(key))}
-    originals = (name for name in sorted(copy_ids) if copy_ids[name] == HERE)
+    copies = parse_copies(labels)
+    originals = (name for name in sorted(copies) if copies[name].is_original)
     content = "".join(f"{name}\n" for name in originals).encode()
     try:
         # Once the node has its labels again, the list from its former swarm would only become outdated.
-        if copy_ids:
+        if copies:
             DATA_LIST.with_suffix(".old").unlink(missing_ok=True)
         # Write in place: after a failure, an empty list is safer than an outdated one.
         if not DATA_LIST.exists() or DATA_LIST.read_bytes() != content:

@@ -5,7 +5,6 @@ from typing import Optional
 
 from backups.history import record_deletions
 from data.inventory import Inventory, take_inventory
-from model.labels import MEMORY
 from model.mounts import DISPOSABLE_LABEL
 from model.records import is_disposable, missing_data, node_for_lost_volumes, with_pins
 from model.service import Service
@@ -126,19 +125,18 @@ def start_anew(inventory: Inventory) -> Inventory:
     swarm = inventory.swarm
     # Record the deletion of data that no node has any more, so that its backups are not taken for lost data.
     record_deletions(inventory.who, [name for name in swarm.may_be_deleted if not swarm.nodes_with(name)])
-    for (name, copy_id), waiting in missing_data(inventory.swarm).items():
+    for (name, copy), waiting in missing_data(inventory.swarm).items():
         swarm = inventory.swarm
-        is_tmpfs = copy_id == MEMORY
-        if not is_tmpfs and name not in swarm.may_be_deleted:
+        if not copy.is_in_memory and name not in swarm.may_be_deleted:
             continue
-        # Give another node the label value (`copy_id`) that the waiting services' constraints require. Docker
+        # Give another node the copy ID that the waiting services' constraints require. Docker
         # creates the empty volume when they start there.
         node = node_for_lost_volumes(
-            swarm, waiting, [node for node in swarm.nodes if name not in node.data_labels]
+            swarm, waiting, [node for node in swarm.nodes if name not in node.copies]
         )
         if node:
-            inventory.set_data_labels(node, {name: copy_id})
-        if node and not is_tmpfs:
+            inventory.set_copies(node, {name: copy})
+        if node and not copy.is_in_memory:
             say(
                 inventory.who,
                 f"warning: {name} is lost. Because deleteData lists it, {name} starts empty on {node.title}",

@@ -14,7 +14,6 @@ from deploy.plan.pre_start import unawaited_hook_notes
 from deploy.plan.summary import summarize
 from deploy.prepare import Prepared
 from model.backups import OFF, global_data_without_backups, mode_of
-from model.labels import MEMORY
 from model.mounts import DISPOSABLE_LABEL
 from model.ports import port_routes
 
@@ -24,7 +23,7 @@ def new_volumes_without_backup(plan: Plan) -> list[str]:
     in memory are left out."""
     if has_volume_backups():
         return []
-    new = (label for label in plan.data_labels if label.is_new and label.copy_id not in (None, MEMORY))
+    new = (label for label in plan.data_labels if label.is_new and label.copy and not label.copy.is_in_memory)
     has_snapshots = timer_of("snapshots").exists()
     return sorted(
         {label.name for label in new if not (has_snapshots and label.node.is_persistent(label.name))}

@@ -4,7 +4,7 @@ import shlex
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 
-from model.labels import MEMORY, PREFIX, key_of, name_in
+from model.labels import PREFIX, key_of, name_in
 from model.mounts import has_disposable_label
 from model.records import is_disposable
 from model.spec import ServiceSpec
@@ -48,11 +48,11 @@ def name_in_key(key: str) -> str:
 def backup_targets(swarm: Swarm) -> Iterator[Target]:
     """Yields each node's usable copies of volumes and paths, except tmpfs volumes and disposable data."""
     for node in swarm.nodes:
-        for name in sorted(node.data_labels):
-            if (copy_id := node.copy_id(name)) and copy_id != MEMORY and not is_disposable(swarm, name):
+        for name, copy in sorted(node.copies.items()):
+            if copy.id and not copy.is_in_memory and not is_disposable(swarm, name):
                 patterns = list(patterns_of(swarm, node, name).values()) if is_template(name) else []
                 specs = [service.spec for service in swarm.writers(name)]
-                yield Target(name, copy_id, node.hostname, mode_of(specs, name), patterns, bool(specs))
+                yield Target(name, copy.id, node.hostname, mode_of(specs, name), patterns, bool(specs))
 
 
 def global_data_without_backups(swarm: Swarm, spec: ServiceSpec) -> list[str]:

@@ -69,7 +69,7 @@ class Capacity:
                 node.is_retiring,
                 not node.has_persistent_volumes,
                 node.is_manager,
-                len(node.data_labels) + self.new_volumes[node.id],
+                len(node.copies) + self.new_volumes[node.id],
                 node.title,
             )
 

@@ -2,7 +2,7 @@
 
 A data label is a node label. Its key names a volume or host path. Its value is a copy ID, which
 distinguishes this node's copy from copies on other nodes. A pin is a service constraint that requires a data
-label with a specific copy ID.
+label with a specific copy ID. model/copy.py reads and writes the labels' values.
 
 A pinned service therefore runs only on the node that has its data, and follows the label when the data
 is moved. A service with a path on a block volume is pinned by the node's name instead, because a replacement
@@ -54,23 +54,6 @@ TUNNEL_LABEL = "digitalocean-swarm.encrypted-overlays"
 # Service label: the name of the node that the service is pinned to.
 PINNED_LABEL = f"{PREFIX}pinned-to"
 
-# A node label records that a node has a volume or path. On the first node that has it, the label has this
-# value. On further nodes with a volume or path of that name, the value is the node's name.
-HERE = "here"
-# The value of the node label for a tmpfs volume that several services share. The label places those services
-# on the same node, but does not count as data.
-MEMORY = "in-memory"
-# A prefix that is added to the value of a node's data label while the data is being copied. The value then
-# matches no service's constraint, so the swarm stops the services that use the data.
-LOCKED = "held:"
-# The values of a node's data label for copies that no service may use. INCOMING: the copy is incomplete.
-# MOVED: a newer copy is on another node.
-INCOMING = "incoming"
-MOVED = "moved"
-# The value of a node's data label for a copy that was marked as abandoned when the host joined. The copy is
-# protected like other data, but no service may use it.
-ABANDONED = "abandoned"
-
 
 def key_of(name: str) -> str:
     """Returns the key of the node label that records a volume or path. Paths are hex-encoded, because a
@@ -88,16 +71,6 @@ def name_in(key: str) -> Optional[str]:
     if not match:
         return None
     return match[1] or bytes.fromhex(match[2]).decode(errors="replace")
-
-
-def copy_id_in(label_value: Optional[str]) -> Optional[str]:
-    """Returns the ID of a node's copy of a volume, given the value of the node label that tracks the volume.
-    Returns None if there is no label, or if the copy is incomplete, was moved away or was left behind."""
-    return (
-        None
-        if label_value is None or label_value in (INCOMING, MOVED, ABANDONED)
-        else label_value.removeprefix(LOCKED)
-    )
 
 
 def pin_to_copy(name: str, copy_id: str) -> str:

@@ -5,11 +5,13 @@ from collections.abc import Collection, Mapping, Sequence
 from typing import Optional
 
 from model.capacity import Capacity
-from model.labels import HERE, MEMORY, MOVED, PINNED_LABEL, pin_to_copy, pin_to_node
+from model.copy import Copy, CopyState
+from model.labels import PINNED_LABEL, pin_to_copy, pin_to_node
 from model.mounts import is_path
 from model.service import Lifecycle, Service
 from model.spec import ServiceSpec
 from model.swarm import Node, Swarm
+from model.volume import Volume
 
 
 def is_disposable(swarm: Swarm, name: str) -> bool:
@@ -29,18 +31,17 @@ def at_stake(swarm: Swarm, node: Node) -> list[str]:
 
     def is_worth_keeping(name: str) -> bool:
         """Returns whether the node's copy of the volume or path `name` has files that may still be needed."""
-        if node.data_labels[name] == MOVED:
+        copy = node.copies[name]
+        if copy.state is CopyState.MOVED:
             # The old copy is protected until a service is running with the new one.
             running = [service.is_running for service in swarm.writers(name)]
-            is_only_copy = not swarm.nodes_with(name)
+            is_only_copy = not Volume(swarm, name).current_nodes
             are_all_writers_down = bool(running) and not any(running)
             return is_only_copy or are_all_writers_down
-        has_files = node.copy_id(name) not in (None, MEMORY) or node.has_abandoned(name)
+        has_files = copy.state is not CopyState.INCOMPLETE and not copy.is_in_memory
         return has_files and not is_disposable(swarm, name)
 
-    return [
-        name for name in sorted(node.data_labels) if is_worth_keeping(name) and not node.is_persistent(name)
-    ]
+    return [name for name in sorted(node.copies) if is_worth_keeping(name) and not node.is_persistent(name)]
 
 
 def protected_data(swarm: Swarm, node: Node) -> list[str]:
@@ -62,25 +63,15 @@ def writers_on(swarm: Swarm, node: Node, name: str) -> list[str]:
     )
 
 
-def missing_data(swarm: Swarm) -> Mapping[tuple[str, str], Sequence[Service]]:
+def missing_data(swarm: Swarm) -> Mapping[tuple[str, Copy], Sequence[Service]]:
     """Returns the services whose placement constraints ("pins") require a copy of a volume or path that no
-    node has. Each key is the name of the volume or path, and the ID of the required copy."""
+    node has. Each key is the name of the volume or path, and the required copy."""
     waiting_services = defaultdict(list)
     for service in swarm.services.values():
         for name, copy_id in service.spec.pins.items():
             if not swarm.node_with_copy(name, copy_id):
-                waiting_services[name, copy_id].append(service)
+                waiting_services[name, Copy(copy_id)].append(service)
     return dict(waiting_services)
-
-
-def unused_copy_id(swarm: Swarm, node: Node, name: str, avoided: Collection[str] = ()) -> str:
-    """Chooses an ID for a node's copy of the volume or path `name`. The ID becomes a node label's value that
-    constraints match, so it must differ from the IDs that other nodes have or services require.
-
-    avoided: further IDs that must not be chosen."""
-    taken = {"", *avoided, *(other.copy_id(name) for other in swarm.nodes_with(name))}
-    taken |= {service.spec.pins.get(name) for service in swarm.users(name)}
-    return next((copy_id for copy_id in (HERE, node.name, node.hostname) if copy_id not in taken), node.id)
 
 
 def with_pins(spec: ServiceSpec, node: Node, copy_ids: Mapping[str, str]) -> ServiceSpec:
@@ -104,7 +95,7 @@ def node_for_lost_volumes(swarm: Swarm, waiting: Sequence[Service], nodes: Seque
 
     Services that share a lost volume must run on the same node, so the group first grows to include them all.
     A pin is a constraint that requires a specific copy of a volume."""
-    missing = missing_data(swarm)
+    missing = {(name, copy.label_value): services for (name, copy), services in missing_data(swarm).items()}
     group = list(waiting)
     for service in group:
         for pin in service.spec.pins.items():

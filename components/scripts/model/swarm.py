@@ -9,16 +9,8 @@ from functools import cached_property
 from typing import Literal, Optional
 
 from model.constraints import matches
-from model.labels import (
-    ABANDONED,
-    ALL_VOLUMES,
-    LOCKED,
-    MEMORY,
-    PERSISTENT_LABEL,
-    RETIRING_LABEL,
-    copy_id_in,
-    name_in,
-)
+from model.copy import Copy, CopyState, parse_copies
+from model.labels import ALL_VOLUMES, PERSISTENT_LABEL, RETIRING_LABEL, name_in
 from model.mounts import is_path
 from model.service import Service, Task
 from shared.service_labels import INGRESS_LABEL
@@ -58,8 +50,13 @@ class Node:
 
     @cached_property
     def data_labels(self) -> Mapping[str, str]:
-        """The values of the node's data labels, keyed by volume name or path."""
+        """The unparsed values of the node's data labels, keyed by volume name or path. Rules use `copies`."""
         return {name: value for key, value in self.labels.items() if (name := name_in(key))}
+
+    @cached_property
+    def copies(self) -> Mapping[str, Copy]:
+        """The node's copies, keyed by volume name or path."""
+        return parse_copies(self.labels)
 
     @cached_property
     def attributes(self) -> Mapping[str, str]:
@@ -94,13 +91,17 @@ class Node:
         return all(matches(self.attributes, constraint) for constraint in constraints)
 
     def copy_id(self, name: str) -> Optional[str]:
-        return copy_id_in(self.data_labels.get(name))
+        return self.copies[name].id if name in self.copies else None
 
-    def has_abandoned(self, name: str) -> bool:
-        return self.data_labels.get(name) == ABANDONED
+    def has(self, name: str, state: CopyState) -> bool:
+        """Returns whether the node has a copy of a volume or path in this state."""
+        return name in self.copies and self.copies[name].state is state
 
-    def is_copying(self, name: str) -> bool:
-        return self.data_labels.get(name, "").startswith(LOCKED)
+    def has_stale_copy(self, name: str) -> bool:
+        return name in self.copies and not self.copies[name].is_current
+
+    def has_leftover(self, name: str) -> bool:
+        return name in self.copies and self.copies[name].is_leftover
 
     @property
     def has_persistent_volumes(self) -> bool:
@@ -196,14 +197,15 @@ class Swarm:
         return [node for node in self.fitting(constraints) if node.takes_tasks]
 
     def nodes_with(self, name: str) -> Sequence[Node]:
-        """Returns the nodes that have a usable copy of a volume or path."""
+        """Returns the nodes whose copy of a volume or path has an ID, so that a service can be pinned to the
+        copy. Such a copy may be abandoned: see `Volume.current_nodes`."""
         return self._nodes_by_data.get(name, [])
 
     def node_with_copy(self, name: str, copy_id: str) -> Optional[Node]:
         return next((node for node in self.nodes_with(name) if node.copy_id(name) == copy_id), None)
 
     def has_data(self, name: str) -> bool:
-        return any(node.copy_id(name) != MEMORY for node in self.nodes_with(name))
+        return any(not node.copies[name].is_in_memory for node in self.nodes_with(name))
 
     def users(self, name: str) -> Sequence[Service]:
         """Returns the services that mount a local volume, a path or a named tmpfs volume."""
@@ -284,10 +286,10 @@ class Swarm:
 
     @cached_property
     def _nodes_by_data(self) -> Mapping[str, Sequence[Node]]:
-        """The nodes that have a usable copy, by volume name or path."""
+        """The nodes whose copy has an ID, by volume name or path."""
         nodes_by_data = defaultdict(list)
         for node in self.nodes:
-            for name in filter(node.copy_id, node.data_labels):
+            for name in filter(node.copy_id, node.copies):
                 nodes_by_data[name].append(node)
         return nodes_by_data
 

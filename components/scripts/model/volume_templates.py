@@ -54,7 +54,7 @@ def pattern_of(template: str, node: Node, service: Optional[Service]) -> str:
 def template_of(swarm: Swarm, node: Node, name: str) -> Optional[str]:
     """Returns the name template, such as `data-{{.Task.Slot}}`, from which the volume `name` was created.
     Returns None if no template in the node's data labels matches."""
-    for template in filter(is_template, node.data_labels):
+    for template in filter(is_template, node.copies):
         if any(re.match(pattern, name) for pattern in patterns_of(swarm, node, template).values()):
             return template
     return None

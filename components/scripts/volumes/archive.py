@@ -7,10 +7,12 @@ from cli.dialog import COMMAND, Refusal, expect, reply
 from data.abandoned import unmark_copies
 from data.inventory import take_inventory
 from data.pins import pin_services
-from model.labels import IMPORTED_LABEL, INCOMING, MOVED, key_of
+from model.copy import Copy, CopyState
+from model.labels import IMPORTED_LABEL
 from model.mounts import ANONYMOUS, is_path
 from model.records import missing_data, node_for_lost_volumes
 from model.swarm import Node, Swarm
+from model.volume import Volume
 from model.volume_templates import is_template, template_of
 from shared.service_labels import UNMOUNT_LABEL
 from shared.swarm import membership_lock
@@ -37,7 +39,7 @@ def export(name: str, source: str, stop: bool) -> None:
         inventory = take_inventory(COMMAND)
         swarm = inventory.swarm
         node, on_disk = find_copy_to_export(swarm, name, source)
-        labelled_name = name if name in node.data_labels else template_of(swarm, node, name) or name
+        labelled_name = name if name in node.copies else template_of(swarm, node, name) or name
         group = group_to_export(swarm, node, labelled_name)
         preflight.refuse_if_any(stop_flag_errors(node, name, on_disk))
         preflight.refuse_if_any(
@@ -98,7 +100,7 @@ def find_copy_to_export(swarm: Swarm, name: str, source: str) -> tuple[Node, OnD
         raise Refusal(f"{name} exists on {places}; choose a node with --from")
 
     node, on_disk = copies[0]
-    if node.data_labels.get(name) == INCOMING:
+    if node.has(name, CopyState.INCOMPLETE):
         raise Refusal(f"the copy of {name} on {node.title} is incomplete; choose another node with --from")
     if on_disk.content is Content.DEVICE and not on_disk.containers:
         raise Refusal(
@@ -122,17 +124,17 @@ def receive(name: str, to: str, is_upload: bool = False) -> None:
         if any(name in service.spec.in_memory for service in swarm.users(name)):
             refuse_tmpfs(swarm, name)
 
-        replaced = replaced_data_labels(swarm, name)
+        replaced = replaced_copies(swarm, name)
         # Change the node labels of the copies that the import replaces, but only in memory until the import
         # is complete. `missing_data` then includes the services that used those copies, so that they
         # are pinned to the imported data.
-        for node, value in replaced.items():
-            inventory.label(node, key_of(name), value)
+        for node, copy in replaced.items():
+            inventory.set_copies(node, {name: copy})
 
         # Choose the node, and refuse to overwrite files that are still needed.
         target = find_node(swarm, to) if to else choose_import_node(swarm, inventory.swarm, name)
         on_disk = inspect_disk(target, [name])[name]
-        is_leftover = target.data_labels.get(name) in (INCOMING, MOVED) and on_disk.content is Content.FILES
+        is_leftover = target.has_leftover(name) and on_disk.content is Content.FILES
         if on_disk.writers:
             raise Refusal(
                 f"{on_disk.writers[0].title} writes to {name} on {target.title}. Stop"
@@ -140,7 +142,7 @@ def receive(name: str, to: str, is_upload: bool = False) -> None:
             )
         if not on_disk.is_vacant and not is_leftover:
             raise Refusal(preflight.existing_files_message(target, name))
-        groups = [pinned_group(swarm, node, name) for node, value in replaced.items() if value is None]
+        groups = [pinned_group(swarm, node, name) for node, copy in replaced.items() if copy is None]
         preflight.refuse_if_any(*(preflight.reasons_not_to_stop(swarm, group) for group in groups))
 
         reply({"to": target.hostname})
@@ -149,10 +151,11 @@ def receive(name: str, to: str, is_upload: bool = False) -> None:
         # Stop the services of the replaced copies, and mark the new copy as incomplete during the transfer.
         fresh_inventory = take_inventory(COMMAND)
         completed = [service for group in groups for service in prepare_to_stop(fresh_inventory, group)]
-        fresh_inventory.set_data_labels(target, {name: INCOMING}).save()
+        incomplete = {name: Copy(state=CopyState.INCOMPLETE)}
+        fresh_inventory.set_copies(target, incomplete).save()
         for group in (group for group in groups if group.node is not target):
-            fresh_inventory.set_data_labels(group.node, {name: None}).save()
-        inventory.label(target, key_of(name), INCOMING)
+            fresh_inventory.set_copies(group.node, {name: None}).save()
+        inventory.set_copies(target, incomplete)
         reply({"completed": completed})
         expect("done")
 
@@ -168,17 +171,21 @@ def receive(name: str, to: str, is_upload: bool = False) -> None:
         reply({})
 
 
-def replaced_data_labels(swarm: Swarm, name: str) -> Mapping[Node, Optional[str]]:
+def replaced_copies(swarm: Swarm, name: str) -> Mapping[Node, Optional[Copy]]:
     """Returns how an import changes the label of each node that already has the volume or path `name`.
 
-    A node that is down and about to be removed gets MOVED, which marks its copy as outdated.
+    An abandoned copy that no service uses stays as it is.
+    The copy of a node that is down and about to be removed counts as moved.
     A node with an empty, unused copy gets None, which removes the label.
     Any other copy raises a Refusal.
     """
-    values: dict[Node, Optional[str]] = {}
+    volume = Volume(swarm, name)
+    values: dict[Node, Optional[Copy]] = {}
     for node in swarm.nodes_with(name):
+        if node.has_stale_copy(name) and not volume.is_in_use_on(node):
+            continue
         if not node.is_ready and node.is_retiring:
-            values[node] = MOVED
+            values[node] = Copy(state=CopyState.MOVED)
         elif node.is_ready and inspect_disk(node, [name])[name].is_vacant:
             values[node] = None
         else:
@@ -194,7 +201,8 @@ def replaced_data_labels(swarm: Swarm, name: str) -> Mapping[Node, Optional[str]
 
 def choose_import_node(swarm: Swarm, relabelled_swarm: Swarm, name: str) -> Node:
     """Chooses the node for an import, among the nodes that meet the waiting services' constraints. Prefers a
-    node that already has a label for the data, and then a node that has the path on a block volume.
+    node that has a current copy, then a node that has the path on a block volume, and then any node. A node
+    with an abandoned copy comes last.
 
     relabelled_swarm: the swarm without the data labels that the import replaces.
     """
@@ -204,20 +212,16 @@ def choose_import_node(swarm: Swarm, relabelled_swarm: Swarm, name: str) -> Node
         if missing_name == name
         for service in services
     ]
-    labelled_node_ids = {node.id for node in swarm.nodes_with(name)}
-    best = (
-        node_for_lost_volumes(
-            relabelled_swarm,
-            waiting_services,
-            [node for node in relabelled_swarm.nodes if node.id in labelled_node_ids],
-        )
-        or node_for_lost_volumes(
-            relabelled_swarm,
-            waiting_services,
-            [node for node in relabelled_swarm.nodes if is_path(name) and node.is_persistent(name)],
-        )
-        or node_for_lost_volumes(relabelled_swarm, waiting_services, relabelled_swarm.nodes)
+    current_ids = {node.id for node in Volume(swarm, name).current_nodes}
+    free_nodes = [node for node in relabelled_swarm.nodes if not node.has(name, CopyState.ABANDONED)]
+    choices = (
+        [node for node in free_nodes if node.id in current_ids],
+        [node for node in free_nodes if is_path(name) and node.is_persistent(name)],
+        free_nodes,
+        relabelled_swarm.nodes,
     )
+    chosen = (node_for_lost_volumes(relabelled_swarm, waiting_services, nodes) for nodes in choices)
+    best = next(filter(None, chosen), None)
     target = swarm.node(best.id) if best else None
     if not target:
         raise Refusal(

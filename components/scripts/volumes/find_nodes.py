@@ -1,9 +1,8 @@
 """Finds the node that a request refers to."""
 
 from cli.dialog import Refusal
-from model.abandoned import not_abandoned
-from model.labels import HERE, MEMORY
-from model.swarm import Node, Swarm
+from model.swarm import Node, Swarm, titles
+from model.volume import Volume
 
 LIST_ADVICE = "`digitalocean-swarm volumes` lists the names"
 
@@ -22,9 +21,15 @@ def find_origin(swarm: Swarm, name: str, source: str) -> Node:
 
     source: the hostname that the user gave with --from, or empty to consider all nodes.
     """
+    volume = Volume(swarm, name)
     nodes = swarm.nodes_with(name)
     if not nodes:
         raise Refusal(f"no node is known to have {name}; {LIST_ADVICE}")
+    if not (source or volume.current_nodes or swarm.nodes_written(name)):
+        raise Refusal(
+            f"{name} has no current copy, only an abandoned copy on {titles(nodes)}. To use that copy,"
+            " although its files may be outdated, choose its node with --from"
+        )
     if source:
         nodes = [node for node in nodes if node.hostname == source]
         if not nodes:
@@ -32,12 +37,7 @@ def find_origin(swarm: Swarm, name: str, source: str) -> Node:
                 f"{source} has no copy of {name}; `digitalocean-swarm volumes` shows where the data is"
             )
 
-    # Prefer a copy that services write to, then the original copy (labelled HERE), then any copy that has not
-    # been superseded (abandoned).
-    in_use = [node for node in nodes if node in swarm.nodes_written(name)]
-    current = not_abandoned(nodes, name)
-    originals = [node for node in current if node.copy_id(name) == HERE]
-    candidates = in_use or originals or current or nodes
+    candidates = next(filter(None, volume.by_preference(nodes)))
     if len(candidates) > 1:
         places = " and on ".join(node.title for node in candidates)
         raise Refusal(f"{name} exists on {places}; choose a node with --from")
@@ -46,7 +46,7 @@ def find_origin(swarm: Swarm, name: str, source: str) -> Node:
 
 def refuse_tmpfs(swarm: Swarm, name: str) -> None:
     """Raises a Refusal if `name` exists only as a tmpfs volume."""
-    is_labelled = any(node.copy_id(name) == MEMORY for node in swarm.nodes_with(name))
+    is_labelled = any(node.copies[name].is_in_memory for node in swarm.nodes_with(name))
     is_mounted = any(name in service.spec.in_memory for service in swarm.users(name))
     if (is_labelled or is_mounted) and not swarm.has_data(name):
         raise Refusal(f"{name} is a tmpfs volume, which has no files on a disk; {LIST_ADVICE} of the data")

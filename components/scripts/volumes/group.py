@@ -3,7 +3,7 @@
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 
-from model.labels import MEMORY
+from model.copy import Copy, CopyState
 from model.records import is_disposable
 from model.service import Lifecycle, Service, State
 from model.swarm import Node, Swarm
@@ -12,15 +12,18 @@ from model.swarm import Node, Swarm
 @dataclass(frozen=True)
 class Group:
     node: Node
-    # The values of the node's data labels, keyed by volume name or path. Includes shared tmpfs
-    # volumes.
+    # The IDs of the node's copies, keyed by volume name or path. Includes shared tmpfs volumes.
     copy_ids: Mapping[str, str]
     services: Sequence[Service]
+
+    def copies(self, state: CopyState = CopyState.CURRENT) -> Mapping[str, Copy]:
+        """Returns the group's copies as they are in this state."""
+        return {name: Copy(copy_id, state) for name, copy_id in self.copy_ids.items()}
 
     @property
     def data(self) -> list[str]:
         """The group's volumes and paths, without its tmpfs volumes."""
-        return [name for name, copy_id in self.copy_ids.items() if copy_id != MEMORY]
+        return [name for name, copy in self.copies().items() if not copy.is_in_memory]
 
     @property
     def running_servers(self) -> list[Service]:
@@ -66,7 +69,7 @@ def group_to_move(swarm: Swarm, node: Node, name: str) -> Group:
     # The node's volumes and paths, each with the value of its node label.
     copy_ids = {
         other: copy_id
-        for other in node.data_labels
+        for other in node.copies
         if (copy_id := node.copy_id(other)) and (other == name or not is_disposable(swarm, other))
     }
 

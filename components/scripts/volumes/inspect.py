@@ -9,12 +9,21 @@ from data.inventory import take_inventory
 from files.scan_targets import keeps_files
 from model import records
 from model.backups import global_data_without_backups
+from model.copy import CopyState
 from model.health import task_counts
-from model.labels import ABANDONED, INCOMING, MEMORY, MOVED
 from model.service import Service
 from model.swarm import Node, Swarm
 from model.volume_templates import is_template, patterns_of
 from shared.engine import Json
+
+# The values of `state` in the output of `volumes --json`.
+REPORTED_STATES = {
+    CopyState.CURRENT: "current",
+    CopyState.LOCKED: "held",
+    CopyState.INCOMPLETE: "incomplete",
+    CopyState.MOVED: "old",
+    CopyState.ABANDONED: "old",
+}
 
 
 def inspect_data() -> None:
@@ -37,15 +46,15 @@ def describe_data(swarm: Swarm, backups: Sequence[BackupState]) -> Json:
         | backup_fields.get((node.hostname, name), {})
         | ({"spare": copies_left_by_restores[name]} if name in copies_left_by_restores else {})
         for node in swarm.nodes
-        for name in node.data_labels
-        if node.copy_id(name) != MEMORY and not records.is_disposable(swarm, name)
+        for name, copy in node.copies.items()
+        if not copy.is_in_memory and not records.is_disposable(swarm, name)
     ]
     return {
         "copies": sorted(copies, key=lambda copy: (copy["name"], copy["hostname"])),
         "missed": [
             {"name": name, "services": [service.name for service in waiting]}
-            for (name, copy_id), waiting in records.missing_data(swarm).items()
-            if copy_id != MEMORY
+            for (name, copy), waiting in records.missing_data(swarm).items()
+            if not copy.is_in_memory
         ],
         "notBackedUp": [
             {"name": name, "service": service.name}
@@ -59,13 +68,14 @@ def describe_data(swarm: Swarm, backups: Sequence[BackupState]) -> Json:
 def describe_copy(swarm: Swarm, node: Node, name: str) -> Json:
     """Returns the report's entry for one node's copy of a volume or path."""
     writers = records.writers_on(swarm, node, name)
-    state_by_label = {INCOMING: "incomplete", MOVED: "old", ABANDONED: "old"}
+    state = node.copies[name].state
     return {
         "name": name,
         "hostname": node.hostname,
         "nodeId": node.id,
         "services": writers,
-        "state": "held" if node.is_copying(name) else state_by_label.get(node.data_labels[name], "current"),
+        "state": REPORTED_STATES[state],
+        **({"isAbandoned": True} if state is CopyState.ABANDONED else {}),
         "isPinned": all(swarm.services[user].spec.is_pinned for user in writers),
         "outlivesNode": node.is_persistent(name),
         "holdsNode": name in records.protected_data(swarm, node),

@@ -13,7 +13,7 @@ from client.inspect import inspect_swarm
 from client.update import update_service
 from data.inventory import Inventory
 from data.pins import spec_pinned_to_data
-from model.labels import LOCKED
+from model.copy import CopyState
 from model.service import Lifecycle, Service
 from model.spec import Mode, Scale, ServiceSpec
 from shared.engine import Json
@@ -46,13 +46,11 @@ def services_stopped(inventory: Inventory, group: Group) -> Iterator[VolumeLock]
     )
 
     try:
-        inventory.set_data_labels(
-            group.node, {name: f"{LOCKED}{copy_id}" for name, copy_id in group.copy_ids.items()}
-        ).save()
+        inventory.set_copies(group.node, group.copies(CopyState.LOCKED)).save()
         yield volume_lock
     finally:
         if volume_lock.data_stays_on_node:
-            inventory.set_data_labels(group.node, group.copy_ids).save()
+            inventory.set_copies(group.node, group.copies()).save()
             restart(group.running_servers)
 
 

@@ -6,7 +6,6 @@ from collections.abc import Iterable, Iterator, Mapping
 
 from cli.dialog import Refusal
 from model.capacity import Capacity
-from model.labels import INCOMING, MOVED
 from model.mounts import is_path
 from model.one_offs import unfinished_tasks
 from model.service import Lifecycle, Service, State
@@ -183,7 +182,7 @@ def destination_errors(
     for name, on_disk in on_target.items():
         # An old or incomplete copy on the target may be overwritten, but only if the data exists on the
         # source node.
-        is_leftover = target.data_labels.get(name) in (INCOMING, MOVED) and on_disk.content is Content.FILES
+        is_leftover = target.has_leftover(name) and on_disk.content is Content.FILES
         if on_disk.writers:
             yield (
                 f"{on_disk.writers[0].title} writes to another copy of {name} on {target.title}. Stop"

@@ -9,7 +9,7 @@ from client.update import update_service
 from data.abandoned import unmark_copies
 from data.inventory import Inventory, take_inventory
 from data.pins import pin_services
-from model.labels import LOCKED, key_of
+from model.copy import CopyState, constraint_against
 from model.mounts import is_inside, is_path, overlaps
 from model.service import Lifecycle, Service
 from model.spec import ServiceSpec
@@ -48,14 +48,14 @@ def users_on(swarm: Swarm, node: Node, names: Sequence[str]) -> Users:
     names: the volumes and host paths that the restore replaces.
     """
     labelled_names = [
-        name if name in node.data_labels else template_of(swarm, node, name) or name for name in names
+        name if name in node.copies else template_of(swarm, node, name) or name for name in names
     ]
 
     def is_affected(name: str) -> bool:
         return any(overlaps(name, labelled_name) for labelled_name in labelled_names)
 
     copy_ids = {
-        name: copy_id for name in node.data_labels if is_affected(name) and (copy_id := node.copy_id(name))
+        name: copy_id for name in node.copies if is_affected(name) and (copy_id := node.copy_id(name))
     }
     # These services can be stopped by changing the node's labels for the data.
     stopped_by_labels = {
@@ -127,7 +127,7 @@ def check(names: Sequence[str], places: Places) -> None:
         other
         for service in writers
         for node in swarm.nodes
-        for other in filter(node.copy_id, node.data_labels)
+        for other in filter(node.copy_id, node.copies)
         if other in service.spec.data or any(is_inside(other, name) for name in places.get(node.hostname, []))
     }
 
@@ -175,7 +175,7 @@ def stop_for_swap(places: Places) -> None:
                     update_service(COMMAND, service.id, ServiceSpec.forced)
 
         for users, names in zip(users_per_node, places.values()):
-            label_missing_paths(inventory, users.group.node, names)
+            label_restored_copies(inventory, users.group.node, names)
             unmark_copies(COMMAND, users.group.node, names)
 
 
@@ -185,7 +185,7 @@ def tied_services_stopped(users: Users) -> Iterator[None]:
     Adds constraints that exclude the node while its labels mark the data as locked. Afterwards, removes the
     constraints and restarts the services."""
     lock_constraints = [
-        f"node.labels.{key_of(name)}!={LOCKED}{copy_id}" for name, copy_id in users.group.copy_ids.items()
+        constraint_against(name, copy) for name, copy in users.group.copies(CopyState.LOCKED).items()
     ]
 
     def set_lock_constraints(more: Sequence[str]) -> None:
@@ -207,10 +207,10 @@ def tied_services_stopped(users: Users) -> Iterator[None]:
         restart(users.tied)
 
 
-def label_missing_paths(inventory: Inventory, node: Node, names: Sequence[str]) -> None:
-    """Adds data labels for the restored paths that the node did not have before, so that the services that
-    wait for those paths start."""
+def label_restored_copies(inventory: Inventory, node: Node, names: Sequence[str]) -> None:
+    """Adds data labels for the restored paths that the node did not have before, and for restored data
+    whose copy had no ID, so that the services that wait for the data start."""
     for name in names:
-        if is_path(name) and not node.copy_id(name):
+        if (is_path(name) or name in node.copies) and not node.copy_id(name):
             inventory.label_imported_copy(node, name)
     pin_services(inventory)

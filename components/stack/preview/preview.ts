@@ -11,6 +11,7 @@ import { folderOf } from "../compose/load/files";
 import type { StackContext } from "../context";
 import type { Plan } from "../plan";
 import { proxyStacks } from "../program-ingress";
+import type { Request } from "../request";
 import { VariableSources } from "../variable-sources";
 import { Changes } from "./changes";
 import { checkoutWarnings } from "./checkout";
@@ -21,22 +22,50 @@ import { baselineOf } from "./snapshot";
 /**
  * Logs what a deployment will change, with its warnings. Does nothing for the ingress's proxy.
  * @param attempt - The trigger that changes with any input of the deployment.
- * @param request - The input of the deployment script, without the manager's address.
+ * @param request - The input of the deployment script, and its parts.
  */
 export async function previewRelease(
   context: StackContext,
   plan: Plan,
   snapshot: pulumi.Output<Snapshot>,
   attempt: pulumi.Output<string>,
-  request: pulumi.Output<string>,
+  request: Request,
 ): Promise<void> {
   if (!describesChanges() || proxyStacks().has(context.resourceName)) return;
 
-  const planner = startPlannerIfNeeded(context, attempt, request);
+  const planner = startPlannerIfNeeded(context, attempt, request.json);
   try {
     await logReleaseChanges(context, plan, snapshot, attempt, planner);
   } finally {
     (await planner)?.close();
+  }
+  await warnAboutExistingData(context, request);
+}
+
+/**
+ * Logs the planner's warnings for a new stack with volumes or host paths. Such a stack may have been removed earlier, and
+ * may now start on an abandoned copy. Pulumi's state has no login for a new stack, so this function waits for the cluster.
+ */
+async function warnAboutExistingData(context: StackContext, request: Request): Promise<void> {
+  const { name, parent } = context;
+  if (!pulumi.runtime.isDryRun() || !hasEngine() || (await context.history).login) return;
+  if ((await known(request.mounts))?.new_mounts.length === 0) return;
+  // The connection is unknown if the cluster does not exist yet.
+  const login = await known(context.connection);
+  if (!login) return;
+
+  const planner = startPlanner(name, login, await known(request.json));
+  try {
+    const { warnings } = await planner.messages();
+    for (const text of warnings) void log.warn(printable(text), parent);
+  } catch (error) {
+    const reason = printable((error as Error).message);
+    void log.info(
+      `the manager cannot tell whether this stack starts on an abandoned copy: ${reason}`,
+      parent,
+    );
+  } finally {
+    planner.close();
   }
 }
 

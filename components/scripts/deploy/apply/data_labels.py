@@ -15,7 +15,7 @@ def pin_running_services(inventory: Inventory, stack: str) -> None:
 
 def save_data_labels(inventory: Inventory, labels: Iterable[DataLabel]) -> None:
     for label in labels:
-        inventory.set_data_labels(label.node, {label.name: label.copy_id})
+        inventory.set_copies(label.node, {label.name: label.copy})
     inventory.save()
 
 

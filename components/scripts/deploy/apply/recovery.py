@@ -42,10 +42,9 @@ def find_templated(inventory: Inventory, names: Collection[str]) -> None:
         nodes = [
             node
             for node in inventory.swarm.nodes
-            if not node.has_abandoned(template)
+            if not node.has_stale_copy(template)
             if any(
-                re.match(pattern_of(template, node, None), name)
-                for name in filter(node.copy_id, node.data_labels)
+                re.match(pattern_of(template, node, None), name) for name in filter(node.copy_id, node.copies)
             )
         ]
         for node in nodes:

@@ -16,7 +16,8 @@ from client.update import update_service
 from deploy.apply.client import StackClient
 from deploy.plan.operations import Plan
 from files.transfer import fill_volume
-from model.labels import IMPORTED_LABEL, INCOMING, key_of, pin_to_copy
+from model.copy import Copy, CopyState, data_labels_for
+from model.labels import IMPORTED_LABEL, pin_to_copy
 from model.service import Service
 from model.shadowed import Source
 from model.spec import NO_NODE, ServiceSpec, parse_mount
@@ -118,7 +119,8 @@ def copy_into_volumes(client: StackClient, new: ServiceSpec, sources: Sequence[S
         label = {COPYING_LABEL: json.dumps([asdict(source) for source in sources])}
         return with_volumes(old, new, sources).changed(UpdateConfig=stop_all_first).with_labels(label)
 
-    set_node_labels(client.who, sources[0].node_id, {source.volume: INCOMING for source in sources})
+    incomplete = {source.volume: Copy(state=CopyState.INCOMPLETE) for source in sources}
+    set_node_labels(client.who, sources[0].node_id, incomplete)
     try:
         fill_volumes_and_unblock(client, update_service(client.who, new.name, stop), sources)
     except EngineError as error:
@@ -128,13 +130,11 @@ def copy_into_volumes(client: StackClient, new: ServiceSpec, sources: Sequence[S
 
 def resume_copies(client: StackClient, swarm: Swarm) -> None:
     """Finishes copying container files into volumes after a deployment was killed, or ran out of disk space.
-    A service label lists the copies, and the node label INCOMING marks each volume that is incomplete."""
+    A service label lists the copies, and a node label marks each volume that is incomplete."""
     for service in swarm.services.values():
         listed = [Source(**fields) for fields in json.loads(service.spec.label(COPYING_LABEL) or "[]")]
         node = swarm.node(listed[0].node_id) if listed else None
-        if sources := [
-            source for source in listed if node and node.data_labels.get(source.volume) == INCOMING
-        ]:
+        if sources := [source for source in listed if node and node.has(source.volume, CopyState.INCOMPLETE)]:
             fill_volumes_and_unblock(client, service.spec, sources)
 
 
@@ -162,7 +162,7 @@ def fill_volumes_and_unblock(client: StackClient, spec: ServiceSpec, sources: Se
                 f" run `docker rm {container[:12]}`"
             )
 
-        set_node_labels(client.who, node_id, {volume: spec.pins[volume] if is_filled else None})
+        set_node_labels(client.who, node_id, {volume: Copy(spec.pins[volume]) if is_filled else None})
         if not is_filled:
             client.console.fail(
                 f"the container {container[:12]} was deleted before its files at {paths} were copied into"
@@ -171,6 +171,6 @@ def fill_volumes_and_unblock(client: StackClient, spec: ServiceSpec, sources: Se
             )
 
 
-def set_node_labels(who: str, node_id: str, values: Mapping[str, Optional[str]]) -> None:
-    labels = {key_of(volume): value for volume, value in values.items()}
+def set_node_labels(who: str, node_id: str, copies: Mapping[str, Optional[Copy]]) -> None:
+    labels = data_labels_for(copies)
     change_node(who, node_id, lambda spec: with_labels(spec, labels))

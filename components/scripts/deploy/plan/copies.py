@@ -18,12 +18,12 @@ from deploy.model.facts import VolumeSearch
 from deploy.model.request import Request
 from deploy.plan.drafts import Draft
 from deploy.plan.operations import PlanWarning
-from model.abandoned import not_abandoned
 from model.capacity import Capacity
-from model.labels import HERE
+from model.copy import CopyState
 from model.mounts import DISPOSABLE_LABEL, is_path
 from model.service import Lifecycle, Service
 from model.swarm import Node, Swarm, titles
+from model.volume import Volume
 
 IF_A_CACHE = f"If the data is a cache, give the volume or the service the label {DISPOSABLE_LABEL}=true"
 
@@ -41,11 +41,18 @@ class Whereabouts(Enum):
 
 
 @dataclass(frozen=True)
-class Copy:
+class Location:
+    """Where a service finds a volume or path."""
+
     name: str
     whereabouts: Whereabouts
     # The node that has the volume or path. Set only if `whereabouts` is FOUND.
     node: Optional[Node] = None
+
+    @property
+    def is_in_memory(self) -> bool:
+        copy = self.node.copies.get(self.name) if self.node else None
+        return copy is not None and copy.is_in_memory
 
 
 @dataclass(frozen=True)
@@ -53,7 +60,7 @@ class Requirement:
     """The volumes and host paths that a service needs on its node, and which node has each of them."""
 
     draft: Draft
-    copies: Sequence[Copy]
+    locations: Sequence[Location]
     warnings: Sequence[PlanWarning] = ()
 
 
@@ -61,6 +68,15 @@ def is_per_node(name: str) -> bool:
     """Returns whether a name may refer to different data on each node. That is true of a host path, and of a
     volume name with a placeholder such as `{{.Task.Slot}}`."""
     return is_path(name) or "{{" in name
+
+
+def selects_stale_copy(swarm: Swarm, draft: Draft, name: str, node: Node) -> bool:
+    """Returns whether a service's constraints select the stale copy on `node`, by allowing no other node.
+    Constraints cannot select an incomplete copy, or a copy that was abandoned in an earlier swarm."""
+    constraints = draft.spec.user_constraints
+    is_selectable = bool(node.copy_id(name)) or node.has(name, CopyState.MOVED)
+    is_user = name in draft.spec.mounted and draft.spec.may_have_data
+    return is_selectable and is_user and bool(constraints) and list(swarm.fitting(constraints)) == [node]
 
 
 @dataclass
@@ -111,17 +127,17 @@ class CopyFinder:
         if reason:
             return Requirement(draft, (), [self.unpinned_warning(draft, names, reason)])
 
-        copies = []
+        locations = []
         warnings = []
         for name in names:
             reason = self.reason_not_to_pin(draft, name)
             if reason:
                 warnings.append(self.unpinned_warning(draft, [name], reason))
             else:
-                copies.append(self.locate_copy(draft, name))
+                locations.append(self.locate_copy(draft, name))
 
-        copies, exemptions = self.without_unreachable_copies(draft, copies)
-        return Requirement(draft, copies, [*warnings, *exemptions])
+        locations, exemptions = self.without_unreachable_copies(draft, locations)
+        return Requirement(draft, locations, [*warnings, *exemptions])
 
     def node_bound_mounts(self, draft: Draft) -> Sequence[str]:
         """Returns the names of the mounts that may tie a service to one node: its volumes and host paths with
@@ -149,7 +165,10 @@ class CopyFinder:
         # An external volume is local data if some node that the service may run on lacks it.
         if search:
             return not {node.id for node in self.allowed_nodes(draft)} <= search.found_on
-        return name in self.names_with_data or len(self.swarm.nodes_with(name)) == 1
+        has_one_location = (
+            bool(self.swarm.nodes_with(name)) and len(Volume(self.swarm, name).current_nodes) < 2
+        )
+        return name in self.names_with_data or has_one_location
 
     def reason_to_spread(self, draft: Draft) -> str:
         """Returns why a service with local volumes is not constrained to a single node, or an empty string if
@@ -164,10 +183,11 @@ class CopyFinder:
         """Returns whether several nodes have the volume or path `name`, and the service cannot be assigned to
         one of them. That is so if the service already writes to it without a node constraint, or if there is
         no single node on which it is written."""
-        if len(self.swarm.nodes_with(name)) < 2 or self.is_pinned_to(draft, name):
+        if len(self.candidates_for(draft, name)) < 2 or self.is_pinned_to(draft, name):
             return False
         has_written = draft.running is not None and name in draft.running.spec.data
-        return has_written or len(self.swarm.nodes_written(name)) != 1
+        is_selected = len(self.selected_nodes(name)) == 1
+        return has_written or not (is_selected or len(self.swarm.nodes_written(name)) == 1)
 
     def reason_not_to_pin(self, draft: Draft, name: str) -> str:
         """Returns why a service is not constrained to the node that has the volume or path `name`, or an
@@ -199,8 +219,8 @@ class CopyFinder:
 
     def unpinned_warning(self, draft: Draft, names: Sequence[str], reason: str) -> PlanWarning:
         """Returns the warning that a service may run on nodes that lack its volumes or paths `names`."""
-        locations = ((name, self.swarm.nodes_with(name)) for name in names)
-        copies = "".join(f" {name} is on {titles(nodes)}." for name, nodes in locations if nodes)
+        nodes_by_name = {name: Volume(self.swarm, name).current_nodes for name in names}
+        copies = "".join(f" {name} is on {titles(nodes)}." for name, nodes in nodes_by_name.items() if nodes)
         return PlanWarning(
             f"services.{draft.key} is not pinned to {', '.join(names)}, because {reason}. Each node has its"
             f" own copy, which begins empty.{copies} To share the files, use NFS. Or keep the writers on one"
@@ -208,70 +228,95 @@ class CopyFinder:
             draft.name,
         )
 
-    def locate_copy(self, draft: Draft, name: str) -> Copy:
+    def locate_copy(self, draft: Draft, name: str) -> Location:
         """Returns the node whose volume or path `name` the service must use, or why there is no such node."""
         before = draft.running.spec if draft.running else None
         in_use = self.swarm.nodes_written(name)
         # A service that only reads the data follows the services that write it.
         if name not in draft.spec.data and len(in_use) == 1:
-            return copy_on_node(name, in_use[0])
+            return found_on(name, in_use[0])
         # A service that is already constrained to the data's node stays there.
         if draft.running and self.is_pinned_to(draft, name):
             nodes = self.swarm.nodes_used(draft.running, name)
-            return copy_on_node(name, nodes[0]) if nodes else Copy(name, Whereabouts.LOST)
+            return found_on(name, nodes[0]) if nodes else Location(name, Whereabouts.LOST)
 
-        candidates = self.swarm.nodes_with(name) or self.nodes_found_by_search(name)
+        candidates = self.candidates_for(draft, name) or self.nodes_found_by_search(name)
         if candidates:
             last_used = self.swarm.nodes_used(draft.running, name) if draft.running else []
             return self.choose_copy(
                 draft, name, candidates, last_used if before and name in before.data else []
             )
         # No node has it. It is lost if a service still requires it, missing if it is external, or else new.
-        if any(name in service.spec.pins for service in self.swarm.users(name)):
-            return Copy(name, Whereabouts.LOST)
-        return Copy(name, Whereabouts.MISSING if name in self.searches else Whereabouts.NEW)
+        if Volume(self.swarm, name).required_ids:
+            return Location(name, Whereabouts.LOST)
+        return Location(name, Whereabouts.MISSING if name in self.searches else Whereabouts.NEW)
+
+    def candidates_for(self, draft: Draft, name: str) -> Sequence[Node]:
+        """Returns the nodes whose copy a service may use. An abandoned copy counts only if it is in use, or
+        if constraints select it. abandoned.py warns of such a copy."""
+        volume = Volume(self.swarm, name)
+        running = draft.running
+        used = self.swarm.nodes_used(running, name) if running and name in running.spec.mounted else []
+        return [
+            node
+            for node in self.swarm.nodes_with(name)
+            if not node.has_stale_copy(name)
+            or volume.is_in_use_on(node)
+            or node in used
+            or any(selects_stale_copy(self.swarm, other, name, node) for other in self.drafts)
+        ]
+
+    def selected_nodes(self, name: str) -> Sequence[Node]:
+        """Returns the nodes whose abandoned copy the constraints of a writer select."""
+        return [
+            node
+            for node in self.swarm.nodes_with(name)
+            if node.has_stale_copy(name)
+            and any(
+                name in draft.spec.data and selects_stale_copy(self.swarm, draft, name, node)
+                for draft in self.drafts
+            )
+        ]
 
     def choose_copy(
         self, draft: Draft, name: str, candidates: Sequence[Node], last_used: Sequence[Node]
-    ) -> Copy:
+    ) -> Location:
         """Chooses the node whose volume or path `name` the service will use. The first criterion that leaves
         exactly one node decides.
 
         candidates: the nodes that have `name`.
         last_used: the nodes on which the service has written to `name`."""
         fitting = [node for node in candidates if node in self.allowed_nodes(draft)]
-        current = not_abandoned(fitting, name)
-        # HERE is the default value of the node label for a volume. Additional copies get other values.
-        original = [node for node in current if node.copy_id(name) == HERE]
-        in_use = [node for node in fitting if node in self.swarm.nodes_written(name)]
+        in_use, *others = Volume(self.swarm, name).by_preference(fitting)
+        selected = [node for node in self.selected_nodes(name) if node in fitting]
         used_before = [node for node in last_used if node in candidates]
         if name not in draft.spec.data and len(in_use) > 1:
-            return Copy(name, Whereabouts.AMBIGUOUS)
+            return Location(name, Whereabouts.AMBIGUOUS)
 
-        for nodes in (used_before, in_use, original, current, fitting, candidates):
+        for nodes in (used_before, in_use, selected, *others, candidates):
             if len(nodes) == 1:
-                return copy_on_node(name, nodes[0])
+                return found_on(name, nodes[0])
 
         if used_before or not fitting:
-            return copy_on_node(name, (used_before or candidates)[0])
-        return Copy(name, Whereabouts.AMBIGUOUS)
+            return found_on(name, (used_before or candidates)[0])
+        return Location(name, Whereabouts.AMBIGUOUS)
 
     def without_unreachable_copies(
-        self, draft: Draft, copies: Sequence[Copy]
-    ) -> tuple[list[Copy], list[PlanWarning]]:
-        """Removes from `copies` each volume or path that is on a node where the service cannot run, if the
+        self, draft: Draft, locations: Sequence[Location]
+    ) -> tuple[list[Location], list[PlanWarning]]:
+        """Removes from `locations` each volume or path that is on a node where the service cannot run, if the
         service may do without that node's data: for example, it already uses a volume of that name on another
         node. Returns the remaining entries, and a warning for each removed entry."""
         kept = []
         warnings = []
-        main_node = self.main_node_of(draft, copies)
-        for copy in copies:
-            node = copy.node
+        main_node = self.main_node_of(draft, locations)
+        for location in locations:
+            node = location.node
             reason = self.reason_to_stay_apart(draft, node, main_node) if node else ""
-            if not node or not reason or not self.may_be_apart(draft, copy.name, node):
-                kept.append(copy)
+            if not node or not reason or not self.may_be_apart(draft, location.name, node):
+                kept.append(location)
                 continue
-            text = f"{draft.name} does not share the copy of {copy.name} on {node.title}, {reason}"
+            text = f"{draft.name} does not share the copy of {location.name} on {node.title}, {reason}"
             warnings.append(
                 PlanWarning(
                     f"{text}. The service sees another copy, which may be empty. If the service needs the"
@@ -279,14 +324,18 @@ class CopyFinder:
                     draft.name,
                 )
             )
-            if copy.name in draft.spec.data:
-                kept.append(Copy(copy.name, Whereabouts.NEW))
+            if location.name in draft.spec.data:
+                kept.append(Location(location.name, Whereabouts.NEW))
         return kept, warnings
 
-    def main_node_of(self, draft: Draft, copies: Sequence[Copy]) -> Optional[Node]:
+    def main_node_of(self, draft: Draft, locations: Sequence[Location]) -> Optional[Node]:
         """Chooses one of the nodes that have a service's volumes and paths. Prefers a node where the service
         already runs, then a node with a volume or path that the service writes to."""
-        located = [(copy.name, copy.node) for copy in copies if copy.node in self.allowed_nodes(draft)]
+        located = [
+            (location.name, location.node)
+            for location in locations
+            if location.node in self.allowed_nodes(draft)
+        ]
         used = draft.running.node_ids if draft.running else []
         # Each pair is (volume or path, node). False sorts first.
         located.sort(key=lambda pair: (not pair[1] or pair[1].id not in used, pair[0] not in draft.spec.data))
@@ -344,14 +393,14 @@ class CopyFinder:
         return name in before.pins or (bool(before.pinned_to) and is_path(name) and is_data)
 
     def nodes_found_by_search(self, name: str) -> Sequence[Node]:
-        """Returns the nodes on which the search found an external volume, except for abandoned copies."""
+        """Returns the nodes on which the search found an external volume, except for stale copies."""
         search = self.searches.get(name)
         nodes = [node for node in self.swarm.nodes if node.id in search.found_on] if search else []
-        return [node for node in nodes if not node.has_abandoned(name)]
+        return [node for node in nodes if not node.has_stale_copy(name)]
 
     def allowed_nodes(self, draft: Draft) -> Sequence[Node]:
         return self.swarm.fitting(draft.spec.user_constraints)
 
 
-def copy_on_node(name: str, node: Node) -> Copy:
-    return Copy(name, Whereabouts.FOUND, node)
+def found_on(name: str, node: Node) -> Location:
+    return Location(name, Whereabouts.FOUND, node)

@@ -5,6 +5,7 @@ from dataclasses import dataclass, field
 from enum import Enum, auto
 from typing import Optional
 
+from model.copy import Copy
 from model.service import Lifecycle, Task
 from model.shadowed import Source
 from model.spec import ServiceSpec
@@ -144,6 +145,10 @@ class DataLabel:
     # Whether the volume does not exist yet. It is created when a task first mounts it.
     is_new: bool = True
 
+    @property
+    def copy(self) -> Optional[Copy]:
+        return Copy(self.copy_id) if self.copy_id else None
+
 
 @dataclass(frozen=True)
 class AliasRemoval:
@@ -166,6 +171,8 @@ class PlanWarning:
     # The name of the service, for a warning about a service's volumes or state. The checks that run after the
     # deployment use this name to avoid warning about the same service again.
     service: str = ""
+    # Whether the preview shows the warning too, because the user may want to cancel the deployment.
+    is_in_preview: bool = False
 
 
 @dataclass(frozen=True)

@@ -7,16 +7,17 @@ from typing import Optional
 
 from deploy.model.facts import VolumeSearch
 from deploy.model.request import Request
-from deploy.plan.copies import Copy, Whereabouts
+from deploy.plan.copies import Location, Whereabouts
 from deploy.plan.drafts import Draft
 from deploy.plan.groups import Group
 from model.backups import how_to_restore
 from model.capacity import Capacity
-from model.labels import HERE, MEMORY, key_of
+from model.copy import CopyState, command_to_label
 from model.mounts import DISPOSABLE_LABEL, is_path
 from model.service import Service
 from model.spec import ServiceSpec
 from model.swarm import Node, Swarm, titles
+from model.volume import Volume
 
 MOVE = "digitalocean-swarm volumes move"
 
@@ -26,7 +27,7 @@ class PlacementProblem:
     text: str
     # The volume, on a specific node, that prevents the services from running. Set only if starting with an
     # empty volume instead would solve the problem.
-    copy: Optional[Copy] = None
+    location: Optional[Location] = None
 
 
 @dataclass(frozen=True)
@@ -55,23 +56,24 @@ class PlacementChecks:
     def unlocated_volume_problems(self, group: Group) -> Iterator[PlacementProblem]:
         """Yields a problem for each volume of the group that is lost, is missing, or exists on several
         nodes."""
-        for copy in group.copies:
-            name = copy.name
-            quoted = shlex.quote(copy.name)
-            at = f"services.{group.user_of(copy).key}"
-            if copy.whereabouts is Whereabouts.LOST:
+        for location in group.locations:
+            name = location.name
+            quoted = shlex.quote(location.name)
+            at = f"services.{group.user_of(location).key}"
+            if location.whereabouts is Whereabouts.LOST:
                 yield PlacementProblem(
                     f"{at}: the node with its {with_noun(name)} is gone."
                     f" {how_to_restore(self.swarm, name)}. If"
                     " `digitalocean-swarm volumes` lists a copy, choose it with `volumes move`."
                     f" {start_empty_advice(name)}",
-                    copy,
+                    location,
                 )
-            elif name in self.searches and copy.node is None:
+            elif name in self.searches and location.node is None:
                 yield PlacementProblem(self.external_volume_error(name, self.searches[name]))
-            elif copy.whereabouts is Whereabouts.AMBIGUOUS:
+            elif location.whereabouts is Whereabouts.AMBIGUOUS:
+                nodes = Volume(self.swarm, name).current_nodes
                 yield PlacementProblem(
-                    f"{at}: the {with_noun(name)} exists on {titles(self.swarm.nodes_with(name))}. Choose"
+                    f"{at}: the {with_noun(name)} exists on {titles(nodes)}. Choose"
                     f" the node with the right copy: {MOVE} {quoted} NODE"
                 )
 
@@ -81,7 +83,7 @@ class PlacementChecks:
         at = next(
             f"volumes.{key}" for key, declared in volumes if self.request.name_of(key, declared) == name
         )
-        add_label = f"run 'docker node update --label-add {key_of(name)}={HERE} HOSTNAME' on a manager"
+        add_label = f"run '{command_to_label(name)}' on a manager"
         if search.found_on:
             nodes = titles(node for node in self.swarm.nodes if node.id in search.found_on)
             return (
@@ -107,8 +109,10 @@ class PlacementChecks:
         if len(group.nodes) < 2:
             return
 
-        # Find the nodes on which all volumes could be gathered. A tmpfs (MEMORY) need not be moved.
-        on_disk = [copy.node for copy in group.copies if copy.node and copy.node.copy_id(copy.name) != MEMORY]
+        # Find the nodes on which all volumes could be gathered. A tmpfs need not be moved.
+        on_disk = [
+            location.node for location in group.locations if location.node and not location.is_in_memory
+        ]
         outsiders = self.services_moved_along(group)
         is_move_needed = len(set(on_disk)) > 1
         allowed = [
@@ -132,37 +136,39 @@ class PlacementChecks:
             allowed or on_disk or group.nodes,
             key=lambda node: (not node.takes_tasks, not self.with_room(group, [node])),
         )
-        for copy in group.copies:
-            if copy.node and copy.node is not target and copy.node.copy_id(copy.name) == MEMORY:
-                yield PlacementProblem(f"the tmpfs volume {copy.name} is on {copy.node.title}", copy)
+        for location in group.locations:
+            if location.node and location.node is not target and location.is_in_memory:
+                yield PlacementProblem(
+                    f"the tmpfs volume {location.name} is on {location.node.title}", location
+                )
 
         # Report the first service whose own volumes are on different nodes.
         for member in group.members:
-            located = [(copy, copy.node) for copy in member.copies if copy.node]
+            located = [(location, location.node) for location in member.locations if location.node]
             if len({node for _, node in located}) > 1:
-                places = ", ".join(f"{copy.name} is on {node.title}" for copy, node in located)
-                copy, origin = next((copy, node) for copy, node in located if node is not target)
-                source = f" --from {origin.hostname}" if len(self.swarm.nodes_with(copy.name)) > 1 else ""
+                places = ", ".join(f"{location.name} is on {node.title}" for location, node in located)
+                location, origin = next((location, node) for location, node in located if node is not target)
+                source = f" --from {origin.hostname}" if len(self.swarm.nodes_with(location.name)) > 1 else ""
                 yield PlacementProblem(
                     f"services.{member.draft.key}: its volumes are on different nodes: {places}. Bring the"
-                    f" volumes together: {MOVE} {shlex.quote(copy.name)} {target.hostname}{source}"
+                    f" volumes together: {MOVE} {shlex.quote(location.name)} {target.hostname}{source}"
                 )
                 return
 
         # The remaining case: the services share a new volume, but their existing volumes are on different
         # nodes.
-        copy = next(copy for copy in group.copies if copy.node not in (None, target))
+        location = next(location for location in group.locations if location.node not in (None, target))
         yield PlacementProblem(
             f"{compose_paths(group.drafts)}: they share a volume, and their other volumes are on"
             f" {titles(group.nodes)}. Bring the volumes together: {MOVE}"
-            f" {shlex.quote(copy.name)} {target.hostname}"
+            f" {shlex.quote(location.name)} {target.hostname}"
         )
 
     def services_moved_along(self, group: Group) -> Sequence[ServiceSpec]:
         """Returns the other services that `volumes move` would also relocate if it moved this group's
         volumes. A service is included if its running spec pins it to a moved volume. The returned specs have
         the constraints that will apply after this deployment."""
-        names = [copy.name for copy in group.copies]
+        names = [location.name for location in group.locations]
         pinned: dict[str, ServiceSpec] = {}
         # `names` grows during the loop, because a relocated service takes its other volumes along.
         for name in names:
@@ -183,21 +189,23 @@ class PlacementChecks:
             # conflicts.py already reports that no node meets them.
             if len(constrained) > 1:
                 yield PlacementProblem(
-                    f"{compose_paths(constrained)}: they share {group.copies[0].name}, and no node meets the"
-                    " constraints of all these services. Change the constraints, or give each service its"
-                    " own volume"
+                    f"{compose_paths(constrained)}: they share {group.locations[0].name}, and no node meets"
+                    " the constraints of all these services. Change the constraints, or give each service"
+                    " its own volume"
                 )
 
-        for copy in group.copies:
-            for draft in self.services_barred_from(group, copy.node)[:1] if copy.node else []:
+        for location in group.locations:
+            for draft in self.services_barred_from(group, location.node)[:1] if location.node else []:
                 owner = (
-                    "its" if copy.name in draft.spec.mounted else "it shares a volume with a service whose"
+                    "its"
+                    if location.name in draft.spec.mounted
+                    else "it shares a volume with a service whose"
                 )
                 yield PlacementProblem(
-                    f"services.{draft.key}: {owner} {with_noun(copy.name)} is on {titles(group.nodes)},"
+                    f"services.{draft.key}: {owner} {with_noun(location.name)} is on {titles(group.nodes)},"
                     f" which its constraints exclude. Revert the constraints, or move the data: {MOVE}"
-                    f" {shlex.quote(copy.name)} NODE. {start_empty_advice(copy.name)}",
-                    copy,
+                    f" {shlex.quote(location.name)} NODE. {start_empty_advice(location.name)}",
+                    location,
                 )
 
     def unavailable_node_problems(self, group: Group) -> Iterator[PlacementProblem]:
@@ -212,21 +220,21 @@ class PlacementChecks:
             else ""
         )
 
-        for copy in group.copies:
-            node = copy.node
-            at = f"services.{group.user_of(copy).key}"
+        for location in group.locations:
+            node = location.node
+            at = f"services.{group.user_of(location).key}"
             if node and not node.is_ready:
                 yield PlacementProblem(
-                    f"{at}: its {with_noun(copy.name)} is on {node.title}, which is down. Bring that node"
+                    f"{at}: its {with_noun(location.name)} is on {node.title}, which is down. Bring that node"
                     f" back{wait}. If the node is permanently gone, see docs/data.md",
-                    copy,
+                    location,
                 )
             elif node and not node.takes_tasks:
                 yield PlacementProblem(
-                    f"{at}: its {with_noun(copy.name)} is on {node.title}, whose availability is"
+                    f"{at}: its {with_noun(location.name)} is on {node.title}, whose availability is"
                     f" {node.availability.value}. Make that node active, or move the data: {MOVE}"
-                    f" {shlex.quote(copy.name)} NODE{wait}",
-                    copy if node.copy_id(copy.name) == MEMORY else None,
+                    f" {shlex.quote(location.name)} NODE{wait}",
+                    location if location.is_in_memory else None,
                 )
 
     def oversized_group_problems(self, group: Group) -> Iterator[PlacementProblem]:
@@ -239,7 +247,7 @@ class PlacementChecks:
             too_large = [spec for spec in specs if not Capacity().with_room([spec], nodes)]
             drafts = [draft for draft in group.drafts if draft.spec in too_large] or group.drafts
             yield PlacementProblem(
-                f"{compose_paths(drafts)}: the tasks that share {group.copies[0].name} do not fit on one"
+                f"{compose_paths(drafts)}: the tasks that share {group.locations[0].name} do not fit on one"
                 f" node: {Capacity().shortage_message(too_large or specs, nodes[0])}. Run fewer"
                 " replicas, remove the host port or lower the reservations, or use an NFS volume"
             )
@@ -249,7 +257,7 @@ class PlacementChecks:
         needing_room = [draft for draft in group.drafts if draft.spec.needs_room]
         nodes = [node for node in group.nodes or self.nodes_allowed_for_all(group) if node.takes_tasks]
         if needing_room and nodes and not self.with_room(group, nodes):
-            name = group.copies[0].name
+            name = group.locations[0].name
             reason = self.usage_by_other_services(group).shortage_message(group.concurrent_specs, nodes[0])
             where = f"which has {name}" if group.nodes else f"or on another node that could get {name}"
             fix = f"move the data: {MOVE} {shlex.quote(name)} NODE" if group.nodes else "add a node"
@@ -304,12 +312,12 @@ class PlacementChecks:
 
 def copy_in_progress_errors(group: Group) -> Iterator[str]:
     """Yields an error for each volume of the group that a `volumes` command is copying."""
-    for copy in group.copies:
-        if copy.node and copy.node.is_copying(copy.name):
+    for location in group.locations:
+        if location.node and location.node.has(location.name, CopyState.LOCKED):
             yield (
-                f"services.{group.user_of(copy).key}: its {with_noun(copy.name)} is being copied; wait until"
-                " the copy has finished. If no `volumes` command is still running, unlock the data:"
-                f" {MOVE} {shlex.quote(copy.name)} {copy.node.hostname}"
+                f"services.{group.user_of(location).key}: its {with_noun(location.name)} is being copied;"
+                " wait until the copy has finished. If no `volumes` command is still running, unlock the"
+                f" data: {MOVE} {shlex.quote(location.name)} {location.node.hostname}"
             )
 
 

@@ -5,7 +5,7 @@ from collections.abc import Iterator, Mapping, Sequence
 
 from deploy.model.facts import Facts
 from deploy.model.request import Request
-from deploy.plan.abandoned import abandoned_refusals
+from deploy.plan.abandoned import StaleCopies
 from deploy.plan.conflicts import conflicts, other_owner_errors, volume_label_warnings
 from deploy.plan.continuity import continuity_refusals, continuity_warnings
 from deploy.plan.decisions import Decisions, decide
@@ -90,7 +90,7 @@ def refusals_of(decided: Decisions) -> Iterator[str]:
     placement = decided.placement
 
     yield from recovery_refusals(swarm, drafts, facts, decided.lost, placement)
-    yield from abandoned_refusals(swarm, drafts, facts, placement, decided.data_to_restore)
+    yield from StaleCopies(swarm, drafts, facts, placement).refusals(decided.data_to_restore)
     yield from unreadable_bucket_errors(decided.new - swarm.may_be_deleted, facts)
     yield from decided.resolved.refusals
     yield from route_refusals(request, swarm, decided.written, names.others)
@@ -118,6 +118,7 @@ def warnings_of(decided: Decisions) -> Iterator[PlanWarning]:
     if decided.facts.live:
         yield from hold_warnings(request, decided.facts.live, decided.hold)
     yield from recovery_warnings(swarm, decided.lost)
+    yield from StaleCopies(swarm, decided.drafts, decided.facts, decided.placement).warnings()
     yield from decided.resolved.warnings
     yield from decided.cycle_warnings
     yield from decided.kept_volume_warnings

@@ -10,9 +10,10 @@ from deploy.plan.operations import PlanWarning
 from deploy.plan.placement import Placement
 from deploy.plan.placement_checks import start_empty_advice
 from model.backups import DUMP_RECIPE, OFF, mode_of
-from model.labels import HERE, key_of
+from model.copy import command_to_label
 from model.mounts import is_path
 from model.swarm import Swarm
+from model.volume import Volume
 from model.volume_templates import is_template
 from shared.words import to_file
 
@@ -44,7 +45,7 @@ def lost_data(swarm: Swarm, drafts: Sequence[Draft], facts: Facts) -> dict[str, 
 
 def is_on_node_or_pinned(swarm: Swarm, name: str) -> bool:
     # A service that is pinned to lost data already waits for it. placement_checks.py reports that.
-    return bool(swarm.nodes_with(name)) or any(name in user.spec.pins for user in swarm.users(name))
+    return bool(swarm.nodes_with(name) or Volume(swarm, name).required_ids)
 
 
 def is_on_block_volume(swarm: Swarm, draft: Draft, name: str) -> bool:
@@ -107,7 +108,7 @@ def recovery_advice(
 
     for name in filter(is_path, targets):
         yield f"If a node has the current files of {name}, and not an old copy, just run this on a manager:"
-        yield f"  docker node update --label-add {key_of(name)}={HERE} HOSTNAME"
+        yield f"  {command_to_label(name)}"
 
     for name in without_backups:
         yield f"The backups of {name} are `off`, so load its dump: {DUMP_RECIPE}."

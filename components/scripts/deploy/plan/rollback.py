@@ -24,11 +24,12 @@ from deploy.plan.targets import (
     one_offs_since,
     previous_release_number,
 )
-from model.labels import INCOMING
+from model.copy import CopyState
 from model.one_offs import is_one_off
 from model.service import Service
 from model.spec import ServiceSpec
 from model.swarm import Swarm
+from model.volume import Volume
 from release.parts import IMAGE, changed_parts, differing, is_same_image, without_tag
 from release.record import Hold, ReleaseRecord, Summary, Version, Versions
 from shared.service_labels import MOVE_FILES_LABEL, ROLE_LABEL
@@ -161,8 +162,7 @@ class RollbackPlanner:
             yield f"{name} is still running. Try again when it has finished"
 
         for volume in sorted({volume for service in self.running.values() for volume in service.spec.pins}):
-            copy_states = {node.data_labels.get(volume) for node in self.swarm.nodes} - {None}
-            if copy_states == {INCOMING}:
+            if Volume(self.swarm, volume).states == {CopyState.INCOMPLETE}:
                 yield f"the copy of files into {volume} is unfinished. Run `pulumi up` to finish the copy"
 
     def has_drifted(self) -> bool:

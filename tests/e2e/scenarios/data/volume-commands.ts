@@ -21,6 +21,7 @@ import { keeper } from "../../fixtures/workloads";
 import { needsCommit, type Scenario } from "../../runner/scenario";
 import type { World } from "../../runner/world";
 import { managers, workers } from "../cluster/configs";
+import { startsOnNoAbandonedCopy } from "./abandoned-copies";
 
 const CLUSTER = { managers: managers(1), workers: workers(2), ...stacks({}) };
 const WITH_VOLUME = "lab/with-volume:1";
@@ -36,6 +37,7 @@ export const VOLUME_COMMANDS: readonly Scenario[] = [
       await world.up(CLUSTER);
       await copiesWithReaders(world);
       await importsWithoutVolume(world);
+      await startsOnNoAbandonedCopy(world, CLUSTER);
     },
   ),
   withStacks(

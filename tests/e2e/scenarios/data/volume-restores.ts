@@ -12,19 +12,21 @@ import { loadImage } from "../../images/images";
 import { say } from "../../runner/make-world";
 import type { World } from "../../runner/world";
 import { managers, workers } from "../cluster/configs";
+import { restoresBesideAbandonedCopy } from "./abandoned-copies";
 
 export const VOLUME_RESTORES = withStacks(
   "volume backups: a restore leaves a consistent application, and an idle cluster rarely reads the bucket",
   world =>
     Storage.with(world, storage =>
       withHeartbeat(world, async url => {
-        await world.up({
+        const cluster = {
           managers: managers(1),
           workers: workers(1, { volumes: { data: { size: 1 } } }),
           cloudInit: storage.cloudInit("mkdir -p /srv/files /srv/site/db"),
           volumeBackups: { ...storage.forVolumes, schedule: "2099-01-01", maxPauseSeconds: 300 },
           alerts: { url },
-        });
+        };
+        await world.up(cluster);
         for (const node of world.nodes)
           await must(world, node, "systemctl stop digitalocean-swarm-first-backups.timer");
         await deletions(new DirectStack(world, "notes"), storage);
@@ -32,6 +34,9 @@ export const VOLUME_RESTORES = withStacks(
         await nested(new DirectStack(world, "nested"));
         await twoVolumes(new DirectStack(world, "shop"));
         await idle(world, storage);
+        await restoresBesideAbandonedCopy(new DirectStack(world, "again"), (...deleteData) =>
+          world.up({ ...cluster, deleteData }),
+        );
       }),
     ),
 );
