@@ -6,6 +6,9 @@ drivers, and volumes that no service writes to and no node has. A service is als
 warning, if its placement settings spread it over several nodes, or if its replicas already have data on
 several nodes. A problem that already exists in the swarm causes only a warning, so that it never blocks a
 hotfix.
+
+Services that share a host path run on one node, unless their constraints keep them apart. Each service then
+uses its own node's folder. A service that only reads a path moves to the writer's node when it next changes.
 """
 
 from collections import Counter
