@@ -56,7 +56,7 @@ export interface Run {
 
 /**
  * Creates the remote Commands of a swarm, and keeps the settings, SSH connections and uploaded scripts that those
- * Commands share.
+ * Commands share. This class and its members are not for users, and may change in any version.
  */
 export class SwarmContext {
   /** All managers. The first one initialises the swarm. */
