@@ -14,6 +14,7 @@ const LAYERS = [
   "network",
   "testing",
   "ssh",
+  "surroundings",
   "nodes",
   "swarm",
   "stack",

@@ -33,11 +33,10 @@ import { NodePool } from "./nodes/node-pool";
 import { assignToProject } from "./nodes/project";
 import { type AccessOutput, registerCluster } from "./ssh/access";
 import type { SshProxyOutput } from "./ssh/args";
-import { type LoginKey, loginKey } from "./ssh/login-key";
+import { type LoginKey, loginKey } from "./nodes/login-key";
 import { proxyOutput } from "./ssh/resolve";
 import type { DockerApiOutput } from "./swarm/docker-api/docker-api";
 import { Swarm } from "./swarm/swarm";
-import { completePlainMocks } from "./testing/mocks";
 
 /** A Docker Swarm on DigitalOcean. This repository's own Pulumi program exports this component's outputs as stack outputs. */
 export class SwarmCluster extends pulumi.ComponentResource {
@@ -111,7 +110,6 @@ export class SwarmCluster extends pulumi.ComponentResource {
    */
   public constructor(name: string, args: SwarmClusterArgs, opts?: pulumi.ComponentResourceOptions) {
     const settings = resolve(name, args);
-    completePlainMocks();
     const gates = new ClusterGates();
     const resources = new ClusterResources();
     super("digitalocean-swarm:index:SwarmCluster", name, {}, resources.collect(gates.afterPreflight(opts)));

@@ -88,6 +88,43 @@ export class Account {
     return (await requiredQuery(digitalocean.getReservedIp({ ipAddress }, this.opts))).region || undefined;
   }
 
+  /** Returns whether the account has this reserved IP in this region. @throws UserError */
+  public async hasReservedIp(ipAddress: string, region: string): Promise<boolean> {
+    return (await this.regionOf(ipAddress)) === region;
+  }
+
+  /** Looks up an SSH key by its ID or its fingerprint. @throws UserError */
+  public async sshKey(
+    idOrFingerprint: string,
+  ): Promise<{ publicKey: string; fingerprint: string } | undefined> {
+    const filter = {
+      key: /^\d+$/.test(idOrFingerprint) ? "id" : "fingerprint",
+      values: [idOrFingerprint.toLowerCase()],
+    };
+    return (await requiredQuery(digitalocean.getSshKeys({ filters: [filter] }, this.opts))).sshKeys[0];
+  }
+
+  /** Returns the account's most specific DNS zone that contains the domain. @throws UserError */
+  public async zoneOf(domain: string): Promise<string | undefined> {
+    const { domains } = await requiredQuery(digitalocean.getDomains({}, this.opts));
+    const zones = domains.map(({ name }) => name).filter(name => `.${domain}`.endsWith(`.${name}`));
+    return zones.sort((zone, other) => other.length - zone.length)[0];
+  }
+
+  /** Lists the DNS records of a zone. @throws UserError */
+  public async records(zone: string): Promise<{ name: string; type: string }[]> {
+    return (await requiredQuery(digitalocean.getRecords({ domain: zone }, this.opts))).records;
+  }
+
+  /** Looks up a VPC by its id, and tells whether the VPC is in `region`. @throws UserError */
+  public async vpcIn(
+    region: string,
+    id: string | undefined,
+  ): Promise<digitalocean.GetVpcResult & { readonly isInRegion: boolean }> {
+    const vpc = await this.vpc(id);
+    return { ...vpc, isInRegion: vpc.region === region };
+  }
+
   /** Looks up a VPC by its id. @throws UserError */
   public vpc(id: string | undefined): Promise<digitalocean.GetVpcResult> {
     return requiredQuery(digitalocean.getVpc({ id }, this.opts));
@@ -109,7 +146,7 @@ const EXPIRED = `DigitalOcean responded with 401: ${TOKEN_EXPIRED}. ${RENEW_TOKE
 export const isTokenExpired = (error: unknown): boolean => reasonOf(error).includes(": 401 ");
 
 /** Awaits an API request that must succeed. @throws UserError with DigitalOcean's error message if the request fails. */
-export async function requiredQuery<Result>(response: Promise<Result>): Promise<Result> {
+async function requiredQuery<Result>(response: Promise<Result>): Promise<Result> {
   try {
     return await response;
   } catch (error) {

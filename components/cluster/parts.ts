@@ -13,7 +13,7 @@ import { UserTags } from "../network/tags";
 import type { SwarmNode } from "../nodes/node";
 import type { NodePool, NodePoolArgs } from "../nodes/node-pool";
 import { hasPersistentDockerVolumes } from "../nodes/volumes";
-import type { LoginKey } from "../ssh/login-key";
+import type { LoginKey } from "../nodes/login-key";
 import type { SwarmInternals } from "../swarm/resolved";
 import type { Swarm } from "../swarm/swarm";
 import type { ClusterGates } from "./gates";

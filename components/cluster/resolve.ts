@@ -3,7 +3,6 @@ import type * as pulumi from "@pulumi/pulumi";
 import { readArguments } from "../common/arguments";
 import { STORE_PORT } from "../common/image-store";
 import { checkTrigger, integer, map, Reader, type Report } from "../common/reader";
-import { isUnitTest } from "../common/run";
 import type { Wanted } from "../guards/wanted";
 import { REPORT_PORT } from "../network/ports";
 import { resolveNetwork } from "../network/resolve";
@@ -12,8 +11,8 @@ import { checkName, MANAGERS, resolveNodes } from "../nodes/resolve";
 import { resolvePoolSoftware, resolveSoftware } from "../nodes/software";
 import type { HostSoftware } from "../nodes/user-data";
 import { checkSsh } from "../ssh/keys";
-import { machineErrors } from "../ssh/machine";
 import { resolveSsh } from "../ssh/resolve";
+import { surroundings } from "../surroundings/surroundings";
 import { resolveAlerts } from "../swarm/alerts";
 import { type BackupSettings, resolveBackup } from "../swarm/backup/resolve";
 import { resolveSnapshots, type SnapshotSettings } from "../swarm/backup/snapshots";
@@ -129,7 +128,7 @@ export function resolve(name: string, given: SwarmClusterArgs): ClusterSettings 
   const volumeBackups =
     args.volumeBackups && resolveVolumeBackups(reader, name, args.volumeBackups, args.backup);
   checkPrivatePools(reader, args);
-  if (!isUnitTest()) reader.errors.push(...machineErrors());
+  reader.errors.push(...surroundings().machineErrors());
   reader.raise();
 
   return {

@@ -30,12 +30,6 @@ export function mockMonitor(): MockMonitor | undefined {
   return monitor && "mocks" in monitor ? (monitor as MockMonitor) : undefined;
 }
 
-/** Returns whether a user's unit test runs this program. Such a test builds no image, and checks neither the account nor this machine. */
-export function isUnitTest(): boolean {
-  const monitor = mockMonitor();
-  return monitor !== undefined && !monitor.mocks.simulatesAccount;
-}
-
 /**
  * Returns whether the Pulumi CLI has started this process for this run, so that a second CLI finds the same backend. That
  * is not the case for an inline program of the Automation API, which has the folder and the environment of its host.

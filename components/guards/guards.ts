@@ -4,7 +4,6 @@
  */
 import type * as pulumi from "@pulumi/pulumi";
 
-import { Account } from "../account/account";
 import { checkSameName } from "../account/checks";
 import { ExistingCluster } from "../account/existing-cluster";
 import { log } from "../common/log";
@@ -13,6 +12,7 @@ import { lastCluster } from "../last-state/last-cluster";
 import { lastSwarm } from "../last-state/swarm";
 import type { MissingVolume } from "../nodes/missing-volumes";
 import { requirePreview } from "../stack/preview/confirmation";
+import { surroundings } from "../surroundings/surroundings";
 import { missingVolumes, warnOfDroplets } from "./console-changes";
 import { refuseUnguardedRemovals } from "./deletion-protection";
 import { refuseToCutEncryptedNetworks } from "./encrypted-networks";
@@ -44,7 +44,7 @@ export async function runPreflightChecks(
   wanted: Wanted,
   opts: pulumi.InvokeOptions,
 ): Promise<PreflightResult> {
-  const account = new Account(opts);
+  const account = surroundings().account(opts);
   const [last, swarm, droplets] = await Promise.all([
     lastCluster(name),
     lastSwarm(name),

@@ -9,7 +9,7 @@ import {
 } from "../account/checks";
 import type { ExistingCluster } from "../account/existing-cluster";
 import { UserError } from "../common/errors";
-import { isUnitTest, known } from "../common/run";
+import { known } from "../common/run";
 import { lookUpNode, REPLACED_DROPLETS, type WantedNode } from "../nodes/node";
 import { volumeNames } from "../nodes/volumes";
 import type { Wanted } from "./wanted";
@@ -28,7 +28,7 @@ type DropletCheck = Check & { readonly of?: readonly NewDroplet[] };
 
 /** @throws UserError that lists every reason why DigitalOcean would refuse to create the new droplets. */
 export async function checkNewDroplets(wanted: Wanted, existingCluster: ExistingCluster): Promise<void> {
-  if (!existingCluster.last.isKnown || isUnitTest()) return;
+  if (!existingCluster.last.isKnown) return;
 
   const droplets = (
     await Promise.all(wanted.nodes.map(node => dropletToCreate(node, existingCluster)))

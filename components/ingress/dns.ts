@@ -2,12 +2,12 @@
 import * as digitalocean from "@pulumi/digitalocean";
 import type * as pulumi from "@pulumi/pulumi";
 
-import { requiredQuery } from "../account/account";
 import { raise, reasonOf } from "../common/errors";
 import { log } from "../common/log";
-import { hasEngine, isUnitTest } from "../common/run";
+import { hasEngine } from "../common/run";
 import { zonesOfRecords } from "../last-state/ingress";
 import { lookUp } from "../network/name-lookup";
+import { surroundings } from "../surroundings/surroundings";
 
 /** How long clients may keep using an address after it has changed. */
 export const TTL_SECONDS = 300;
@@ -39,10 +39,11 @@ export interface Owner {
  */
 export async function zoneOf(owner: Owner, { domain, path, names }: WantedRecords): Promise<string> {
   const { errorPrefix, ingress, parent } = owner;
+  const account = surroundings().account({ parent });
   const managedZones = await zonesOfRecords();
   const newNames = names.filter(name => !managedZones?.has(resourceNameOf(ingress, name)));
   const savedZone = names.map(name => managedZones?.get(resourceNameOf(ingress, name))).find(Boolean);
-  const zone = savedZone ?? (await findZone(domain, parent));
+  const zone = savedZone ?? (await account.zoneOf(domain));
   if (zone === undefined) {
     const reason = `${domain} is not in DigitalOcean's DNS. Run \`doctl compute domain create ${domain}\`, and enter DigitalOcean's name servers at your registrar; or set \`dns: elsewhere\``;
     raise(errorPrefix, [{ path, reason }]);
@@ -51,7 +52,7 @@ export async function zoneOf(owner: Owner, { domain, path, names }: WantedRecord
   // If Pulumi's state is unavailable, skip the conflict check: the ingress's own records would look like somebody else's.
   if (newNames.length === 0 || !managedZones) return zone;
 
-  const { records: existing } = await requiredQuery(digitalocean.getRecords({ domain: zone }, { parent }));
+  const existing = await account.records(zone);
   const takenNames = newNames.filter(name =>
     existing.some(record => record.name === relativeName(name, zone) && /^(A|AAAA|CNAME)$/.test(record.type)),
   );
@@ -62,13 +63,6 @@ export async function zoneOf(owner: Owner, { domain, path, names }: WantedRecord
     takenNames.map(name => ({ path: "records", reason: reason(name) })),
   );
   return zone;
-}
-
-/** Returns the account's most specific DNS zone that contains the domain. In a unit test, the domain is the fallback. */
-async function findZone(domain: string, parent: pulumi.Resource): Promise<string | undefined> {
-  const { domains } = await requiredQuery(digitalocean.getDomains({}, { parent }));
-  const zones = domains.map(({ name }) => name).filter(name => `.${domain}`.endsWith(`.${name}`));
-  return zones.sort((zone, other) => other.length - zone.length)[0] ?? (isUnitTest() ? domain : undefined);
 }
 
 /** Warns if the registrar has not delegated a zone to DigitalOcean. */

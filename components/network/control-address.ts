@@ -4,7 +4,6 @@ import * as pulumi from "@pulumi/pulumi";
 import type { ExistingCluster } from "../account/existing-cluster";
 import { raise } from "../common/errors";
 import { formerly } from "../common/former-urns";
-import { isUnitTest } from "../common/run";
 import { reservedIpProvider } from "./reserved-ip-provider";
 
 interface ControlArgs {
@@ -36,7 +35,8 @@ export function controlAddress(
     );
 
   const validatedIp = pulumi.all([reservedIp, region]).apply(async ([ipAddress, clusterRegion]) => {
-    if (!isUnitTest() && (await (await existingCluster).account.regionOf(ipAddress)) !== clusterRegion)
+    const { account } = await existingCluster;
+    if (!(await account.hasReservedIp(ipAddress, clusterRegion)))
       raise(errorPrefix, [
         {
           path: "reservedIp",

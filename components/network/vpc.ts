@@ -4,7 +4,7 @@ import * as pulumi from "@pulumi/pulumi";
 import type { ExistingCluster } from "../account/existing-cluster";
 import { raise, type ValidationError } from "../common/errors";
 import { log } from "../common/log";
-import { isUnitTest, known } from "../common/run";
+import { known } from "../common/run";
 import { SLOW_DELETES } from "../common/slow-deletes";
 import { reportVpcOverlaps } from "./address-pools";
 import type { VpcOptions } from "./args";
@@ -46,10 +46,10 @@ export function vpcFor(wanted: WantedVpc, parent: pulumi.Resource): pulumi.Outpu
 export function vpcOf(
   id: pulumi.Input<string> | undefined,
   existingCluster: Promise<ExistingCluster>,
-): pulumi.Output<FoundVpc & { readonly region: string }> {
+): pulumi.Output<FoundVpc> {
   return pulumi.output(id).apply(async vpcId => {
-    const { id, ipRange, region } = await (await existingCluster).account.vpc(vpcId);
-    return { id, range: ipRange, region };
+    const { id, ipRange } = await (await existingCluster).account.vpc(vpcId);
+    return { id, range: ipRange };
   });
 }
 
@@ -76,15 +76,16 @@ function existingVpc({
   region,
   found: existingCluster,
 }: WantedVpc): pulumi.Output<FoundVpc> {
-  return pulumi.all([vpcOf(id, existingCluster), region]).apply(([vpc, wantedRegion]) => {
-    if (!isUnitTest() && vpc.region !== wantedRegion)
+  return pulumi.all([id, region]).apply(async ([vpcId, wantedRegion]) => {
+    const vpc = await (await existingCluster).account.vpcIn(wantedRegion, vpcId);
+    if (!vpc.isInRegion)
       raise(errorPrefix, [
         {
           path: "vpc.id",
           reason: `is a VPC in ${vpc.region}, not in ${wantedRegion}: choose a VPC in the cluster's region`,
         },
       ]);
-    return vpc;
+    return { id: vpc.id, range: vpc.ipRange };
   });
 }
 

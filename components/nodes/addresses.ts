@@ -10,8 +10,8 @@ import type * as pulumi from "@pulumi/pulumi";
 
 import { reasonOf, UserError } from "../common/errors";
 import { log } from "../common/log";
-import { isUnitTest } from "../common/run";
 import type { LastCluster } from "../last-state/cluster";
+import { surroundings } from "../surroundings/surroundings";
 import type { HostFacts, WantedNode } from "./node";
 
 const PAUSE_MS = 5000;
@@ -45,7 +45,7 @@ export function hostOf(
           droplet.ipv6Address.apply(async ipv6 => {
             const stored = addressesOf(ipv4, privateIpv4, ipv6);
             const addresses =
-              hasAll(node, stored) || isUnitTest()
+              hasAll(node, stored) || !surroundings().reportsAddressesLate
                 ? stored
                 : await findAddresses({ node, resource: droplet, id }, search);
             return { hostname, ...addresses, dropletId: id };

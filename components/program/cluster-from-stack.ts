@@ -4,9 +4,9 @@ import { OUTPUTS, type Presence } from "../cluster/outputs";
 import { UserError } from "../common/errors";
 import { otherClusters } from "../ssh/access";
 import type { SshProxyOutput } from "../ssh/args";
+import { surroundings } from "../surroundings/surroundings";
 import type { DockerApiOutput } from "../swarm/docker-api/docker-api";
 import type { SwarmCluster } from "../swarm-cluster";
-import { completePlainMocks } from "../testing/mocks";
 
 /**
  * The outputs of a cluster in another Pulumi stack, under the same names as in `SwarmCluster`. Each output is looked up
@@ -48,7 +48,9 @@ const PRESENCE_BY_OUTPUT: Readonly<Record<Exclude<keyof ClusterOutputs, "access"
  * @throws UserError that names the stack and the output, if you use an output that the stack does not have.
  */
 export function clusterFromStack(reference: pulumi.StackReference): ClusterOutputs {
-  completePlainMocks();
+  // In a unit test, this call completes the mocks that answer the StackReference.
+  surroundings();
+
   const outputs = {};
   for (const [name, presence] of Object.entries(PRESENCE_BY_OUTPUT))
     Object.defineProperty(outputs, name, {

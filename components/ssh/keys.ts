@@ -25,7 +25,7 @@ const adviceToPassContent = (path: string) =>
   `pass the key's content: \`pulumi config set --secret --path ${path} < FILE\``;
 
 /** Returns whether a reference to an SSH key is a fingerprint rather than a numeric ID. */
-export function isFingerprint(key: string | number): boolean {
+function isFingerprint(key: string | number): boolean {
   return FINGERPRINT.test(String(key));
 }
 

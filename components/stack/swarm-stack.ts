@@ -6,12 +6,11 @@ import { readArguments, warnOfUnknownKeys } from "../common/arguments";
 import { introduceProgram } from "../common/deploy-session";
 import { log, logMessage } from "../common/log";
 import { integer, Reader } from "../common/reader";
-import { isUnitTest, known } from "../common/run";
+import { known } from "../common/run";
 import { historyOf, registerStack } from "../last-state/stacks";
 import { otherClusters, withProgramCluster } from "../ssh/access";
-import { machineErrors } from "../ssh/machine";
+import { surroundings } from "../surroundings/surroundings";
 import { resultOf } from "../swarm/commands/result";
-import { completePlainMocks } from "../testing/mocks";
 import { STACK, type SwarmStackArgs } from "./args";
 import { connectionTo, type StackContext } from "./context";
 import type * as Deployments from "./deploy";
@@ -62,9 +61,8 @@ export class SwarmStack extends pulumi.ComponentResource {
         'a stack\'s name may contain only letters, digits, "-" and "_", must start with a letter or a digit, and may have at most 40 characters',
       );
     integer(parsedArgs.timeoutSeconds, [10, 86_400], reader.at("timeoutSeconds"));
-    if (!isUnitTest()) reader.errors.push(...machineErrors());
+    reader.errors.push(...surroundings().machineErrors());
     reader.raise();
-    completePlainMocks();
     super("digitalocean-swarm:index:SwarmStack", name, {}, opts);
     introduceProgram();
     if (!proxyStacks().has(name)) logMessage(undefined, { kind: "declared-stack", text: name });

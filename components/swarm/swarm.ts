@@ -3,13 +3,11 @@ import * as pulumi from "@pulumi/pulumi";
 import { readArguments, warnOfUnknownKeys } from "../common/arguments";
 import { introduceProgram } from "../common/deploy-session";
 import { Reader } from "../common/reader";
-import { isUnitTest } from "../common/run";
 import { orLastValue } from "../common/skipped";
 import { lastOutput } from "../last-state/outputs";
 import type { HostFacts, NodeOutput, Role } from "../nodes/node";
-import { machineErrors } from "../ssh/machine";
 import { resolveSsh } from "../ssh/resolve";
-import { completePlainMocks } from "../testing/mocks";
+import { surroundings } from "../surroundings/surroundings";
 import type { SwarmArgs } from "./args";
 import { backUp } from "./backup/backup";
 import { resolveBackup } from "./backup/resolve";
@@ -104,7 +102,6 @@ export class Swarm extends pulumi.ComponentResource {
     const unknownKeys: string[] = [];
     const resolved =
       "internal" in args ? { ...args, ...args.internal } : resolveArgs(name, args, unknownKeys);
-    completePlainMocks();
     super("digitalocean-swarm:index:Swarm", name, {}, opts);
     introduceProgram();
     warnOfUnknownKeys(unknownKeys, this);
@@ -278,7 +275,7 @@ function resolveArgs(name: string, given: SwarmArgs, unknownKeys: string[]): Res
   const settings = resolveSwarm(reader, args.options, args.timeouts, ssh.port);
   const nodes = resolveSwarmNodes(reader, args.nodes);
   const backup = resolveBackup(reader, name, args.backup, settings.autolock ?? false);
-  if (!isUnitTest()) reader.errors.push(...machineErrors());
+  reader.errors.push(...surroundings().machineErrors());
   reader.raise();
   return { ...args, nodes, settings, backup, ssh: { ...ssh, privateKey: args.ssh.privateKey } };
 }

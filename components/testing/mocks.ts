@@ -1,7 +1,6 @@
 /** Combines a unit test's own mocks with the outputs that this package's resources need. */
 import * as pulumi from "@pulumi/pulumi";
 
-import { isUnitTest, mockMonitor } from "../common/run";
 import { MockCloud } from "./cloud";
 import { scriptOutput } from "./scripts";
 import { revealed, type Values } from "./values";
@@ -19,7 +18,7 @@ export interface OtherMocks {
 // eslint-disable-next-line @typescript-eslint/no-invalid-void-type -- A mock that only records has no `return`.
 type OptionalResult<Result> = Result | void | Promise<Result | void>;
 
-const completeMocks = new WeakSet<pulumi.runtime.Mocks>();
+const withDefaults = new WeakSet<pulumi.runtime.Mocks>();
 
 /**
  * Returns mocks for `pulumi.runtime.setMocks` that simulate the first deployment of `SwarmCluster`, `SwarmIngress` and
@@ -52,12 +51,11 @@ export function swarmMocks(other: OtherMocks = {}): pulumi.runtime.Mocks {
     },
   };
 
-  completeMocks.add(mocks);
+  withDefaults.add(mocks);
   return mocks;
 }
 
-/** Applies {@link swarmMocks} in a unit test that has set plain mocks, which would leave a cluster without addresses and keys. */
-export function completePlainMocks(): void {
-  const monitor = mockMonitor();
-  if (monitor && isUnitTest() && !completeMocks.has(monitor.mocks)) monitor.mocks = swarmMocks(monitor.mocks);
+/** Returns the mocks of a test with the defaults of {@link swarmMocks}, which are added unless the mocks have them. */
+export function completeMocks(mocks: pulumi.runtime.Mocks): pulumi.runtime.Mocks {
+  return withDefaults.has(mocks) ? mocks : swarmMocks(mocks);
 }

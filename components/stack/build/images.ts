@@ -9,8 +9,9 @@ import * as pulumi from "@pulumi/pulumi";
 import { raise, type ValidationError } from "../../common/errors";
 import { CLUSTER_REPOSITORY, storeRepository } from "../../common/image-store";
 import { describesChanges, log, logActivity, logMessage } from "../../common/log";
-import { hasEngine, isUnitTest, stackChecks } from "../../common/run";
+import { hasEngine, stackChecks } from "../../common/run";
 import type { ProgramCluster } from "../../ssh/access";
+import { surroundings } from "../../surroundings/surroundings";
 import type { Compose } from "../compose/compose";
 import { HIDDEN } from "../compose/load/variables";
 import type { Build } from "../compose/translate/builds";
@@ -73,7 +74,7 @@ export async function provideImages(
   const sources = Object.fromEntries(
     runs.map(({ image, build }) => [image, hasher.sourceOf(build, settings.commit)]),
   );
-  if (isUnitTest()) return { sources };
+  if (!surroundings().buildsImages) return { sources };
 
   const changed = runs.filter(({ image }) => !deployed.includes(`"${image}"`));
   const usesStore = repository === CLUSTER_REPOSITORY;

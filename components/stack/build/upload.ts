@@ -4,7 +4,6 @@
  * The upload is not a Pulumi resource. It runs before the old deploy Command is deleted, and only if that Command will
  * be replaced.
  */
-import { spawnSync } from "node:child_process";
 import { setMaxListeners } from "node:events";
 
 import * as pulumi from "@pulumi/pulumi";
@@ -12,10 +11,10 @@ import * as pulumi from "@pulumi/pulumi";
 import { ALLOW_ACCESS } from "../../common/advice";
 import { reasonOf, UserError, type ValidationError } from "../../common/errors";
 import { log, logActivity, logMessage } from "../../common/log";
-import { isUnitTest } from "../../common/run";
 import { record } from "../../common/run-record";
 import type { ProgramCluster } from "../../ssh/access";
 import { type Login, NO_CONNECTION, RemoteError } from "../../ssh/remote-program";
+import { surroundings } from "../../surroundings/surroundings";
 import type { Compose } from "../compose/compose";
 import { buildAll, type BuildRun } from "./buildx";
 import { buildAndExport, cacheFolder, type ExportedImage } from "./exported";
@@ -35,7 +34,7 @@ export function storeErrors(builds: Compose["builds"], cluster?: ProgramCluster)
   const path = "build.repository";
   if (cluster && !cluster.ports.store)
     errors.push({ path, reason: "`cluster` needs the cluster's `imageStore: true`" });
-  if (!isUnitTest() && spawnSync("ssh", ["-V"], { env: process.env, timeout: 30_000 }).error)
+  if (!surroundings().hasSsh())
     errors.push({ path, reason: "`cluster` sends images with `ssh`; install OpenSSH's client" });
   return errors;
 }

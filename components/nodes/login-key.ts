@@ -2,12 +2,11 @@ import * as digitalocean from "@pulumi/digitalocean";
 import * as pulumi from "@pulumi/pulumi";
 import * as tls from "@pulumi/tls";
 
-import { requiredQuery } from "../account/account";
 import { raise } from "../common/errors";
-import { isUnitTest } from "../common/run";
 import { ifCreated } from "../common/skipped";
-import type { SshOptions } from "./args";
-import { accountKeyErrors, isFingerprint, keyErrors, type KnownKeys } from "./keys";
+import type { SshOptions } from "../ssh/args";
+import type { KnownKeys } from "../ssh/keys";
+import { surroundings } from "../surroundings/surroundings";
 
 /** The private key with which this program logs in, and its fingerprint in the account. */
 export interface LoginKey {
@@ -34,8 +33,7 @@ export function loginKey(name: string, ssh: SshOptions = {}, opts: { parent: pul
   const { publicKey, privateKey, existingKey } = ssh;
   // Keys that are plain values were validated with the other arguments. Keys that are Outputs are validated here.
   const checked = pulumi.output({ publicKey, privateKey, existingKey }).apply(keys => {
-    // A key that a mock has returned is no real key.
-    if (!isUnitTest()) raise(`SwarmCluster "${name}"`, keyErrors(keys));
+    raise(`SwarmCluster "${name}"`, surroundings().keyErrors(keys));
     return keys;
   });
 
@@ -64,14 +62,7 @@ function addKeyToAccount(
 
 /** Looks up `existingKey` in the DigitalOcean account, and returns the key's fingerprint. */
 async function fetchFingerprint(name: string, keys: KnownKeys, opts: pulumi.InvokeOptions): Promise<string> {
-  const idOrFingerprint = String(keys.existingKey);
-  if (isUnitTest()) return idOrFingerprint;
-
-  const filter = isFingerprint(idOrFingerprint)
-    ? { key: "fingerprint", values: [idOrFingerprint.toLowerCase()] }
-    : { key: "id", values: [idOrFingerprint] };
-  const { sshKeys } = await requiredQuery(digitalocean.getSshKeys({ filters: [filter] }, opts));
-  const [accountKey] = sshKeys;
-  raise(`SwarmCluster "${name}"`, accountKeyErrors(keys, accountKey?.publicKey));
-  return accountKey?.fingerprint ?? "";
+  const { fingerprint, errors } = await surroundings().existingKey(keys, opts);
+  raise(`SwarmCluster "${name}"`, errors);
+  return fingerprint;
 }

@@ -1,0 +1,44 @@
+import { Account } from "../account/account";
+import type { Surroundings } from "./real";
+
+/**
+ * An account that has whatever the program names: each domain, reserved IP and VPC. Its sizes, images, keys and limits
+ * are unknown, so they are not checked. The test's mocks answer the remaining queries.
+ */
+class SimulatedAccount extends Account {
+  public override sizes = unknown;
+  public override limits = unknown;
+  public override keys = unknown;
+  public override image = unknown;
+
+  /** Returns the mocked droplets. A mock need not list their volumes, and no volume counts as attached. */
+  public override async droplets(): ReturnType<Account["droplets"]> {
+    return (await super.droplets())?.map(droplet => ({ ...droplet, volumeIds: [] }));
+  }
+
+  public override hasReservedIp(): Promise<boolean> {
+    return Promise.resolve(true);
+  }
+
+  public override async vpcIn(region: string, id: string | undefined): ReturnType<Account["vpcIn"]> {
+    return { ...(await super.vpcIn(region, id)), isInRegion: true };
+  }
+
+  public override async zoneOf(domain: string): Promise<string> {
+    return (await super.zoneOf(domain)) ?? domain;
+  }
+}
+
+const unknown = (): Promise<undefined> => Promise.resolve(undefined);
+
+/** The surroundings of a user's unit test. Its keys and addresses are made up, and its machine needs no tools. */
+export const SIMULATED: Surroundings = {
+  account: opts => new SimulatedAccount(opts),
+  reportsAddressesLate: false,
+  keyErrors: () => [],
+  existingKey: ({ existingKey }) => Promise.resolve({ fingerprint: String(existingKey), errors: [] }),
+
+  machineErrors: () => [],
+  hasSsh: () => true,
+  buildsImages: false,
+};
