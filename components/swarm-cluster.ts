@@ -21,6 +21,7 @@ import { ifCreated, orLastValue } from "./common/skipped";
 import { warnOfDeletedFirewall } from "./guards/console-changes";
 import { DeletionProtection } from "./guards/deletion-protection";
 import { releaseVolumes } from "./guards/lost-volumes";
+import { followAliases } from "./last-state/components";
 import { STATE_FORMAT } from "./last-state/format";
 import { lastOutput } from "./last-state/outputs";
 import { openPorts } from "./network/firewall";
@@ -112,7 +113,12 @@ export class SwarmCluster extends pulumi.ComponentResource {
     const settings = resolve(name, args);
     const gates = new ClusterGates();
     const resources = new ClusterResources();
-    super("digitalocean-swarm:index:SwarmCluster", name, {}, resources.collect(gates.afterPreflight(opts)));
+    super(
+      "digitalocean-swarm:index:SwarmCluster",
+      name,
+      {},
+      resources.collect(gates.afterPreflight(followAliases("swarm", opts))),
+    );
     gates.startPreflight(name, settings, this);
     // Log the warnings only after the cluster is registered. If a preflight check refuses the cluster, it never gets a
     // URN, and a warning that waits for that URN would block all later log messages.
@@ -202,7 +208,7 @@ export class SwarmCluster extends pulumi.ComponentResource {
     const constructed = [this.access, swarm.scheduled];
     registerCluster(this.access, this.sshHostKey, {
       resource: this,
-      dependencies: () => resources.dependencies(constructed),
+      dependencies: () => resources.dependencies(this, constructed),
       protection: new DeletionProtection(name, this, deletionProtection, constructed),
       privateKey: this.sshPrivateKey,
       ports: settings.swarm.ports,

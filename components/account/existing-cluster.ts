@@ -27,10 +27,12 @@ export class ExistingCluster {
         ({ id, name, vpcId: vpcUuid, tags, volumeIds }) satisfies AccountDroplet,
     );
 
-    const ids = new Set(savedDroplets.map(({ id }) => id));
-    const isManager = ({ name }: AccountDroplet) => Number(name.startsWith(`${this.cluster}-manager-`));
+    // A droplet keeps its name when the cluster is renamed, so prefer the name of its Pulumi resource.
+    const resourceNames = new Map([...this.last.droplets].map(([resource, { id = "" }]) => [id, resource]));
+    const isManager = ({ id, name }: AccountDroplet) =>
+      Number((resourceNames.get(id) ?? name).startsWith(`${this.cluster}-manager-`));
     return (
-      this.all?.filter(({ id, tags }) => ids.has(id) || tags.includes(tag ?? "")) ?? savedDroplets
+      this.all?.filter(({ id, tags }) => resourceNames.has(id) || tags.includes(tag ?? "")) ?? savedDroplets
     ).sort((a, b) => isManager(b) - isManager(a) || Number(a.id) - Number(b.id));
   }
 

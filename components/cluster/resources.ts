@@ -22,14 +22,17 @@ export class ClusterResources {
    *
    * @param constructed - Resolves when all resources of the cluster have been constructed.
    */
-  public async dependencies(constructed: pulumi.Input<unknown>): Promise<pulumi.Resource[]> {
+  public async dependencies(
+    cluster: pulumi.Resource,
+    constructed: pulumi.Input<unknown>,
+  ): Promise<pulumi.Resource[]> {
     await known(constructed);
     const custom = this.resources.filter(resource => pulumi.CustomResource.isInstance(resource));
     const urns = await Promise.all(
       custom.map(({ urn }) => new Promise<string>(resolve => urn.apply(resolve))),
     );
 
-    const exists = await Promise.all(urns.map(isInLastState));
+    const exists = await Promise.all(urns.map(urn => isInLastState(cluster, urn)));
     const existing = custom.filter((_, index) => exists[index]);
     return existing.length > 0 ? existing : custom;
   }

@@ -48,7 +48,7 @@ export class DeletionProtection {
   ) {
     const shared = (this.shared = [cluster]);
     // Reading the state is asynchronous, so the program has constructed its stacks by then.
-    void protectedMarkers().then(() => {
+    void protectedMarkers(cluster).then(() => {
       this.shared = undefined;
       return setProtectionMarker(name, cluster, isOn ? known(complete).then(() => shared) : undefined);
     });
@@ -76,7 +76,7 @@ async function setProtectionMarker(
   resources?: Resources,
 ): Promise<void> {
   const name = `${namePrefix}-deletionProtection`;
-  const wasOn = (await protectedMarkers()).includes(name);
+  const wasOn = (await protectedMarkers(parent)).includes(name);
   if (resources ?? wasOn) new Marker(name, { parent, protect: Boolean(resources), dependsOn: resources });
 }
 

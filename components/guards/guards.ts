@@ -13,6 +13,7 @@ import { lastSwarm } from "../last-state/swarm";
 import type { MissingVolume } from "../nodes/missing-volumes";
 import { requirePreview } from "../stack/preview/confirmation";
 import { surroundings } from "../surroundings/surroundings";
+import { refuseRenamedPrefix } from "../swarm/backup/prefix";
 import { missingVolumes, warnOfDroplets } from "./console-changes";
 import { refuseUnguardedRemovals } from "./deletion-protection";
 import { refuseToCutEncryptedNetworks } from "./encrypted-networks";
@@ -56,6 +57,7 @@ export async function runPreflightChecks(
   const existingCluster = new ExistingCluster(name, account, last, droplets);
   await previewIfClusterChanged(existingCluster);
   await refuseFixedSettings(wanted, existingCluster);
+  await refuseRenamedPrefix(wanted.errorPrefix, name, wanted.args);
   await refuseUnguardedRemovals(name, wanted);
   await refuseToDropImages(name, wanted);
   checkManagers(wanted, existingCluster, swarm);

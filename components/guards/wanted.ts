@@ -4,13 +4,14 @@ import type { NetworkSettings } from "../network/resolve";
 import type { WantedNode } from "../nodes/node";
 import type { SshOptions } from "../ssh/args";
 import type { SshSettings } from "../ssh/resolve";
+import type { BackupPrefixes } from "../swarm/backup/prefix";
 import type { SwarmSettings } from "../swarm/resolve";
 
 /** The desired settings of a cluster, which the preflight checks compare with the running cluster. */
 export interface Wanted {
   /** Names the component in error messages, such as `SwarmCluster "prod"`. */
   readonly errorPrefix: string;
-  readonly args: {
+  readonly args: BackupPrefixes & {
     readonly ssh?: SshOptions;
     readonly deleteData?: readonly string[];
     readonly deletionProtection?: boolean;

@@ -23,6 +23,11 @@ export interface SwarmIngressArgs {
   /** The `access` output of a `SwarmCluster` in the same program. */
   readonly cluster: pulumi.Input<ClusterAccess>;
   /**
+   * The name of the proxy's stack in the swarm. If you rename the `SwarmIngress` in your program, set this to the old
+   * name. The configuration has no such key. @default the name of the `SwarmIngress`
+   */
+  readonly name?: string;
+  /**
    * The domain that services are served under. `example.com` covers that name itself and subdomains such as
    * `shop.example.com`. @default only `domains`
    */
@@ -110,6 +115,7 @@ const name: Argument = { ...plain(string), normalize: written => written.toLower
 /** The validation schema for the arguments of a `SwarmIngress`. */
 export const INGRESS = {
   cluster: STACK.cluster,
+  name: STACK.name,
   domain: name,
   domains: plain(list(name)),
   loadBalancer: plain(boolean),

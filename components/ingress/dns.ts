@@ -40,7 +40,7 @@ export interface Owner {
 export async function zoneOf(owner: Owner, { domain, path, names }: WantedRecords): Promise<string> {
   const { errorPrefix, ingress, parent } = owner;
   const account = surroundings().account({ parent });
-  const managedZones = await zonesOfRecords();
+  const managedZones = await zonesOfRecords(ingress);
   const newNames = names.filter(name => !managedZones?.has(resourceNameOf(ingress, name)));
   const savedZone = names.map(name => managedZones?.get(resourceNameOf(ingress, name))).find(Boolean);
   const zone = savedZone ?? (await account.zoneOf(domain));

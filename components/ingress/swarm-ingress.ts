@@ -2,10 +2,12 @@ import * as digitalocean from "@pulumi/digitalocean";
 import * as pulumi from "@pulumi/pulumi";
 
 import { readArguments, warnOfUnknownKeys } from "../common/arguments";
+import { raise } from "../common/errors";
 import { log } from "../common/log";
 import { Reader } from "../common/reader";
 import { deferred, known } from "../common/run";
 import { orLastValue, wasSkipped } from "../common/skipped";
+import { followAliases, formerNameOf } from "../last-state/components";
 import { balancerWithoutProxyProtocol } from "../last-state/ingress";
 import { lastOutput } from "../last-state/outputs";
 import { type AccessOutput, registerIngressAccess, withProgramCluster } from "../ssh/access";
@@ -38,7 +40,7 @@ export class SwarmIngress extends pulumi.ComponentResource {
   public readonly access: pulumi.Output<AccessOutput>;
 
   /**
-   * @param name - Prefix of the resources' names, and the name of the proxy's stack in the swarm.
+   * @param name - Prefix of the resources' names. It is also the name of the proxy's stack in the swarm, unless `args.name` is set.
    * @throws InvalidArgsError that lists every validation error.
    */
   public constructor(name: string, args: SwarmIngressArgs, opts?: pulumi.ComponentResourceOptions) {
@@ -49,7 +51,7 @@ export class SwarmIngress extends pulumi.ComponentResource {
       parsedArgs,
       reader,
     );
-    super("digitalocean-swarm:index:SwarmIngress", name, {}, opts);
+    super("digitalocean-swarm:index:SwarmIngress", name, {}, followAliases("ingress", opts));
     warnOfUnknownKeys(ignored, this);
 
     const owner = { errorPrefix: reader.errorPrefix, ingress: name, parent: this };
@@ -184,11 +186,27 @@ export class SwarmIngress extends pulumi.ComponentResource {
     form: pulumi.Output<Form>,
   ): SwarmStack {
     const { cluster, images, accessLog, timeoutSeconds, registries, dockerConfig } = args;
-    const compose = pulumi.output({ form, images, accessLog, timeoutSeconds }).apply(proxyFile);
+    const isNameKept = args.name === undefined ? refuseRenamedProxy(name) : undefined;
+    const compose = pulumi
+      .all([{ form, images, accessLog, timeoutSeconds }, isNameKept])
+      .apply(([settings]) => proxyFile(settings));
     const redeploy = pulumi
       .all([site.maintenance, args.redeploy ?? ""])
       .apply(words => words.join(" ").trim());
     proxyStacks().add(name);
-    return new SwarmStack(name, { cluster, compose, registries, dockerConfig, redeploy }, { parent: this });
+    return new SwarmStack(
+      name,
+      { cluster, name: args.name, compose, registries, dockerConfig, redeploy },
+      { parent: this },
+    );
   }
+}
+
+/** @throws InvalidArgsError if the ingress's new name would start a second proxy, on the ports of the running proxy. */
+async function refuseRenamedProxy(name: string): Promise<void> {
+  const formerName = await formerNameOf("ingress", name);
+  if (formerName === undefined) return;
+
+  const reason = `is not set, so the new name would replace the running proxy and its certificates. Set it to "${formerName}"`;
+  raise(`SwarmIngress "${name}"`, [{ path: "name", reason }]);
 }

@@ -201,7 +201,16 @@ function savedNodesOf(
   volumes: LastCluster["volumes"],
 ): Map<string, SavedNode> {
   const pools = state.all<{ notes: Record<string, SavedNode> }>("NodePool");
-  const savedNodes = new Map(pools.flatMap(({ outputs }) => Object.entries(outputs.notes ?? {})));
+  const savedNodes = new Map<string, SavedNode>();
+  const withCurrentNames = (node: SavedNode): SavedNode => ({
+    ...node,
+    volumes: node.volumes.map(volume => ({ ...volume, resource: state.currentName(volume.resource) })),
+  });
+  for (const [storedName, node] of pools.flatMap(({ outputs }) => Object.entries(outputs.notes ?? {}))) {
+    const name = state.currentName(storedName);
+    savedNodes.set(name, name === storedName ? node : withCurrentNames(node));
+  }
+
   for (const [name, { id: dropletId = "", volumeIds = [] }] of droplets)
     if (savedNodes.get(name)?.dropletId !== dropletId && volumeIds.length > 0) {
       const allVolumes = [...volumes].map(([resource, { id = "", name = "" }]) => ({ resource, id, name }));

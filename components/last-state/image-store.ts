@@ -1,6 +1,7 @@
 /** What the last Pulumi state says about the cluster's image store. */
 import { STORE_PREFIX } from "../common/image-store";
 import type { CommandOutputs } from "./commands";
+import { lastStateOf } from "./components";
 import { lastState } from "./read";
 
 /**
@@ -8,7 +9,7 @@ import { lastState } from "./read";
  * `CLUSTER-NODE-image-store`, whose second trigger is "off" if the store is disabled: see swarm/updates/timers.ts.
  */
 export async function hadImageStore(cluster: string): Promise<boolean> {
-  return (await lastState())
+  return (await lastStateOf("swarm", cluster))
     .all<CommandOutputs>("Command")
     .some(
       ({ name, outputs }) =>

@@ -1,9 +1,12 @@
 /** Extracts facts about an ingress from the Pulumi state saved by the last update. */
+import { lastStateOf } from "./components";
 import { lastState } from "./read";
 
 /** Returns the zone of each DNS record, keyed by Pulumi resource name; `undefined` if the state cannot be read. */
-export async function zonesOfRecords(): Promise<ReadonlyMap<string, string | undefined> | undefined> {
-  const state = await lastState();
+export async function zonesOfRecords(
+  ingress: string,
+): Promise<ReadonlyMap<string, string | undefined> | undefined> {
+  const state = await lastStateOf("ingress", ingress);
   const records = [...state.byName<{ domain: string }>("DnsRecord")];
   return state.readError === undefined
     ? new Map(records.map(([name, { domain }]) => [name, domain]))
@@ -18,18 +21,21 @@ export interface LastCertificate {
 }
 
 export async function lastCertificate(ingress: string): Promise<Partial<LastCertificate> | undefined> {
-  return (await lastState()).byName<LastCertificate>("Certificate").get(ingress);
+  return (await lastStateOf("ingress", ingress)).byName<LastCertificate>("Certificate").get(ingress);
 }
 
 /** Returns the IP of the ingress's load balancer if an earlier version created the balancer without the PROXY protocol. */
 export async function balancerWithoutProxyProtocol(ingress: string): Promise<string | undefined> {
-  const balancers = (await lastState()).byName<{ ip: string; enableProxyProtocol: boolean }>("LoadBalancer");
+  const balancers = (await lastStateOf("ingress", ingress)).byName<{
+    ip: string;
+    enableProxyProtocol: boolean;
+  }>("LoadBalancer");
   const { ip, enableProxyProtocol } = balancers.get(ingress) ?? {};
   return enableProxyProtocol || ip === "" ? undefined : ip;
 }
 
 export async function lastBalancerAddress(ingress: string): Promise<string | undefined> {
-  return (await lastState()).byName<{ ip: string }>("LoadBalancer").get(ingress)?.ip;
+  return (await lastStateOf("ingress", ingress)).byName<{ ip: string }>("LoadBalancer").get(ingress)?.ip;
 }
 
 /** Returns the addresses that any ingress has in its DNS records or in its output. These can differ after a failed update. */

@@ -1,10 +1,17 @@
 /** Extracts what `deletionProtection` needs from the Pulumi state saved by the last update. */
-import { lastState } from "./read";
-import { undeclaredStacks } from "./stacks";
+import type * as pulumi from "@pulumi/pulumi";
 
-/** Returns the names of the `DeletionProtection` resources that are still turned on. */
-export async function protectedMarkers(): Promise<string[]> {
-  const markers = (await lastState()).all<{ isOn: boolean }>("DeletionProtection");
+import { lastStateOf, lastStateOfResource } from "./components";
+import { undeclaredStacks } from "./stacks";
+import type { LastState } from "./state";
+
+/** Returns the names of the `DeletionProtection` resources that are still turned on, as a component sees them. */
+export async function protectedMarkers(component: pulumi.Resource): Promise<string[]> {
+  return markersIn(await lastStateOfResource(component));
+}
+
+function markersIn(state: LastState): string[] {
+  const markers = state.all<{ isOn: boolean }>("DeletionProtection");
   return markers.filter(({ outputs }) => outputs.isOn !== false).map(({ name }) => name);
 }
 
@@ -13,8 +20,8 @@ export async function protectedMarkers(): Promise<string[]> {
  * Only stacks that the program has not declared so far are considered.
  */
 export async function unguardedRemovals(cluster: string): Promise<string[]> {
-  const state = await lastState();
-  const markers = await protectedMarkers();
+  const state = await lastStateOf("swarm", cluster);
+  const markers = markersIn(state);
   const clusterHostKey = state.byName<{ sshHostKey: string }>("SwarmCluster").get(cluster)?.sshHostKey;
   // The SSH host key identifies the cluster. If either key is unknown, assume that the stack is on this cluster.
   const isOnCluster = (key: unknown) =>

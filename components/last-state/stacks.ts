@@ -2,6 +2,7 @@
 import type { Origin } from "../common/git";
 import { oncePerRun } from "../common/run";
 import { type CommandOutputs, type LastLogin, type LastStack, stacksIn } from "./commands";
+import { lastStateOf } from "./components";
 import { lastState } from "./read";
 import type { LastState } from "./state";
 
@@ -92,7 +93,7 @@ const namesInProgram = oncePerRun(() => new Set<string>());
  */
 export async function historyOf(namePrefix: string, name: string): Promise<StackHistory> {
   namesInProgram().add(name);
-  const state = await lastState();
+  const state = await lastStateOf("stack", namePrefix);
   const lastStacks = stacksIn(state);
 
   const mountsByCommand = savedMountsOf(state);
@@ -112,10 +113,10 @@ export async function historyOf(namePrefix: string, name: string): Promise<Stack
   const stdin =
     lastStack && state.byName<CommandOutputs>("Command").get(`${lastStack.namePrefix}-stack-deploy`)?.stdin;
 
-  // A renamed `SwarmStack` has no triggers under its new name.
+  // A `SwarmStack` that was renamed without an alias has no triggers under its new name.
   const hasSucceeded = deployedFor?.includes(lastAttempt) ?? stdin !== undefined;
   return {
-    // A renamed `SwarmStack` finds its saved mounts by the name in the swarm.
+    // Without an alias, a renamed `SwarmStack` finds its saved mounts by the name in the swarm.
     savedMounts: ownMounts ?? [...mountsByCommand.values()].find(({ stack }) => stack === name),
     isKnown: state.readError === undefined,
     isNew: !lastStack,
@@ -138,12 +139,11 @@ function dropletAt(state: LastState, address?: string): number | undefined {
     .find(({ outputs }) => outputs.ipAddress === address)?.outputs.dropletId;
 }
 
-const stacksInProgram = oncePerRun(
-  () => [] as { cluster: object; name: string; history: Promise<StackHistory> }[],
-);
+const stacksInProgram = oncePerRun(() => [] as { cluster: object; name: string }[]);
 
-export function registerStack(cluster: object, name: string, history: Promise<StackHistory>): void {
-  stacksInProgram().push({ cluster, name, history });
+/** @param name - The Docker stack's name in the swarm. */
+export function registerStack(cluster: object, name: string): void {
+  stacksInProgram().push({ cluster, name });
 }
 
 /** The names of the stacks that the program has declared on a cluster so far. */
@@ -155,13 +155,18 @@ export interface ClusterStacks {
 
 /** Returns the names of the stacks that the program has declared on a cluster, and of those that were ever deployed. */
 export async function stacksOn(cluster: object): Promise<ClusterStacks> {
-  const stacks = stacksInProgram().filter(stack => stack.cluster === cluster);
-  const deployed = stacks.map(async ({ name, history }) => {
-    const { isNew, deployedFor, savedMounts } = await history;
-    // `deployedFor` is set by a successful deployment. `wasDeployed` remembers that success after a later failure.
-    return !isNew && (deployedFor ?? savedMounts?.wasDeployed) ? [name] : [];
-  });
-  return { declared: stacks.map(({ name }) => name), deployed: (await Promise.all(deployed)).flat() };
+  const declared = stacksInProgram().flatMap(stack => (stack.cluster === cluster ? stack.name : []));
+
+  // Find the stacks by their names in the swarm. Their aliases can wait for a parent that depends on the cluster.
+  const state = await lastState();
+  const commands = state.byName<CommandOutputs>("Command");
+  const savedMounts = [...savedMountsOf(state).values()];
+  // A successful deployment leaves its Command in the state. `wasDeployed` remembers that success after a later failure.
+  const wasDeployed = ({ name, namePrefix }: LastStack) =>
+    commands.get(`${namePrefix}-stack-deploy`)?.triggers !== undefined ||
+    savedMounts.some(saved => saved.stack === name && saved.wasDeployed);
+  const deployed = stacksIn(state).filter(wasDeployed);
+  return { declared, deployed: declared.filter(name => deployed.some(stack => stack.name === name)) };
 }
 
 /** Returns the Docker stacks in a state that the program has not declared so far. */

@@ -1,4 +1,5 @@
 /** The resources of a Pulumi state. The CLI uses this file too, so it must not load Pulumi's SDK, which is slow. */
+import type { Renaming } from "./renaming";
 
 export type OutputsByUrn = Readonly<Record<string, { readonly outputs?: object }>>;
 
@@ -34,6 +35,13 @@ export interface LastResource<Outputs> {
   readonly outputs: Partial<Outputs>;
 }
 
+/** What {@link LastState.renamed} has changed. */
+interface Renamed {
+  readonly renamings: readonly Renaming[];
+  /** The stored URN of each renamed resource, by its current URN. */
+  readonly formerUrns: ReadonlyMap<string, string>;
+}
+
 /** The resources in the last state, excluding replaced resources that are pending deletion. */
 export class LastState {
   private readonly byType = new Map<string, LastResource<object>[]>();
@@ -41,10 +49,12 @@ export class LastState {
   /**
    * Indexes the resources by the last part of their type, such as `Droplet`.
    * @param readError - Why the state could not be read. If this is set, `resources` is empty.
+   * @param renaming - Set by {@link renamed}.
    */
   public constructor(
     private readonly resources: OutputsByUrn,
     public readonly readError?: string,
+    private readonly renaming: Renamed = { renamings: [], formerUrns: new Map() },
   ) {
     for (const [urn, { outputs = {} }] of Object.entries(resources)) {
       // A URN has the form `urn:pulumi:STACK::PROJECT::TYPES::NAME`.
@@ -73,6 +83,45 @@ export class LastState {
 
   public has(urn: string): boolean {
     return urn in this.resources;
+  }
+
+  public get urns(): string[] {
+    return Object.keys(this.resources);
+  }
+
+  /** Returns this state with the current URNs of one component's resources. */
+  public renamed(renamings: readonly Renaming[]): LastState {
+    const resources: Record<string, OutputsByUrn[string]> = {};
+    const formerUrns = new Map<string, string>();
+    for (const [storedUrn, resource] of Object.entries(this.resources)) {
+      const urn = renamings.map(renaming => renaming.urnOf(storedUrn)).find(Boolean);
+      // Pulumi ignores an alias if the state has the current URN.
+      const isRenamed = urn !== undefined && !this.has(urn) && !formerUrns.has(urn);
+      if (isRenamed) formerUrns.set(urn, storedUrn);
+      resources[isRenamed ? urn : storedUrn] = resource;
+    }
+
+    return new LastState(resources, this.readError, { renamings, formerUrns });
+  }
+
+  /** Returns another state, with the renamings of this state. */
+  public renameAlike(other: LastState): LastState {
+    return other.renamed(this.renaming.renamings);
+  }
+
+  /** Returns the current name of a resource whose stored name is part of an output. */
+  public currentName(storedName: string): string {
+    return this.renaming.renamings.map(renaming => renaming.nameOf(storedName)).find(Boolean) ?? storedName;
+  }
+
+  /** The stored names of the renamed component. */
+  public get formerNames(): string[] {
+    return this.renaming.renamings.map(({ former }) => former.name);
+  }
+
+  /** Returns the stored URN of a renamed resource, given the resource's full type and its current name. */
+  public formerUrnOf(type: string, name: string): string | undefined {
+    return [...this.renaming.formerUrns].find(([urn]) => urn.endsWith(`$${type}::${name}`))?.[1];
   }
 
   /** The API tokens that the DigitalOcean providers have stored. */

@@ -1,7 +1,8 @@
 /** Extracts facts about a swarm's Command resources from the Pulumi state saved by the last update. */
 import { type CommandOutputs, type LastLogin, valuesIn } from "./commands";
-import { lastState, pendingCommands } from "./read";
-import type { LastResource, LastState } from "./state";
+import { lastStateOf } from "./components";
+import { pendingCommands } from "./read";
+import { type LastResource, LastState } from "./state";
 
 /** The Commands that ran on one node, as recorded in the last Pulumi state. */
 export interface LastNode {
@@ -183,5 +184,10 @@ function isUnguarded(leave?: Partial<CommandOutputs>): boolean {
 
 /** Returns the named swarm's Commands from the last Pulumi state. */
 export async function lastSwarm(name: string): Promise<LastSwarm> {
-  return new LastSwarm(await lastState(), name, await pendingCommands());
+  const state = await lastStateOf("swarm", name);
+  // Several Commands that are pending deletion can have the same URN.
+  const pending = (await pendingCommands()).flatMap(command =>
+    state.renameAlike(new LastState({ [command.urn]: command })).all<CommandOutputs>("Command"),
+  );
+  return new LastSwarm(state, name, pending);
 }

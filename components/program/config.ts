@@ -14,8 +14,8 @@ import { savedValues } from "./saved-config";
 
 const PROJECT_IN_MANUAL = "digitalocean-swarm";
 
-const withoutClusterKey = (table: Table): Table =>
-  Object.fromEntries(Object.entries(table).filter(([key]) => key !== "cluster"));
+const without = (table: Table, ...omitted: string[]): Table =>
+  Object.fromEntries(Object.entries(table).filter(([key]) => !omitted.includes(key)));
 
 /**
  * The valid keys of the stack's configuration: the cluster's arguments, plus its name, its ingress and its Docker
@@ -25,9 +25,9 @@ const KEYS: Table = {
   name: { kind: "string", acceptsOutput: false },
   ...CLUSTER,
   swarm: { ...CLUSTER.swarm, keys: { ...CLUSTER.swarm.keys, ...FORMER_SWARM } },
-  ingress: keys(withoutClusterKey(INGRESS)),
+  ingress: keys(without(INGRESS, "cluster", "name")),
   stacks: {
-    ...names(keys({ ...withoutClusterKey(STACK), variables: names({ ...string, isExact: true }) })),
+    ...names(keys({ ...without(STACK, "cluster"), variables: names({ ...string, isExact: true }) })),
     hint: "name the stack: `stacks: { shop: { compose: compose.yaml } }`",
   },
 };
@@ -36,7 +36,7 @@ const KEYS: Table = {
 export interface ClusterConfig {
   readonly name: string;
   readonly args: SwarmClusterArgs;
-  readonly ingress?: Omit<SwarmIngressArgs, "cluster">;
+  readonly ingress?: Omit<SwarmIngressArgs, "cluster" | "name">;
   readonly stacks?: Readonly<Record<string, StackConfig>>;
 }
 

@@ -7,6 +7,7 @@ import { introduceProgram } from "../common/deploy-session";
 import { log, logMessage } from "../common/log";
 import { integer, Reader } from "../common/reader";
 import { known } from "../common/run";
+import { followAliases } from "../last-state/components";
 import { historyOf, registerStack } from "../last-state/stacks";
 import { otherClusters, withProgramCluster } from "../ssh/access";
 import { surroundings } from "../surroundings/surroundings";
@@ -63,7 +64,7 @@ export class SwarmStack extends pulumi.ComponentResource {
     integer(parsedArgs.timeoutSeconds, [10, 86_400], reader.at("timeoutSeconds"));
     reader.errors.push(...surroundings().machineErrors());
     reader.raise();
-    super("digitalocean-swarm:index:SwarmStack", name, {}, opts);
+    super("digitalocean-swarm:index:SwarmStack", name, {}, followAliases("stack", opts));
     introduceProgram();
     if (!proxyStacks().has(name)) logMessage(undefined, { kind: "declared-stack", text: name });
     warnOfUnknownKeys(ignored, this);
@@ -95,7 +96,7 @@ export class SwarmStack extends pulumi.ComponentResource {
         openPorts: cluster?.openPorts,
         ...otherClusters.get(args.cluster),
       };
-      if (cluster) registerStack(cluster.resource, nameInSwarm, common.history);
+      if (cluster) registerStack(cluster.resource, nameInSwarm);
 
       const plan = planOf(context);
       announceUrls(context, plan.real);

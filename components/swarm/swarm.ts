@@ -4,12 +4,14 @@ import { readArguments, warnOfUnknownKeys } from "../common/arguments";
 import { introduceProgram } from "../common/deploy-session";
 import { Reader } from "../common/reader";
 import { orLastValue } from "../common/skipped";
+import { followAliases } from "../last-state/components";
 import { lastOutput } from "../last-state/outputs";
 import type { HostFacts, NodeOutput, Role } from "../nodes/node";
 import { resolveSsh } from "../ssh/resolve";
 import { surroundings } from "../surroundings/surroundings";
 import type { SwarmArgs } from "./args";
 import { backUp } from "./backup/backup";
+import { refuseRenamedPrefix } from "./backup/prefix";
 import { resolveBackup } from "./backup/resolve";
 import { saveSettings, SwarmContext } from "./commands/context";
 import { DockerApi, type DockerApiOutput } from "./docker-api/docker-api";
@@ -102,7 +104,7 @@ export class Swarm extends pulumi.ComponentResource {
     const unknownKeys: string[] = [];
     const resolved =
       "internal" in args ? { ...args, ...args.internal } : resolveArgs(name, args, unknownKeys);
-    super("digitalocean-swarm:index:Swarm", name, {}, opts);
+    super("digitalocean-swarm:index:Swarm", name, {}, followAliases("swarm", opts));
     introduceProgram();
     warnOfUnknownKeys(unknownKeys, this);
 
@@ -277,5 +279,20 @@ function resolveArgs(name: string, given: SwarmArgs, unknownKeys: string[]): Res
   const backup = resolveBackup(reader, name, args.backup, settings.autolock ?? false);
   reader.errors.push(...surroundings().machineErrors());
   reader.raise();
-  return { ...args, nodes, settings, backup, ssh: { ...ssh, privateKey: args.ssh.privateKey } };
+
+  const checkedBackup = backup && {
+    ...backup,
+    // The callback runs after the constructor, when the swarm's aliases are known.
+    storage: backup.storage.apply(async storage => {
+      await refuseRenamedPrefix(reader.errorPrefix, name, { backup: args.backup });
+      return storage;
+    }),
+  };
+  return {
+    ...args,
+    nodes,
+    settings,
+    backup: checkedBackup,
+    ssh: { ...ssh, privateKey: args.ssh.privateKey },
+  };
 }

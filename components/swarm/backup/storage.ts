@@ -4,6 +4,7 @@ import * as pulumi from "@pulumi/pulumi";
 import type { Reader, Report } from "../../common/reader";
 import type { BackupOptions } from "./args";
 import { DEFAULT_REGION, readEndpoint } from "./endpoint";
+import { defaultPrefix } from "./prefix";
 import { readSchedule } from "./schedule";
 
 type StorageOptions = Omit<BackupOptions, "recipient" | "restore">;
@@ -37,7 +38,6 @@ export function resolveStorage(
   name: string,
   backup: StorageOptions,
 ): { storage: pulumi.Output<string>; schedule: pulumi.Input<string> } {
-  const defaultPrefix = `${pulumi.getProject()}/${pulumi.getStack()}/${name}`;
   const read = stringReader(reader, path);
   const { endpoint, bucket } = backup;
 
@@ -53,7 +53,7 @@ export function resolveStorage(
     bucket: read("bucket", bucket, checkBucket),
     prefix: read(
       "prefix",
-      backup.prefix ?? defaultPrefix,
+      backup.prefix ?? defaultPrefix(name),
       mustMatch(KEY, 'a path made of letters, digits, ".", "_", "-" and "/"'),
     ),
     access_key_id: read("accessKeyId", backup.accessKeyId, checkCredential),

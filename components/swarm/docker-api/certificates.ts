@@ -38,7 +38,8 @@ export class Authority {
         earlyRenewalHours: EARLY_HOURS,
         allowedUses: ["cert_signing", "crl_signing"],
       },
-      opts,
+      // The subject contains the cluster's name. A new name must not invalidate the certificates that users have saved.
+      { ...opts, ignoreChanges: ["subject"] },
     );
 
     this.certificate = ifCreated(root, root.certPem);

@@ -2,7 +2,7 @@ import * as pulumi from "@pulumi/pulumi";
 
 import { formerly } from "../../common/former-urns";
 import { orLastValue } from "../../common/skipped";
-import { lastOutput } from "../../last-state/outputs";
+import { lastDockerApi } from "../../last-state/outputs";
 import { DOCKER_API_PORT } from "../../network/ports";
 import type { SwarmNode } from "../../nodes/node";
 import type { SwarmContext } from "../commands/context";
@@ -77,7 +77,7 @@ export class DockerApi extends pulumi.ComponentResource {
       const client = authority.client("client");
 
       // If Pulumi skips a certificate, as with `--target`, keep the previous update's output.
-      const last = lastOutput("DockerApi", name, "output") as Promise<Record<string, string> | undefined>;
+      const last = lastDockerApi(context.namePrefix, name);
       const orLast = (field: keyof DockerApiOutput, value: pulumi.Output<string>): pulumi.Output<string> =>
         orLastValue(
           value,
