@@ -74,7 +74,8 @@ export function logActivity(resource: pulumi.Resource, activity: string, details
   void log.info(formatForDeploy({ kind, text }), resource, undefined, true);
 }
 
-function organizationName(): string {
+/** Returns the name of the Pulumi organization, or the name that a state outside Pulumi Cloud has in its place. */
+export function organizationName(): string {
   try {
     return pulumi.getOrganization();
   } catch {

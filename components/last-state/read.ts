@@ -21,6 +21,9 @@ import {
   type OutputsByUrn,
 } from "./state";
 
+/** The function of Pulumi's engine that returns the last state. */
+export const READ_STATE = "pulumi:pulumi:readStackResourceOutputs";
+
 const MAX_ATTEMPTS = 100;
 const PAUSE_MS = 100;
 const EXPORT_MS = 120_000;
@@ -114,7 +117,7 @@ async function readWithRetries<State>(readState: (stack: string) => Promise<Stat
  * future engine may remove it.
  */
 async function fromEngine(stackName: string): Promise<OutputsByUrn> {
-  const response: unknown = await pulumi.runtime.invoke("pulumi:pulumi:readStackResourceOutputs", {
+  const response: unknown = await pulumi.runtime.invoke(READ_STATE, {
     stackName,
   });
   const resources =

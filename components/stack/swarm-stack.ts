@@ -115,7 +115,9 @@ function servicesOf(
   plan: Plans.Plan,
   { command, attempt }: Deployments.DeployCommand,
 ): pulumi.Output<ServiceOutput[]> {
-  const printed = pulumi.all([resultOf(command, "list of services"), command.stdout]);
+  // A Command whose inputs have failed never settles its outputs, so an invalid stack must fail the result directly.
+  const isValid = known(attempt).then(() => true);
+  const printed = pulumi.all([resultOf(command, "list of services"), command.stdout, isValid]);
   return pulumi.unsecret(printed).apply(async ([servicesJson, stdout]) => {
     // States written by older versions of this package have no `urls`.
     const listed = JSON.parse(servicesJson) as Omit<ServiceOutput, "urls">[];

@@ -1,4 +1,5 @@
 import { Account } from "../account/account";
+import { asOwnQuery } from "../testing/mocks";
 import type { Surroundings } from "./real";
 
 /**
@@ -13,7 +14,7 @@ class SimulatedAccount extends Account {
 
   /** Returns the mocked droplets. A mock need not list their volumes, and no volume counts as attached. */
   public override async droplets(): ReturnType<Account["droplets"]> {
-    return (await super.droplets())?.map(droplet => ({ ...droplet, volumeIds: [] }));
+    return (await asOwnQuery(() => super.droplets()))?.map(droplet => ({ ...droplet, volumeIds: [] }));
   }
 
   public override hasReservedIp(): Promise<boolean> {
@@ -24,8 +25,20 @@ class SimulatedAccount extends Account {
     return { ...(await super.vpcIn(region, id)), isInRegion: true };
   }
 
+  public override vpc(id: string | undefined): ReturnType<Account["vpc"]> {
+    return asOwnQuery(() => super.vpc(id));
+  }
+
+  public override defaultVpc(region: string): ReturnType<Account["defaultVpc"]> {
+    return asOwnQuery(() => super.defaultVpc(region));
+  }
+
+  public override records(zone: string): ReturnType<Account["records"]> {
+    return asOwnQuery(() => super.records(zone));
+  }
+
   public override async zoneOf(domain: string): Promise<string> {
-    return (await super.zoneOf(domain)) ?? domain;
+    return (await asOwnQuery(() => super.zoneOf(domain))) ?? domain;
   }
 }
 

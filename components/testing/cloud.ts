@@ -5,6 +5,8 @@ import { referencedCluster } from "./referenced-cluster";
 import { digitsOf, type Values } from "./values";
 
 const DROPLET = "digitalocean:index/droplet:Droplet";
+/** The user data of a cluster's droplets installs scripts with this prefix. */
+const NODE_SCRIPTS = "/usr/local/sbin/digitalocean-swarm-";
 const DEFAULT_VPC = { id: "default-vpc-id", ipRange: "10.114.0.0/20" };
 
 interface MockResource {
@@ -26,8 +28,9 @@ export class MockCloud {
    */
   public create(resource: MockResource, givenId?: string): { id: string; outputs: Values } {
     const newId = resource.type === DROPLET ? String(400_000_000 + ++this.droplets) : `${resource.name}-id`;
-    // The components pass a droplet's ID on as a number.
-    const isUsable = resource.type !== DROPLET || /^\d+$/.test(givenId ?? "");
+    // The components pass the ID of a node's droplet on as a number.
+    const isNode = resource.type === DROPLET && String(resource.inputs.userData).includes(NODE_SCRIPTS);
+    const isUsable = !isNode || /^\d+$/.test(givenId ?? "");
     const id = [isUsable ? givenId : undefined, resource.id].find(Boolean) ?? newId;
     return { id, outputs: this.outputsOf(resource, id) };
   }

@@ -1,6 +1,9 @@
 /** Combines a unit test's own mocks with the outputs that this package's resources need. */
+import { AsyncLocalStorage } from "node:async_hooks";
+
 import * as pulumi from "@pulumi/pulumi";
 
+import { READ_STATE } from "../last-state/read";
 import { MockCloud } from "./cloud";
 import { scriptOutput } from "./scripts";
 import { revealed, type Values } from "./values";
@@ -11,12 +14,20 @@ export interface OtherMocks {
   newResource?(
     args: pulumi.runtime.MockResourceArgs,
   ): OptionalResult<Partial<pulumi.runtime.MockResourceResult>>;
-  /** Is called for every provider function. */
+  /**
+   * Is called for every provider function of your program. It may also answer this package's queries of the account,
+   * such as `getVpc`. If it throws for such a query, the query gets its default answer.
+   */
   call?(args: pulumi.runtime.MockCallArgs): OptionalResult<object>;
 }
 
 // eslint-disable-next-line @typescript-eslint/no-invalid-void-type -- A mock that only records has no `return`.
 type OptionalResult<Result> = Result | void | Promise<Result | void>;
+
+const ownQuery = new AsyncLocalStorage<true>();
+
+/** Runs a query of this package, which a test's `call` mock need not know. */
+export const asOwnQuery = <Result>(query: () => Result): Result => ownQuery.run(true, query);
 
 const withDefaults = new WeakSet<pulumi.runtime.Mocks>();
 
@@ -47,7 +58,13 @@ export function swarmMocks(other: OtherMocks = {}): pulumi.runtime.Mocks {
       return { id, state };
     },
     async call(args) {
-      return { ...cloud.call(args), ...((await other.call?.(args)) ?? {}) };
+      try {
+        return { ...cloud.call(args), ...((await other.call?.(args)) ?? {}) };
+      } catch (error) {
+        // A strict mock throws for each function that its author has not called.
+        if (ownQuery.getStore()) return cloud.call(args);
+        throw error;
+      }
     },
   };
 
@@ -55,7 +72,14 @@ export function swarmMocks(other: OtherMocks = {}): pulumi.runtime.Mocks {
   return mocks;
 }
 
-/** Returns the mocks of a test with the defaults of {@link swarmMocks}, which are added unless the mocks have them. */
+/** Returns a test's mocks with the defaults of {@link swarmMocks}, and with an empty last state. */
 export function completeMocks(mocks: pulumi.runtime.Mocks): pulumi.runtime.Mocks {
-  return withDefaults.has(mocks) ? mocks : swarmMocks(mocks);
+  const complete = withDefaults.has(mocks) ? mocks : swarmMocks(mocks);
+  const withState: pulumi.runtime.Mocks = {
+    ...complete,
+    call: args => (args.token === READ_STATE ? {} : complete.call(args)),
+  };
+
+  withDefaults.add(withState);
+  return withState;
 }

@@ -2,12 +2,13 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import * as path from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
 
 import * as digitalocean from "@pulumi/digitalocean";
 import * as pulumi from "@pulumi/pulumi";
 import * as tls from "@pulumi/tls";
 import { clusterFromStack, SwarmCluster, SwarmIngress, SwarmStack } from "digitalocean-swarm";
-import { swarmMocks } from "digitalocean-swarm/testing";
+import { swarmMocks, waitForProgram } from "digitalocean-swarm/testing";
 
 import { resultIn } from "../../components/swarm/commands/result";
 import { save } from "../compose/folder";
@@ -114,4 +115,61 @@ test("a stack can be deployed to a cluster in another Pulumi stack", async () =>
 
 test("a Command that has run and has no output is an error", () => {
   expect(() => resultIn(undefined, "node ID", "web-0-join")).toThrow("the host returned no node ID");
+});
+
+const smallCluster = (name = "swarm") => new SwarmCluster(name, { ...CLUSTER, ...ONE_NODE });
+const invalidStack = () =>
+  new SwarmStack("shop", {
+    cluster: smallCluster().access,
+    compose: "services:\n  web: { image: web, deploy: { replicas: many } }\n",
+  });
+
+test.each([
+  ["succeeds", smallCluster],
+  ["fails", invalidStack],
+])("a program that %s sends nothing to the next test's mocks, even with slow mocks", async (_, first) => {
+  await pulumi.runtime.setMocks(swarmMocks({ newResource: () => sleep(5) }));
+  await Promise.allSettled([waitForProgram(() => first())]);
+
+  const names: string[] = [];
+  await pulumi.runtime.setMocks(swarmMocks({ newResource: ({ name }) => void names.push(name) }));
+  await waitForProgram(() => smallCluster("second"));
+  expect(names).toContain("second-manager-0-leave");
+  expect(names.filter(name => !name.startsWith("second"))).toEqual([]);
+});
+
+test("a test can assert a refusal, which also rejects the stack's output, and can then wait again", async () => {
+  await pulumi.runtime.setMocks(swarmMocks());
+  const stacks: SwarmStack[] = [];
+  await expect(waitForProgram(() => stacks.push(invalidStack()))).rejects.toThrow(/replicas/);
+  await expect(Promise.all(stacks.map(({ services }) => valueOf(services)))).rejects.toThrow(/replicas/);
+  await waitForProgram();
+  await expect(waitForProgram(() => smallCluster("Capitals"))).rejects.toThrow(/hostname/);
+});
+
+test.each([
+  ["plain mocks", (mocks: pulumi.runtime.Mocks) => mocks],
+  ["the exported mocks", swarmMocks],
+])("a strict `call` in %s fails only the test's own calls", async (_, wrap) => {
+  const tokens: string[] = [];
+  const call = ({ token }: pulumi.runtime.MockCallArgs) => {
+    tokens.push(token);
+    throw new Error(`unexpected ${token}`);
+  };
+  await pulumi.runtime.setMocks(wrap({ ...plainMocks({}), call }));
+  const { cluster } = await waitForProgram(program);
+
+  expect(await valueOf(cluster.vpcRange)).toBe("10.77.0.0/20");
+  expect(tokens.filter(token => !token.startsWith("digitalocean:"))).toEqual([]);
+  expect(pulumi.log.warn).not.toHaveBeenCalled();
+  await expect(waitForProgram(() => digitalocean.getVpc({ name: "mine" }))).rejects.toThrow();
+});
+
+test("a droplet that is no node keeps the ID that the test's mocks return", async () => {
+  await pulumi.runtime.setMocks(plainMocks({}));
+  const { id } = await waitForProgram(() => {
+    smallCluster();
+    return new digitalocean.Droplet("mine", { image: "debian-13-x64", size: "s-1vcpu-1gb" });
+  });
+  expect(await valueOf(id)).toBe("mine_id");
 });
