@@ -9,6 +9,7 @@ import { gone } from "../../clients/swarm";
 import { createDroplet } from "../../fixtures/plain-droplet";
 import { needs, type Scenario } from "../../runner/scenario";
 import type { World } from "../../runner/world";
+import { renames } from "./renames";
 
 export const SWARM_PAGE = "docs/swarm.md";
 
@@ -30,18 +31,20 @@ const STEPS: Readonly<Record<string, Step>> = {
   joinByHand,
   stackReference,
   unitTest,
+  renames,
   destroy,
 };
 
 export const PLAIN_SWARM: Scenario = {
   name: "docs: the page on a plain swarm works in a clone and in an own program, within an account's limit of 3 droplets",
-  run: world => {
+  run: async world => {
     needs("jq");
-    return Reader.begin(world, async reader => {
+    const follow = async (reader: Reader) => {
       await world.selection.runSteps(STEPS, step => step(reader, world));
       const left = runnableIn(SWARM_PAGE).filter(({ line }) => !reader.followed.has(`${SWARM_PAGE}:${line}`));
       assert.deepEqual(left, []);
-    });
+    };
+    await Reader.begin(world, follow, await world.lab.visitorEnvironment());
   },
 };
 
@@ -206,6 +209,9 @@ async function unitTest(reader: Reader): Promise<void> {
   await reader.save("index.test.ts", blockOf(SWARM_PAGE, "swarmMocks"));
   await reader.follow(SWARM_PAGE, "Test your program");
   assert.match(reader.shown, /pass 1\b/);
+
+  // docs/program.md advises this variable, and the page has just written a tsconfig.json.
+  await reader.run("PULUMI_NODEJS_TRANSPILE_ONLY=true pulumi preview --expect-no-changes");
 
   await reader.run("sed -i /node:test/d index.test.ts");
   await reader.follow(SWARM_PAGE, "With Jest");
