@@ -136,7 +136,7 @@ export const CHANGES: readonly Change[] = [
     name: `the mode ${from} becomes ${to} (R6)`,
     from: mode(from),
     to: mode(to),
-    refused: /cannot change a mode; give the service another name/,
+    refused: /cannot change the mode of a service; give the service another name/,
     wayOn: [mode(to, "b")],
   })),
   {

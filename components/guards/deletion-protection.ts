@@ -24,7 +24,7 @@ export async function refuseUnguardedRemovals(cluster: string, { errorPrefix, ar
     [
       `${errorPrefix} has \`deletionProtection\`, but an earlier version of this package deployed ${names} with \`removeVolumes\`, so a removal would delete the volumes despite the protection. Nothing was changed.`,
       `  - If you have removed ${names}, undo the removal, run \`pulumi up\`, and then repeat the removal. To keep the volumes, leave out \`removeVolumes\`. To delete the volumes, name them in \`deleteData\`.`,
-      `  - If the program still creates ${names}, in another language or after an \`await\`, run one \`pulumi up\` without \`deletionProtection\` first`,
+      `  - If you have not removed ${names}, run \`pulumi up\` once without \`deletionProtection\`, and then turn the protection on again`,
     ].join("\n"),
   );
 }

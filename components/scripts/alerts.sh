@@ -26,7 +26,7 @@ main() {
     "ExecStart=bash -c '. shared/disk-problems.sh && disk_problems $NODE \"$root\" && echo end && python3 -ES report-containers.py'" RuntimeMaxSec=20 >"$UNITS/$UNIT@.service"
   systemctl daemon-reload
   enable_unit "$UNIT.socket" sockets
-  systemctl restart "$UNIT.socket" || fail "alerts need the port $PORT/tcp of this node: stop what listens there ('ss -ltnp')"
+  systemctl restart "$UNIT.socket" || fail "alerts need the port $PORT/tcp of this node: stop the program that listens on that port ('ss -ltnp' shows it)"
   [[ ! $URL ]] || (umask 077 && mkdir -p "$TIMER_INPUTS" && printf %s "$URL" >"$URL_FILE.new" && mv "$URL_FILE.new" "$URL_FILE")
 }
 

@@ -93,7 +93,7 @@ def why_it_stays(tags: list[str], digests: list[str], has_name: bool) -> str:
         except EngineError as error:
             # A node has no login of its own. So it is enough that the image came from that registry.
             if not (re.search(NEEDS_LOGIN, str(error), re.IGNORECASE) and has_name and was_pulled(tags)):
-                return f"its registry does not confirm that it has it: {error}"
+                return f"its registry does not confirm that the image can be pulled again: {error}"
     return ""
 
 

@@ -25,7 +25,7 @@ main() {
 refuse_if_used() {
   local used
   used=$(python3 -ES -c 'from images.usage import images_in_use; print(*sorted(image.name for image in images_in_use()))')
-  [[ ! $used ]] || fail "services still use the image store, for $used. Set imageStore to true, and run 'pulumi up' now: the firewall already closes its port. Turn the store off once those services use a registry"
+  [[ ! $used ]] || fail "services still use the image store, for $used. The firewall has already closed the store's port, so set imageStore to true, and run 'pulumi up' now. Turn the store off once those services use a registry"
 }
 
 run_step "$@"

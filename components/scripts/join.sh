@@ -78,9 +78,9 @@ main() {
 give_up() {
   local -r recovery='raise swarm.generation by one'
   case $1 in
-    '') fail "could not join within $JOIN_SECONDS s: no manager of swarm $CLUSTER answered at: $MANAGERS. Start them, or unlock them ('digitalocean-swarm status' shows what is wrong with each), or let this host reach them at those addresses; if half of the managers or more are gone for good, $recovery" ;;
-    *'not have a leader'*) fail "could not join within $JOIN_SECONDS s, as half of the managers or more do not answer: bring them back; if they are gone for good, $recovery ($1)" ;;
-    *'not yet valid'*) fail "could not join within $JOIN_SECONDS s, as the clock of this host or that of the managers is wrong: see 'timedatectl' on them, then run 'pulumi up' again ($1)" ;;
+    '') fail "could not join within $JOIN_SECONDS s: no manager of swarm $CLUSTER answered at: $MANAGERS. Check that those managers are running and unlocked ('digitalocean-swarm status' shows their problems), and that this host can reach those addresses. If half of the managers or more are permanently lost, $recovery" ;;
+    *'not have a leader'*) fail "could not join within $JOIN_SECONDS s, as half of the managers or more do not answer. Bring those managers back. If they are permanently lost, $recovery ($1)" ;;
+    *'not yet valid'*) fail "could not join within $JOIN_SECONDS s, as the clock of this host or of a manager is wrong. Check 'timedatectl' on those hosts, then run 'pulumi up' again ($1)" ;;
     *) fail "could not join within $JOIN_SECONDS s: $1" ;;
   esac
 }

@@ -54,7 +54,13 @@ def main(
         if reason := images_in_the_way(seen):
             stay(node, node_id, kept, reason)
         if not lost and os.path.exists(STAYS) and os.path.getmtime(STAYS) > began:
-            stay(node, node_id, kept, "another node that was to leave before it could not be spared")
+            stay(
+                node,
+                node_id,
+                kept,
+                "an earlier node in this update could not be removed. Fix that node's error, then run"
+                " 'pulumi up' again",
+            )
         lost = lost or drain(node, node_id, drain_seconds, kept, leaves_first == "true")
         if lost:
             with open(STAYS, "w", encoding="utf-8"):
@@ -63,8 +69,8 @@ def main(
                 node,
                 node_id,
                 kept,
-                f"services would be worse off without it: {'; '.join(lost)}. Fix that, then run 'pulumi up'"
-                " again. To remove the node anyway, first set swarm.allowMissingReplicas to true",
+                f"services would lose tasks without this node: {'; '.join(lost)}. Fix that, then run 'pulumi"
+                " up' again. To remove the node anyway, first set swarm.allowMissingReplicas to true",
             )
         last = find_node(node, node_id)
         was_manager = last is not None and is_manager(last)
@@ -86,19 +92,21 @@ def find_leaving(node: str, cluster: str, generation: int, node_id: str) -> Opti
     the swarm does not have the node, and its droplet may have data."""
     if swarm_was_given_up(node, cluster, generation):
         refuse_unchecked(node, node_id)
-        say(node, f"swarm {cluster} was given up for another: there is nothing to leave")
+        say(node, f"swarm {cluster} was replaced by a new swarm, so there is nothing to leave")
         return None
     here = look_at_engine().get("Swarm", {})
     is_itself = here.get("NodeID") == node_id
     if is_itself and noted_generation() > generation:
         refuse_unchecked(node, node_id)
-        say(node, "its place in the swarm was taken by this host, which began with a backup")
+        say(
+            node, "this node's replacement has restored the swarm from a backup, so there is nothing to leave"
+        )
         return None
     require_manager_of(node, cluster)
     seen = find_node(node, node_id)
     if not seen:
         refuse_unchecked(node, node_id)
-        say(node, f"node {node_id} has left the swarm before")
+        say(node, f"node {node_id} has already left the swarm")
         return None
     if noted_generation() > generation:
         # After a restore, the node with this ID may be another host.
@@ -106,16 +114,16 @@ def find_leaving(node: str, cluster: str, generation: int, node_id: str) -> Opti
     if name_of(seen) not in ("", node):
         say(
             node,
-            f"leaves node {node_id} alone, which is {name_of(seen)}. If 'docker node ls' still has a node of"
-            " this host, remove it: docker node rm --force",
+            f"does not remove node {node_id}, because that ID belongs to {name_of(seen)}. If 'docker node"
+            " ls' still lists this host, remove its entry with 'docker node rm --force ID'",
         )
         return None
     if is_itself:
         # The control endpoint was moved by hand, or leads to one manager alone.
         fail(
             node,
-            "the control endpoint leads to this very node, which cannot remove itself. Let it lead to another"
-            " manager, then run 'pulumi up' again",
+            "the control endpoint points to this node, and a node cannot remove itself. Point the control"
+            " endpoint to another manager, then run 'pulumi up' again",
         )
     return seen
 
@@ -138,7 +146,7 @@ def refuse_loss(node: str, node_id: str, kept: Json, leaves_first: bool) -> list
         return tied
     going = at_stake(swarm, seen) + volumes_of_global_services(swarm, seen)
     if going:
-        say(node, f"these go with its droplet: {', '.join(going)}")
+        say(node, f"this data is deleted with the droplet: {', '.join(going)}")
     return []
 
 
@@ -169,7 +177,7 @@ def drain(node: str, node_id: str, seconds: int, kept: Json, comes_back: bool) -
     if kept["availability"] != "drain":
         hold(node, node_id, "drain", kept)
     if not wait_until(node, seconds, "its tasks to stop", lambda: runs_nothing(node, node_id)):
-        say(node, "goes on: the tasks end with the host")
+        say(node, "some tasks have not stopped, and will end when the host is deleted")
     lost = left_worse_off(node, node_id, kept["running"], seconds, comes_back)
     return [] if may_be_lost() else lost
 

@@ -89,8 +89,8 @@ def refuse_other_ports(who: str, swarm: Json, listen_port: int, data_path_port: 
             if port != wanted:
                 fail(
                     who,
-                    f"swarm.{option} is {wanted}, and the swarm uses {port}, which cannot be changed while it"
-                    f" lives: set it to {port}, then run 'pulumi up' again",
+                    f"swarm.{option} is {wanted}, but the swarm uses {port}, and an existing swarm cannot"
+                    f" change that port. Set swarm.{option} to {port}, then run 'pulumi up' again",
                 )
 
 

@@ -15,7 +15,7 @@ remove_all() {
   local left said=
   while left=$(list "$1" ls) || exit; [[ $left ]]; do
     [[ $SECONDS -lt $LIMIT && $said != *"in use by "@(service|the following)* ]] ||
-      fail "a $1 of the stack could not be removed: $said. Take it from what uses it, then try again"
+      fail "a $1 of the stack could not be removed: $said. Remove that $1 from the services and containers that use it, then try again"
     said=$(xargs docker "$1" rm <<<"$left" 2>&1) || sleep 0.5
   done
 }
@@ -118,7 +118,7 @@ main() {
   list service ls --filter "label=digitalocean-swarm.owner=$OWNER" | xargs -r docker service rm
   others=$(list service ls)
   if [[ $others ]]; then
-    echo "stack $STACK: keeps the services that others have deployed, and its networks, configs and secrets" >&2
+    echo "stack $STACK: keeps the stack's networks, configs and secrets, and the services that this resource did not deploy" >&2
     return
   fi
   # See alerts/stacks.py.

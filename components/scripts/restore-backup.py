@@ -55,7 +55,7 @@ def main(
     label_swarm(node, {TUNNEL_LABEL: None})
     what = f"the swarm to find this manager at {advertise}"
     if not wait_until(node, WAIT_SECONDS, what, lambda: correct_address(f"{state}/certificates", advertise)):
-        fail(node, "the restored swarm takes this manager for one at another address; run 'pulumi up' again")
+        fail(node, "the restored swarm still lists this manager at its former address; run 'pulumi up' again")
     remove_others(node)
     allow_new_volumes(node, volumes, True)
     os.remove(f"{state}/{UNFINISHED}")
@@ -90,8 +90,8 @@ def put_in_place(node: str, place: Storage, key: str, identity: str, state: str)
             fail(
                 node,
                 f"the backup {key} could not be decrypted: {done.stderr.decode().splitlines()[:1]}."
-                " backup.restore.identity must be the secret key that belongs to the recipient it was made"
-                " for. Nothing was changed",
+                " backup.restore.identity must be the secret key of the recipient for which the backup was"
+                " encrypted. Nothing was changed",
             )
         open(f"{aside}/swarm/{UNFINISHED}", "w", encoding="utf-8").close()
         shutil.rmtree(state, ignore_errors=True)

@@ -111,8 +111,8 @@ def warn_of_clients(who: str, version: str) -> None:
     if clients:
         say(
             who,
-            f"warning: Docker {version} does not answer clients that are older than Docker 25. These services"
-            f" talk to the engine, look whether they still do: {', '.join(clients)}",
+            f"warning: Docker {version} rejects clients older than Docker 25. These services use the Docker"
+            f" socket: {', '.join(clients)}. Check their logs after the update",
         )
 
 
@@ -120,9 +120,9 @@ def refuse_downgrade(node: Json, version: str) -> None:
     if version != "any" and parts(engine_of(node)) > parts(version):
         fail(
             name_of(node),
-            f"has Docker {engine_of(node)}, and dockerVersion asks for {version}: an older one may not read"
-            " what a newer one has written. No node was changed for it. Set dockerVersion to the version that"
-            " runs, or to a later one",
+            f"has Docker {engine_of(node)}, and dockerVersion asks for {version}. No node was downgraded,"
+            " because an older Docker may be unable to read the data of a newer Docker. Set dockerVersion"
+            " to the running version or a later version",
         )
 
 
@@ -141,8 +141,9 @@ def drain(node: Json, seconds: int) -> None:
     if not is_ready(node):
         fail(
             name,
-            f"is {node['Status']['State']} in the swarm, so its host is not updated, nor are those after it:"
-            " bring it back, replace it or scale it away, then run 'pulumi up' again",
+            f"is {node['Status']['State']} in the swarm, so its host is not updated, and neither are the"
+            " remaining hosts. Bring the node back, replace it, or remove it from its pool. Then run"
+            " 'pulumi up' again",
         )
     if is_manager(node):
         require_all_managers(name)
@@ -178,11 +179,13 @@ def drain(node: Json, seconds: int) -> None:
     before = retry(name, change).get("running", {})
     if not wait_until(name, seconds, "its tasks to stop", lambda: runs_nothing(name, node_id)):
         give_up(
-            node, f"it still runs tasks {seconds} s after it was drained: stop them, or raise timeouts.drain"
+            node,
+            f"the node still runs tasks {seconds} s after it was drained. Stop those tasks, or raise"
+            " timeouts.drain",
         )
     lost = left_worse_off(name, node_id, before, seconds, comes_back=True)
     if lost:
-        give_up(node, f"services are worse off without it: {'; '.join(lost)}. Fix that")
+        give_up(node, f"services have lost tasks without this node: {'; '.join(lost)}. Fix that")
 
 
 def first_look(swarm: Swarm, node_id: str) -> Json:
@@ -198,7 +201,8 @@ def give_up(node: Json, reason: str) -> None:
     change_node(name_of(node), node["ID"], lambda spec: without_label(given_back(spec), ROLLOUT_LABEL))
     fail(
         name_of(node),
-        f"its host is not updated, nor are those after it, as {reason}, then run 'pulumi up' again",
+        f"its host is not updated, and neither are the remaining hosts, because {reason}, then run 'pulumi"
+        " up' again",
     )
 
 
@@ -224,9 +228,9 @@ def give_back(node: Json, seconds: int) -> None:
     if not wait_until(name, seconds, "it to come back", lambda: is_back(node["ID"])):
         fail(
             name,
-            f"did not come back within {seconds} s after its host was updated. The nodes after it were"
-            " left alone. Look at the host ('journalctl -u docker'), or replace the node; then run"
-            " 'pulumi up' again",
+            f"did not come back within {seconds} s after its host was updated. The remaining nodes were not"
+            " updated. Check 'journalctl -u docker' on the host, or replace the node. Then run 'pulumi up'"
+            " again",
         )
 
     change_node(name, node["ID"], given_back)
@@ -263,9 +267,9 @@ def await_services(node: Json, seconds: int, lacking: set[str]) -> None:
     if not wait_until(name, seconds, "services to have their replicas", lambda: not missing()):
         fail(
             name,
-            "is back after its host was updated, and services lack replicas since:"
-            f" {', '.join(missing())}. See 'docker service ps'. When they have them, or are gone, run"
-            " 'pulumi up' again",
+            "is back after its host was updated, but these services still lack replicas:"
+            f" {', '.join(missing())}. 'docker service ps SERVICE' on a manager shows why. Repair or remove"
+            " those services, then run 'pulumi up' again",
         )
     change_node(name, node["ID"], lambda spec: without_label(spec, ROLLOUT_LABEL))
     say(name, "is back")

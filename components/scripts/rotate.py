@@ -49,8 +49,9 @@ def rotate_ca(node: str, number: int, seconds: int) -> None:
         fail(
             node,
             "the root CA's rotation waits for nodes that have not renewed their certificates:"
-            f" {', '.join(map(describe, not_renewed()))}. Bring back what is down. If it is gone for"
-            " good, with its data, remove it with the command beside it; then run 'pulumi up' again",
+            f" {', '.join(map(describe, not_renewed()))}. Start the nodes that are down. If a node and its"
+            " data are permanently lost, remove that node with the command in parentheses. Then run 'pulumi"
+            " up' again",
         )
     say(node, "the swarm has a new root CA")
 

@@ -70,8 +70,7 @@ def require_quorum_without(node: str, own: str, managers: list[Json]) -> None:
     if 2 * up <= len(managers) and (len(managers) > 2 or dead):
         fail(
             node,
-            f"takes no backup: without this manager fewer than half of the {len(managers)} would answer."
-            f" These do not: {', '.join(dead)}. Bring them back, or replace them",
+            f"takes no backup: a backup pauses this manager, and too few of the {len(managers)} managers" f" would be left for a quorum. These managers do not respond: {', '.join(dead)}. Bring them" " back, or replace them",
         )
 
 
@@ -105,12 +104,12 @@ def copy_state(node: str, state: str, target: str) -> None:
     if too_late:
         fail(
             node,
-            f"takes no backup: the engine may stand still for {HALT_SECONDS} s, and its state was not copied"
-            " by then. This host is too busy: choose a quieter time in backup.schedule, or a larger size for"
-            " the managers",
+            f"takes no backup: the swarm's state was not copied within the {HALT_SECONDS} s for which Docker"
+            " may be paused. This host is too busy. Choose a quieter time in backup.schedule, or a larger"
+            " size for the managers",
         )
     if copy.returncode:
-        fail(node, "takes no backup: the state could not be copied; cp has said why")
+        fail(node, "takes no backup: the state could not be copied. The error of `cp` is above")
 
 
 def engine_pid(node: str) -> int:
@@ -118,7 +117,7 @@ def engine_pid(node: str) -> int:
     pid = int(subprocess.run(show, check=True, stdout=subprocess.PIPE).stdout)
     # With 0 this program would send the signals to itself.
     if pid < 1:
-        fail(node, "takes no backup: the engine that answers is not that of docker.service")
+        fail(node, "takes no backup: the running Docker engine was not started by docker.service")
     return pid
 
 

@@ -22,7 +22,9 @@ from shared.swarm import change_node, labels_of, list_nodes, require_manager_of
 SNAPSHOTS_LABEL = "digitalocean-swarm.snapshots"
 # https://docs.digitalocean.com/products/snapshots/details/limits/
 MOST_SNAPSHOTS, LEAST_GAP_SECONDS = 25, 600
-TOO_SOON = "DigitalOcean takes one snapshot of a volume in 10 minutes, and the last one is younger"
+TOO_SOON = (
+    "DigitalOcean allows one snapshot of a volume every 10 minutes, and the last snapshot is more recent"
+)
 ADVICE_BY_STATUS = {
     401: "; volumeSnapshots.token has expired or was revoked: set a new token, and deploy",
     403: "; check volumeSnapshots.token and its scopes",
@@ -90,7 +92,10 @@ def renew(api: Api, name: str, volume: str, listed: list[Json], keep: int) -> No
     own.sort(key=lambda one: str(one["name"]), reverse=True)
     if len(listed) >= MOST_SNAPSHOTS:
         if len(own) < 2:
-            raise OSError(f"a volume has at most {MOST_SNAPSHOTS} snapshots; delete some that you took")
+            raise OSError(
+                f"a volume has at most {MOST_SNAPSHOTS} snapshots; delete some of the snapshots that you"
+                " took by hand"
+            )
         if is_recent(listed):
             raise OSError(TOO_SOON)
         api.ask("DELETE", f"volumes/snapshots/{own.pop()['id']}")

@@ -115,7 +115,7 @@ configure_engine() {
     outcome=$(why_engine_failed)
     mv "$before" "$DAEMON_JSON"
     restart_engine || true
-    fail "its \`daemon\` was not changed, as the engine does not start with it: $outcome"
+    fail "its \`daemon\` was not changed, as the engine does not start with the new settings: $outcome"
   fi
   rm "$before"
   await_swarm

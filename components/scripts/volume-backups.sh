@@ -11,7 +11,7 @@ main() {
     systemctl stop digitalocean-swarm-{first,volume}-backups.service 2>/dev/null || true
     rm -f "$UNITS/$AT_BOOT" "$UNITS/multi-user.target.wants/$AT_BOOT"
     stop_timer first-backups
-    stop_timer volume-backups "backups of volumes are now off; the bucket keeps those that exist"
+    stop_timer volume-backups "backups of volumes are now off; the bucket keeps the existing backups"
     return
   fi
   require_schedule volumeBackups.schedule "$SCHEDULE"

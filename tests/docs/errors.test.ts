@@ -17,7 +17,6 @@ const CLEAR = [
   "logRetention needs",
   "no leader",
   "the address pool ",
-  " was rotated, which cannot be taken back",
   "has the node ID of",
   "has Docker ..., and dockerVersion asks for",
   "alerts.url does not accept",

@@ -54,7 +54,7 @@ test.each<[string, object, number, string | Error, RegExp]>([
     PULLED,
     15,
     new Error("manifest unknown"),
-    /does not confirm that it has it: manifest unknown/,
+    /does not confirm that the image can be pulled again: manifest unknown/,
   ],
 ])("an image stays if %s", async (_, image, days, answer, said) => {
   expect(await clean(image, days, answer)).toMatchObject({

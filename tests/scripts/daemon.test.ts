@@ -39,9 +39,9 @@ test("an empty file gets the defaults", async () => {
 });
 
 test.each([
-  ["{", /daemon\.json, which the image has, is not what an engine takes: /],
-  ["[]", /it is not an object/],
-  ['{"live-restore": true}', /says "live-restore", with which no engine of a swarm starts: take it out/],
+  ["{", /daemon\.json in the droplet's image is not valid JSON: /],
+  ["[]", /is not a JSON object/],
+  ['{"live-restore": true}', /turns on "live-restore", with which Docker cannot start in a swarm\. Remove that key/],
 ])("%s is refused, and left as it is", async (there, reason) => {
   const { exitCode, stdout, stderr, target } = await merge({ labels: [] }, there);
   expect([exitCode, stdout, stderr]).toEqual([1, "", expect.stringMatching(reason) as string]);

@@ -72,7 +72,7 @@ test("a volume of a global service goes with its node, and is named", async () =
   const host = swarmWith();
   host.engine.specs.add("agent", { mounts: ["positions"], mode: { Global: {} } });
   expect((await leave(host)).stderr).toBe(
-    "web-0: these go with its droplet: positions of agent\nweb-0: left the swarm\n",
+    "web-0: this data is deleted with the droplet: positions of agent\nweb-0: left the swarm\n",
   );
 });
 
@@ -104,7 +104,7 @@ test("deleteData gives up what it names, and its service begins anew elsewhere",
   const host = swarmWith({ "web-0": both }, ["shop_rows", "files"]);
   host.engine.specs.add("db", { mounts: ["shop_rows"], constraints: [PIN] });
   expect((await leave(host)).stderr).toMatch(
-    /these go with its droplet: files, shop_rows[^]*starts empty on web-1/,
+    /this data is deleted with the droplet: files, shop_rows[^]*starts empty on web-1/,
   );
   expect(host.engine.specs.placesOf("db")).toEqual(["web-1"]);
 });

@@ -87,7 +87,7 @@ test.each(["node ls --filter", "node inspect", "info --format {{.Swarm.NodeID"])
     const { code, stderr } = await serve(host);
     expect(code).toBe(1);
     expect(stderr).toMatch(
-      /error: is not restarted: .* it does not list its managers. Check 'docker node ls'/,
+      /error: is not restarted: the swarm does not list its managers, .* Check 'docker node ls'/,
     );
     expect(restarts(host)).toBe(0);
   },

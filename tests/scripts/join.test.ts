@@ -40,7 +40,7 @@ describe("an inactive host", () => {
     const { code, stdout, stderr } = await join(host, { JOIN_SECONDS: 1, MANAGERS });
     expect([code, stdout, host.engine.changes]).toEqual([1, "", []]);
     expect(stderr).toBe(
-      `web-0: error: could not join within 1 s: no manager of swarm the-cluster answered at: ${MANAGERS}. Start them, or unlock them ('digitalocean-swarm status' shows what is wrong with each), or let this host reach them at those addresses; if half of the managers or more are gone for good, raise swarm.generation by one\n`,
+      `web-0: error: could not join within 1 s: no manager of swarm the-cluster answered at: ${MANAGERS}. Check that those managers are running and unlocked ('digitalocean-swarm status' shows their problems), and that this host can reach those addresses. If half of the managers or more are permanently lost, raise swarm.generation by one\n`,
     );
   });
 
@@ -49,14 +49,14 @@ describe("an inactive host", () => {
       "the swarm has no leader",
       NO_LEADER,
       2,
-      /could not join within 1 s, as half of the managers or more do not answer: bring them back; if they are gone for good, raise swarm\.generation by one \(.*not have a leader/,
+      /could not join within 1 s, as half of the managers or more do not answer\. Bring those managers back\. If they are permanently lost, raise swarm\.generation by one \(.*not have a leader/,
     ],
     // The second manager is not asked: it would give the same certificate.
     [
       "a clock is wrong",
       refuse("certificate (1 - id) not valid before Thu: x509: has expired or is not yet valid: ", 503),
       1,
-      /error: could not join within 1 s, as the clock of this host or that of the managers/,
+      /error: could not join within 1 s, as the clock of this host or of a manager is wrong/,
     ],
     [
       "every peer refuses",

@@ -118,7 +118,7 @@ describe("while labels are set", () => {
     const { code, stderr } = await run(host);
     expect(code).toBe(1);
     expect(stderr).toMatch(
-      /waited 60 s for the nodes' updates to be taken\nnode-0: error: was removed from the swarm, or the swarm lost its leader\n$/,
+      /waited 60 s for the swarm to accept the nodes' updates\nnode-0: error: was removed from the swarm, or the swarm lost its leader\n$/,
     );
   });
 

@@ -21,7 +21,7 @@ describe("refusals", () => {
   test("the control endpoint does not remove itself", async () => {
     const host = new FakeHost().manager("the-cluster", "gone").node("gone", MANAGER);
     expect(await refused(host)).toMatch(
-      /error: the control endpoint leads to this very node, which cannot remove itself/,
+      /error: the control endpoint points to this node, and a node cannot remove itself/,
     );
     expect(host.engine.changes).toEqual([]);
   });
@@ -44,7 +44,7 @@ describe("refusals", () => {
     const host = new FakeHost().manager().node("gone", { ...MANAGER, Availability: "drain" });
     host.engine.when(/^POST/, () => refuse("can't remove member: it would lose quorum"));
     expect(await refused(host)).toMatch(
-      /error: could not be demoted: .*it would lose quorum.* bring the others back first/,
+      /error: could not be demoted: .*it would lose quorum.* first bring back the unreachable managers/,
     );
   });
 
@@ -62,7 +62,7 @@ describe("refusals", () => {
   test("a demoted node that stays a manager is not removed", async () => {
     const host = new FakeHost().manager().node("gone", MANAGER).is({ demotesAtOnce: false });
     expect(await refused(host)).toMatch(
-      /waited 120 s for it to leave the managers\nweb-0: error: is still a manager 120 s after it was demoted/,
+      /waited 120 s for the node to become a worker\nweb-0: error: is still a manager 120 s after it was demoted/,
     );
   });
 

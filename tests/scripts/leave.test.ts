@@ -43,7 +43,7 @@ describe("a node that leaves", () => {
     expect(await host.run("leave", { ...VARIABLES, DRAIN_SECONDS: 1 })).toMatchObject({
       code: 0,
       stderr:
-        "web-0: waited 1 s for its tasks to stop\nweb-0: goes on: the tasks end with the host\nweb-0: left the swarm\n",
+        "web-0: waited 1 s for its tasks to stop\nweb-0: some tasks have not stopped, and will end when the host is deleted\nweb-0: left the swarm\n",
     });
     expect(host.hasNode("gone")).toBe(false);
   });
@@ -91,7 +91,7 @@ describe("a node that leaves", () => {
       const { code, stderr } = await host.run("leave", { ...VARIABLES, DRAIN_SECONDS: 600 });
       expect([code, stderr]).toEqual([
         1,
-        expect.stringMatching(`worse off without it: web runs 0 of 1 tasks .*${reason}`),
+        expect.stringMatching(`would lose tasks without this node: web runs 0 of 1 tasks .*${reason}`),
       ]);
       expect(host.engine.changes).toEqual([...DRAINED, "locked update gone Availability=active Labels"]);
       expect(host.engine.asked.length).toBeLessThan(200);
@@ -147,7 +147,7 @@ describe("a node that leaves", () => {
     expect(await host.run("leave", VARIABLES)).toEqual({
       code: 0,
       stdout: "",
-      stderr: "web-0: node gone has left the swarm before\n",
+      stderr: "web-0: node gone has already left the swarm\n",
     });
     expect(host.engine.changes).toEqual([]);
   });
@@ -162,7 +162,7 @@ describe("a node that leaves", () => {
       expect(await host.run("leave", VARIABLES)).toEqual({
         code: 0,
         stdout: "",
-        stderr: expect.stringMatching(/web-0: leaves node gone alone, which is db-3\. If /) as string,
+        stderr: expect.stringMatching(/web-0: does not remove node gone, because that ID belongs to db-3\. If /) as string,
       });
       expect(host.engine.changes).toEqual([]);
       const ours = new FakeHost().manager().node("gone", { labels: { "digitalocean-swarm.node": "web-0" } });

@@ -81,7 +81,7 @@ test("a predecessor whose state does not become clear is left alone, with a mess
   const { code, stderr } = await reconcile(host);
   expect(code).toBe(0);
   expect(stderr).toBe(
-    "node-1: waited 60 s for node old, which the program has no more, to be seen as up or down\nnode-1: promoted\n",
+    "node-1: waited 60 s for the swarm to report whether node old, which is no longer in the program, is up or down\nnode-1: promoted\n",
   );
   expect(host.hasNode("old")).toBe(true);
 });

@@ -24,7 +24,7 @@ const cluster = (nodes: Readonly<Record<string, NodeState>>) =>
   );
 const reconcile = (host: FakeHost) =>
   host.run("reconcile-pool", variables("manager", roster({ nodeId: "m0" })), { node: "node" });
-const UNWANTED = "whose droplet the program has no more";
+const UNWANTED = "whose droplet is no longer in the program";
 const GOES = ["locked update swarm Labels", "locked remove left by force"];
 
 test.each([
@@ -106,7 +106,7 @@ describe("a node that a failed join left behind", () => {
     const { code, stderr } = await reconcile(host);
     expect(code).toBe(0);
     expect(stderr).toBe(
-      `${OWN}: waited 60 s for node left, which this host was before it joined again, to be given up by the swarm\n`,
+      `${OWN}: waited 60 s for the swarm to mark this host's former node left as down\n`,
     );
     expect(host.engine.changes).toEqual([]);
   });
@@ -128,7 +128,7 @@ describe("a node that was given a certificate, and has not reported", () => {
       code: 0,
       stdout: ROLE_REPORT,
       stderr:
-        "node: waited 30 s for hosts that were given a certificate to join\nnode: removed node left, which a failed join had left\n",
+        "node: waited 30 s for new hosts to finish joining\nnode: removed node left, which a failed join had left\n",
     });
     expect(host.engine.changes).toEqual(GOES);
   });

@@ -65,7 +65,7 @@ describe("an engine that is there", () => {
     host.write("bin/apt-get", "#!/bin/bash\nexit 0\n");
     expect((await prepare(host, "28.5.1")).code).not.toBe(0);
     expect(host.read("marker")).toMatch(
-      /^while looking at the Docker engine: .*bin\/dockerd is 27.0.0, though 28.5.1 was installed: remove what is in its way/,
+      /^while looking at the Docker engine: .*bin\/dockerd is 27.0.0, though 28.5.1 was installed: remove that other dockerd from the image/,
     );
   });
 
@@ -142,7 +142,7 @@ describe("a program of the user's", () => {
     const { code } = await extra(host, "echo SECRET; exit 7");
     expect(code).not.toBe(0);
     expect(host.read("marker")).toBe(
-      `while running the commands of \`cloudInit\`: they ended with status 7; what they said is in ${host.directory}/log on the host\n`,
+      `while running the commands of \`cloudInit\`: they ended with status 7. Their output is in ${host.directory}/log on the host\n`,
     );
     expect(calls(host)).toEqual([]);
   });
@@ -215,7 +215,7 @@ describe("daemon.json", () => {
     const host = withEngine(stockHost(), "27.0.0").write(file, "{");
     expect((await prepare(host, "any")).code).not.toBe(0);
     expect(host.read("marker")).toMatch(
-      /^while writing the Docker engine's daemon\.json: .*daemon\.json, which the image has, is not what/,
+      /^while writing the Docker engine's daemon\.json: .*daemon\.json in the droplet's image is not valid JSON/,
     );
     expect(host.read(file)).toBe("{");
   });

@@ -79,7 +79,7 @@ describe("an ID that is another node's", () => {
     const text = roster({ nodeId: "a" }, { nodeId: "b", labels: { tier: "web" } });
     const { code, stderr } = await host.run("reconcile-pool", variables(role, text));
     expect(code).toBe(1);
-    expect(stderr).toMatch(/^node-1: error: has the node ID of db-3: its host was made of an image/);
+    expect(stderr).toMatch(/^node-1: error: has the node ID of db-3\. Either its host was created from an image/);
     expect(host.engine.changes).toEqual([]);
   });
 
@@ -127,7 +127,7 @@ describe("refusals", () => {
     );
     expect(code).toBe(1);
     expect(stderr).toMatch(
-      /node-0: error: its node ID stranger is unknown to swarm the-cluster: it was removed by hand, or by an update that was interrupted, .* Set swarm.reconcile to another value/,
+      /node-0: error: its node ID stranger is unknown to swarm the-cluster\. The node was removed by hand or by an interrupted update, .* Set swarm.reconcile to another value/,
     );
     expect(host.engine.changes).toEqual([]);
   });
@@ -192,7 +192,7 @@ describe("refusals", () => {
     expect(code).toBe(1);
     const port = others[0]?.address.split(":")[1] ?? "";
     expect(stderr).toContain(
-      `web-0: error: this host (the-host) finds no leader, though the managers at ${others.map(({ address }) => address).join(" ")} answer it: they do not reach it. Open its port ${port}/tcp to them`,
+      `web-0: error: this host (the-host) finds no leader. It reaches the managers at ${others.map(({ address }) => address).join(" ")}, but those managers cannot connect to it. Open its port ${port}/tcp to the managers`,
     );
     // One of two others is not a majority, so there is no leader.
     await others[0]?.close();

@@ -47,7 +47,7 @@ test.each<[string, string, Record<string, string>, string[], RegExp]>([
     "remove",
     { "service/shop_db": "other" },
     [SERVICE],
-    /keeps the services that others have deployed/,
+    /keeps .* the services that this resource did not deploy/,
   ],
   [
     "a network that another stack uses is an error",

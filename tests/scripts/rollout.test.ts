@@ -135,7 +135,7 @@ describe("the next nodes", () => {
     expect([code, stderr]).toEqual([
       1,
       expect.stringMatching(
-        /services are worse off without it: web runs 1 of 2 tasks \(they have not started yet\)/,
+        /services have lost tasks without this node: web runs 1 of 2 tasks \(they have not started yet\)/,
       ),
     ]);
     expect(availability(host, "w0")).toBe("active");

@@ -74,7 +74,7 @@ describe("the unlock key", () => {
   test("cannot go back to an earlier rotation", async () => {
     const { code, stdout, stderr } = await read(seen({ "unlock-key": 2 }), 1);
     expect({ code, stdout }).toEqual({ code: 1, stdout: "" });
-    expect(stderr).toMatch(/error: the unlock key was rotated, which cannot be taken back/);
+    expect(stderr).toMatch(/error: the unlock key was rotated, and a rotation cannot be undone/);
   });
 
   test("is missing in a swarm that is not locked, which is an error", async () => {

@@ -45,8 +45,8 @@ describe("the swarm's settings", () => {
   });
 
   test.each([
-    [{ LISTEN_PORT: 2400 }, "swarm.listenPort is 2400, and the swarm uses 2377, "],
-    [{ DATA_PATH_PORT: 4800 }, "swarm.dataPathPort is 4800, and the swarm uses 4789, "],
+    [{ LISTEN_PORT: 2400 }, "swarm.listenPort is 2400, but the swarm uses 2377, "],
+    [{ DATA_PATH_PORT: 4800 }, "swarm.dataPathPort is 4800, but the swarm uses 4789, "],
   ])("are refused with another port, which no running swarm can change: %j", async (ports, said) => {
     const host = new FakeHost().manager().node("m0", { Role: "manager", Reachability: "reachable" });
     const { code, stderr } = await reconcile(host, { ...ports, CERT_HOURS: 24 });

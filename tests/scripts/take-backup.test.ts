@@ -57,7 +57,7 @@ test("none is taken if the others have no quorum without this manager", async ()
   const { host, storage } = await manager({ "a-leader": "reachable", "z-node": "unreachable" });
   const { code, stderr } = await take(host, storage);
   expect(code).toBe(1);
-  expect(stderr).toMatch(/fewer than half of the 3 would answer. These do not: z-node\./);
+  expect(stderr).toMatch(/too few of the 3 managers would be left for a quorum\. These managers do not respond: z-node\./);
   expect(host.calls().filter(call => call.includes("State"))).toEqual([]);
 });
 
@@ -93,7 +93,7 @@ test("if copying takes too long, the engine continues before the other nodes giv
   );
   const { code, stderr } = await take(host, storage);
   expect(code).toBe(1);
-  expect(stderr).toMatch(/the engine may stand still for 4 s, and its state was not copied by then/);
+  expect(stderr).toMatch(/state was not copied within the 4 s for which Docker may be paused/);
   expect(engineState(host)).toBe("S");
   expect(storage.asked).toEqual([]);
 });
@@ -101,7 +101,7 @@ test("if copying takes too long, the engine continues before the other nodes giv
 test("an engine that docker.service did not start is not touched", async () => {
   const { host, storage } = await manager(HEALTHY);
   host.write("bin/systemctl", "#!/bin/bash\necho 0\n");
-  expect((await take(host, storage)).stderr).toMatch(/the engine that answers is not that of docker.service/);
+  expect((await take(host, storage)).stderr).toMatch(/the running Docker engine was not started by docker.service/);
 });
 
 test("the label is set even after a conflict with another writer", async () => {

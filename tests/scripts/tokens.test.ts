@@ -15,7 +15,7 @@ describe("a rotation of a join token", () => {
     const { code, stdout, stderr } = await rotate(host, 2, 1);
     expect({ code, stdout }).toEqual({ code: 0, stdout: "SWMTKN-worker" });
     expect(stderr).toMatch(
-      /swarm\.caRotation is 1, .*\n.*swarm\.workerTokenRotation is 2, .* stays as it is/,
+      /root CA was not rotated, .* swarm\.caRotation = 1 already.*\n.*worker token was not rotated, .* swarm\.workerTokenRotation = 2 already/,
     );
     expect(host.engine.swarm.Spec.Labels).toEqual({
       [`${LABEL}.root-ca`]: "1",
@@ -35,14 +35,14 @@ describe("a rotation of a join token", () => {
   });
 
   test.each([
-    [{ "worker-token": 2 }, 1, 0, "the worker token was", "swarm.workerTokenRotation its latest value, 2,"],
-    [{ "root-ca": 3 }, 0, 2, "the swarm's root CA was", "swarm.caRotation its latest value, 3,"],
+    [{ "worker-token": 2 }, 1, 0, "the worker token was", "swarm.workerTokenRotation back to 2,"],
+    [{ "root-ca": 3 }, 0, 2, "the swarm's root CA was", "swarm.caRotation back to 3,"],
   ])("refuses to go back: %j", async (labels, rotation, caRotation, what, way) => {
     const host = seen(labels);
     const { code, stdout, stderr } = await rotate(host, rotation, caRotation);
     expect({ code, stdout }).toEqual({ code: 1, stdout: "" });
     expect(stderr).toBe(
-      `web-0: error: ${what} rotated, which cannot be taken back: give ${way} again, or a higher one\n`,
+      `web-0: error: ${what} rotated, and a rotation cannot be undone. Set ${way} or to a higher number\n`,
     );
     expect(host.engine.changes).toEqual([]);
   });

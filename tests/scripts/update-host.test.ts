@@ -139,7 +139,7 @@ describe("the engine's settings", () => {
     expect(await update(host, wanted({ x: 1 }))).toMatchObject({
       code: 1,
       stderr: expect.stringMatching(
-        /its `daemon` was not changed, as the engine does not start with it: unable to configure: x\n$/,
+        /its `daemon` was not changed, as the engine does not start with the new settings: unable to configure: x\n$/,
       ) as string,
     });
     expect(settings(host)).toEqual(WANTED);

@@ -54,6 +54,12 @@ export function sshOutageProblems(
   ];
 }
 
+const STEPS_WITHOUT_LEADER = [
+  `1. ${REVERT_FIRST}.`,
+  "2. Raise `swarm.generation` by one, and deploy. That keeps the volumes and the damaged files.",
+  "If no other manager is intact, the deployment forms a new swarm, which lacks any services that you deployed by hand; see docs/recovery.md",
+].join("\n    ");
+
 /** Finds the managers that cannot read their copy of the swarm's state. */
 export function damagedStateProblems({ swarm, hosts }: ClusterView): Problem[] {
   return [...hosts].flatMap(([about, host]) => {
@@ -68,7 +74,7 @@ export function damagedStateProblems({ swarm, hosts }: ClusterView): Problem[] {
       todo:
         "view" in swarm
           ? "Set `swarm.reconcile` to another value and deploy, which makes the node rejoin with its volumes"
-          : `Raise \`swarm.generation\` by one, and deploy. That keeps the volumes and the damaged files. Unless another manager is intact, the deployment forms a new swarm without what you deployed by hand. ${REVERT_FIRST}; see docs/recovery.md`,
+          : STEPS_WITHOUT_LEADER,
     };
   });
 }

@@ -222,7 +222,7 @@ function describeStage(contents: Contents, swaps: readonly Swap[], stage: Stage)
       downloading: ["is unchanged", `may hold a part of ${backup}. ${deletion}`],
       downloaded: ["is unchanged", `holds ${backup}. ${deletion}`],
       swapping: [
-        `holds either its former files or ${backup}: its swap was not confirmed`,
+        `holds either its former files or ${backup}, because the restore was interrupted while it exchanged them. Inspect the files before you use them`,
         "holds either the backup or the former files. Keep it until you have inspected the files",
       ],
       swapped: [`holds ${backup}`, `holds the former files of ${swap.name}. ${deletion}`],

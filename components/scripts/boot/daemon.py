@@ -18,8 +18,8 @@ def main(wanted: str, file: str) -> None:
     merged = {**(there or {}), **defaults, **program["wanted"]}
     if merged.get("live-restore"):
         sys.exit(
-            f'{file}, which the image has, says "live-restore", with which no engine of a swarm starts: '
-            "take it out of the image, or say `live-restore: false` in `daemon.raw`"
+            f'{file} in the droplet\'s image turns on "live-restore", with which Docker cannot start in a'
+            " swarm. Remove that key from the image, or set `live-restore: false` in `daemon.raw`"
         )
     if merged != there:
         write(file, merged)
@@ -35,9 +35,9 @@ def read(file: str):
     except FileNotFoundError:
         return None
     except ValueError as error:
-        sys.exit(f"{file}, which the image has, is not what an engine takes: {error}")
+        sys.exit(f"{file} in the droplet's image is not valid JSON: {error}")
     if there is not None and not isinstance(there, dict):
-        sys.exit(f"{file}, which the image has, is not what an engine takes: it is not an object")
+        sys.exit(f"{file} in the droplet's image is not a JSON object")
     return there
 
 

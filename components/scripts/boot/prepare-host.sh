@@ -132,7 +132,7 @@ run_module() {
 
 run_extra() {
   "$EXTRA" && : >"$EXTRA_RAN" && return
-  REASON="they ended with status $?; what they said is in $LOG on the host"
+  REASON="they ended with status $?. Their output is in $LOG on the host"
   return 1
 }
 
@@ -181,7 +181,7 @@ check_engine() {
   version=$(engine_version)
   echo "dockerd is $version"
   case $DOCKER_VERSION in any | distribution | "$version") return ;; esac
-  echo "$(command -v dockerd) is $version, though $DOCKER_VERSION was installed: remove what is in its way"
+  echo "$(command -v dockerd) is $version, though $DOCKER_VERSION was installed: remove that other dockerd from the image"
   return 1
 }
 

@@ -121,15 +121,15 @@ def stopped_container_warning(targets: Sequence[ScanTarget], finding: FileFindin
     first."""
     newest = targets[0]
     limits = [target.tasks_left for target in targets if target.tasks_left is not None]
-    until = "until Docker restarts, as in a reboot, containers are pruned or the service is removed"
+    when = "when Docker restarts, the node reboots, you prune containers, or you remove the service"
     if limits:
         times = "once more" if min(limits) == 1 else f"{min(limits)} more times"
-        until = f"until a release, restart or crash has replaced the task {times}, or {until}"
+        when += f". They are also deleted when a release, restart or crash has replaced the task {times}"
 
     downloads = " and ".join(download(target, finding.folder) for target in targets)
     return (
         f"a stopped container of {newest.service} has {describe(finding)} that the"
-        f" next container did not get. The files stay {until}",
+        f" next container did not get. The files are deleted {when}",
         f"To save the files, run {downloads}. {how_to_put_back(newest, finding, len(targets) > 1)}",
     )
 

@@ -23,7 +23,7 @@ serve() {
     local reason
     reason=$(journalctl -u docker --no-pager -n 5 -o cat | tr '\n' ' ')
     stop_serving
-    fail "the engine did not start with its API on $API_PORT, and was restarted without the API: $reason"
+    fail "the engine did not start with its API on $API_PORT, and was restarted without the API: ${reason% }. Check that port $API_PORT is free on this host, then run 'pulumi up' again"
   fi
   back_in_swarm "${UNLOCK_KEY-}"
   answers "127.0.0.1:$API_PORT" || fail "nothing answers on port $API_PORT; see 'journalctl -u docker'"

@@ -38,7 +38,7 @@ install_store() {
   systemctl daemon-reload
   systemctl stop "${sockets[@]}" "${sockets[@]/%.socket/.service}"
   systemctl start "${sockets[@]}" ||
-    fail "the image store needs the port $3/tcp of this node: stop what listens there ('ss -ltnp'), or see 'journalctl --unit $STORE-*'"
+    fail "the image store needs the port $3/tcp of this node: stop the program that listens on that port ('ss -ltnp' shows it), or see 'journalctl --unit $STORE-*'"
   [[ $1 != manager ]] || systemctl restart "$STORE-sync.path"
   echo "$version" >"$STORE_SCRIPTS/version"
 }

@@ -34,7 +34,7 @@ def remove_dead(pool: Pool, others: list[Json]) -> None:
         name, node_id = name_of(node), node["ID"]
         if not pool.had(name) or not is_manager(node) and node["Status"]["State"] != "down":
             continue
-        what = f"node {node_id}, which the program has no more, to be seen as up or down"
+        what = f"the swarm to report whether node {node_id}, which is no longer in the program, is up or down"
         if wait_until(name, WAIT_SECONDS, what, lambda: fate(look_at_node(node_id), addresses)) != "dead":
             continue
         if not has_data(name, node_id):
@@ -74,14 +74,14 @@ def remove_nameless(pool: Pool, others: list[Json]) -> None:
     for node in nameless:
         hostname, node_id = hostname_of(node), node["ID"]
         if hostname in names:
-            what = f"node {node_id}, which this host was before it joined again, to be given up by the swarm"
+            what = f"the swarm to mark this host's former node {node_id} as down"
             if wait_until(hostname, WAIT_SECONDS, what, lambda: not is_up(node_id)):
                 take_out(hostname, node_id, "which a failed join had left")
         elif is_gone(pool.name, stem_of(hostname), stems, node["Status"]["State"]):
             if has_data(hostname, node_id):
                 continue
             drain(hostname, node_id)
-            take_out(hostname, node_id, "whose droplet the program has no more")
+            take_out(hostname, node_id, "whose droplet is no longer in the program")
     remove_unheard(pool.name, {node["ID"] for node in nameless if not hostname_of(node)})
 
 
@@ -112,7 +112,7 @@ def remove_unheard(who: str, ids: set[str]) -> None:
     def unheard() -> list[str]:
         return [node["ID"] for node in list_nodes() if node["ID"] in ids and not hostname_of(node)]
 
-    what = "hosts that were given a certificate to join"
+    what = "new hosts to finish joining"
     if ids and not wait_until(who, WAIT_SECONDS // 2, what, lambda: not unheard()):
         for node_id in unheard():
             take_out(who, node_id, "which a failed join had left")

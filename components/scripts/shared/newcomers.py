@@ -37,10 +37,10 @@ def look_at_newcomers(pool: Pool, cluster: str, data_path_port: int) -> None:
     if closed:
         fail(
             pool.name,
-            f"does not reach: {';'.join(closed)}. The cloud firewall lets members reach these ports, so that"
-            " a firewall of the host closes them ('ufw status', 'nft list ruleset' on it): open them there,"
-            " or turn it off. Then run 'pulumi up' again, with another value of swarm.reconcile if six hours"
-            " have passed",
+            f"does not reach: {';'.join(closed)}. The cloud firewall allows these ports, so a firewall on"
+            " the host probably blocks them. Check 'ufw status' and 'nft list ruleset' on that host, and"
+            " open the ports. Then run 'pulumi up' again. If more than six hours have passed, first set"
+            " swarm.reconcile to another value",
         )
 
 
@@ -50,8 +50,8 @@ def warn_of_versions(pool: Pool, newcomers: list[Json], own: str) -> None:
         if version != own:
             say(
                 pool.nodes[node["ID"]].name,
-                f"warning: it has Docker {version}, and this manager {own}. For one version everywhere set"
-                " dockerVersion",
+                f"warning: this node has Docker {version}, but the manager at the control endpoint has"
+                f" Docker {own}. To give all nodes the same version, set `dockerVersion`",
             )
 
 

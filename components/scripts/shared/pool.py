@@ -109,9 +109,9 @@ class Pool:
             if not found:
                 fail(
                     node.name,
-                    f"its node ID {node.id} is unknown to swarm {cluster}: it was removed by hand, or by an"
-                    " update that was interrupted, or its host is in another swarm. Set swarm.reconcile to"
-                    " another value, then run 'pulumi up' again",
+                    f"its node ID {node.id} is unknown to swarm {cluster}. The node was removed by hand or"
+                    " by an interrupted update, or its host has joined another swarm. Set swarm.reconcile"
+                    " to another value, then run 'pulumi up' again",
                 )
             status = found["Status"]
             fail(node.name, f"is {status['State']} in the swarm, not ready: {status.get('Message', '')}")
@@ -133,7 +133,7 @@ class Pool:
 
     def update(self) -> None:
         """Gives the nodes their labels and availability, and managers their role."""
-        if wait_until(self.name, WAIT_SECONDS, "the nodes' updates to be taken", self.is_up_to_date):
+        if wait_until(self.name, WAIT_SECONDS, "the swarm to accept the nodes' updates", self.is_up_to_date):
             return
         for node in self.nodes.values():
             if node.id not in self.seen:
@@ -169,7 +169,8 @@ class Pool:
 def refuse_id_of(other: str, name: str) -> None:
     fail(
         name,
-        f"has the node ID of {other}: its host was made of an image that holds a node, or somebody got into"
-        " one of the two. Replace the node, after a look at the host; if you gave the node another name,"
-        f" take the label off it: 'docker node update --label-rm {NAME_LABEL}'",
+        f"has the node ID of {other}. Either its host was created from an image that contains a node's"
+        " state, or somebody has broken into one of the two hosts. Inspect the host, and replace the node."
+        " If you have only renamed the node, remove the label with its former name: 'docker node update"
+        f" --label-rm {NAME_LABEL}'",
     )

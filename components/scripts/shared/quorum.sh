@@ -7,7 +7,7 @@
 wait_for_quorum_margin() {
   local count=0 dead=
   wait_until "$WAIT_SECONDS" "the managers to have a quorum without this manager" may_stop && return
-  ((count > 0)) || fail "is not restarted: without this manager, the swarm might have no quorum, and it does not list its managers. Check 'docker node ls' on a manager, then run 'pulumi up' again"
+  ((count > 0)) || fail "is not restarted: the swarm does not list its managers, so it might have no quorum without this manager. Check 'docker node ls' on a manager, then run 'pulumi up' again"
   fail "is not restarted: without this manager, the $count managers would have no quorum. These managers do not respond: $dead. Bring them back, or demote them with 'docker node demote', then run 'pulumi up' again"
 }
 

@@ -23,11 +23,11 @@ def demote(who: str, node_id: str) -> None:
             return
         fail(
             who,
-            f"could not be demoted: {error}. Where the remaining managers would lose quorum, bring the others"
-            " back first ('docker node ls' on the control endpoint shows them)",
+            f"could not be demoted: {error}. If the remaining managers would have no quorum, first bring"
+            " back the unreachable managers. 'docker node ls' on the control endpoint lists them",
         )
     seconds = 2 * WAIT_SECONDS
-    if not wait_until(who, seconds, "it to leave the managers", lambda: is_no_manager(node_id)):
+    if not wait_until(who, seconds, "the node to become a worker", lambda: is_no_manager(node_id)):
         fail(who, f"is still a manager {seconds} s after it was demoted")
     if is_alive:
         await_certificate(who, node_id)
@@ -47,7 +47,7 @@ def await_certificate(who: str, node_id: str) -> None:
         first_seen = since.setdefault(node["Version"]["Index"], time.monotonic())
         return time.monotonic() - first_seen >= QUIET_SECONDS
 
-    wait_until(who, WAIT_SECONDS + QUIET_SECONDS, "it to get the certificate of a worker", is_quiet)
+    wait_until(who, WAIT_SECONDS + QUIET_SECONDS, "the node to get a worker's certificate", is_quiet)
 
 
 def is_no_manager(node_id: str) -> bool:

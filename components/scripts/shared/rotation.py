@@ -58,8 +58,8 @@ def is_to_be_made(who: str, swarm: Json, rotation: Rotation, number: int) -> boo
     if latest > number:
         fail(
             who,
-            f"{rotation.what} was rotated, which cannot be taken back: give swarm.{rotation.argument} its"
-            f" latest value, {latest}, again, or a higher one",
+            f"{rotation.what} was rotated, and a rotation cannot be undone. Set swarm.{rotation.argument}"
+            f" back to {latest}, or to a higher number",
         )
     return latest < number
 
@@ -69,8 +69,9 @@ def take_over(who: str, rotation: Rotation, number: int) -> None:
     if number:
         say(
             who,
-            f"swarm.{rotation.argument} is {number}, which is taken for what an earlier version of this"
-            f" program has done: {rotation.what} stays as it is. If you have just raised it, raise it again",
+            f"{rotation.what} was not rotated, because an earlier version of this package has probably"
+            f" applied swarm.{rotation.argument} = {number} already. If you have just raised that number,"
+            " raise it again",
         )
 
     def note() -> None:

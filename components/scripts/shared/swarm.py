@@ -106,8 +106,9 @@ def why_no_manager(who: str) -> str:
     if "not valid after" in error:
         fail(
             who,
-            f"the certificate of {HERE} ran out while it was off. If it is so on the other managers, too,"
-            " raise swarm.generation by one, which keeps the services; else replace the node",
+            f"the swarm certificate of {HERE} expired while that host was off. If the certificates of all"
+            " managers have expired, raise swarm.generation by one and deploy, which keeps the services."
+            " Otherwise replace this node",
         )
     if "no space left on device" in error:
         fail(
@@ -128,13 +129,15 @@ def why_no_manager(who: str) -> str:
     # The other managers have a quorum without this one.
     if 2 * len(reached) > len(others) + 1:
         return (
-            f"{HERE} finds no leader, though the managers at {' '.join(reached)} answer it: they do not reach"
-            f" it. Open its port {reached[0].rpartition(':')[2]}/tcp to them (see 'ufw status' and 'nft list"
-            " ruleset' on it), or replace the node; then run 'pulumi up' again"
+            f"{HERE} finds no leader. It reaches the managers at {' '.join(reached)}, but those managers"
+            f" cannot connect to it. Open its port {reached[0].rpartition(':')[2]}/tcp to the managers (see"
+            " 'ufw status' and 'nft list ruleset' on that host), or replace the node. Then run 'pulumi up'"
+            " again"
         )
     return (
-        "the swarm has no leader: more than half of its managers must be up, and reach each other. Bring them"
-        " back, then run 'pulumi up' again; if they are gone for good, raise swarm.generation by one"
+        "the swarm has no leader: more than half of its managers must be up, and reach each other. Bring"
+        " the missing managers back, then run 'pulumi up' again. If they are permanently lost, raise"
+        " swarm.generation by one"
     )
 
 

@@ -33,7 +33,7 @@ const EXPIRED: Disaster = {
   unaware: {
     // Another timeout alone would not make any node join again.
     changes: () => ({ workers: workers(2, { labels: { tier: "api" } }), timeouts: { join: 60 } }),
-    says: /the certificate of .* ran out while it was off.* raise swarm\.generation by one/,
+    says: /the swarm certificate of .* expired while that host was off.* raise swarm\.generation by one/,
   },
   back: (world, config) => apply(world, nextGeneration(config)),
 };

@@ -158,8 +158,9 @@ def name_and_mode_errors(swarm: Swarm, draft: Draft) -> Iterator[str]:
         )
     if draft.running and draft.running.spec.mode is not draft.spec.mode:
         yield (
-            f".deploy.mode: is {draft.running.spec.mode.in_compose} in the swarm, which cannot change a mode;"
-            " give the service another name, or remove the service for one deployment"
+            f".deploy.mode: is {draft.running.spec.mode.in_compose} in the swarm, and Docker cannot change"
+            " the mode of a service; give the service another name, or remove the service for one"
+            " deployment"
         )
 
 

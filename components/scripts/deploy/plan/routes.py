@@ -29,8 +29,8 @@ def route_refusals(
     ingress = swarm.ingress.spec
     if ingress.stack != request.name and any(spec.label(INGRESS_LABEL) for spec in specs.values()):
         yield (
-            f"the swarm has an ingress already, {ingress.stack}; a swarm can have only one ingress, so keep"
-            " that name"
+            f"the swarm has an ingress already, {ingress.stack}, and can have only one. If you have renamed"
+            " the ingress, restore its former name"
         )
 
     owners = {url: other.service for other in others for url in other.urls}

@@ -9,8 +9,8 @@ import type { TranslationContext } from "./context";
 
 /** The sizes at which Swarm rejects a config or a secret: https://github.com/moby/swarmkit/tree/v2.0.0/manager/controlapi */
 export const TOO_LARGE = {
-  configs: { bytes: 1000 * KIB, advice: "put it into the image" },
-  secrets: { bytes: 500 * KIB, advice: "put it into the image" },
+  configs: { bytes: 1000 * KIB, advice: "put it into a volume, or into the image if it contains no secret" },
+  secrets: { bytes: 500 * KIB, advice: "split it into smaller secrets" },
 };
 export type Kind = keyof typeof TOO_LARGE;
 

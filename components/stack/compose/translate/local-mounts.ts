@@ -219,7 +219,7 @@ export class LocalMounts {
     if (key === "")
       return this.refuse(
         bind,
-        "contains the compose file, so it cannot become a volume; add `:ro`, or put the files into the image",
+        "contains the compose file, so it cannot become a volume; add `:ro`, or copy the code into the image",
       );
 
     const registered = this.folders.get(key);
@@ -280,7 +280,7 @@ export class LocalMounts {
     if (!paths)
       return this.refuse(
         bind,
-        `has more than ${MAX_FILES} files or ${MAX_FOLDER_BYTES / MIB} MiB, which is too much to upload; put the files into the image, or into a volume`,
+        `has more than ${MAX_FILES} files or ${MAX_FOLDER_BYTES / MIB} MiB, which is too much to upload; put the files into a volume, or into the image if they contain no secrets`,
       );
 
     this.translation.disk.budget.spend(4 * paths.length);

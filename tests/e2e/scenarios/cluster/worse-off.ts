@@ -26,9 +26,9 @@ export const WORSE_OFF: readonly Scenario[] = [
       assert.doesNotMatch(await command(world, "status", 1), /docker node rm/);
       assert.match(
         log,
-        /error: stays in the swarm, .* without it: web runs 1 of 2 tasks \((No such image: |failed to resolve reference .*)only/,
+        /error: stays in the swarm, .* without this node: web runs 1 of 2 tasks \((No such image: |failed to resolve reference .*)only/,
       );
-      assert.match(log, /error: stays in the swarm, as another node that was to leave before it/);
+      assert.match(log, /error: stays in the swarm, as an earlier node in this update could not be removed/);
       await serves(world);
       // The new droplets exist, but the outputs are still those of the last `up` that succeeded.
       await tag(world);

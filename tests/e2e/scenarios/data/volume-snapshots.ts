@@ -93,7 +93,7 @@ async function saves(world: World, volume: string, apiEndpoint: string): Promise
   await world.eventually(60, "a snapshot to be refused as too soon", async () =>
     assert.match(
       await world.onControl(`journalctl --unit ${UNIT}`),
-      /429.*one snapshot of a volume in 10 minutes/,
+      /429.*one snapshot of a volume every 10 minutes/,
     ),
   );
   await world.lab.behave({ snapshotGapMs: 0 });

@@ -48,7 +48,7 @@ const INJECTED: readonly Fault[] = [
     meanwhile: "a worker joins",
     inject: (world, first) => drop(world, first, DEAF),
     // The worker joins through another manager.
-    ends: /finds no leader, though the managers at [\d.]+:2377 [\d.]+:2377 answer it/,
+    ends: /finds no leader\. It reaches the managers at [\d.]+:2377 [\d.]+:2377, but those managers cannot connect/,
   },
   {
     name: "the leader is cut off from all other nodes",
@@ -73,7 +73,7 @@ const INJECTED: readonly Fault[] = [
     name: "the leader's clock is two hours ahead",
     meanwhile: "a worker joins",
     inject: (world, first) => shiftClock(world, first, 2),
-    ends: /the clock of this host or that of the managers is wrong/,
+    ends: /the clock of this host or of a manager is wrong/,
   },
   {
     name: "the disk of the first manager's Docker root is full",

@@ -32,7 +32,7 @@ export const KILLS: readonly Scenario[] = [
       await world.driver.cancel();
       const replaced = { ...BASE, workers: workers(4, { nodes: { "3": { revision: "r2" } } }) };
       const { log } = await world.up(replaced);
-      assert.match(log, /removed node \w+, whose droplet the program has no more/);
+      assert.match(log, /removed node \w+, whose droplet is no longer in the program/);
       await wellFormed(world);
     },
     { from: GROWN },

@@ -42,7 +42,7 @@ const FOUND: readonly Scenario[] = [
       // The provider mistakes the refusal for the start of the deletion, and waits for a minute.
       const log = await world.upFails({ ...BASE, workers: workers(1) });
       assert.match(log, /pending event|Error deleting droplet: timeout/);
-      assert.match(await world.upFails(BASE), /by an update that was interrupted/);
+      assert.match(await world.upFails(BASE), /by an interrupted update/);
       await world.up(reconciled("again"));
       await wellFormed(world);
     },

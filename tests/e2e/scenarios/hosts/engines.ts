@@ -35,7 +35,7 @@ export const ENGINES: readonly Scenario[] = [
         workers: workers(workerCount, { nodes: nodes(workerCount) }),
       });
       const { log } = await world.up(pools(2));
-      assert.match(log, /warning: it has Docker [\d.]+.*, and this manager/);
+      assert.match(log, /warning: this node has Docker [\d.]+.*, but the manager/);
       const clusterId = world.output("clusterId");
       await haveTheirs(world);
       await deploysAndRollsBack(world);
