@@ -70,7 +70,9 @@ def require_quorum_without(node: str, own: str, managers: list[Json]) -> None:
     if 2 * up <= len(managers) and (len(managers) > 2 or dead):
         fail(
             node,
-            f"takes no backup: a backup pauses this manager, and too few of the {len(managers)} managers" f" would be left for a quorum. These managers do not respond: {', '.join(dead)}. Bring them" " back, or replace them",
+            f"takes no backup: a backup pauses this manager, and too few of the {len(managers)} managers"
+            f" would be left for a quorum. These managers do not respond: {', '.join(dead)}. Bring them"
+            " back, or replace them",
         )
 
 

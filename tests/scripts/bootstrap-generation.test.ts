@@ -36,7 +36,7 @@ test("a later generation is refused while the control endpoint leads to a swarm 
   });
   expect(code).toBe(1);
   expect(stderr).toContain(
-    `error: a new swarm is not initialised while the control endpoint points to a running swarm, at ${peer.address}`,
+    `error: no new swarm was created, because the control endpoint points to a running swarm, at ${peer.address}`,
   );
   expect(host.engine.changes).toEqual([]);
 });
@@ -51,7 +51,7 @@ describe("a later generation is refused while another manager is only off", () =
     const host = make();
     const { code, stderr } = await bootstrap(host, { OTHERS }, 1);
     expect(code).toBe(1);
-    expect(stderr).toMatch(/error: the swarm is not abandoned while manager-1 is off or unreachable/);
+    expect(stderr).toMatch(/error: the swarm was left unchanged, because manager-1 is off or unreachable/);
     expect(host.engine.changes).toEqual([]);
   });
 });
@@ -82,7 +82,7 @@ describe("a later generation, on a worker of a lost swarm", () => {
     const peer = await listen();
     const { code, stderr } = await bootstrap(host, { OTHERS: `manager-1 ${peer.address}` });
     expect(code).toBe(1);
-    expect(stderr).toMatch(/error: a new swarm is not initialised while manager-1 still runs a swarm/);
+    expect(stderr).toMatch(/error: no new swarm was created, because manager-1 still runs a swarm/);
     expect(host.engine.changes).toEqual([]);
   });
 });
@@ -115,7 +115,7 @@ describe("a later generation, on a manager", () => {
     await others[0]?.close();
     expect(code).toBe(1);
     expect(stderr).toMatch(
-      /error: the swarm is not abandoned, because most of its managers respond, at 127\.0\.0\.1:/,
+      /error: the swarm was left unchanged, because most of its managers respond, at 127\.0\.0\.1:/,
     );
     expect(host.engine.changes).toEqual([]);
     // The one that is left has no quorum.
@@ -159,7 +159,7 @@ describe("a later generation, on a manager", () => {
     const peer = await listen();
     const { code, stderr } = await bootstrap(host, { OTHERS: `manager-1 ${peer.address}` });
     expect(code).toBe(1);
-    expect(stderr).toMatch(/while manager-1 still runs a swarm/);
+    expect(stderr).toMatch(/because manager-1 still runs a swarm/);
     expect([host.engine.changes, host.read(STATE)]).toEqual([[], "{}"]);
   });
 
@@ -210,7 +210,7 @@ describe("the first generation", () => {
     const { code, stdout, stderr } = await bootstrap(host, { GENERATION: 0 }, 1);
     expect({ code, stdout }).toEqual({ code: 1, stdout: "" });
     expect(stderr).toMatch(
-      /error: the swarm has no leader; .* If the other managers are gone for good, raise swarm.generation by one\n$/,
+      /error: the swarm has no leader; .* If the other managers are permanently lost, raise swarm.generation by one\n$/,
     );
     expect(host.engine.changes).toEqual([]);
   });

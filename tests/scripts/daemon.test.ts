@@ -41,7 +41,10 @@ test("an empty file gets the defaults", async () => {
 test.each([
   ["{", /daemon\.json in the droplet's image is not valid JSON: /],
   ["[]", /is not a JSON object/],
-  ['{"live-restore": true}', /turns on "live-restore", with which Docker cannot start in a swarm\. Remove that key/],
+  [
+    '{"live-restore": true}',
+    /turns on "live-restore", with which Docker cannot start in a swarm\. Remove that key/,
+  ],
 ])("%s is refused, and left as it is", async (there, reason) => {
   const { exitCode, stdout, stderr, target } = await merge({ labels: [] }, there);
   expect([exitCode, stdout, stderr]).toEqual([1, "", expect.stringMatching(reason) as string]);

@@ -115,7 +115,9 @@ describe("a node that leaves", () => {
     const host = new FakeHost().manager().node("gone").write("lock.stays", "");
     const later = new Date(Date.now() + 3_600_000);
     utimesSync(host.path("lock.stays"), later, later);
-    expect((await host.run("leave", VARIABLES)).stderr).toMatch(/error: stays in the swarm, as another node/);
+    expect((await host.run("leave", VARIABLES)).stderr).toMatch(
+      /error: stays in the swarm, as an earlier node/,
+    );
     expect(host.engine.changes.at(-1)).toBe("locked update gone Availability=active Labels");
   });
 
@@ -162,7 +164,9 @@ describe("a node that leaves", () => {
       expect(await host.run("leave", VARIABLES)).toEqual({
         code: 0,
         stdout: "",
-        stderr: expect.stringMatching(/web-0: does not remove node gone, because that ID belongs to db-3\. If /) as string,
+        stderr: expect.stringMatching(
+          /web-0: does not remove node gone, because that ID belongs to db-3\. If /,
+        ) as string,
       });
       expect(host.engine.changes).toEqual([]);
       const ours = new FakeHost().manager().node("gone", { labels: { "digitalocean-swarm.node": "web-0" } });

@@ -105,9 +105,7 @@ describe("a node that a failed join left behind", () => {
     const host = cluster({ left: { Hostname: OWN } });
     const { code, stderr } = await reconcile(host);
     expect(code).toBe(0);
-    expect(stderr).toBe(
-      `${OWN}: waited 60 s for the swarm to mark this host's former node left as down\n`,
-    );
+    expect(stderr).toBe(`${OWN}: waited 60 s for the swarm to mark this host's former node left as down\n`);
     expect(host.engine.changes).toEqual([]);
   });
 

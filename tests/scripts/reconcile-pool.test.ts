@@ -79,7 +79,9 @@ describe("an ID that is another node's", () => {
     const text = roster({ nodeId: "a" }, { nodeId: "b", labels: { tier: "web" } });
     const { code, stderr } = await host.run("reconcile-pool", variables(role, text));
     expect(code).toBe(1);
-    expect(stderr).toMatch(/^node-1: error: has the node ID of db-3\. Either its host was created from an image/);
+    expect(stderr).toMatch(
+      /^node-1: error: has the node ID of db-3\. Either its host was created from an image/,
+    );
     expect(host.engine.changes).toEqual([]);
   });
 
@@ -90,7 +92,7 @@ describe("an ID that is another node's", () => {
       variables("worker", roster({ nodeId: "a" }, { nodeId: "a" })),
     );
     expect(code).toBe(1);
-    expect(stderr).toMatch(/^node-1: error: has the node ID of node-0: /);
+    expect(stderr).toMatch(/^node-1: error: has the node ID of node-0\. /);
     expect(host.engine.changes).toEqual([]);
   });
 

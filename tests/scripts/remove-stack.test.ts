@@ -111,7 +111,7 @@ test.each<[string, string, Record<string, string>, string[], RegExp]>([
     "remove",
     { ...PROTECTED, "service/shop_db": "other" },
     [SERVICE],
-    /keeps the services/,
+    /keeps .* the services that this resource did not deploy/,
   ],
 ])("%s", async (_, volumes, files, changes, said) => {
   const host = new FakeHost().write("bin/docker", DOCKER);

@@ -70,7 +70,8 @@ describe("the next nodes", () => {
     const client = { mounts: ["/var/run/docker.sock"] };
     host.engine.specs.add("ingress", client);
     host.engine.specs.add("web");
-    const warning = /^web-0: warning: Docker 29\.1\.0 does not answer .*: ingress \(image\)\n/;
+    const warning =
+      /^web-0: warning: Docker 29\.1\.0 rejects clients .*: ingress \(image\)\. Check their logs/;
     expect((await roll(host, { VERSION: "29.1.0" })).stderr).toMatch(warning);
     const other = new FakeHost().manager().node("w0", named("web-0"));
     expect((await roll(other)).stderr).not.toContain("warning");

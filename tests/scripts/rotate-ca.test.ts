@@ -44,7 +44,7 @@ describe("a rotation of the root CA", () => {
     const { code, stderr } = await rotate(host);
     expect(code).toBe(1);
     expect(stderr).toMatch(
-      /error: the root CA's rotation waits for nodes .*: web-1, which is ready \('docker node rm --force b'\), web-2, which is down \('docker node demote c && docker node rm --force c'\)\. Bring/,
+      /error: the root CA's rotation waits for nodes .*: web-1, which is ready \('docker node rm --force b'\), web-2, which is down \('docker node demote c && docker node rm --force c'\)\. Start the nodes/,
     );
   });
 

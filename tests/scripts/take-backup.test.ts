@@ -57,7 +57,9 @@ test("none is taken if the others have no quorum without this manager", async ()
   const { host, storage } = await manager({ "a-leader": "reachable", "z-node": "unreachable" });
   const { code, stderr } = await take(host, storage);
   expect(code).toBe(1);
-  expect(stderr).toMatch(/too few of the 3 managers would be left for a quorum\. These managers do not respond: z-node\./);
+  expect(stderr).toMatch(
+    /too few of the 3 managers would be left for a quorum\. These managers do not respond: z-node\./,
+  );
   expect(host.calls().filter(call => call.includes("State"))).toEqual([]);
 });
 
@@ -101,7 +103,9 @@ test("if copying takes too long, the engine continues before the other nodes giv
 test("an engine that docker.service did not start is not touched", async () => {
   const { host, storage } = await manager(HEALTHY);
   host.write("bin/systemctl", "#!/bin/bash\necho 0\n");
-  expect((await take(host, storage)).stderr).toMatch(/the running Docker engine was not started by docker.service/);
+  expect((await take(host, storage)).stderr).toMatch(
+    /the running Docker engine was not started by docker.service/,
+  );
 });
 
 test("the label is set even after a conflict with another writer", async () => {

@@ -71,7 +71,13 @@ test.each<[string, () => object[], number, RegExp, string[]]>([
     /429(?!.*token).*one snapshot of a volume every 10 minutes/,
     [TAKE],
   ],
-  ["it is too young, and the volume has 25", () => [...own(24), ...byHand(1, now())], 0, /every 10 minutes/, []],
+  [
+    "it is too young, and the volume has 25",
+    () => [...own(24), ...byHand(1, now())],
+    0,
+    /every 10 minutes/,
+    [],
+  ],
   [
     "all others were taken by hand",
     () => [...own(1), ...byHand(24)],

@@ -139,7 +139,7 @@ export const needlessGeneration: Kind = model => {
         if (goesOn) return runUp(world, model, way);
         const { asked, ...options } = way;
         const log = await world.upFails({ ...asked }, options);
-        assert.match(log, /a new swarm is not initialised while/);
+        assert.match(log, /no new swarm was created, because/);
       },
     },
   ];

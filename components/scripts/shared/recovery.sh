@@ -22,7 +22,7 @@ leave_lost_swarm() {
 # Fails if another manager is still running a swarm, because a new swarm would take over the nodes of that swarm.
 refuse_if_others_serve_swarm() {
   local name address
-  local how="add all lower manager numbers to managers.skip; that removes those managers, so first save each of their volumes to a separate file with 'digitalocean-swarm volumes export --stop --from NODE NAME >NODE-NAME.tar.part && mv NODE-NAME.tar.part NODE-NAME.tar'"
+  local how="Save each volume of the managers with lower numbers to a separate file, with 'digitalocean-swarm volumes export --stop --from NODE NAME >NODE-NAME.tar.part && mv NODE-NAME.tar.part NODE-NAME.tar'. Then add those numbers to managers.skip, which removes those managers"
   while read -r -u 3 name address; do
     [[ -n $address ]] || continue
     answers "$address" || continue
@@ -32,16 +32,22 @@ refuse_if_others_serve_swarm() {
       refuse_silent_manager "$address"
     fi
     [[ $name != - ]] ||
-      fail "a new swarm is not initialised while the control endpoint points to a running swarm, at $address. To keep that swarm, set swarm.generation back to its previous value; if you no longer need that swarm, copy the data off its managers' disks, and delete their droplets. Then run 'pulumi up' again"
+      fail "no new swarm was created, because the control endpoint points to a running swarm, at $address. Do one of these, then run 'pulumi up' again:
+  - To keep that swarm, set swarm.generation back to its previous value.
+  - If you no longer need that swarm, copy the data off its managers' disks, and delete their droplets."
     ! is_damaged ||
-      fail "a new swarm is not initialised while $name still runs a swarm at $address, although this host's copy of its state is damaged. If that swarm has a leader, set swarm.generation back, and swarm.reconcile to another value. Otherwise make $name the first manager ($how). Then run 'pulumi up' again"
-    fail "a new swarm is not initialised while $name still runs a swarm at $address. To keep that swarm, make $name the first manager ($how); if you no longer need anything on $name, replace it. Then run 'pulumi up' again"
+      fail "no new swarm was created, because $name still runs a swarm at $address, and this host's copy of the swarm's state is damaged. Do one of these, then run 'pulumi up' again:
+  - If that swarm has a leader, set swarm.generation back to its previous value, and set swarm.reconcile to another value.
+  - Otherwise make $name the first manager. $how."
+    fail "no new swarm was created, because $name still runs a swarm at $address. Do one of these, then run 'pulumi up' again:
+  - To keep that swarm, make $name the first manager. $how.
+  - If you no longer need anything on $name, replace that node."
   done 3<<<"$OTHERS"
   await_others
 }
 
 refuse_silent_manager() {
-  fail "the swarm is not abandoned while the manager at $1 has its port open, but does not respond. Its engine may hang, or its copy of the swarm's state may be damaged. A restart of Docker may delete that host's containers, so if 'docker cp' still works there, first save any files that they have outside volumes. Then run 'systemctl reset-failed; systemctl restart docker' on that host, and 'pulumi up' again. A damaged engine may need several restarts"
+  fail "the swarm was left unchanged, because the manager at $1 has its port open, but does not respond. Its engine may hang, or its copy of the swarm's state may be damaged. A restart of Docker may delete that host's containers, so if 'docker cp' still works there, first save any files that they have outside volumes. Then run 'systemctl reset-failed; systemctl restart docker' on that host, and 'pulumi up' again. A damaged engine may need several restarts"
 }
 
 # Before this host recovers from a lost quorum, waits until the hosts of all other managers are up. If they were merely
@@ -54,7 +60,7 @@ await_others() {
     is_up "$address" && continue
     say "waiting for $name to boot"
     wait_until "$BOOT_SECONDS" "$name to answer at $address" is_up "$address" ||
-      fail "the swarm is not abandoned while $name is off or unreachable: that manager may still have the swarm's state. Start it, and run 'pulumi up' again; if it is gone for good, delete its droplet, and run 'pulumi up' with --refresh"
+      fail "the swarm was left unchanged, because $name is off or unreachable, and may still have the swarm's state. Start that manager, and run 'pulumi up' again. If the manager is permanently lost, delete its droplet, and run 'pulumi up' with --refresh"
   done 3<<<"$OTHERS"
 }
 
@@ -64,9 +70,9 @@ await_others() {
 # https://github.com/moby/moby/issues/36852
 become_only_manager() {
   ((GENERATION > 0)) ||
-    fail "the swarm has no leader; see 'journalctl -u docker' on the host. If the other managers are gone for good, raise swarm.generation by one"
+    fail "the swarm has no leader; see 'journalctl -u docker' on the host. If the other managers are permanently lost, raise swarm.generation by one"
   ! is_encrypted ||
-    fail "the swarm has no leader, and Docker cannot make this host its only manager, as swarm.autolock is on. Bring back more than half of the managers; if they are gone for good, so are the services: copy the data off the managers' disks, delete the droplets of all managers, then run 'pulumi up' again with --refresh"
+    fail "the swarm has no leader, and Docker cannot make this host its only manager, as swarm.autolock is on. Bring back more than half of the managers. If they are permanently lost, the services are lost too. In that case, copy the data off the managers' disks, delete the droplets of all managers, then run 'pulumi up' again with --refresh"
   if [[ $SWARM_STATE == error || $SWARM_STATE == inactive ]]; then
     refuse_if_others_serve_swarm
     forget_membership
@@ -89,7 +95,10 @@ refuse_if_others_have_quorum() {
   done
   ((2 * ${#found[@]} > managers)) || return 0
   for address in "${found[@]}"; do ! is_silent "$address" || refuse_silent_manager "$address"; done
-  fail "the swarm is not abandoned, because most of its managers respond, at ${found[*]}, and can run the swarm without this host. If they were just started, wait until 'docker node ls' on them shows a leader. If they do not reach this host, open its port ${ADVERTISE##*:}/tcp to them (see 'ufw status' and 'nft list ruleset' on it), or replace it; then run 'pulumi up' again. If 'docker node ls' finds no leader on them either, stop their engines first"
+  fail "the swarm was left unchanged, because most of its managers respond, at ${found[*]}, and can run the swarm without this host. Do one of these, then run 'pulumi up' again:
+  - If those managers were just started, wait until 'docker node ls' on one of them shows a leader.
+  - If those managers cannot reach this host, open its port ${ADVERTISE##*:}/tcp (see 'ufw status' and 'nft list ruleset'), or replace this host.
+  - If those managers never elect a leader, stop Docker on each of them."
 }
 
 # Succeeds if autolock is on. With autolock, the node's key file, which also holds the key of the Raft logs, is encrypted on

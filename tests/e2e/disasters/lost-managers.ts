@@ -42,7 +42,7 @@ const LAST_SURVIVES: Disaster = {
   unaware: NAMES_GENERATION,
   async back(world, config) {
     const refused = await world.upFails(nextGeneration(config));
-    assert.match(refused, /a new swarm is not initialised while manager-2 still runs a swarm/);
+    assert.match(refused, /no new swarm was created, because manager-2 still runs a swarm/);
     return apply(world, nextGeneration({ ...config, managers: managers(3, { skip: [0, 1] }) }));
   },
 };
@@ -88,7 +88,7 @@ const ONLY_OFF: Disaster = {
   },
   unaware: {
     changes: config => ({ ...nextGeneration(config), timeouts: { boot: 30 } }),
-    says: /the swarm is not abandoned while manager-1 is off/,
+    says: /the swarm was left unchanged, because manager-1 is off/,
   },
   async back(world, config) {
     await powerOn(world, managersOf(world).slice(1));
@@ -118,7 +118,7 @@ async function damageAll(world: World, ...names: string[]): Promise<void> {
 const FIRST_DAMAGED: Disaster = {
   name: "the first manager's Raft log is damaged, and the others have a leader",
   strike: world => damageAll(world, "manager-0"),
-  unaware: { changes: nextGeneration, says: /a new swarm is not initialised while manager-1 still runs/ },
+  unaware: { changes: nextGeneration, says: /no new swarm was created, because manager-1 still runs/ },
   back: (world, config) => apply(world, withSwarm(config, { reconcile: "damaged" })),
 };
 

@@ -23,7 +23,7 @@ const FOUND: readonly Scenario[] = [
       const clusterId = world.output("clusterId");
       const revised = { managers: managers(1, { revision: "r2" }), workers: workers(1) };
       const log = await world.upFails({ ...revised, swarm: { generation: 1 } });
-      assert.match(log, /a new swarm is not initialised while/);
+      assert.match(log, /no new swarm was created, because/);
       await world.up(revised);
       assert.equal(world.output("clusterId"), clusterId);
     },
