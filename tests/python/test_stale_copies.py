@@ -138,6 +138,14 @@ def test_a_service_that_runs_on_an_abandoned_copy_gets_its_hotfix_with_a_warning
     assert "shop_db uses an abandoned copy of shop_rows on n0" in previewed(plan)
 
 
+def test_a_reader_of_an_abandoned_copy_does_not_begin_to_write_to_it():
+    cluster = removed_stack()
+    cluster.deploy(request({"db": service("rows:ro", on="n0")}))
+    assert cluster.plan(request({"db": service("rows")})).services["shop_db"].spec.pins == {"shop_rows": "n1"}
+    del cluster.nodes["n1"]
+    assert "has an abandoned copy" in cluster.plan(request({"db": service("rows")})).refusals[0]
+
+
 def test_spread_replicas_that_could_already_reach_an_abandoned_copy_get_their_hotfix():
     cluster = Cluster()
     cluster.deploy(request({"web": service("rows", replicas=2, deploy=SPREAD)}))

@@ -16,7 +16,7 @@ from dataclasses import dataclass
 from typing import Optional
 
 from deploy.model.facts import Facts
-from deploy.plan.copies import is_per_node, selects_stale_copy
+from deploy.plan.copies import is_per_node, keeps_access, nodes_in_use, selects_stale_copy
 from deploy.plan.drafts import Draft
 from deploy.plan.operations import PlanWarning
 from deploy.plan.placement import Placement
@@ -75,17 +75,13 @@ class StaleCopies:
         if draft.key in self.placement.nodes:
             return [self.placement.nodes[draft.key]]
         if not draft.needs_scheduling:
-            return self.nodes_in_use(draft, name)
+            return nodes_in_use(self.swarm, draft, name)
 
         # The deployment is planned again once the nodes have been searched for the path.
         is_undecided = name in self.placement.paths_to_search and name not in self.facts.paths
         if is_undecided or draft.key in self.placement.refused:
             return []
         return self.swarm.fitting(draft.spec.user_constraints)
-
-    def nodes_in_use(self, draft: Draft, name: str) -> Sequence[Node]:
-        running = draft.running
-        return self.swarm.nodes_used(running, name) if running and name in running.spec.mounted else []
 
     def last_copies(self, draft: Draft, volume: Volume) -> list[Node]:
         """Returns the nodes of the stale copies, if no current copy is left, and the service would start
@@ -96,7 +92,7 @@ class StaleCopies:
         search = self.facts.searches.get(name)
         if search and (search.is_remote or search.found_on - {node.id for node in volume.stale_nodes}):
             return []
-        if not draft.needs_scheduling or self.nodes_in_use(draft, name):
+        if not draft.needs_scheduling or nodes_in_use(self.swarm, draft, name):
             return []
         if not is_per_node(name):
             return volume.stale_nodes
@@ -114,7 +110,7 @@ class StaleCopies:
             else "No node has a current copy"
         )
 
-        if node in (*self.nodes_in_use(draft, name), *self.swarm.nodes_written(name)):
+        if node in (*nodes_in_use(self.swarm, draft, name), *self.swarm.nodes_written(name)):
             return f"{draft.name} uses {copy}, whose files may be outdated. {current}"
         if any(selects_stale_copy(self.swarm, other, name, node) for other in self.drafts):
             effect = ", and becomes abandoned" if volume.current_nodes and name in draft.spec.data else ""
@@ -129,7 +125,7 @@ class StaleCopies:
     def could_already_reach(self, draft: Draft, name: str, node: Node) -> bool:
         """Returns whether the swarm could start a task on `node` even without this deployment."""
         before = draft.running.spec if draft.running else None
-        if before is None or name not in before.mounted or not node.meets(before.template.constraints):
+        if before is None or not keeps_access(draft, name) or not node.meets(before.template.constraints):
             return False
         return not draft.needs_scheduling or (before.replicas > 0 and draft.key not in self.placement.nodes)
 

@@ -73,6 +73,18 @@ def is_per_node(name: str) -> bool:
     return is_path(name) or "{{" in name
 
 
+def keeps_access(draft: Draft, name: str) -> bool:
+    """Returns whether the running service mounts the volume or path `name`, and does not begin to write to it
+    with this deployment."""
+    before = draft.running.spec if draft.running else None
+    return before is not None and name in (before.data if name in draft.spec.data else before.mounted)
+
+
+def nodes_in_use(swarm: Swarm, draft: Draft, name: str) -> Sequence[Node]:
+    """Returns the nodes on which a service already uses the volume or path `name` as it will from now on."""
+    return swarm.nodes_used(draft.running, name) if draft.running and keeps_access(draft, name) else []
+
+
 def selects_stale_copy(swarm: Swarm, draft: Draft, name: str, node: Node) -> bool:
     """Returns whether a service's constraints select the stale copy on `node`, by allowing no other node.
     Constraints cannot select an incomplete copy, or a copy that was abandoned in an earlier swarm."""
@@ -241,7 +253,11 @@ class CopyFinder:
         # A service that is already constrained to the data's node stays there.
         if draft.running and self.is_pinned_to(draft, name):
             nodes = self.swarm.nodes_used(draft.running, name)
-            return found_on(name, nodes[0]) if nodes else Location(name, Whereabouts.LOST)
+            if not nodes:
+                return Location(name, Whereabouts.LOST)
+            # A reader of a stale copy chooses again when it begins to write.
+            if keeps_access(draft, name) or not nodes[0].has_stale_copy(name):
+                return found_on(name, nodes[0])
 
         candidates = self.candidates_for(draft, name) or self.nodes_found_by_search(name)
         if candidates:
@@ -258,8 +274,7 @@ class CopyFinder:
         """Returns the nodes whose copy a service may use. An abandoned copy counts only if it is in use, or
         if constraints select it. abandoned.py warns of such a copy."""
         volume = Volume(self.swarm, name)
-        running = draft.running
-        used = self.swarm.nodes_used(running, name) if running and name in running.spec.mounted else []
+        used = nodes_in_use(self.swarm, draft, name)
         return [
             node
             for node in self.swarm.nodes_with(name)
