@@ -69,6 +69,8 @@ export interface ApiOptions {
     readonly volumeLimit?: number;
     /** Requests per minute; 250 by default. */
     readonly requestsPerMinute?: number;
+    /** Requests per hour; 5,000 by default. */
+    readonly requestsPerHour?: number;
   };
   /** The lab's initial delays and limits, which a test can change later. */
   readonly behaviour?: Partial<BehaviourSettings>;
@@ -117,7 +119,7 @@ export async function createApi(options: ApiOptions): Promise<Api> {
   }).withTypeProvider<TypeBoxTypeProvider>();
   app.setValidatorCompiler(TypeBoxValidatorCompiler);
   installProtocol(app, context, {
-    rate: new RateLimit(options.limits?.requestsPerMinute ?? 250, 5000),
+    rate: new RateLimit(options.limits?.requestsPerMinute ?? 250, options.limits?.requestsPerHour ?? 5000),
     log,
   });
   for (const addRoutes of [

@@ -98,7 +98,8 @@ beforeAll(async () => {
   api = await createApi({
     publicRange: "198.18.0.0/24",
     hosts: new NoHosts(),
-    limits: { requestsPerMinute: 5000 },
+    // This account serves every run of `init` in a file, and a property test has up to a thousand runs.
+    limits: { requestsPerMinute: 100_000, requestsPerHour: 100_000 },
   });
   apiUrl = await serve(api);
 });
