@@ -1,4 +1,5 @@
 /** What works under Compose is translated for a swarm, or gets a warning or an error. */
+import { listOf, treeOf } from "../../components/stack/compose/tree";
 import { read, web } from "./folder";
 
 const of = (keys: string) => read({ "compose.yaml": web(keys) });
@@ -108,4 +109,21 @@ test.each([
 test("a host path gets no warning once it is deployed", () => {
   const files = { "compose.yaml": web("volumes: ['/srv/media:/media']") };
   expect(read(files, { deployed: JSON.stringify(read(files).file) }).warnings).toEqual([]);
+});
+
+describe("a repeated port gets the mode that Compose 5.5 gives it", () => {
+  const SHORT = "8080:80";
+  const HOST = { target: 80, published: "8080", mode: "host" };
+
+  test.each([
+    [{ ports: [SHORT, HOST] }, true],
+    [{ ports: [HOST, SHORT] }, false],
+    [{ ports: [SHORT, HOST, SHORT] }, true],
+    [{ ports: [HOST, SHORT, HOST] }, false],
+    [{ extends: "base", ports: [HOST, SHORT] }, true],
+  ])("%j", (keys, isHost) => {
+    const services = { base: { image: "i", ports: [SHORT] }, web: { image: "i", ...keys } };
+    const { file } = read({ "compose.yaml": JSON.stringify({ services }) });
+    expect(listOf(file.services.web?.ports).map(port => treeOf(port).mode === "host")).toEqual([isHost]);
+  });
 });

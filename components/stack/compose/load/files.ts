@@ -9,7 +9,7 @@ import { either, keys, list, string } from "../shapes";
 import { getOwnProperty, isTree, listOf, mapValues, type Tree, treeOf } from "../tree";
 import { type Disk, type EnvFile, isRemote, type Report, within } from "./disk";
 import { type Layer, layerOf } from "./layer";
-import { merge, mergeService, without } from "./merge";
+import { merge, mergeService, removeRepeatedPorts, without } from "./merge";
 import { Removals } from "./removals";
 import type { LookUp } from "./variables";
 import { parseYaml } from "./yaml";
@@ -115,6 +115,7 @@ export class Files {
         tree.services = mapValues(tree.services, (_, name) => this.resolveExtends(extending, name, scope, 0));
       this.errors.layers.push(layer);
       merged = merge(this.removals.apply(merged, layer), tree);
+      removeRepeatedPorts(merged);
     }
     return merged;
   }
@@ -232,6 +233,7 @@ export class Files {
       (merged, layer) => merge(treeOf(without(merged, layer.resets)), layer.tree),
       {},
     );
+    removeRepeatedPorts(tree);
     const removals = layers.flatMap(layer => layer.removals);
     const baseFile = {
       file,

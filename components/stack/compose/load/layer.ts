@@ -11,7 +11,7 @@ import * as shapes from "../shapes";
 import { type AddError, getOwnProperty, isTree, listOf, mapValues, type Tree, treeOf } from "../tree";
 import { isRemote, within } from "./disk";
 import { inLongForms, ITEMS, withShellFolder } from "./long-forms";
-import { type Resets, withoutRepeats } from "./merge";
+import { type Resets, shortForms, withoutRepeats } from "./merge";
 import { interpolate, type LookUp } from "./variables";
 import { Replacing } from "./yaml";
 
@@ -223,6 +223,7 @@ function withLongItems(service: Tree, layerContext: LayerContext): Tree {
       for (const item of items.filter(isTree)) {
         resolveItemPath(item, key, layerContext);
         layerContext.errors.origins.set(item, origin);
+        if (typeof written === "string") shortForms.set(item, written);
       }
       return items;
     });

@@ -44,6 +44,8 @@ const SERVICE = keys({
   deploy: keys({ labels: pairs }),
   build: keys({ args: pairs, labels: pairs }),
   logging,
+  ports: (earlier, later) =>
+    Array.isArray(earlier) && Array.isArray(later) ? [earlier, later].flat() : plain(earlier, later),
   // A job has only one schedule.
   triggers: keys({ schedule: replaced }),
   // Concatenate the hooks without removing duplicates: a hook that is listed twice runs twice.
@@ -73,6 +75,12 @@ const byTarget = (folder: string) => (item: Tree) =>
   typeof (item.target ?? item.source) === "string" &&
   path.posix.resolve(folder, String(item.target ?? item.source));
 
+/** The list items of the file that is being loaded, if they were written in the short syntax, each with that text. */
+export const shortForms = new WeakMap<Tree, string>();
+
+const portIdentity = ({ host_ip = "0.0.0.0", published, target, protocol = "tcp" }: Tree) =>
+  target ? JSON.stringify([host_ip, published, target, protocol]) : undefined;
+
 /**
  * Maps each list in a service to a function that returns an item's identity, such as a mount's target. When files are
  * merged, a later item replaces an earlier item with the same identity.
@@ -82,8 +90,7 @@ const IDENTITIES: Readonly<Record<string, (item: Tree) => unknown>> = {
   configs: byTarget("/"),
   secrets: byTarget("/run/secrets"),
   env_file: item => item.path,
-  ports: ({ host_ip = "0.0.0.0", published, target, protocol = "tcp" }) =>
-    target && JSON.stringify([host_ip, published, target, protocol]),
+  ports: item => portIdentity(item)?.concat(shortForms.get(item) ?? ""),
 };
 const SETS = ["cap_add", "cap_drop", "dns", "dns_search", "extra_hosts"];
 
@@ -97,6 +104,19 @@ export function withoutRepeats(service: Tree): Tree {
     if (key === "tmpfs") return deduplicate(list, item => String(item).split(":")[0]);
     return SETS.includes(key) ? [...new Set<unknown>(list)] : (list as unknown[]);
   });
+}
+
+/**
+ * Removes the repeats of a port that differ in their syntax. Compose does that only after it has merged a whole file, and
+ * has removed the repeats with the same syntax. The order of both steps decides which `mode` a repeated port gets.
+ */
+export function removeRepeatedPorts({ services, jobs }: Tree): void {
+  for (const service of [services, jobs].flatMap(section => Object.values(treeOf(section))).filter(isTree)) {
+    if (!Array.isArray(service.ports)) continue;
+    const ports = deduplicate(service.ports, item => portIdentity(treeOf(item)) ?? item);
+    for (const port of ports.filter(isTree)) shortForms.delete(port);
+    service.ports = ports;
+  }
 }
 
 /**
