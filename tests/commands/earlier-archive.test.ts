@@ -44,6 +44,12 @@ test.each([...new Set([PLATFORM, "darwin"])])(
   },
 );
 
+test("an archive of nothing but folders needs no protection", () => {
+  mkdirSync(path.join(dir, "volume/lost+found"));
+  pack();
+  expect(earlierArchiveFor("data.tar.part")).toBeUndefined();
+});
+
 test("a file without bytes needs no protection, but a file of another format does", () => {
   writeFileSync(path.join(dir, "data.tar"), "");
   expect(earlierArchiveFor("data.tar.part")).toBeUndefined();

@@ -61,7 +61,7 @@ def test_lost_volumes_start_together_on_a_node_with_room():
     cluster.change("n1", resources={"MemoryBytes": GIB})
     cluster.may_be_deleted = frozenset({"shop_a", "shop_b", "shop_c"})
     nodes = start_anew(Inventory("test", cluster.swarm)).swarm.nodes
-    assert [set(node.data_labels) for node in nodes] == [set(), cluster.may_be_deleted]
+    assert [set(node.copies) for node in nodes] == [set(), cluster.may_be_deleted]
 
 
 FIRST = {"update_config": {"order": "start-first"}}

@@ -144,6 +144,15 @@ def test_no_move_is_advised_that_would_stop_a_service_that_shared_a_volume_so_fa
     assert "volumes move assets n1" in said(cluster.plan(asked))
 
 
+def test_an_unchanged_service_whose_constraint_names_its_lost_node_blocks_no_hotfix():
+    cluster = Cluster()
+    db = service("rows", on="n1")
+    cluster.deploy(request({"db": db, "web": service()}))
+    del cluster.nodes["n1"]
+    assert cluster.plan(request({"db": db, "web": service(image="app:2")})).refusals == []
+    assert "no node has node.hostname==n1" in said(cluster.plan(request({"db": {**db, "image": "app:2"}})))
+
+
 def test_a_stack_that_shares_a_volume_cannot_become_its_second_owner():
     cluster = Cluster()
     services, declared = {"web": service("files")}, {"name": "files"}

@@ -74,7 +74,7 @@ def test_a_constraint_selects_the_abandoned_copy_with_a_warning_that_names_both_
     asked = request({"db": service(source, on="n0"), "backup": service(f"{source}:ro")})
     warning = previewed(cluster.deploy(asked))
     assert f"shop_db starts on an abandoned copy of {name} on n0" in warning
-    assert "The current copy is on n1 (n1), and becomes abandoned" in warning
+    assert "The current copy is on n1 (n1). This deployment abandons" in warning
     assert cluster.nodes_of("shop_db") == cluster.nodes_of("shop_backup") == {"n0"}
 
     mark(cluster)
@@ -156,6 +156,36 @@ def test_spread_replicas_that_could_already_reach_an_abandoned_copy_get_their_ho
     assert "may start a task on an abandoned copy" in previewed(plan)
 
 
+@KINDS
+@pytest.mark.parametrize(
+    ("mode", "keys"),
+    [("", {"deploy": {"mode": "global"}}), (":ro", {"replicas": 3, "deploy": SPREAD}), (":ro", {"on": "n0"})],
+)
+def test_a_service_that_is_not_pinned_gets_a_warning(source, name, mode, keys):
+    plan = removed_stack(source, name).plan(request({"other": service(source + mode, **keys)}))
+    assert plan.refusals == []
+    assert f"an abandoned copy of {name} on n0" in previewed(plan)
+
+
+def test_a_removed_host_path_may_still_have_outdated_files():
+    cluster = removed_stack("/srv", "/srv")
+    del cluster.nodes["n1"]
+    cluster.set_data_label("n0", "/srv", None)
+    mark(cluster)
+    assert "Unless you have emptied" in previewed(cluster.deploy(request({"db": service("/srv", on="n0")})))
+
+
+@pytest.mark.parametrize(("size", "target"), [(2, "n0"), (3, "n2")])
+def test_a_service_that_has_lost_its_node_is_advised_to_keep_the_abandoned_copy_if_it_can(size, target):
+    cluster = removed_stack(size=size)
+    cluster.deploy(request({"db": service("rows")}))
+    del cluster.nodes["n1"]
+    refusal = cluster.plan(request({"db": service("rows", image="app:2")})).refusals[0]
+    assert f"volumes restore shop_rows {target}" in refusal
+    assert "deleteData" in refusal
+    assert ("delete the copy on n0" in refusal) == (target == "n0")
+
+
 def test_a_host_path_on_another_node_is_other_data():
     cluster = removed_stack("/srv", "/srv")
     del cluster.nodes["n1"]
@@ -192,7 +222,9 @@ files = st.dictionaries(st.sampled_from("ab"), services, min_size=1)
 
 
 @given(st.lists(st.tuples(files, st.booleans(), st.booleans()), min_size=1, max_size=4), st.booleans())
-def test_no_writer_starts_on_an_abandoned_copy_without_a_constraint_and_a_warning(steps, is_current_lost):
+def test_no_service_starts_silently_on_an_abandoned_copy_and_no_writer_without_a_constraint(
+    steps, is_current_lost
+):
     cluster = removed_stack()
     if is_current_lost:
         del cluster.nodes["n1"]
@@ -207,7 +239,7 @@ def test_no_writer_starts_on_an_abandoned_copy_without_a_constraint_and_a_warnin
             continue
         for key, entry in file.items():
             is_writer = not entry["volumes"][0]["read_only"]
-            for node_id in cluster.nodes_of(f"shop_{key}") & marked if is_writer else ():
-                assert f"node.hostname=={node_id}" in json.dumps(file)
+            for node_id in cluster.nodes_of(f"shop_{key}") & marked:
+                assert not is_writer or f"node.hostname=={node_id}" in json.dumps(file)
                 assert f"abandoned copy of shop_rows on {node_id}" in previewed(plan)
         mark(cluster)

@@ -147,7 +147,7 @@ def test_a_violation_that_exists_never_blocks_a_hotfix(history, data):
         cluster.as_released(f"shop_{key}", on)
         for volume, node in ((volume, node) for volume in sources(entry, writable=True) for node in on):
             cluster.set_data_label(
-                node, f"shop_{volume}", cluster.nodes[node].data_labels.get(f"shop_{volume}", node)
+                node, f"shop_{volume}", cluster.nodes[node].copy_id(f"shop_{volume}") or node
             )
     if last:
         before = {key: cluster.nodes_of(f"shop_{key}") for key in last}

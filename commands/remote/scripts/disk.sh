@@ -90,6 +90,9 @@ await_stop() {
   done
 }
 
+# first_file NAME: prints the path of one file in the volume or path, or nothing if there are only folders.
+first_file() { find "$(folder_of "$1")/" ! -type d -print -quit; }
+
 # send NAME [CONTAINER...]: writes the content of the volume or path to stdout, as a tar archive. Pauses the containers meanwhile.
 send() {
   local folder status=0

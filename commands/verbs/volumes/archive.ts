@@ -49,9 +49,9 @@ export async function exportData(
   };
 
   const send = async (origin: Disk, writers: readonly string[], paused: readonly string[] = []) => {
-    if (earlier !== undefined && (await origin.inspect([name], false))[name]?.content === "empty")
+    if (earlier !== undefined && (await origin.run("first_file", name)) === "")
       throw new CommandFailed(
-        `${requested} on ${origin.name} is empty, and its export would replace ${earlier}, which has files. Nothing was exported. If you want an empty archive, export to another file`,
+        `${requested} on ${origin.name} has no files, and its export would replace ${earlier}, which has files. Nothing was exported. If you want an empty archive, export to another file`,
       );
 
     if (writers.length > 0)

@@ -8,6 +8,8 @@ import * as path from "node:path";
 
 const PART = ".part";
 const BLOCK_BYTES = 512;
+/** The types of a folder and of an extended header. */
+const TYPES_WITHOUT_FILE = ["5", "x"];
 
 /** Returns the path of the archive that the output to this file descriptor will replace, if that archive has files. */
 export function earlierArchiveOf(descriptor: number): string | undefined {
@@ -35,18 +37,22 @@ function partFileOf(descriptor: number): string | undefined {
 }
 
 /**
- * Returns whether a file has no bytes, or is the export of an empty folder. Such an export has two blocks with the folder's
- * extended header, one block for the folder, and then only zeros.
+ * Returns whether a file has no bytes, or is a tar archive of nothing but folders.
+ * https://pubs.opengroup.org/onlinepubs/9799919799/utilities/pax.html#tag_20_94_13_06
  */
 function isEmptyArchive(file: string): boolean {
-  const start = Buffer.alloc(4 * BLOCK_BYTES);
   const descriptor = openSync(file, "r");
   try {
-    if (readSync(descriptor, start) === 0) return true;
+    for (let position = 0; ;) {
+      const header = Buffer.alloc(BLOCK_BYTES);
+      readSync(descriptor, header, { position });
+      if (header.every(byte => byte === 0)) return true;
+
+      const size = Number.parseInt(header.toString("latin1", 124, 136), 8);
+      if (!(size >= 0) || !TYPES_WITHOUT_FILE.includes(header.toString("latin1", 156, 157))) return false;
+      position += BLOCK_BYTES * (1 + Math.ceil(size / BLOCK_BYTES));
+    }
   } finally {
     closeSync(descriptor);
   }
-
-  const isFolder = start.toString("latin1", 2 * BLOCK_BYTES).startsWith("./\0");
-  return isFolder && start.subarray(3 * BLOCK_BYTES).every(byte => byte === 0);
 }

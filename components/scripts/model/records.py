@@ -95,15 +95,15 @@ def node_for_lost_volumes(swarm: Swarm, waiting: Sequence[Service], nodes: Seque
 
     Services that share a lost volume must run on the same node, so the group first grows to include them all.
     A pin is a constraint that requires a specific copy of a volume."""
-    missing = {(name, copy.label_value): services for (name, copy), services in missing_data(swarm).items()}
+    missing = missing_data(swarm)
     group = list(waiting)
     for service in group:
-        for pin in service.spec.pins.items():
-            group += [other for other in missing.get(pin, []) if other not in group]
+        for name, copy_id in service.spec.pins.items():
+            group += [other for other in missing.get((name, Copy(copy_id)), []) if other not in group]
 
     constraints = {text for service in group for text in service.spec.template.constraints}
     # No node meets the pins to lost copies yet, and one-offs need no lasting room.
-    constraints -= {pin_to_copy(*pin) for pin in missing}
+    constraints -= {pin_to_copy(name, copy.id) for name, copy in missing if copy.id}
     specs = [service.spec for service in group if service.lifecycle is not Lifecycle.ONE_OFF]
     capacity = occupied_capacity(swarm, {service.name for service in group})
 

@@ -10,7 +10,7 @@ from typing import Literal, Optional
 
 from model.constraints import matches
 from model.copy import Copy, CopyState, parse_copies
-from model.labels import ALL_VOLUMES, PERSISTENT_LABEL, RETIRING_LABEL, name_in
+from model.labels import ALL_VOLUMES, PERSISTENT_LABEL, RETIRING_LABEL
 from model.mounts import is_path
 from model.service import Service, Task
 from shared.service_labels import INGRESS_LABEL
@@ -47,11 +47,6 @@ class Node:
     created_at: float = 0
     # The last change of the node's entry, which includes each time that its engine connects to the leader.
     updated_at: float = 0
-
-    @cached_property
-    def data_labels(self) -> Mapping[str, str]:
-        """The unparsed values of the node's data labels, keyed by volume name or path. Rules use `copies`."""
-        return {name: value for key, value in self.labels.items() if (name := name_in(key))}
 
     @cached_property
     def copies(self) -> Mapping[str, Copy]:

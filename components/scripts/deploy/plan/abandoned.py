@@ -5,6 +5,7 @@ copies.py and placement.py avoid stale copies where they can. This module judges
 
 - A service that already uses a stale copy gets a warning, so that a hotfix is never blocked.
 - A service whose constraints select the copy gets a warning that names the current copy too.
+- A service that cannot be pinned to the data, such as a global service or a spread reader, gets a warning.
 - Otherwise the deployment is refused.
 - The deployment is also refused if a service would start empty while only stale copies are left, unless
   `deleteData` lists the data.
@@ -21,6 +22,7 @@ from deploy.plan.drafts import Draft
 from deploy.plan.operations import PlanWarning
 from deploy.plan.placement import Placement
 from deploy.plan.placement_checks import MOVE, start_empty_advice
+from model.abandoned import known_abandoned
 from model.copy import CopyState
 from model.mounts import is_path
 from model.swarm import Node, Swarm, titles
@@ -43,6 +45,8 @@ class StaleCopies:
         awaited: the missing data that the stack waits for. A stale copy may be all that is left of that data,
         so each such copy is reported."""
         for draft, volume in self.volumes_with_stale_copies():
+            if not self.is_bound(draft, volume.name):
+                continue
             if volume.name in awaited:
                 nodes = volume.stale_nodes
             else:
@@ -56,15 +60,34 @@ class StaleCopies:
             for node in self.stale_nodes_in_reach(draft, volume):
                 if text := self.warning_for(draft, volume, node):
                     yield PlanWarning(text, draft.name, is_in_preview=True)
+        yield from self.removed_path_warnings()
+
+    def removed_path_warnings(self) -> Iterator[PlanWarning]:
+        """Warns of the abandoned host paths whose data labels `volumes remove` has removed. That command
+        leaves the files, and the user may or may not have emptied the folder."""
+        for node in self.swarm.nodes:
+            paths = set(filter(is_path, known_abandoned(node))) - node.copies.keys()
+            for draft in (draft for draft in self.drafts if draft.needs_scheduling):
+                for path in sorted(paths & draft.spec.data):
+                    if node in self.possible_nodes(draft, path):
+                        yield PlanWarning(
+                            f"{draft.name} may start in the folder {path} on {node.title}, which had an"
+                            " abandoned copy. Unless you have emptied that folder, its files may be outdated",
+                            draft.name,
+                            is_in_preview=True,
+                        )
+
+    def is_bound(self, draft: Draft, name: str) -> bool:
+        """Returns whether a service stores data in the volume or path `name`, or is pinned to it."""
+        return name in draft.spec.data or name in self.placement.specs[draft.key].pins
 
     def volumes_with_stale_copies(self) -> Iterator[tuple[Draft, Volume]]:
-        """Yields each service with each volume or path that it writes or is pinned to, if a copy is stale."""
+        """Yields each service with each volume or path that it mounts, if a copy is stale."""
         stale = {
             name for node in self.swarm.nodes for name, copy in node.copies.items() if not copy.is_current
         }
         for draft in (draft for draft in self.drafts if not draft.needs_no_rerun):
-            names = draft.spec.data | self.placement.specs[draft.key].pins.keys()
-            yield from ((draft, Volume(self.swarm, name)) for name in sorted(names & stale))
+            yield from ((draft, Volume(self.swarm, name)) for name in sorted(draft.spec.mounted & stale))
 
     def stale_nodes_in_reach(self, draft: Draft, volume: Volume) -> list[Node]:
         nodes = self.possible_nodes(draft, volume.name)
@@ -113,12 +136,13 @@ class StaleCopies:
         if node in (*nodes_in_use(self.swarm, draft, name), *self.swarm.nodes_written(name)):
             return f"{draft.name} uses {copy}, whose files may be outdated. {current}"
         if any(selects_stale_copy(self.swarm, other, name, node) for other in self.drafts):
-            effect = ", and becomes abandoned" if volume.current_nodes and name in draft.spec.data else ""
+            is_replaced = bool(volume.current_nodes) and name in draft.spec.data
+            effect = ". This deployment abandons the current copy" if is_replaced else ""
             return (
                 f"{draft.name} starts on {copy}, because placement constraints select that node. The files"
                 f" of that copy may be outdated. {current}{effect}"
             )
-        if self.could_already_reach(draft, name, node):
+        if self.could_already_reach(draft, name, node) or not self.is_bound(draft, name):
             return f"{draft.name} may start a task on {copy}. {removal_advice(name, node)}"
         return None
 
@@ -134,10 +158,13 @@ class StaleCopies:
         name = volume.name
         quoted = shlex.quote(name)
         is_complete = not node.has(name, CopyState.INCOMPLETE)
-        lines = [f"{node.title} has {describe_copy(volume, node)}. No service may start on that copy."]
+        lines = [f"{node.title} has {describe_copy(volume, node)}. No service starts on that copy by itself."]
 
         if volume.current_nodes:
-            lines.append(f"The current copy is on {titles(volume.current_nodes)}.")
+            lines.append(
+                f"The current copy is on {titles(volume.current_nodes)}. Exclude {node.title} with a"
+                " placement constraint, or delete that node's copy."
+            )
         else:
             lines.append("No node has a current copy. Do one of the following, and deploy again.")
             if is_complete:
@@ -156,7 +183,9 @@ class StaleCopies:
     def replacement_advice(self, draft: Draft, volume: Volume, stale_node: Node) -> Iterator[str]:
         """Yields how to start on a backup, on an archive, or without data."""
         quoted = shlex.quote(volume.name)
-        target = self.placement.nodes.get(draft.key, stale_node)
+        available = self.swarm.available_nodes(draft.spec.user_constraints)
+        free_nodes = (node for node in available if node not in volume.stale_nodes)
+        target = self.placement.nodes.get(draft.key) or next(free_nodes, stale_node)
         # Only an incomplete or moved copy may be overwritten, and no copy may become the empty volume.
         is_occupied = target in volume.stale_nodes
         is_protected = is_occupied and target not in volume.leftover_nodes
@@ -164,10 +193,12 @@ class StaleCopies:
 
         yield f"To use a backup, run: {VOLUMES} restore {quoted} {target.hostname}"
         yield f"To use an archive, {first}: {VOLUMES} import {quoted} {target.hostname} <data.tar"
-        if is_occupied:
-            yield f"To start without that data, delete the copy on {target.title}."
-        else:
+        if not is_occupied:
             yield f"{start_empty_advice(volume.name)} for one deployment."
+        elif volume.missing_ids:
+            yield f"{start_empty_advice(volume.name)}, and delete the copy on {target.title}."
+        else:
+            yield f"To start without that data, delete the copy on {target.title}."
 
 
 def describe_copy(volume: Volume, node: Node) -> str:

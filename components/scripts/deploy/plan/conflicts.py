@@ -1,7 +1,7 @@
 """Finds the services that cannot run in this swarm, and the changes that Docker cannot apply."""
 
 from collections import defaultdict
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 
 from deploy.model.request import CONTENT_KINDS, Request
 from deploy.plan.drafts import Draft
@@ -34,13 +34,17 @@ def other_owner_errors(request: Request, swarm: Swarm) -> Iterator[str]:
             )
 
 
-def conflicts(request: Request, swarm: Swarm, drafts: Sequence[Draft]) -> Iterator[str]:
-    """Yields an error for each setting of the compose file that this swarm cannot apply."""
+def conflicts(
+    request: Request, swarm: Swarm, drafts: Sequence[Draft], blocked: Collection[str]
+) -> Iterator[str]:
+    """Yields an error for each setting of the compose file that this swarm cannot apply.
+
+    blocked: the compose names of the unchanged services that wait for their data, and so need no node."""
     for draft in drafts:
         reasons = [
             *invalid_setting_errors(request, draft),
             *unsupported_setting_errors(swarm, draft.spec),
-            *no_suitable_node_errors(swarm, draft.spec),
+            *(() if draft.key in blocked else no_suitable_node_errors(swarm, draft.spec)),
             *replica_limit_errors(swarm, draft),
             *name_and_mode_errors(swarm, draft),
         ]

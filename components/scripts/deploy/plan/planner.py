@@ -96,7 +96,7 @@ def refusals_of(decided: Decisions) -> Iterator[str]:
     yield from route_refusals(request, swarm, decided.written, names.others)
     yield from removed_definition_errors(request, names.planned, names.running, names.others)
     yield from decided.isolation.refusals
-    yield from conflicts(request, swarm, drafts)
+    yield from conflicts(request, swarm, drafts, placement.blocked)
     yield from decided.networks.refusals
     yield from check_encryption(request, swarm, facts).refusals
     yield from continuity_refusals(request, swarm, drafts)

@@ -96,7 +96,7 @@ async function keepsEarlierArchive(world: World, saving: string): Promise<void> 
   const saved = await inShell(saving);
   assert.equal(saved.exitCode, 0, saved.stderr);
   const repeated = await inShell(saving.replace(/ --from \S+/, ""));
-  assert.match(repeated.stderr, /again_rows on \S+ is empty, and its export would replace/);
+  assert.match(repeated.stderr, /again_rows on \S+ has no files, and its export would replace/);
   assert.ok(readFileSync(path.join(place.cwd, advised(saving, /(\S+)$/))).includes("outdated"));
 
   const first = await inShell("volumes export again_rows >empty.tar.part && mv empty.tar.part empty.tar");
