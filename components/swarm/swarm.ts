@@ -164,15 +164,15 @@ function formSwarm(context: SwarmContext, api: DockerApi, { software }: UpdatePl
   const initialised = initSwarm(context, software);
   const { clusterId } = initialised.bootstrapped;
 
-  // Step 3: shared/tokens.py reads the tokens from the engine, like `docker swarm join-token`. They are part of the secret
-  // output of bootstrap.sh.
+  // Step 3: `look_at_swarm` in shared/swarm.py reads the tokens from the engine, like `docker swarm join-token`. They are
+  // part of the secret output of bootstrap.sh.
   const tokens = joinTokens(context, initialised);
 
   // Step 4: join.sh joins each further host as a worker, like `docker swarm join`.
   const joined = joinNodes(context, initialised.bootstrapped, tokens, api);
 
-  // Step 5: `promote` in reconcile-pool.py promotes the further managers, like `docker node promote`. It sends the engine
-  // a node's spec with the role "manager", from shared/pool.py.
+  // Step 5: `promote` in reconcile-pool.py promotes the further managers, like `docker node promote`. shared/pool.py
+  // gives a node's spec the role "manager", and `change_node` in shared/swarm.py sends that spec to the engine.
   const pools = assignRoles(context, clusterId, joined);
 
   return { ...joined, clusterId, tokens, pools };
