@@ -7,6 +7,7 @@ import execa from "execa";
 import { parse } from "yaml";
 
 import { compressedArchive } from "../../components/swarm/commands/script-archive";
+import { linksOf } from "../../tools/markdown";
 import { needing } from "../needs";
 import { CLUSTER, sharedCluster } from "../unit/cluster";
 import { DROPLET } from "../unit/mocks";
@@ -47,6 +48,7 @@ describe("the package", () => {
       /^(package\.json|README\.md|LICENSE|CHANGELOG\.md)$/,
       // Errors name these pages.
       /^docs\/[\w-]+\.md$/,
+      /^docs\/images\/topology\.svg$/,
       /^dist\/([\w-]+\/)*[\w-]+\.(js|d\.ts|d\.ts\.map)$/,
       /^dist\/([\w-]+\/)*scripts\/([\w-]+\/)*[\w-]+\.(sh|py|pl)$/,
       /^dist\/components\/scripts\.tar\.gz$/,
@@ -66,6 +68,18 @@ describe("the package", () => {
       path.join(dir, "node_modules/digitalocean-swarm/dist/components/scripts.tar.gz"),
     );
     expect(prepacked.equals(compressedArchive())).toBe(true);
+  });
+
+  test("has every file that its pages link to", () => {
+    const links = packed.files
+      .filter(file => file.endsWith(".md"))
+      .flatMap(page =>
+        linksOf(readFileSync(path.join(dir, "node_modules/digitalocean-swarm", page), "utf8"))
+          .filter(link => !/^([a-z]+:|#)/.test(link))
+          .map(link => ({ page, target: path.posix.join(path.dirname(page), link.replace(/#.*/, "")) })),
+      );
+    expect(links.length).toBeGreaterThan(100);
+    expect(links.filter(({ target }) => !packed.files.includes(target))).toEqual([]);
   });
 
   test("has each of its sources compiled, with a declaration map that leads to the source", () => {
