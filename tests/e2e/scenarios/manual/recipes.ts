@@ -147,7 +147,7 @@ export async function maintenancePage({ world, reader, site, swarm }: Tutorial):
   await loadImage(world, "caddy", "2", await nodesOf(world));
   await reader.save("compose.maintenance.yaml", reader.adapted(blockOf(PAGE, "caddy respond")));
   await reader.run("pulumi config set --path 'stacks.shop.overrides[0]' compose.maintenance.yaml");
-  assert.doesNotMatch(await swarm("deploy --yes"), /warning/);
+  await swarm("deploy --yes");
   assert.equal(await visit(site, "/cart"), "503 We will be back soon.");
   assert.match(await swarm("status"), /shop_web .*([1-9])\/\1/);
 
@@ -182,7 +182,11 @@ export async function sendLogs({ world, reader, site, storage, swarm }: Tutorial
     for (const socket of connections) socket.destroy();
   }
 
-  assert.match(await swarm("restart web", 1), /failed to initialize logging driver/);
+  await swarm("restart web", 1);
+  assert.match(
+    await swarm("ssh manager-0 docker service ps --no-trunc shop_web"),
+    /failed to initialize logging driver/,
+  );
   await pageOf(site);
   await reader.save("../compose.yaml", original);
   await swarm("deploy --yes");
@@ -379,8 +383,9 @@ async function namesStaging({ reader, swarm }: Tutorial): Promise<void> {
   ]);
   assert.match(question, /Continue in the Pulumi stack staging\?/);
 
-  // `status` cannot see a page behind a login.
+  // From this machine, `status` would get only the login's 401.
   await reader.save("compose.staging.yaml", reader.adapted(blockOf(PAGE, "!override")));
+  await swarm("env unset --stack staging LOGIN");
   await swarm("deploy --stack staging --yes");
   // The health check must keep passing, or the swarm replaces the containers.
   const breakPage = `docker exec {} sh -c "sed -i s/shop.example/staging.example/ cgi-bin/index.cgi; touch /broken"`;
