@@ -4,6 +4,7 @@ import * as path from "node:path";
 
 import { scripts, version } from "../../package.json";
 import { anchorsOf, fencesOf, linksOf } from "../../tools/markdown";
+import { NOT_RUN } from "./not-run";
 import { pageAt, PAGES, ROOT } from "./pages";
 
 /** Returns a link's target as a path in the repository and an anchor; `undefined` for an external link. */
@@ -53,13 +54,20 @@ const COMMANDS = [...PAGES]
   .flatMap(([page, text]) =>
     fencesOf(text)
       .filter(({ language }) => language === "console")
-      .map(fence => ({ ...fence, place: `${page}:${fence.line}` })),
+      .map(fence => ({ ...fence, page, place: `${page}:${fence.line}` })),
   );
 
-test("every `console` block says how it is tested: `run`, or `not run: REASON`", () => {
+test("every `console` block is marked with `run`, or has a reason in not-run.ts", () => {
   expect(COMMANDS.length).toBeGreaterThan(10);
-  const silent = COMMANDS.filter(({ info }) => !/^(run$|not run: \S)/.test(info));
-  expect(silent.map(({ place }) => place)).toEqual([]);
+  expect(COMMANDS.filter(({ info }) => info !== "" && info !== "run").map(({ place }) => place)).toEqual([]);
+
+  const unmarked = COMMANDS.filter(({ info }) => info === "").map(
+    ({ page, heading }) => `${page}: ${heading}`,
+  );
+  const explained = Object.entries(NOT_RUN).flatMap(([page, headings]) =>
+    Object.entries(headings).flatMap(([heading, reasons]) => reasons.map(() => `${page}: ${heading}`)),
+  );
+  expect(unmarked.sort()).toEqual(explained.sort());
 });
 
 test.each(COMMANDS)(

@@ -1,0 +1,82 @@
+/**
+ * The `console` blocks that no scenario pastes unchanged, by page and heading, with one reason for each block. The reasons
+ * are not in the pages, because users also read the installed manual as plain text.
+ */
+export const NOT_RUN: Readonly<Record<string, Readonly<Record<string, readonly string[]>>>> = {
+  "CONTRIBUTING.md": {
+    Scenarios: ["CI runs it"],
+    "Repeat a failure": ["it needs a failure"],
+    "Random walks": ["one of the scenarios is a walk"],
+    "Random edits": ["one of the scenarios is a short run"],
+  },
+  "README.md": {
+    "From a compose file": ["the scenarios of the guides and of rollbacks run them"],
+    "The demo and the tests": ["it installs packages and starts a lab of its own", "CI runs it"],
+  },
+  "docs/backups.md": {
+    "Set it up": ["the scenario of the README's first example does the same"],
+    "With plain restic": ["it needs your bucket"],
+    "The swarm's state": ["another scenario does the same"],
+    "Restore a swarm whose managers are all lost": ["another scenario does the same"],
+    "Get yesterday's data back": ["another scenario does the same"],
+  },
+  "docs/data.md": {
+    "Volumes that outlive their node": ["another scenario does the same"],
+  },
+  "docs/files.md": {
+    "Files outside volumes": ["the warning needs a service that has written data outside its volumes"],
+  },
+  "docs/images.md": {
+    "The image store": ["the scenarios of the image store do the same"],
+  },
+  "docs/operate.md": {
+    "Renew the API token": ['the scenario "status:" renews a token'],
+  },
+  "docs/production.md": {
+    "Compose files": ["the unit tests do the same"],
+  },
+  "docs/program.md": {
+    Targets: ['the scenario "plans:" runs both'],
+  },
+  "docs/projects.md": {
+    "In a clone": ["a scenario runs it in another folder"],
+  },
+  "docs/recovery.md": {
+    "The only droplet is gone": ["the recovery scenarios do the same"],
+    "Copy the data from a replaced droplet": ["the recovery scenarios do the same"],
+    "Abandoned copies": ["it needs a lost swarm"],
+  },
+  "docs/releases.md": {
+    Releases: ["the scenario of the tutorial deploys a release"],
+  },
+  "docs/requirements.md": {
+    "Test it on DigitalOcean": ["the smoke test has its own scenarios"],
+  },
+  "docs/rollback.md": {
+    "Go back to an earlier release": ["the scenarios of rollbacks run it"],
+    "Revert a commit": ["the scenario of the workflow reverts a release"],
+  },
+  "docs/services.md": {
+    "Open a shell in a container": ["the shell needs a terminal"],
+    Images: ["it needs an account at a registry"],
+  },
+  "docs/team.md": {
+    "Connect a database client": ["it runs until Ctrl-C, and has its own scenario"],
+  },
+  "docs/troubleshooting.md": {
+    Troubleshooting: ["another scenario does the same"],
+    "Docker has failed": ["a scenario runs the same command from the advice of status"],
+  },
+  "docs/variables.md": {
+    "Stored files": ["it needs your own file"],
+  },
+  "lab/README.md": {
+    "The lab: a local DigitalOcean": [
+      "lab/tests/api/down.test.ts and every scenario bring a lab up and down",
+    ],
+    "Use it": ['the stack "lab" of this repository has both'],
+  },
+  "lab/rehearsal/README.md": {
+    "The rehearsal": ["lab/tests/rehearsal and the core scenarios do it"],
+  },
+};
