@@ -230,7 +230,7 @@ export class SwarmCluster extends pulumi.ComponentResource {
   }
 }
 
-/** Creates the cluster's tag and firewall, and its VPC and reserved IP if the arguments ask for them. */
+/** Creates the cluster's tag and firewall in network/network.ts, and its VPC and reserved IP if the arguments ask for them. */
 function createNetwork({ name, settings, gates, child }: ClusterContext, userTags: UserTags): Network {
   const { errorPrefix, region, swarm } = settings;
   const { ports, addressPools } = swarm;

@@ -172,7 +172,7 @@ function formSwarm(context: SwarmContext, api: DockerApi, { software }: UpdatePl
   const joined = joinNodes(context, initialised.bootstrapped, tokens, api);
 
   // Step 5: `promote` in reconcile-pool.py promotes the further managers, like `docker node promote`. shared/pool.py
-  // gives a node's spec the role "manager", and `change_node` in shared/swarm.py sends that spec to the engine.
+  // gives a node's spec the role "manager", and `update_node` in shared/swarm.py sends that spec to the engine.
   const pools = assignRoles(context, clusterId, joined);
 
   return { ...joined, clusterId, tokens, pools };
