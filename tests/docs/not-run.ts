@@ -18,7 +18,7 @@ export const NOT_RUN: Readonly<Record<string, Readonly<Record<string, readonly s
     "With plain restic": ["it needs your bucket"],
     "The swarm's state": ["another scenario does the same"],
     "Restore a swarm whose managers are all lost": ["another scenario does the same"],
-    "Get yesterday's data back": ["another scenario does the same"],
+    "Get files from a snapshot": ["another scenario does the same"],
   },
   "docs/data.md": {
     "Volumes that outlive their node": ["another scenario does the same"],
