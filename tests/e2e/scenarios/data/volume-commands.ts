@@ -187,6 +187,7 @@ async function findsViolations(world: World): Promise<void> {
   const volumes = { rows: { name: "shared-rows" } };
   const server = {
     ...running("trap 'exit 0' TERM; httpd -f -p 80 & wait"),
+    stop_signal: "SIGTERM",
     volumes: [],
     restart: "on-failure",
     ports: [{ target: 80, published: 8080, mode: "host" }],
