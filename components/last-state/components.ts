@@ -42,7 +42,7 @@ export function followAliases(
       props,
       opts: { ...opts, aliases: [...(opts.aliases ?? []), ...aliases] },
     });
-    if (hasSeenComponent) return component && withAliases([storedAlias(component, type, name)]);
+    if (hasSeenComponent) return component && withAliases(storedAliases(component, type, name, opts));
     hasSeenComponent = true;
 
     // The `Swarm` in a `SwarmCluster` shares the cluster's view of the state.
@@ -66,13 +66,21 @@ async function renamedState(component: pulumi.Resource, urn: pulumi.Output<strin
   return currentUrn ? state.renamed(renamingsIn(state.urns, currentUrn, aliases)) : state;
 }
 
-/** Returns the URN under which the state has a component's resource, or an alias without effect. */
-async function storedAlias(
+/**
+ * Returns the URNs under which the state has a component's resource: one for its name, and one for each of its own
+ * aliases, such as a pool's `formerName`. For a name that the state lacks, returns an alias without effect.
+ */
+function storedAliases(
   component: Component,
   type: string,
   name: string,
-): Promise<pulumi.URN | pulumi.Alias> {
-  return (await component.state).formerUrnOf(type, name) ?? { name };
+  { aliases = [] }: pulumi.ResourceOptions,
+): Promise<pulumi.URN | pulumi.Alias>[] {
+  return [{ name }, ...aliases].map(async given => {
+    const alias = await known(given);
+    const aliasName = (typeof alias === "object" ? alias.name : undefined) ?? name;
+    return (await component.state).formerUrnOf(type, aliasName) ?? { name };
+  });
 }
 
 /** Returns the last state, in which the resources of the named component have their current URNs. */

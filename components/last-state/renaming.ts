@@ -16,12 +16,17 @@ function partsOf(urn: string): UrnParts {
 const isNamedAfter = (name: string, component: string): boolean =>
   name === component || name.startsWith(`${component}-`);
 
+/** What follows a pool's name in the names of its nodes' resources, of its host key and of its Command. */
+const POOL_SUFFIX = /^-(\d|host-key$|reconcile$)/;
+
 /** The change from a component's former URN to its current URN. */
 export class Renaming {
   public readonly former: UrnParts;
   private readonly current: UrnParts;
   /** The longer names of other components, whose resources also begin with the former name: `prod-eu` for `prod`. */
   private readonly longerNames: readonly string[];
+  /** The names of the stored node pools. The pool `db` of `prod` has the same name as the cluster `prod-db`. */
+  private readonly poolNames: readonly string[];
 
   /** @param storedUrns - The URNs of all resources in the state. */
   public constructor(formerUrn: string, currentUrn: string, storedUrns: readonly string[]) {
@@ -31,13 +36,19 @@ export class Renaming {
       .map(partsOf)
       .filter(({ path, name }) => path === this.former.path && name.startsWith(`${this.former.name}-`))
       .map(({ name }) => name);
+    this.poolNames = storedUrns
+      .map(partsOf)
+      .filter(({ path }) => path === `${this.former.path}$digitalocean-swarm:index:NodePool`)
+      .map(({ name }) => name);
   }
 
   /** Returns the current name of one of the component's resources, or `undefined` for any other name. */
   public nameOf(storedName: string): string | undefined {
+    const isOfPool = (name: string) =>
+      this.poolNames.includes(name) && POOL_SUFFIX.test(storedName.slice(name.length));
     const belongsToComponent =
       isNamedAfter(storedName, this.former.name) &&
-      !this.longerNames.some(other => isNamedAfter(storedName, other));
+      !this.longerNames.some(other => isNamedAfter(storedName, other) && !isOfPool(other));
     return belongsToComponent ? this.current.name + storedName.slice(this.former.name.length) : undefined;
   }
 

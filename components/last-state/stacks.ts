@@ -157,7 +157,7 @@ export interface ClusterStacks {
 export async function stacksOn(cluster: object): Promise<ClusterStacks> {
   const declared = stacksInProgram().flatMap(stack => (stack.cluster === cluster ? stack.name : []));
 
-  // Find the stacks by their names in the swarm. Their aliases can wait for a parent that depends on the cluster.
+  // Find the stacks by their names in the swarm. Following their aliases would deadlock if their parent depends on the cluster.
   const state = await lastState();
   const commands = state.byName<CommandOutputs>("Command");
   const savedMounts = [...savedMountsOf(state).values()];

@@ -104,7 +104,7 @@ export class LastState {
     return new LastState(resources, this.readError, { renamings, formerUrns });
   }
 
-  /** Returns another state, with the renamings of this state. */
+  /** Applies this state's renamings to another state. */
   public renameAlike(other: LastState): LastState {
     return other.renamed(this.renaming.renamings);
   }

@@ -145,6 +145,19 @@ test("a renamed cluster takes nothing from a cluster whose name begins with its 
   expect(next.claimed.filter(urn => urn.endsWith("::old-eu-db-0"))).toHaveLength(1);
 });
 
+test("a cluster and its pool can be renamed in one edit", async () => {
+  const last = await up(() => new SwarmCluster("old", ARGS));
+  const pg = { count: 1, volumes: { data: { size: 1 } }, formerName: "db" };
+  const next = await up(() => renamed({ workers: { pg } }), last);
+  expect(deleted(last, next).filter(urn => /:(Droplet|Volume|PrivateKey)::|-leave$/.test(urn))).toEqual([]);
+});
+
+test("a renamed cluster guards a pool that has the name of another cluster", async () => {
+  const sibling = () => new SwarmCluster("old-db", { ...ARGS, workers: {} });
+  const last = await up(() => [new SwarmCluster("old", ARGS), sibling()]);
+  await expect(up(() => [renamed({ workers: {} }), sibling()], last)).rejects.toThrow(/db-0-data/);
+});
+
 test("an alias that Pulumi would not match is not followed", async () => {
   const last = await up(() => new SwarmCluster("old", ARGS));
   await up(() => new SwarmCluster("new", ARGS, { parent: group("all"), aliases: [{ name: "old" }] }), last);

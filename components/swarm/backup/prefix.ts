@@ -20,7 +20,7 @@ export async function refuseRenamedPrefix(
   const formerName = await formerNameOf("swarm", name);
   if (formerName === undefined) return;
 
-  const reason = `is not set, so the new name would change it, and the existing backups would no longer be found. Set it to "${defaultPrefix(formerName)}"`;
+  const reason = `is not set, so the new name would change it, and any existing backups would no longer be found. Set it to "${defaultPrefix(formerName)}"`;
   raise(
     errorPrefix,
     (["backup", "volumeBackups"] as const)
