@@ -1,22 +1,26 @@
 /** Waits for the end of a program under mocks, which Pulumi's SDK has no function for. */
-import { setImmediate as nextTurn } from "node:timers/promises";
+import { setImmediate as nextTurn, setTimeout as sleep } from "node:timers/promises";
 import { runInThisContext } from "node:vm";
 
 import * as pulumi from "@pulumi/pulumi";
 
 import { organizationName } from "../common/log";
-import { deferred, mockMonitor } from "../common/run";
+import { mockMonitor } from "../common/run";
 
 /** The number of turns of the event loop without a call of the mocks, after which a program counts as finished. */
 const QUIET_TURNS = 3;
+const POLL_MS = 20;
+const IDLE_SECONDS = 60;
+const STUCK = `waitForProgram has waited ${IDLE_SECONDS} s for resources whose inputs do not resolve. If the program has failed earlier, construct its resources in the function that you pass to waitForProgram`;
 
 /**
  * Runs a Pulumi program under the mocks that the test has set, and waits until the program has registered all its
- * resources. Nothing of the program then reaches the next test. Without an argument, waits for the resources that the
+ * resources. A program that succeeds then leaves nothing for the next test. Without an argument, waits for the resources that the
  * test has already constructed, as in `afterEach(() => waitForProgram())`.
  *
  * @param program - Constructs the resources, or imports the module that constructs them.
- * @returns What `program` has returned. Rejects with the program's first error.
+ * @returns What `program` has returned. Rejects with the first error that occurs during the wait, so pass `program` to
+ * assert a refusal.
  *
  * @example
  * const cluster = await waitForProgram(() => new SwarmCluster("swarm", args));
@@ -30,11 +34,7 @@ export async function waitForProgram(program?: () => unknown): Promise<unknown> 
     throw new Error("waitForProgram needs mocks: call `await pulumi.runtime.setMocks(swarmMocks())` first");
 
   const errors: unknown[] = [];
-  const [failed, onFailure] = deferred<undefined>();
-  const addError = (error: unknown): void => {
-    errors.push(error);
-    onFailure(undefined);
-  };
+  const addError = (error: unknown): void => void errors.push(error);
   const activity = new MockActivity(monitor);
   const restoreListeners = divertUnhandledRejections(addError);
 
@@ -45,10 +45,21 @@ export async function waitForProgram(program?: () => unknown): Promise<unknown> 
     do await pulumi.runtime.disconnect();
     while (await activity.continues());
   };
-  // After an error, Pulumi waits forever for the resources that depend on the failed resource.
-  await Promise.race([run().catch(addError), failed]);
-  while (await activity.continues());
-  restoreListeners();
+  const hasEnded = run()
+    .catch(addError)
+    .then(() => true);
+
+  try {
+    // After an error, Pulumi waits forever for the resources that depend on the failed resource.
+    while (errors.length === 0 && !(await Promise.race([hasEnded, sleep(POLL_MS, false)]))) {
+      // A test runner that has given up on this wait starts the next test, whose errors must reach the runner.
+      if (mockMonitor() !== monitor) throw new Error("new mocks were set while waitForProgram was waiting");
+      if (activity.idleSeconds > IDLE_SECONDS) addError(new Error(STUCK));
+    }
+    while (await activity.continues());
+  } finally {
+    restoreListeners();
+  }
 
   if (errors.length === 0) return result;
   await forgetPendingResources(monitor.mocks);
@@ -59,6 +70,7 @@ export async function waitForProgram(program?: () => unknown): Promise<unknown> 
 class MockActivity {
   private readonly pending = new Set<Promise<unknown>>();
   private requests = 0;
+  private lastRequest = process.uptime();
 
   public constructor(monitor: object) {
     const methods = monitor as Record<string, (...args: unknown[]) => unknown>;
@@ -66,11 +78,17 @@ class MockActivity {
       const method = methods[name]?.bind(monitor);
       methods[name] = (...args) => {
         this.requests++;
+        this.lastRequest = process.uptime();
         const request = Promise.resolve(method?.(...args)).finally(() => this.pending.delete(request));
         this.pending.add(request);
         return request;
       };
     }
+  }
+
+  /** The time since the last request. */
+  public get idleSeconds(): number {
+    return process.uptime() - this.lastRequest;
   }
 
   /** Waits for the pending requests, and returns whether the program has sent further requests since. */

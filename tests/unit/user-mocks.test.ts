@@ -173,3 +173,16 @@ test("a droplet that is no node keeps the ID that the test's mocks return", asyn
   });
   expect(await valueOf(id)).toBe("mine_id");
 });
+
+test("a wait for an input that never resolves ends at its time limit, or when the next test sets its mocks", async () => {
+  const stuck = () => new digitalocean.Tag("stuck", { name: new Promise<string>(() => undefined) });
+  await pulumi.runtime.setMocks(swarmMocks());
+  const abandoned = waitForProgram(stuck);
+  await sleep(0);
+  await pulumi.runtime.setMocks(swarmMocks());
+  await expect(abandoned).rejects.toThrow(/new mocks were set/);
+
+  const limited = waitForProgram(stuck);
+  jest.spyOn(process, "uptime").mockReturnValue(process.uptime() + 61);
+  await expect(limited).rejects.toThrow(/has waited 60 s/);
+});
