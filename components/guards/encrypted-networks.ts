@@ -1,9 +1,14 @@
+import * as pulumi from "@pulumi/pulumi";
+
 import { reasonOf, UserError } from "../common/errors";
 import type { LastSwarm } from "../last-state/swarm";
 import { type Login, RemoteProgram } from "../ssh/remote-program";
 import type { Wanted } from "./wanted";
 
-/** Prints the swarm's overlay networks as one line of JSON. Without a leader, only `docker node ls` fails. */
+/**
+ * Prints the swarm's overlay networks as one line of JSON. `docker node ls` comes first, because the other commands do not
+ * fail without a leader.
+ */
 const LIST_NETWORKS = `docker node ls --quiet >/dev/null &&
   ids=$(docker network ls --quiet --filter driver=overlay) &&
   networks=$(echo $ids | xargs -r docker network inspect) &&
@@ -26,13 +31,15 @@ export async function refuseToCutEncryptedNetworks(
   if (swarm.ports.tunnel !== undefined || !tunnel?.isOn || !tunnel.login) return;
 
   const names = await encryptedNetworks(tunnel.login).catch((error: unknown) => {
+    // The preview of a pull request has no SSH access. The update repeats this check before it changes anything.
+    if (pulumi.runtime.isDryRun()) return [];
     throw new UserError(
       `${errorPrefix}: \`swarm.encryptedOverlays\` can be turned off only if the swarm has no encrypted network, but the first manager cannot list the networks (${reasonOf(error)}). Nothing was changed. Keep \`swarm.encryptedOverlays: true\` until a deployment has succeeded and that manager responds`,
     );
   });
   if (names.length > 0)
     throw new UserError(
-      `${errorPrefix}: without \`swarm.encryptedOverlays\`, these encrypted networks would carry nothing between nodes: ${names.join(", ")}. Nothing was changed. Keep \`swarm.encryptedOverlays: true\` until you have removed those networks from their compose files and deployed. Remove an external network with \`docker network rm\``,
+      `${errorPrefix}: without \`swarm.encryptedOverlays\`, these encrypted networks would carry nothing between nodes: ${names.join(", ")}. Nothing was changed. Keep \`swarm.encryptedOverlays: true\` until you have removed those networks from their compose files and deployed. If a network is external, or if no deployment succeeds, run \`docker service rm\` for its services and then \`docker network rm\``,
     );
 }
 

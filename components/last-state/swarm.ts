@@ -94,8 +94,8 @@ export class LastSwarm {
   }
 
   /**
-   * Whether all nodes have got the tunnel of `encryptedOverlays`, and the login of the first manager. `undefined` if no
-   * update with that setting has ever got so far.
+   * Whether an update with `encryptedOverlays` has set up the nodes' tunnels, and the login of the first manager.
+   * `undefined` if no update has recorded the tunnel.
    */
   public get tunnel(): { readonly isOn: boolean; readonly login?: LastLogin } | undefined {
     const { triggers, connection } = this.command("encrypted-overlays") ?? {};

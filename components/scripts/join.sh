@@ -27,7 +27,12 @@ main() {
   wait_for_host "$BOOT_SECONDS"
   # A global service starts as soon as the node has joined.
   [[ ! ${STORE_PORT-} ]] || install_store "$ROLE" "${ADVERTISE%:*}" "$STORE_PORT"
-  [[ ! ${TUNNEL_ADDRESS-} ]] || install_tunnel "$TUNNEL_ADDRESS" "$DATA_PATH_PORT"
+  if [[ ${TUNNEL_ADDRESS-} ]]; then
+    install_tunnel "$TUNNEL_ADDRESS" "$DATA_PATH_PORT"
+  elif [[ -e $TUNNEL && $SWARM_STATE == inactive ]]; then
+    # A join that failed has left the tunnel, and Pulumi's state has no record of that join.
+    remove_tunnel
+  fi
   local -r desired_membership="$GENERATION $RECONCILE"
   local is_new=''
   # Do not search PATHS on a host that has never been a swarm member. Such a host has no service data, even if `cloudInit`

@@ -1,5 +1,5 @@
 """Records in a label of the swarm whether the nodes have the tunnel for encrypted overlay networks. Runs
-after all nodes have set the tunnel up, and before any node removes it.
+after all reachable nodes have set the tunnel up, and before any node removes it.
 
 In: cluster: the swarm's ID. is_on: the argument encryptedOverlays.
 """

@@ -51,7 +51,7 @@ def main(
     if not wait_until(node, WAIT_SECONDS, "the swarm to have a leader", look_at_swarm):
         fail(node, why_no_manager(node))
     remove_labels(node)
-    # The new hosts may lack the tunnel of the backup's hosts. If they get it, record-tunnel.py says so again.
+    # The new hosts may lack the tunnel of the backup's hosts. record-tunnel.py sets the label again.
     label_swarm(node, {TUNNEL_LABEL: None})
     what = f"the swarm to find this manager at {advertise}"
     if not wait_until(node, WAIT_SECONDS, what, lambda: correct_address(f"{state}/certificates", advertise)):

@@ -56,6 +56,9 @@ export const NOT_RUN: Readonly<Record<string, Readonly<Record<string, readonly s
     "Go back to an earlier release": ["the scenarios of rollbacks run it"],
     "Revert a commit": ["the scenario of the workflow reverts a release"],
   },
+  "docs/security.md": {
+    "Encrypt traffic between services": ["it needs a kernel with ESP, and has its own scenario"],
+  },
   "docs/services.md": {
     "Open a shell in a container": ["the shell needs a terminal"],
     Images: ["it needs an account at a registry"],

@@ -35,6 +35,21 @@ test("a new node that cannot get the tunnel does not join", async () => {
   expect(host.engine.state).toBe("inactive");
 });
 
+test("a node that had the tunnel is not advised to remove the setting", async () => {
+  const host = hostWith().write("tunnel", "");
+
+  expect((await host.run("tunnel", TUNNEL, options(host))).stderr).toMatch(
+    /blocks it, or replace the node\./,
+  );
+});
+
+test("a join without the setting removes the tunnel that a failed join has left", async () => {
+  const host = hostWith().is({ state: "inactive" }).write("tunnel", "").write(UNIT, "");
+  await host.run("join", JOIN, options(host));
+
+  expect([existsSync(host.path("tunnel")), existsSync(host.path(UNIT))]).toEqual([false, false]);
+});
+
 test("a first setup that fails halfway leaves nothing behind", async () => {
   const host = hostWith("xfrm_user", "esp4", "fou", "ipip").write(
     "bin/ip",

@@ -77,6 +77,7 @@ export const EDITS: Readonly<Record<string, (settings: Settings) => Settings>> =
   "a release and a new stack": () => ({ stacks: { shop: "2", blog: "1" } }),
   "new labels and tags": withWorkers({ labels: { tier: "web" }, tags: ["web"] }),
   "a rotated token": ({ swarm }) => ({ swarm: { ...swarm, workerTokenRotation: 1 } }),
+  "encrypted overlays": ({ swarm }) => ({ swarm: { ...swarm, encryptedOverlays: true } }),
   "new settings of the hosts": ({ swarm, ingress = "on the manager" }) => ({
     maintenance: "summer",
     dockerApi: { renewal: 1 },

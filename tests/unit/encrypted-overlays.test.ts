@@ -98,7 +98,31 @@ test("a new value of `reconcile` sets each tunnel up again", async () => {
     expect(world.get(name).inputs.triggers).not.toEqual(before.get(name).inputs.triggers);
 });
 
+test("a node that is down gets a warning that says what does not work", async () => {
+  const { warnings } = await makeCluster(ON, { answers: after(await sharedCluster(NODES)), areOff: true });
+
+  expect(warnings).toContainEqual(
+    expect.stringMatching(/^web-0 does not respond.* Until then, encrypted networks/),
+  );
+});
+
 describe("turning the setting off", () => {
+  test("passes a preview that has no SSH access", async () => {
+    const answers = after(await sharedCluster(ON));
+    managerResponds(new Error("timed out"));
+
+    expect(namesIn(await makeCluster(NODES, { answers, preview: true }))).toContain(RECORD);
+  });
+
+  test("makes the workers wait for the manager's check, even if the first manager has no tunnel", async () => {
+    const answers = after(without(await sharedCluster(ON), "demo-manager-0-tunnel", "demo-manager-0-join"));
+    managerResponds([]);
+    const world = await makeCluster(NODES, { answers });
+
+    expect(namesIn(world)).toEqual([RECORD, "demo-web-0-tunnel"]);
+    expect(world.get("demo-web-0-tunnel").dependencies).toContain(`Command ${RECORD}`);
+  });
+
   test("removes the swarm's record first, and then the tunnels", async () => {
     const answers = after(await sharedCluster(ON));
     managerResponds([

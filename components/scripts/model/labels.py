@@ -49,7 +49,7 @@ DELETED_LABEL = f"{PREFIX}deleted."
 OUTCOME_LABEL = f"{PREFIX}outcome."
 # Swarm label, followed by the name of a volume or path: what a restore has put there.
 ORIGIN_LABEL = f"{PREFIX}origin."
-# Swarm label: set while all nodes have the tunnel of `swarm.encryptedOverlays`. See record-tunnel.py.
+# Swarm label: set while the nodes are meant to have the tunnel of `swarm.encryptedOverlays`.
 TUNNEL_LABEL = "digitalocean-swarm.encrypted-overlays"
 # Service label: the name of the node that the service is pinned to.
 PINNED_LABEL = f"{PREFIX}pinned-to"

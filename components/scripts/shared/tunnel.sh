@@ -8,16 +8,19 @@
 # commands/inspect/scripts/inspect.sh has this path too.
 TUNNEL=${TUNNEL:-/usr/local/sbin/digitalocean-swarm-tunnel}
 TUNNEL_UNIT=digitalocean-swarm-tunnel.service
+TUNNEL_DROP_IN=$UNITS/nftables.service.d/digitalocean-swarm-tunnel.conf
 TUNNEL_PORT=7949
 
 # install_tunnel ADDRESS DATA_PATH_PORT: sets the tunnel up now, and at every boot. Restarts neither Docker nor a task.
-# If a first installation fails, nothing of it remains, because Pulumi would not know that it has anything to remove.
+# If a first setup of the tunnel fails, nothing of it remains, because Pulumi would not know that it has anything to remove.
 install_tunnel() {
-  local reason
+  local reason alternative="remove the setting"
+  # The setting cannot be removed once encrypted networks depend on it.
+  [[ ! -e $TUNNEL ]] || alternative="replace the node"
   require_encrypting_engine "$2"
   require_package nft "filters the tunnel of encrypted overlay networks" nftables
   reason=$(sh boot/tunnel.sh modules 2>&1) ||
-    fail "encryptedOverlays: $reason. Check that this node's kernel has the module, and that no file in /etc/modprobe.d blocks it, or remove the setting. Then run 'pulumi up' again"
+    fail "encryptedOverlays: $reason. Check that this node's kernel has the module, and that no file in /etc/modprobe.d blocks it, or $alternative. Then run 'pulumi up' again"
 
   if [[ ! -e $TUNNEL ]] && reason=$(active_host_firewall "$TUNNEL_PORT"); then
     say "warning: on this host $reason. For encryptedOverlays, that firewall must let the other nodes reach $TUNNEL_PORT/udp, and must accept the packets of the interface swarm-esp"
@@ -25,24 +28,23 @@ install_tunnel() {
 
   if ! reason=$(sh boot/tunnel.sh up "$1" 2>&1); then
     [[ -e $TUNNEL ]] || sh boot/tunnel.sh down
-    fail "encryptedOverlays: the tunnel could not be set up ($reason). Stop any program on this node that uses $TUNNEL_PORT/udp (see 'ss -lunp'), or remove the setting"
+    fail "encryptedOverlays: the tunnel could not be set up ($reason). Stop any program on this node that uses $TUNNEL_PORT/udp (see 'ss -lunp'), or $alternative"
   fi
 
   install --mode 755 boot/tunnel.sh "$TUNNEL"
-  # Starting nftables.service deletes all tables, so the unit runs again whenever that service restarts.
   cat >"$UNITS/$TUNNEL_UNIT" <<UNIT
 [Unit]
 Description=Carry Docker's encrypted overlay networks in UDP
 After=network-online.target nftables.service
 Before=docker.service
-PartOf=nftables.service
-ReloadPropagatedFrom=nftables.service
 [Service]
 Type=oneshot
 RemainAfterExit=yes
 ExecStart=$TUNNEL up $1
-ExecReload=$TUNNEL up $1
 UNIT
+  # nftables.service deletes all tables, including the tunnel's filter, whenever it starts, reloads or stops.
+  mkdir -p "${TUNNEL_DROP_IN%/*}"
+  printf '%s\n' '[Service]' {ExecStartPost,ExecReload,ExecStopPost}"=-$TUNNEL up $1" >"$TUNNEL_DROP_IN"
   enable_unit "$TUNNEL_UNIT" multi-user
   systemctl daemon-reload
   systemctl restart "$TUNNEL_UNIT" || fail "encryptedOverlays: the tunnel's unit did not start; see 'journalctl -u $TUNNEL_UNIT' on the node"
@@ -62,6 +64,6 @@ require_encrypting_engine() {
 remove_tunnel() {
   [[ ! -e $UNITS/$TUNNEL_UNIT ]] || systemctl stop "$TUNNEL_UNIT"
   sh boot/tunnel.sh down
-  rm -f "$TUNNEL" "$UNITS/$TUNNEL_UNIT" "$UNITS/multi-user.target.wants/$TUNNEL_UNIT"
+  rm -f "$TUNNEL" "$TUNNEL_DROP_IN" "$UNITS/$TUNNEL_UNIT" "$UNITS/multi-user.target.wants/$TUNNEL_UNIT"
   systemctl daemon-reload
 }

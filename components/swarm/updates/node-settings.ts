@@ -26,6 +26,8 @@ export interface NodeSetting {
   readonly initial: (join: LastNode["join"]) => string;
   /** Returns the reason for leaving a node unchanged, or `undefined` if the setting applies to the node. */
   readonly exemption?: (join: LastNode["join"]) => string | undefined;
+  /** What does not work until a node that is down has got the setting. */
+  readonly whileMissing?: string;
   /** Whether the script's warnings become Pulumi's warnings. @default false */
   readonly relaysWarnings?: boolean;
 }
@@ -83,8 +85,9 @@ export function planSetting(
       !pulumi.runtime.isDryRun() &&
       !(await isPortOpen(loginAddress(host), ssh.port));
     const exemption = existingCommand ? undefined : setting.exemption?.(currentJoin);
+    const consequence = setting.whileMissing ? `. Until then, ${setting.whileMissing}` : "";
     const warning = isDown
-      ? `does not respond to SSH, so a later \`pulumi up\` will apply \`${setting.argument}\` to that node`
+      ? `does not respond to SSH, so a later \`pulumi up\` will apply \`${setting.argument}\` to that node${consequence}`
       : exemption;
     if (warning === undefined) return { version: setting.version, runs: true };
     void log.warn(`${node.name} ${warning}`, parent);
@@ -154,14 +157,12 @@ function applySetting(
   };
 
   const isFirst = ({ node }: Member) => node === context.firstManager;
-  const first = commandsOf(
-    members.filter(isFirst),
-    earlier.apply(commands => pulumi.all(commands.map(({ urn }) => urn))),
-  );
+  const urnsOf = (commands: readonly pulumi.Resource[]) => pulumi.all(commands.map(({ urn }) => urn));
+  const first = commandsOf(members.filter(isFirst), earlier.apply(urnsOf));
 
   const others = commandsOf(
     members.filter(member => !isFirst(member)),
-    first.apply(([command]) => command?.urn),
+    first.apply(commands => (commands.length > 0 ? urnsOf(commands) : earlier.apply(urnsOf))),
   );
 
   return pulumi.all([first, others]).apply(commandLists => commandLists.flat());

@@ -25,12 +25,13 @@ export function tunnelSetting({ settings }: ResolvedSwarmArgs): NodeSetting {
     version: ports.tunnel ? `${SCRIPTS_VERSION} ${generation} ${reconcile}` : OFF,
     initial: join => (join?.hasTunnel ? "joined with the tunnel" : OFF),
     relaysWarnings: true,
+    whileMissing: "encrypted networks may not reach that node",
   };
 }
 
 /**
  * Creates the Commands that set up or remove the nodes' tunnels, and the Command that records the result in the swarm.
- * The swarm claims to have the tunnel only while all nodes have it. A swarm that never had the setting gets no Command.
+ * The record waits for all nodes that respond to SSH. A swarm that never had the setting gets no Command.
  */
 export function applyTunnel(
   context: SwarmContext,

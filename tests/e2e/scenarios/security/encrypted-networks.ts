@@ -94,7 +94,7 @@ export const TUNNEL_STEPS: Readonly<Record<string, (world: World) => Promise<voi
 
     await must(world, worker, "nft flush chain ip digitalocean-swarm-tunnel outgoing");
     await ping();
-    await must(world, worker, "systemctl reload digitalocean-swarm-tunnel");
+    await must(world, worker, "systemctl restart digitalocean-swarm-tunnel");
     assert.deepEqual(await counters(), { ...before, inTunnel: before.inTunnel + 1 });
   },
 
