@@ -291,7 +291,8 @@ const WORKER_PATHS: Scenario = {
 
     const next = nextGeneration(placed({}, {}));
     const refusal = await world.upFails(next);
-    const namesAfter = (words: string) => deleteData.filter(name => refusal.includes(`${words} ${name},`));
+    const namesAfter = (words: string) =>
+      deleteData.filter(name => new RegExp(`${words} ${name}[,.]`).test(refusal));
     assert.deepEqual(namesAfter("waits for"), deleteData);
     assert.deepEqual(namesAfter("has an abandoned copy of"), deleteData);
     assert.doesNotMatch(refusal, /waits for \/srv/);
