@@ -5,13 +5,13 @@ import { stripVTControlCharacters } from "node:util";
 import { say } from "../../runner/make-world";
 import { deploy, edit, lastRuns, liveVersion, type Project, withEdit } from "./one-run-project";
 
-const ANSWER_YES = "echo yes >../keys";
+export const ANSWER_YES = "echo yes >../keys";
 
 /**
  * Runs `deploy` in a terminal of its own, and runs `commands` while it asks. In them, `$terminal` is the
  * terminal's process. Returns the screen and stderr once `deploy` has ended, without their line breaks.
  */
-async function whileAsking({ reader }: Project, commands: string): Promise<string> {
+export async function whileAsking({ reader }: Project, commands: string): Promise<string> {
   const screen = await reader.run(`rm -f runs ../keys ../screen; mkfifo ../keys
     script --quiet --flush --command 'flock ../running bin/digitalocean-swarm deploy 2>../errors' ../screen <>../keys >/dev/null &
     terminal=$!

@@ -9,6 +9,7 @@ import { CTRL_C } from "../../clients/terminal";
 import { Outside } from "../../fixtures/outside";
 import type { Scenario } from "../../runner/scenario";
 import { workerScreens } from "../../workers/screens";
+import { lostConnection, replacedManager, uploads } from "./one-run-manager";
 import {
   deploy,
   edit,
@@ -36,6 +37,8 @@ export const ONE_RUN: Scenario = {
         await world.selection.runSteps(
           {
             release,
+            uploads,
+            lostConnection,
             account,
             closedTerminal,
             editDuringQuestion,
@@ -45,6 +48,8 @@ export const ONE_RUN: Scenario = {
             settings,
             state,
             failure,
+            // The step `workers` leaves data on the manager, which would prevent the replacement.
+            replacedManager,
             workers,
             droplet,
           },
