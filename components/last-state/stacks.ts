@@ -74,7 +74,7 @@ export interface StackHistory {
   /** The input of the last successful deployment, if the state still has its Command. */
   readonly deployment?: Deployment;
   readonly login?: LastLogin;
-  /** The ID of the droplet to which this Pulumi stack has assigned the address of `login`. */
+  /** The ID of the droplet that had the address of `login`, if that droplet is in this Pulumi stack. */
   readonly managerId?: number;
   /** The keys of the volumes that the last deployment created from local folders. */
   readonly folders: readonly string[];
@@ -132,11 +132,15 @@ export async function historyOf(namePrefix: string, name: string): Promise<Stack
   };
 }
 
-/** Returns the ID of the droplet to which a reserved IP was assigned. */
+/** Returns the ID of the droplet that had an address, either as its reserved IP or as its own address. */
 function dropletAt(state: LastState, address?: string): number | undefined {
-  return state
+  const assignment = state
     .all<{ ipAddress: string; dropletId: number }>("ReservedIpAssignment")
-    .find(({ outputs }) => outputs.ipAddress === address)?.outputs.dropletId;
+    .find(({ outputs }) => outputs.ipAddress === address);
+  const droplet = state
+    .all<{ id: string; ipv4Address: string; ipv4AddressPrivate: string }>("Droplet")
+    .find(({ outputs }) => [outputs.ipv4Address, outputs.ipv4AddressPrivate].includes(address));
+  return assignment?.outputs.dropletId ?? (droplet && Number(droplet.outputs.id));
 }
 
 const stacksInProgram = oncePerRun(() => [] as { cluster: object; name: string }[]);

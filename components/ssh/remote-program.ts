@@ -1,5 +1,6 @@
 /** Runs a program on a host with the system's `ssh`, for work that a Command cannot do. */
 import { type ChildProcessWithoutNullStreams, spawn } from "node:child_process";
+import { Socket } from "node:net";
 import { createInterface, type Interface } from "node:readline";
 import type { Writable } from "node:stream";
 
@@ -55,6 +56,11 @@ export class RemoteProgram {
       [host],
     );
     this.child = spawn("ssh", ["-F", config, ALIAS, command], { env: process.env });
+
+    // Only a wait for a response, or a write, keeps this process alive. A Pulumi program that has failed elsewhere ends
+    // when it has nothing left to do, and may never close this connection.
+    this.child.unref();
+    for (const stream of this.child.stdio) if (stream instanceof Socket) stream.unref();
 
     // The exit status says why a write has failed.
     this.child.stdin.on("error", () => undefined);

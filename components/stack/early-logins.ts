@@ -1,6 +1,7 @@
 /**
  * Logs in to the manager while the program plans a release and waits for the user, because each login takes about a dozen
- * round trips. These logins only ask what the manager has. If one fails, the release does the same work without it.
+ * round trips. These logins upload nothing and change no service. If an early login fails, the release logs in again
+ * after the answer.
  */
 import * as pulumi from "@pulumi/pulumi";
 

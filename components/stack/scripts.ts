@@ -20,7 +20,9 @@ import { replaceOnNewSwarm } from "./triggers";
  * This is the upper limit of that extension, in seconds. See scripts/deploy/plan/order.py.
  */
 const MAX_EXTRA_SECONDS = 3600;
-/** After this time, uploading the scripts is likely to be faster than waiting for the check. */
+/** The time limit of the login that checks the scripts. */
+const LOGIN_SECONDS = 15;
+/** The time limit of the check itself. After this time, the open connection counts as lost. */
 const CHECK_SECONDS = 3;
 
 /**
@@ -29,7 +31,7 @@ const CHECK_SECONDS = 3;
  */
 const folderOf = (stack: string): string => `swarm-stacks/${stack}`;
 
-/** An open login that can tell once whether the manager has this version's scripts in the stack's folder. */
+/** An open login that checks, a single time, whether the manager has this version's scripts in the stack's folder. */
 export interface ScriptCheck {
   /** The manager looks at the folder only now. Returns `false` if the manager does not respond. */
   areOnManager(): Promise<boolean>;
@@ -37,25 +39,28 @@ export interface ScriptCheck {
 }
 
 export function startScriptCheck(stack: string, login: Login): ScriptCheck {
-  // After the first output, `RemoteProgram` deletes its copy of the keys.
-  const script = `echo; read -r _ && printf '{"hash":"%.64s"}\\n' "$(sha256sum ${folderOf(stack)}/${ARCHIVE})"`;
+  // The first response makes `RemoteProgram` delete its copy of the keys right after the login.
+  const script = `echo {}; read -r _ && printf '{"hash":"%.64s"}\\n' "$(sha256sum ${folderOf(stack)}/${ARCHIVE})"`;
   const program = new RemoteProgram(login, script);
+  // After a failure, the scripts are uploaded, and the upload reports why the manager cannot be reached.
+  const responseWithin = (seconds: number) =>
+    program.response<{ hash?: string }>(seconds).catch(() => undefined);
+  const loggedIn = responseWithin(LOGIN_SECONDS);
   return {
-    areOnManager() {
+    async areOnManager() {
+      if (!(await loggedIn)) return false;
+
       program.stdin.end("\n");
-      return program.response<{ hash: string }>(CHECK_SECONDS).then(
-        ({ hash }) => hash === createHash("sha256").update(compressedArchive()).digest("hex"),
-        // The upload reports why the manager cannot be reached.
-        () => false,
-      );
+      const response = await responseWithin(CHECK_SECONDS);
+      return response?.hash === createHash("sha256").update(compressedArchive()).digest("hex");
     },
     close: program.close,
   };
 }
 
 /**
- * Uploads the scripts if `needsScripts` is true. The last upload proves nothing, because the cluster's address may
- * have moved to another manager since.
+ * Uploads the scripts if `needsScripts` is true. The manager may lack the scripts despite an earlier upload, because
+ * the cluster's address may have moved to another manager since.
  */
 export function copyScripts(
   context: StackContext,

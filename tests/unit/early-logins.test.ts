@@ -92,6 +92,12 @@ describe("the scripts", () => {
     expect(uploadOf(await deploy("2", first, { ...ACCESS, host: "127.0.0.2" }))).not.toEqual(uploadOf(first));
   });
 
+  test("are not uploaded again to a cluster without a reserved IP", async () => {
+    const args = { ...ONE_NODE, controlEndpoint: "firstManager" } as const;
+    const first = await deploy("1", undefined, args);
+    expect(uploadOf(await deploy("2", first, args))).toEqual(uploadOf(first));
+  });
+
   test("are uploaded if the update moves the address to another manager", async () => {
     const first = await deploy("1", undefined, ONE_NODE);
     expect(uploadOf(await deploy("2", first, ONE_NODE))).toEqual(uploadOf(first));

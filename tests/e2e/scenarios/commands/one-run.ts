@@ -141,8 +141,9 @@ async function account(project: Project): Promise<void> {
 }
 
 /** The valid stack must not wait for a question that never comes. */
-function mistake(project: Project): Promise<void> {
-  return withEdit(
+async function mistake(project: Project): Promise<void> {
+  await edit(project);
+  await withEdit(
     project,
     "Pulumi.dev.yaml",
     "pulumi config set --path stacks.blog.compose typo.yaml",
