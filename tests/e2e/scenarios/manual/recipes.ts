@@ -163,7 +163,9 @@ export async function sendLogs({ world, reader, site, storage, swarm }: Tutorial
   const server = createServer(await storage.tlsOptions(), socket => {
     connections.push(socket);
     socket.setEncoding("utf8").on("data", (text: string) => (received += text));
-    socket.on("error", error => world.report(`a connection to the log service has failed: ${error.message}`));
+    socket.on("error", (error: Error) =>
+      world.report(`a connection to the log service has failed: ${error.message}`),
+    );
   });
   const host = new URL(world.lab.dockerMirror).hostname;
   await once(server.listen(6514, host), "listening");

@@ -14,6 +14,9 @@ import type { World } from "../../runner/world";
 import { sendFrom } from "../../security/datagrams";
 import { FILE_SERVER, OverlayPath } from "../../security/overlay-traffic";
 
+/** The mark of the packets that Docker encrypts, by which they are routed into the tunnel. */
+const DOCKER_MARK = 0xd0c4e3;
+
 const TUNNEL = "/usr/local/sbin/digitalocean-swarm-tunnel";
 const ON = { encryptedOverlays: true };
 const NEEDS_SETTING = /networks\.default: is encrypted, so it carries nothing .*`swarm\.encryptedOverlays`/;
@@ -86,7 +89,7 @@ export const TUNNEL_STEPS: Readonly<Record<string, (world: World) => Promise<voi
       delivered: await must(world, manager, "nstat -asz IcmpInEchos | awk '/Echos/ { print $2 }'"),
     });
     // Docker's mark routes a packet into the tunnel.
-    const ping = () => world.inside(worker, `ping -c 1 -W 2 -m ${0xd0c4e3} ${manager.privateAddress}`);
+    const ping = () => world.inside(worker, `ping -c 1 -W 2 -m ${DOCKER_MARK} ${manager.privateAddress}`);
 
     const before = await counters();
     await ping();
