@@ -44,7 +44,9 @@ export const PLAIN_SWARM: Scenario = {
       const left = runnableIn(SWARM_PAGE).filter(({ line }) => !reader.followed.has(`${SWARM_PAGE}:${line}`));
       assert.deepEqual(left, []);
     };
-    await Reader.begin(world, follow, await world.lab.visitorEnvironment());
+    // The ingress looks up its domain in the lab. npm keeps this machine's certificate authorities.
+    const { NODE_OPTIONS = "", SWARM_LAB_NAME_SERVER = "" } = await world.lab.visitorEnvironment();
+    await Reader.begin(world, follow, { NODE_OPTIONS, SWARM_LAB_NAME_SERVER });
   },
 };
 
