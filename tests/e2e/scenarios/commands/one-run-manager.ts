@@ -34,7 +34,7 @@ async function answerAfter(project: Project, command: string): Promise<string> {
   const waitForCommand = "touch ../asking; timeout 300 sh -c 'until [ -e ../done ]; do sleep 0.2; done'";
   const [screen] = await Promise.all([whileAsking(project, `${waitForCommand}; ${ANSWER_YES}`), interfere()]);
   assert.deepEqual(await lastRuns(project), ["up"]);
-  assert.doesNotMatch(screen, /error|warning/);
+  assert.match(screen, /shop: Release \d+ is live/);
   return screen;
 }
 
