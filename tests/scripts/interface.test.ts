@@ -178,6 +178,7 @@ const EVERYTHING = {
     managerTokenRotation: 1,
     caRotation: 1,
     autolock: true,
+    encryptedOverlays: true,
     unlockKeyRotation: 1,
   },
 };
