@@ -1,5 +1,5 @@
 import { spawnSync } from "node:child_process";
-import { cpSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
+import { cpSync, existsSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
 
 import { stacks, WITH_STACKS } from "../e2e/fixtures/with-stacks";
@@ -93,6 +93,11 @@ export function checkOut(commit: string, dir: string): void {
 export function releasedProgram(commit: string, dir: string): string {
   checkOut(commit, dir);
   cpSync(WITH_STACKS, programFor(withData(), dir));
+  // That program imports the reader of the configuration, which was in the top of components/ until 0.10.0.
+  if (existsSync(path.join(dir, "components/config.ts"))) {
+    mkdirSync(path.join(dir, "components/program"));
+    writeFileSync(path.join(dir, "components/program/config.ts"), 'export * from "../config";\n');
+  }
   cpSync(path.join(ROOT, BUILD_CONTEXT), path.join(dir, BUILD_CONTEXT), { recursive: true });
   // Without this, a released program that fails on Node.js 20 fills the machine's memory. It changes no resource.
   const runner = `import ${JSON.stringify(path.join(ROOT, "components/common/runner"))};\n`;
