@@ -14,7 +14,8 @@ const { seed, numRuns } = sampling(60);
 const TRUE_REASONS: readonly [RegExp, RegExp][] = [
   [/outside quotes, where Compose would cut/, /&&/],
   [/or text after the closing quote/, /"a"b|"open|'it's/],
-  [/variable A\w+ has no value|is not followed by a known variable/, /\$A[xy]/],
+  // Compose replaces the escape \0123 with "S" first, and then looks up the variable AS.
+  [/variable A\w+ has no value|is not followed by a known variable/, /\$A([xy]|\\0123)/],
   [/is empty, which makes Swarm drop/, /entrypoint:/],
 ];
 
