@@ -81,6 +81,18 @@ def test_a_constraint_selects_the_abandoned_copy_with_a_warning_that_names_both_
     assert said(cluster.plan(asked)) == ""
 
 
+@KINDS
+def test_a_deployed_service_returns_to_the_abandoned_copy_only_with_delete_data(source, name):
+    cluster = removed_stack(source, name)
+    cluster.deploy(request({"db": service(source)}))
+    asked = request({"db": service(source, on="n0")})
+    assert "is on n1 (n1), which its constraints exclude" in cluster.plan(asked).refusals[0]
+
+    cluster.may_be_deleted = frozenset({name})
+    assert f"shop_db starts on an abandoned copy of {name} on n0" in previewed(cluster.deploy(asked))
+    assert cluster.nodes_of("shop_db") == {"n0"}
+
+
 def test_a_constraint_that_allows_another_node_selects_no_abandoned_copy():
     db = service("rows", deploy={"placement": {"constraints": ["node.hostname!=n1"]}})
     assert (
