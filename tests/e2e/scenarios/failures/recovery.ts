@@ -119,8 +119,9 @@ const DELETED: Scenario = {
       /the stack store is in Pulumi's state, but has no service/,
     );
     await command(world, advised(log, "import"), 0, { input });
-    await world.up(next);
+    await command(world, "deploy --yes");
     await ledger.check();
+    await world.unchanged(next);
 
     // The volume `added` has never had data, although a failed deployment has recorded it.
     const grown = file({ other: keeper("added") });
