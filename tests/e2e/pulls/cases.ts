@@ -94,7 +94,7 @@ async function silentRegistry(stack: DirectStack): Promise<void> {
       /on manager-0.*, worker-0.*, but the registry 127.0.0.1:5106 does not respond \(timeout\)/,
     );
     say(`     the fault "${fault}" was refused after ${Math.round((Date.now() - start) / 1000)} s`);
-    assert.doesNotMatch(log, /Check the image's name/);
+    assert.doesNotMatch(log, /push the image, or correct its tag/);
   }
 
   // The manager's view does not decide for a worker.
