@@ -15,7 +15,7 @@ export interface Scenario {
   readonly gate?: "short" | "long";
   /** `new`: it starts in an account that has nothing, not even a default VPC. @default one that others use, too */
   readonly account?: "new";
-  /** Whether it counts failed requests, which a busy machine would cause. It then runs while no other scenario does. */
+  /** Whether it runs while no other scenario does, for example because a busy machine would make its requests fail. */
   readonly alone?: boolean;
   /** Why a driver cannot run it, though it is a core one. @default all can */
   readonly skip?: Partial<Record<World["driver"]["kind"], string>>;
