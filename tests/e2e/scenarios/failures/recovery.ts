@@ -75,11 +75,8 @@ async function rescue(
   await powerOff(world, [old]);
   ledger.rewind(rows);
   await command(world, advised(log, "import"), 0, { input });
-  for (const options of [{}, REFRESH]) {
-    assert.match(
-      await world.upFails(config, options),
-      new RegExp(`add ${old.hostname} to the cluster's deleteData`),
-    );
+  for (const deployFails of [() => command(world, "deploy --yes", 1), () => world.upFails(config, REFRESH)]) {
+    assert.match(await deployFails(), new RegExp(`add ${old.hostname} to the cluster's deleteData`));
     assert.ok(await exists());
   }
   await ledger.check();
