@@ -89,7 +89,9 @@ def test_a_deployed_service_returns_to_the_abandoned_copy_only_with_delete_data(
     assert "is on n1 (n1), which its constraints exclude" in cluster.plan(asked).refusals[0]
 
     cluster.may_be_deleted = frozenset({name})
-    assert f"shop_db starts on an abandoned copy of {name} on n0" in previewed(cluster.deploy(asked))
+    plan = cluster.deploy(asked)
+    assert f"shop_db starts on an abandoned copy of {name} on n0" in previewed(plan)
+    assert "starts empty" not in said(plan)
     assert cluster.nodes_of("shop_db") == {"n0"}
 
 
