@@ -75,8 +75,12 @@ async function rescue(
   await powerOff(world, [old]);
   ledger.rewind(rows);
   await command(world, advised(log, "import"), 0, { input });
-  for (const deployFails of [() => command(world, "deploy --yes", 1), () => world.upFails(config, REFRESH)]) {
-    assert.match(await deployFails(), new RegExp(`add ${old.hostname} to the cluster's deleteData`));
+  for (const attempt of [
+    () => command(world, "deploy --yes", 1),
+    () => world.upFails(config),
+    () => world.upFails(config, REFRESH),
+  ]) {
+    assert.match(await attempt(), new RegExp(`add ${old.hostname} to the cluster's deleteData`));
     assert.ok(await exists());
   }
   await ledger.check();
