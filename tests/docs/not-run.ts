@@ -7,6 +7,7 @@ export const NOT_RUN: Readonly<Record<string, Readonly<Record<string, readonly s
     Scenarios: ["CI runs it"],
     "Repeat a failure": ["it needs a failure"],
     "Random walks": ["one of the scenarios is a walk"],
+    "Random damage": ["these commands run a scenario"],
     "Random edits": ["one of the scenarios is a short run"],
   },
   "README.md": {

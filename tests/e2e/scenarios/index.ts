@@ -48,6 +48,7 @@ import { STRUCK } from "./failures/during-changes";
 import { KILLS } from "./failures/kills";
 import { LOST_HOSTS } from "./failures/lost-hosts";
 import { RECOVERY } from "./failures/recovery";
+import { REPAIR } from "./failures/repair/scenarios";
 import { FAULTS } from "./failures/repairs";
 import { BACKUPS } from "./failures/swarm-backups";
 import { WALKS } from "./failures/walks";
@@ -113,6 +114,7 @@ const inParts = (scenarios: readonly Scenario[], size: number) =>
  * one left. The longest groups come first, so that no lab is still busy with one at the end.
  */
 export const GROUPS: readonly (readonly Scenario[])[] = [
+  REPAIR,
   [
     RANDOM_EDITS,
     inLongGate(FORWARD),

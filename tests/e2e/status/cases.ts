@@ -57,25 +57,31 @@ export async function reportedProblems(
 
 /** Runs all cases, and reports all that fail. `--case` names one case, or one table. */
 export async function runTables(cluster: Cluster, tables: Readonly<Record<string, Cases>>): Promise<void> {
-  const { world } = cluster;
-  const { selection } = world;
+  const { selection } = cluster.world;
   const isSelection = selection.options.case !== undefined;
   const selected = [
     ...selection.cases(tables).flatMap(([, cases]) => Object.entries(cases)),
     ...(isSelection ? Object.values(tables).flatMap(cases => selection.cases(cases)) : []),
   ];
 
-  for (const [name, run] of selected) {
+  await runCases(cluster, selected);
+  if (isSelection) throw selected.length > 0 ? new SelectionPassed() : selection.notFound();
+}
+
+/** Runs cases, each with its name. It continues after a failure, and fails at the end. */
+export async function runCases(cluster: Cluster, cases: Iterable<readonly [string, Case]>): Promise<void> {
+  const { world } = cluster;
+  const failed: string[] = [];
+  for (const [name, run] of cases) {
     const started = Date.now();
     try {
       await run(cluster);
       say(`     ${name}: ok (${Math.round((Date.now() - started) / 1000)} s)`);
     } catch (error) {
       say(`     ${name}: FAILS\n${world.explain(error)}`);
-      selection.failed.push(`--case ${name}`);
+      failed.push(name);
+      world.selection.failed.push(`--case ${name}`);
     }
   }
-
-  assert.deepEqual(selection.failed, [], "some cases fail");
-  if (isSelection) throw selected.length > 0 ? new SelectionPassed() : selection.notFound();
+  assert.deepEqual(failed, [], "some cases fail");
 }

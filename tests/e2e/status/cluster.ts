@@ -1,4 +1,7 @@
-/** The one cluster on which `status` is tried: a manager, two workers, a load balancer, and a shop with a database. */
+/**
+ * A cluster on which cases run one after the other. `status` is tried on a manager, two workers, a load balancer, and a shop
+ * with a database.
+ */
 import * as assert from "node:assert/strict";
 
 import type { UpOptions, UpResult } from "../../../lab/drivers";
@@ -40,10 +43,10 @@ const ONE_DROPLET: Config = {
 export const THREE_NODES: Config = { workers: workers(2), stacks: shopWith(DATABASE) };
 
 export class Cluster {
-  private constructor(
+  public constructor(
     public readonly world: World,
     /** The variables with which a program finds the lab's domains. */
-    public readonly env: Readonly<Record<string, string>>,
+    public readonly env: Readonly<Record<string, string>> = {},
   ) {}
 
   /** Creates the cluster with one droplet, unless it was kept. */

@@ -1,0 +1,129 @@
+/** Damages one node at a time, and repairs the node with nothing but the advice of `status`. */
+import * as assert from "node:assert/strict";
+import { createHash } from "node:crypto";
+import * as path from "node:path";
+
+import { table } from "../../../../../commands/common/table";
+import { say } from "../../../runner/make-world";
+import { type Case, type Cases, runCases, runTables } from "../../../status/cases";
+import type { Cluster } from "../../../status/cluster";
+import { DATA, isolated, repair, SWARM_FOLDER } from "./cluster";
+import { type Damage, inflict, KINDS, recovers, swarmPaths } from "./damage";
+import type { Round } from "./follow";
+import { nodesExcept, remember } from "./unchanged";
+
+const SEED = process.env.DAMAGE_SEED ?? "1";
+/** A sample ends when this many damages have broken each node. */
+const BREAKS_PER_NODE = Number(process.env.DAMAGE_BREAKS ?? 4);
+const NODES = Object.keys(DATA);
+
+interface Result {
+  readonly name: string;
+  readonly node: string;
+  readonly rounds: Round[];
+  effect: "unknown" | "no such file" | "harmless" | "broken";
+  hasPassed: boolean;
+}
+
+/** Returns a path's name in a case. The name omits the numbers of Raft's files, which differ between clusters. */
+const nameOfPath = (target: string): string =>
+  path
+    .relative(SWARM_FOLDER, target)
+    .replaceAll(/[\da-f]{16}|\d+(?=\.tmp)/g, "")
+    .replaceAll(/\W+/g, "-") || "swarm";
+
+/** Runs a sample of all damages. `--case` names one damage, `all`, or `sample`. */
+export async function runDamages(cluster: Cluster): Promise<void> {
+  const results: Result[] = [];
+  const all = isolated(await allDamages(cluster, results));
+  const sample: Case = async () => {
+    await runCases(cluster, sampleOf(all, results));
+    for (const node of NODES)
+      assert.ok(breaksOf(node, results) >= BREAKS_PER_NODE, `too few damages break ${node}`);
+  };
+
+  try {
+    const isSelection = cluster.world.selection.options.case !== undefined;
+    await (isSelection ? runTables(cluster, { all, some: { sample } }) : sample(cluster));
+  } finally {
+    say(summary(results));
+  }
+}
+
+/** Returns a case for each kind of damage to each path that the nodes have. Each case adds its result to `results`. */
+async function allDamages(cluster: Cluster, results: Result[]): Promise<Cases> {
+  const cases: Record<string, Case> = {};
+  for (const node of NODES) {
+    const paths = await cluster.world.selection.once(`paths of ${node}`, () => swarmPaths(cluster, node));
+    for (const pathName of paths.map(nameOfPath))
+      for (const kind of KINDS) {
+        const name = `${node}-${kind}-${pathName}`;
+        cases[name] = () => {
+          const result: Result = { name, node, rounds: [], effect: "unknown", hasPassed: false };
+          results.push(result);
+          return damageAndRepair(cluster, kind, pathName, result);
+        };
+      }
+  }
+  return cases;
+}
+
+async function damageAndRepair(
+  cluster: Cluster,
+  kind: Damage["kind"],
+  pathName: string,
+  result: Result,
+): Promise<void> {
+  const { name, node, rounds } = result;
+  // An earlier repair may have given the node other files.
+  const target = (await swarmPaths(cluster, node)).filter(found => nameOfPath(found) === pathName).at(-1);
+  if (target === undefined) {
+    result.effect = "no such file";
+    result.hasPassed = true;
+    return;
+  }
+
+  const othersAreUnchanged = await remember(cluster, nodesExcept(cluster, node), "tasks", "engine");
+  await inflict(cluster, { node, kind, target, seed: `${SEED} ${name}` });
+  result.effect = (await recovers(cluster, node)) ? "harmless" : "broken";
+
+  await repair(cluster, { rounds });
+  // A node that needs no step was only slow.
+  if (rounds.length === 0) result.effect = "harmless";
+  await othersAreUnchanged();
+  result.hasPassed = true;
+}
+
+const breaksOf = (node: string, results: readonly Result[]): number =>
+  results.filter(result => result.node === node && result.effect === "broken").length;
+
+/** Yields the cases in the order that the seed gives, without those for nodes that were broken often enough. */
+function* sampleOf(cases: Cases, results: readonly Result[]): Generator<[string, Case]> {
+  const rank = (name: string) => createHash("sha256").update(`${SEED} ${name}`).digest("hex");
+  const shuffled = Object.entries(cases).sort(([first], [second]) => rank(first).localeCompare(rank(second)));
+
+  for (const [name, run] of shuffled)
+    if (NODES.some(node => name.startsWith(`${node}-`) && breaksOf(node, results) < BREAKS_PER_NODE))
+      yield [name, run];
+}
+
+function summary(results: readonly Result[]): string {
+  const roundText = ({ steps, commands }: Round) =>
+    steps.map(step => (step.kind === "command" ? step.words[1] : step.kind)).join(", ") +
+    (commands.every(({ succeeded }) => succeeded) ? "" : " (failed)");
+  const rows = results.map(({ name, effect, rounds, hasPassed }) => [
+    name,
+    effect,
+    hasPassed ? "ok" : "FAILS",
+    rounds.map(roundText).join("; then "),
+  ]);
+  const count = (effect: Result["effect"]) => {
+    const matching = results.filter(result => result.effect === effect);
+    return `${matching.length}, of which ${matching.filter(({ hasPassed }) => !hasPassed).length} failed`;
+  };
+
+  return [
+    table(["DAMAGE", "EFFECT", "RESULT", "ROUNDS"], rows),
+    `DAMAGE_SEED=${SEED}. Damages that broke their node: ${count("broken")}. Harmless damages: ${count("harmless")}.`,
+  ].join("\n");
+}
