@@ -19,6 +19,7 @@ export const RELEASED = [
   "3fa4e2bd",
   "a15101f3",
   "52a2b0a6",
+  "3334d852",
 ] as const;
 
 /** Returns whether a commit was released before a release. A commit that is not in `RELEASED` yet counts as the newest. */

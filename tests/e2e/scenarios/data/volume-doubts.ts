@@ -14,7 +14,7 @@ import { needsCommit, ofItsOwnCluster } from "../../runner/scenario";
 import type { World } from "../../runner/world";
 import { managers } from "../cluster/configs";
 
-const RELEASES = ["c2302c0a", "b64a5605", "3fa4e2bd", "a15101f3", "52a2b0a6"] as const;
+const RELEASES = ["c2302c0a", "b64a5605", "3fa4e2bd", "a15101f3", "52a2b0a6", "3334d852"] as const;
 const LOST = /the bucket backups has lost its backups under of-the-lab/;
 
 const configOf = (storage: Storage, backups: object = {}) => ({

@@ -98,7 +98,8 @@ export const GUIDES: readonly Scenario[] = [
   upgradeOf("0.7.0", "b64a5605"),
   upgradeOf("0.8.0", "3fa4e2bd"),
   upgradeOf("0.9.0", "a15101f3"),
-  inLongGate(upgradeOf("0.10.0", "52a2b0a6")),
+  upgradeOf("0.10.0", "52a2b0a6"),
+  inLongGate(upgradeOf("0.11.0", "3334d852")),
 ];
 
 function upgradeOf(version: string, commit: string): Scenario {
