@@ -38,6 +38,12 @@ class Quorum:
         there it is enough that all are reachable."""
         return self.may_fail > 0 or self.reachable == self.voters
 
+    def holds_without(self, node: Node) -> bool:
+        """Returns whether the swarm keeps its leader while a node is repaired. Only the managers that work
+        count, because any other manager may be repaired at the same time."""
+        others = sum(manager.works and manager.id != node.id for manager in self.managers)
+        return not node.reachability or 2 * others > self.voters
+
     def allows_removal(self, node_id: str) -> bool:
         rest = Quorum([node for node in self.managers if node.id != node_id], self.removed)
         return rest.may_fail >= 0 or rest.reachable == rest.voters

@@ -79,6 +79,11 @@ class Node:
         return f"{self.name} ({self.hostname})" if self.name else self.hostname
 
     @property
+    def works(self) -> bool:
+        """Whether the node is ready and, if it is a manager, reachable from the other managers."""
+        return self.is_ready and self.reachability in ("", "reachable")
+
+    @property
     def takes_tasks(self) -> bool:
         return self.is_ready and self.availability is Availability.ACTIVE
 
