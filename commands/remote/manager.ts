@@ -2,9 +2,9 @@
 import type { ChildProcessWithoutNullStreams } from "node:child_process";
 import { createInterface } from "node:readline";
 
+import { IMPORTER, packModules } from "../../components/ssh/python-modules";
 import { CommandFailed, type ExitStatus, waitForExit } from "../common/process";
 import { Disk } from "./disk";
-import { IMPORTER, packModules } from "./python";
 import { type Request, toPythonCall } from "./requests";
 import type { Session } from "./session";
 import { CONTROL } from "./ssh-files";

@@ -1,7 +1,7 @@
 import { spawnSync } from "node:child_process";
 
-import { IMPORTER, packModules } from "../../commands/remote/python";
 import { ACTIONS, type Request, toPythonCall } from "../../commands/remote/requests";
+import { IMPORTER, packModules } from "../../components/ssh/python-modules";
 
 test.each(ACTIONS)("the request %s uploads exactly the modules that Python imports for it", action => {
   const call = toPythonCall({ action } as Request);

@@ -1,8 +1,8 @@
 /** Imports each module that the CLI sends to a host. tests/python/test_imports.py checks the other modules. */
 import { spawnSync } from "node:child_process";
 
-import { IMPORTER, packModules } from "../../commands/remote/python";
 import { HANDLERS } from "../../commands/remote/requests";
+import { IMPORTER, packModules } from "../../components/ssh/python-modules";
 
 /** Runs Python code that can import only the standard library and the packed modules. */
 function runPacked(modules: string[], code: string): { status: number | null; stderr: string } {

@@ -3,8 +3,8 @@ import type { ChildProcessWithoutNullStreams } from "node:child_process";
 import type { Socket } from "node:net";
 import type { Readable } from "node:stream";
 
+import { IMPORTER, packModules } from "../../../components/ssh/python-modules";
 import { CommandFailed, type ExitStatus, waitForExit } from "../../common/process";
-import { IMPORTER, packModules } from "../../remote/python";
 import type { Ssh } from "../../remote/ssh";
 
 const LOADER = `${IMPORTER}

@@ -6,7 +6,7 @@ import { existsSync, readFileSync } from "node:fs";
 import * as path from "node:path";
 import { deflateSync } from "node:zlib";
 
-const SCRIPTS = path.join(__dirname, "../../components/scripts");
+const SCRIPTS = path.join(__dirname, "../scripts");
 const IMPORT = /^ *(?:import ([\w.]+)|from ([\w.]+) import (\([^)]*\)|.*))/gm;
 
 /** Python code that makes the modules on the first line of stdin importable. */
