@@ -98,7 +98,8 @@ export function isolated(cases: Cases): Cases {
 }
 
 async function showJournals(world: World): Promise<void> {
-  const script = `journalctl -u docker -o cat | grep -E 'level=(error|fatal|panic)|^panic' | tail -n 6 | cut -c -400`;
+  const script = `journalctl -u docker -o cat | grep -E 'level=(error|fatal|panic)|^panic' |
+    grep -vE 'pulling image|default vlan|distribution|HTTP error' | tail -n 6 | cut -c -400`;
   for (const droplet of await world.lab.droplets()) {
     const { stdout } = await world
       .inside(droplet, script)

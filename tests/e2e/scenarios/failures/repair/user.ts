@@ -25,7 +25,6 @@ export interface Report extends Ran {
 const LONGEST_MS = 900_000;
 /** The commands that ask before they change the cluster. */
 const ASKS = /^(digitalocean-swarm (deploy|replace)|pulumi (up|refresh))\b/;
-const JOIN_TOKEN = /SWMTKN-/;
 
 /** Prints a text as a quotation. */
 export const show = (text: string): void => say(text.trim().replaceAll(/^/gm, "       | "));
