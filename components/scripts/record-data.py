@@ -5,8 +5,8 @@ In:
 cluster: the swarm's ID.
 members: the IDs of the nodes in the Pulumi program.
 asked: the values of swarm.generation and swarm.reconcile.
-disks: reports of some nodes, each with id, lasting (the data that survives the droplet), found (the data that
-the node found on disk when it joined), and former_name.
+disks: reports of some nodes, each with id, lasting (the data that survives the droplet), former_name, and
+what the node found on its disk when it joined: see model/disk_report.py.
 gone: the IDs of nodes whose droplets no longer exist.
 former: for the ID of each node that Pulumi is about to remove, the name of the droplet that is deleted with
 it. The name is empty if the droplet is gone, or has joined again.
@@ -15,33 +15,36 @@ unmatched: the names in deleteData that are not block volumes, droplets or a sta
 start_seconds: how long to wait for services whose data is available again.
 """
 
-from collections import defaultdict
+from collections.abc import Mapping, Sequence
+from functools import partial
 
 from client.inspect import inspect_swarm
-from data.abandoned import label_reported_abandoned_copies
 from data.former import guard_earlier_versions, record_former_members, refuse_unchecked
 from data.inventory import Inventory
 from data.leaving import data_in_the_way
 from data.pins import pin_services, start_anew
+from data.reported import label_reported_data
+from data.verify import Verification
 from drain.tasks import is_up
 from images.sync import share_images
+from jobs.runs import job_of
 from model import labels
-from model.backups import how_to_restore
-from model.copy import Copy
+from model.backups import fix_for_missing_data, how_to_restore
+from model.disk_report import DiskReport, parse_report
 from model.labels import pin_to_node
-from model.mounts import name_in_report
-from model.records import at_stake, missing_data, needs_no_data_label
+from model.records import at_stake, missing_data
+from model.service import Service
 from model.spec import ServiceSpec
 from model.swarm import Node, titles
-from model.volume import Volume
-from shared.engine import Json
+from shared.engine import Json, ask
 from shared.leftovers import take_out
-from shared.progress import WAIT_SECONDS, fail, run_step, say, wait_until
+from shared.progress import WAIT_SECONDS, fail, retry, run_step, say, wait_until
 from shared.settings import label_swarm
 from shared.swarm import require_manager_of
 
-# Precedes the name of an abandoned copy in a host's report. See shared/disk.sh.
-ABANDONED_PREFIX = "abandoned:"
+BACKUPS_ADVICE = "To look for a backup to restore, run `digitalocean-swarm volumes backups`"
+# The nodes that have just turned out to lack their data, by the name of the volume or path.
+Losses = Mapping[str, Sequence[Node]]
 
 
 def main(
@@ -73,8 +76,8 @@ def main(
         inventory.label(swarm_node, labels.RETIRING_LABEL, "true" if is_retiring else None)
 
     # Record which data is on block volumes, and follow renamed pools.
-    reports = [(reporter, disk) for disk in disks if (reporter := inventory.swarm.node(disk["id"]))]
-    for member, disk in reports:
+    reporters = [(reporter, disk) for disk in disks if (reporter := inventory.swarm.node(disk["id"]))]
+    for member, disk in reporters:
         inventory.label(member, labels.PERSISTENT_LABEL, " ".join(disk["lasting"]) or None)
         repin_to_renamed_node(inventory, disk["former_name"], member.name)
     inventory.save()
@@ -82,9 +85,8 @@ def main(
     # That label ends the assumption that everything under /mnt is on a block volume.
     inventory = Inventory(node, inspect_swarm(node))
 
-    copy_labels_to_rejoined_nodes(inventory, members)
     remove_lost_nodes(inventory, [node_id for node_id in gone if node_id not in members])
-    label_reported_data(inventory, reports, asked)
+    losses = apply_reports(inventory, members, {disk["id"]: parse_report(disk) for disk in disks}, asked)
     pin_services(inventory.label_service_data())
     # This must follow the records of the hosts that have joined again, which protect their data from now on.
     record_former_members(node, former, members, [swarm_node.id for swarm_node in inventory.swarm.nodes])
@@ -110,7 +112,7 @@ def main(
     for node_id in unguarded:
         refuse_unchecked(node, node_id, is_listed=inventory.swarm.node(node_id) is not None)
 
-    warn_of_missing_data(inventory)
+    warn_of_missing_data(inventory, losses)
     await_starts(inventory, stopped, start_seconds)
 
 
@@ -133,27 +135,77 @@ def repin_to_renamed_node(inventory: Inventory, old_name: str, new_name: str) ->
             inventory.update(service, renamed)
 
 
-def copy_labels_to_rejoined_nodes(inventory: Inventory, members: list[str]) -> None:
-    """If a host has rejoined the swarm with a new node ID, copies the data labels from its old node entry to
-    the new entry, and removes the old entry.
+def apply_reports(
+    inventory: Inventory, members: list[str], reports: Mapping[str, DiskReport], report_version: str
+) -> Losses:
+    """Makes the data labels agree with the hosts' reports, and removes the old node entries of the hosts that
+    have joined again.
+
+    members: the IDs of the nodes in the Pulumi program.
+    reports: the reports by node ID.
+    report_version: the values of swarm.generation and swarm.reconcile, which identify a report.
+    """
+    # Each report is compared with its node's labels only once, because it is outdated afterwards.
+    unused_reports = {
+        node: report
+        for node in inventory.swarm.nodes
+        if (report := reports.get(node.id)) and (report.is_complete or report.found or report.abandoned)
+        if node.labels.get(labels.REPORTED_LABEL) != report_version
+    }
+    # A new generation may have restored older labels from a backup.
+    generation = report_version.partition(" ")[0]
+    tracked_ids = {
+        node.id
+        for node in inventory.swarm.nodes
+        if node.labels.get(labels.REPORTED_LABEL, "").startswith(f"{generation} ")
+    }
+
+    verification = Verification(inventory, partial(has_started, inventory))
+    for node, report in unused_reports.items():
+        inventory.label(node, labels.REPORTED_LABEL, report_version)
+        verification.check_own_labels(node, report)
+        warn_of_missing_persistent_paths(inventory, node, report)
+
+    rejoined = rejoined_hosts(inventory, members)
+    for old_entry, node in rejoined.items():
+        verification.inherit_labels(node, old_entry, reports.get(node.id, DiskReport()))
+        inventory.forget(old_entry)
+        tracked_ids.add(node.id)
+    label_reported_data(inventory, unused_reports, tracked_ids, verification.losses)
+
+    # The old entries go last, so that the next run can repeat the work of an interrupted run.
+    warn_of_unused_losses(inventory, verification.losses)
+    inventory.save()
+    for old_entry in rejoined:
+        remove_from_swarm(inventory, old_entry, "whose host has joined again")
+    return verification.losses
+
+
+def rejoined_hosts(inventory: Inventory, members: list[str]) -> Mapping[Node, Node]:
+    """Maps each old node entry that has data labels to the node as which its host has joined again.
 
     members: the IDs of the nodes in the Pulumi program.
     """
-    members_by_hostname = {
-        swarm_node.hostname: swarm_node for swarm_node in inventory.swarm.nodes if swarm_node.id in members
+    nodes = inventory.swarm.nodes
+    members_by_hostname = {node.hostname: node for node in nodes if node.id in members}
+    return {
+        old_entry: members_by_hostname[old_entry.hostname]
+        for old_entry in nodes
+        if old_entry.id not in members and old_entry.copies and old_entry.hostname in members_by_hostname
+        if wait_until_down(inventory, old_entry)
     }
-    for old_entry in [
-        swarm_node
-        for swarm_node in inventory.swarm.nodes
-        if swarm_node.id not in members and swarm_node.copies
-    ]:
-        new_entry = members_by_hostname.get(old_entry.hostname)
-        if new_entry and wait_until_down(inventory, old_entry):
-            inventory.set_copies(new_entry, old_entry.copies)
-            if marks := old_entry.labels.get(labels.ABANDONED_LABEL):
-                inventory.label(new_entry, labels.ABANDONED_LABEL, marks)
-            inventory.save()
-            remove_from_swarm(inventory, old_entry, "whose host has joined again")
+
+
+def has_started(inventory: Inventory, service: Service) -> bool:
+    """Returns whether a service is known to have had a task. A job has no task between its runs, and the
+    swarm forgets the tasks of a service that is scaled to 0."""
+    if service.spec.defines_job:
+        history = job_of(inventory.swarm.services, service.name).history
+        return bool(history.started or history.last_started)
+    if service.tasks or service.spec.replicas:
+        return True
+    previous = retry(inventory.who, lambda: ask("GET", f"/services/{service.id}")).get("PreviousSpec")
+    return bool(previous and ServiceSpec(previous).replicas)
 
 
 def remove_lost_nodes(inventory: Inventory, gone: list[str]) -> None:
@@ -168,8 +220,7 @@ def remove_lost_nodes(inventory: Inventory, gone: list[str]) -> None:
             for name in at_stake(inventory.swarm, lost_node):
                 say(
                     inventory.who,
-                    f"warning: {name} is lost with the droplet of {lost_node.title}. To look for a backup to"
-                    " restore, run `digitalocean-swarm volumes backups`",
+                    f"warning: {name} is lost with the droplet of {lost_node.title}. {BACKUPS_ADVICE}",
                 )
             remove_from_swarm(inventory, lost_node, "whose droplet is gone")
 
@@ -188,64 +239,37 @@ def remove_from_swarm(inventory: Inventory, node: Node, why: str) -> None:
     inventory.forget(node)
 
 
-def label_reported_data(inventory: Inventory, reports: list[tuple[Node, Json]], report_version: str) -> None:
-    """Adds node labels for the volumes and paths that hosts found on their disks when they joined. Each
-    report is used only once, because it is outdated afterwards.
-
-    report_version: the values of swarm.generation and swarm.reconcile, which identify a report.
-    """
-    # First, collect the nodes that report each unlabelled volume or path. A report lists superseded copies
-    # with ABANDONED_PREFIX.
-    nodes_by_name: dict[str, list[Node]] = defaultdict(list)
-    for node, disk in reports:
-        if disk["found"] and node.labels.get(labels.REPORTED_LABEL) != report_version:
-            inventory.label(node, labels.REPORTED_LABEL, report_version)
-            abandoned = {
-                line.removeprefix(ABANDONED_PREFIX)
-                for line in disk["found"]
-                if line.startswith(ABANDONED_PREFIX)
-            }
-            lines = (line for line in disk["found"] if not line.startswith(ABANDONED_PREFIX))
-            names_on_disk = set(filter(None, map(name_in_report, lines)))
-            label_reported_abandoned_copies(inventory, node, abandoned, names_on_disk)
-            for name in sorted(names_on_disk):
-                if name not in inventory.current(node).copies and not needs_no_data_label(
-                    inventory.swarm, name
-                ):
-                    nodes_by_name[name].append(node)
-
-    # Then choose each label's value (the copy ID). Prefer a value that a waiting service's constraint
-    # requires, so that the service can start.
-    for name, nodes in nodes_by_name.items():
-        missing_copy_ids = Volume(inventory.swarm, name).missing_ids
-        for node in nodes:
-            for copy_id in missing_copy_ids & {node.name, node.hostname}:
-                inventory.set_copies(node, {name: Copy(copy_id)})
-                missing_copy_ids.remove(copy_id)
-
-        unlabelled = [node for node in nodes if not inventory.current(node).copy_id(name)]
-        # Let the services that are missing this volume use the copy that a node found on its disk, but only
-        # if just one node found a copy. With several copies, there is no way to know which is the newest.
-        if len(unlabelled) == len(missing_copy_ids) == 1:
-            inventory.set_copies(unlabelled[0], {name: Copy(missing_copy_ids.pop())})
-        for node in unlabelled:
-            inventory.label_copy(
-                node, name, is_first=len(unlabelled) == 1 and not inventory.swarm.writers(name)
-            )
+def warn_of_missing_persistent_paths(inventory: Inventory, node: Node, report: DiskReport) -> None:
+    """Warns of the paths that are missing from a node's block volume. Their services are pinned by the node's
+    name, so no label makes the services wait."""
+    for path in sorted(filter(node.is_persistent, report.missing)):
+        for service in inventory.swarm.writers(path):
+            if service.spec.pinned_to == node.name and service.spec.replicas and not service.is_running:
+                say(
+                    inventory.who,
+                    f"warning: {service.name} cannot start, as {node.title} no longer has {path}."
+                    f" {how_to_restore(inventory.swarm, path)}, or create that folder to start without the"
+                    " data",
+                )
 
 
-def warn_of_missing_data(inventory: Inventory) -> None:
-    """Warns of the services that cannot run because the node with their data is gone."""
+def warn_of_unused_losses(inventory: Inventory, losses: Losses) -> None:
+    """Warns of the lost data for which no service waits."""
+    awaited = {name for name, _ in missing_data(inventory.swarm)}
+    for name in sorted(losses.keys() - awaited):
+        say(inventory.who, f"warning: {name} is no longer on {titles(losses[name])}. {BACKUPS_ADVICE}")
+
+
+def warn_of_missing_data(inventory: Inventory, losses: Losses) -> None:
+    """Warns of the services that cannot run because no node has their data."""
     for (name, _), services in missing_data(inventory.swarm).items():
-        copies = titles(Volume(inventory.swarm, name).current_nodes)
-        fix = (
-            f"There are copies on {copies}. Choose a copy: digitalocean-swarm volumes move {name} NODE"
-            if copies
-            else f"{how_to_restore(inventory.swarm, name)}, or add {name} to deleteData to start without the"
-            " data"
-        )
         names = ", ".join(service.name for service in services)
-        say(inventory.who, f"warning: {names} does not run, as the node with its {name} is gone. {fix}")
+        problem = (
+            f"{names} waits for {name}, which is no longer on {titles(losses[name])}"
+            if name in losses
+            else f"{names} does not run, as the node with its {name} is gone or has lost that data"
+        )
+        say(inventory.who, f"warning: {problem}. {fix_for_missing_data(inventory.swarm, name)}")
 
 
 def await_starts(inventory: Inventory, names: list[str], seconds: int) -> None:

@@ -1,4 +1,5 @@
 /** A swarm with a manager and two workers, for the tests of data. */
+import type { DiskReport, Inputs } from "../../components/swarm/commands/script";
 import type { NodeState } from "./engine-objects";
 import { FakeHost } from "./fake-host";
 
@@ -41,3 +42,27 @@ export function records({ engine }: FakeHost): string[] {
     }),
   );
 }
+
+/** Returns a host's report as version 0.11.0 has stored it, unless `more` has the details. */
+export const disk = (id: string, more: Partial<DiskReport>): DiskReport => ({
+  id,
+  lasting: [],
+  found: [],
+  former_name: "",
+  ...more,
+});
+
+/** Runs record-data.py for the manager and the two workers. */
+export const record = (host: FakeHost, more: Partial<Inputs["record-data"]> = {}) =>
+  host.run("record-data", {
+    CLUSTER: "the-cluster",
+    MEMBERS: ["manager-0", "web-0", "web-1"],
+    ASKED: "0 ",
+    DISKS: [],
+    GONE: [],
+    FORMER: {},
+    UNGUARDED: [],
+    UNMATCHED: [],
+    START_SECONDS: 5,
+    ...more,
+  });

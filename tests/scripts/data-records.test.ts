@@ -1,30 +1,9 @@
 import { readlinkSync } from "node:fs";
 
-import type { DiskReport, Inputs } from "../../components/swarm/commands/script";
 import { PLACE } from "../../components/swarm/commands/script-copy";
-import { addNode, DATA, DISPOSABLE, PIN, records, ROWS, swarmWith } from "./data-host";
+import { DATA, disk, DISPOSABLE, PIN, record, records, ROWS, swarmWith } from "./data-host";
 import { type FakeHost, SCRIPTS } from "./fake-host";
 
-const disk = (id: string, more: Partial<DiskReport>): DiskReport => ({
-  id,
-  lasting: [],
-  found: [],
-  former_name: "",
-  ...more,
-});
-const record = (host: FakeHost, more: Partial<Inputs["record-data"]> = {}) =>
-  host.run("record-data", {
-    CLUSTER: "the-cluster",
-    MEMBERS: ["manager-0", "web-0", "web-1"],
-    ASKED: "0 ",
-    DISKS: [],
-    GONE: [],
-    FORMER: {},
-    UNGUARDED: [],
-    UNMATCHED: [],
-    START_SECONDS: 5,
-    ...more,
-  });
 const DB = { mounts: ["shop_rows"], stack: "shop" };
 const LOST = { State: "down", labels: { [ROWS]: "here" } } as const;
 
@@ -88,12 +67,6 @@ test("what a join has found counts once, and not if it is a cache", async () => 
   Object.assign(host.engine.node("web-0").Spec.Labels ?? {}, { [ROWS]: undefined });
   await record(host, { DISKS });
   expect(JSON.stringify(host.engine.node("web-0").Spec.Labels)).not.toContain(ROWS);
-});
-
-test("a host that has joined again gets the data labels of the node that it was", async () => {
-  const host = addNode(swarmWith(), "old", { ...LOST, Hostname: "host-web-1" });
-  await record(host);
-  expect([records(host), host.hasNode("old")]).toEqual([["web-1 shop_rows=here"], false]);
 });
 
 test.each([

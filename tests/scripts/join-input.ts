@@ -17,3 +17,6 @@ export const JOIN: Inputs["join"] = {
   RECONCILE: "",
   KNOWN: "",
 };
+
+/** Returns what join.sh prints on a host without data. */
+export const joinedAs = (nodeId: string) => `disk: report complete\n${nodeId}\n`;

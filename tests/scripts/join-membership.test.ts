@@ -1,6 +1,6 @@
 import { refuse } from "./engine-objects";
 import { FakeHost } from "./fake-host";
-import { JOIN } from "./join-input";
+import { JOIN, joinedAs } from "./join-input";
 import { listen } from "./machine";
 
 const VARIABLES = { ...JOIN, JOIN_SECONDS: 1, RECONCILE: "again" };
@@ -24,7 +24,7 @@ describe("a host's own view of its membership", () => {
     ["a first manager, by its own account", manager, "manager"],
   ])("is kept: %s", async (_, make, KNOWN) => {
     const host = make();
-    expect(await join(host, { KNOWN })).toEqual({ code: 0, stdout: "me\n", stderr: "" });
+    expect(await join(host, { KNOWN })).toEqual({ code: 0, stdout: joinedAs("me"), stderr: "" });
     expect(host.engine.changes).toEqual([]);
     expect(host.read("membership")).toBe("0 again\n");
   });
@@ -38,7 +38,7 @@ describe("a host's own view of its membership", () => {
   ])("is given up, and it joins again: %s", async (_, make, KNOWN) => {
     const host = make();
     const { code, stdout, stderr } = await join(host, { KNOWN });
-    expect({ code, stdout }).toEqual({ code: 0, stdout: "joined-node\n" });
+    expect({ code, stdout }).toEqual({ code: 0, stdout: joinedAs("joined-node") });
     expect(stderr).toMatch(
       /^web-0: the managers do not list this host as node me with its current role: leaving the swarm to join again\nweb-0: joining through/,
     );
@@ -68,7 +68,10 @@ describe("a host whose engine cannot start its swarm", () => {
   test("repeats a request to leave that has timed out", async () => {
     const host = broken();
     host.engine.when(/^docker swarm leave/, times => (times < 3 ? refuse("timed out") : undefined));
-    expect(await join(host, { KNOWN: "nothing" })).toMatchObject({ code: 0, stdout: "joined-node\n" });
+    expect(await join(host, { KNOWN: "nothing" })).toMatchObject({
+      code: 0,
+      stdout: joinedAs("joined-node"),
+    });
   });
 
   test("fails with the engine's response if it cannot leave, and is checked again by the next run", async () => {
@@ -119,7 +122,7 @@ describe("a host whose engine looks for its swarm", () => {
   test("stays if the engine finds it, and the managers know the node", async () => {
     const host = pending();
     host.engine.when(/^docker info/, times => times === 2 && host.is({ state: "active" }));
-    expect(await join(host, { KNOWN: "me:worker" })).toMatchObject({ code: 0, stdout: "me\n" });
+    expect(await join(host, { KNOWN: "me:worker" })).toMatchObject({ code: 0, stdout: joinedAs("me") });
     expect(left(host)).toBe(0);
   });
 
@@ -156,7 +159,7 @@ describe("the note of the last check", () => {
 
   test("keeps the managers' list, which may be old by now, from being used again", async () => {
     const host = worker().write("membership", "0 again\n");
-    expect(await join(host, { KNOWN: "nothing" })).toEqual({ code: 0, stdout: "me\n", stderr: "" });
+    expect(await join(host, { KNOWN: "nothing" })).toEqual({ code: 0, stdout: joinedAs("me"), stderr: "" });
     expect(host.engine.changes).toEqual([]);
   });
 
@@ -168,7 +171,7 @@ describe("the note of the last check", () => {
     const host = worker().write("membership", "0 again\n");
     expect(await join(host, { KNOWN: "nothing", ...asked })).toMatchObject({
       code: 0,
-      stdout: "joined-node\n",
+      stdout: joinedAs("joined-node"),
     });
     expect(left(host)).toBe(1);
   });
@@ -181,7 +184,11 @@ describe("the note of the last check", () => {
     expect(host.read("membership")).toBe("0 again\n");
     // The engine finished the join by itself.
     host.is({ state: "active", nodeId: "later" });
-    expect(await join(host, { KNOWN: "nothing" })).toEqual({ code: 0, stdout: "later\n", stderr: "" });
+    expect(await join(host, { KNOWN: "nothing" })).toEqual({
+      code: 0,
+      stdout: joinedAs("later"),
+      stderr: "",
+    });
     expect(left(host)).toBe(1);
   });
 
@@ -196,7 +203,7 @@ describe("the note of the last check", () => {
     expect(host.read("membership")).toBe("");
     expect(await join(host, { KNOWN: "nothing" })).toMatchObject({
       code: 0,
-      stdout: "joined-node\n",
+      stdout: joinedAs("joined-node"),
     });
   });
 });

@@ -1,6 +1,6 @@
 import { NO_LEADER, refuse } from "./engine-objects";
 import { FakeHost } from "./fake-host";
-import { JOIN, TOKEN } from "./join-input";
+import { JOIN, joinedAs, TOKEN } from "./join-input";
 import { listen, nobody } from "./machine";
 
 const joined = (host: FakeHost) => host.calls().filter(call => /^curl .*swarm\/join$/.test(call));
@@ -19,7 +19,11 @@ describe("an inactive host", () => {
   test("skips a dead first peer, and reports its node ID", async () => {
     const host = new FakeHost();
     const outcome = await join(host, { MANAGERS: `${await nobody()} ${one}` });
-    expect(outcome).toEqual({ code: 0, stdout: "joined-node\n", stderr: `web-0: joining through ${one}\n` });
+    expect(outcome).toEqual({
+      code: 0,
+      stdout: joinedAs("joined-node"),
+      stderr: `web-0: joining through ${one}\n`,
+    });
     // `docker info` costs the engine more than all other requests of a join together.
     expect(host.calls().filter(call => call.startsWith("docker info"))).toHaveLength(1);
   });
@@ -89,7 +93,7 @@ describe("an inactive host", () => {
       if (times === 3) host.is({ state: "active", nodeId: "late-node" });
     });
     const { code, stdout, stderr } = await join(host);
-    expect({ code, stdout }).toEqual({ code: 0, stdout: "late-node\n" });
+    expect({ code, stdout }).toEqual({ code: 0, stdout: joinedAs("late-node") });
     expect(stderr).toMatch(/the join through .* continues in the background/);
     expect(joined(host)).toHaveLength(1);
   });
@@ -107,7 +111,7 @@ describe("an inactive host", () => {
 
   test("counts as a member if its swarm state is `error` without a message", async () => {
     const host = new FakeHost().is({ state: "error", nodeId: "a-node" });
-    expect(await join(host)).toMatchObject({ code: 0, stdout: "a-node\n" });
+    expect(await join(host)).toMatchObject({ code: 0, stdout: joinedAs("a-node") });
     expect(host.engine.changes).toEqual([]);
   });
 
@@ -150,7 +154,7 @@ describe("python3", () => {
         "web-0: error: a manager needs python3, 3.9 or newer, which this host (the-host) does not have: install it, then run 'pulumi up' again\n",
     });
     expect(host.engine.asked).toEqual([]);
-    expect(await join(host)).toMatchObject({ code: 0, stdout: "joined-node\n" });
+    expect(await join(host)).toMatchObject({ code: 0, stdout: joinedAs("joined-node") });
   });
 
   test("is not needed on a worker, which then keeps its state after a join that may have failed", async () => {

@@ -137,6 +137,30 @@ test("the swarm is told which of the nodes that leave have no droplet any more",
   });
 });
 
+describe("a host's report", () => {
+  async function disksFor(...lines: string[]): Promise<unknown[]> {
+    const shell = { before: lines.map(line => `disk: ${line}\n`).join(""), after: "" };
+    return JSON.parse(sentTo(await makeCluster({}, { shell }), "demo-data").DISKS ?? "") as unknown[];
+  }
+
+  test("has its details if it is complete, even if it lists nothing", async () => {
+    const lines = ["found rows", "new rows", "empty idle", "written idle", "missing /srv/my files"];
+    expect((await disksFor(...lines, "report complete"))[0]).toMatchObject({
+      found: ["rows"],
+      details: { new: ["rows"], empty: ["idle"], written: ["idle"], missing: ["/srv/my files"] },
+    });
+    expect((await disksFor("report complete"))[0]).toMatchObject({ found: [], details: { new: [] } });
+  });
+
+  // Any other text would run the Command again in an upgrade.
+  test("is sent as version 0.11.0 has sent it if it is not complete", async () => {
+    expect(await disksFor()).toEqual([]);
+    expect(JSON.stringify((await disksFor("found rows", "new rows"))[0])).toMatch(
+      /^\{"id":"\w+","lasting":\[\],"found":\["rows"\],"former_name":""\}$/,
+    );
+  });
+});
+
 test("a new stack is told which stacks go, and its removal is a new resource", async () => {
   const removal = [
     "SwarmStack",

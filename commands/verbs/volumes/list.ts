@@ -148,7 +148,7 @@ export function dataTable<Listed extends Copy>(
     services.join(", "),
     "",
     "",
-    "its node is gone",
+    "its node is gone or has lost it",
   ]);
 
   const global = notBackedUp.map(({ name, service }) => [

@@ -11,12 +11,12 @@ from checks.jobs import failed_jobs
 from checks.services import isolation_violations, removed_services, violations
 from checks.violation import Rule, Violation
 from client.inspect import has_cloud_firewall
-from model.backups import how_to_restore
+from model.backups import fix_for_missing_data
 from model.copy import CopyState
 from model.health import task_counts
 from model.quorum import REMOVE_VOTER, Quorum
 from model.records import missing_data, writers_on
-from model.swarm import Swarm, titles
+from model.swarm import Swarm
 from model.volume import Volume
 from shared.service_labels import COPYING_LABEL
 
@@ -109,17 +109,10 @@ def lost_data(swarm: Swarm) -> Iterator[Violation]:
     for (name, copy), waiting in missing_data(swarm).items():
         if copy.is_in_memory:
             continue
-        volume = Volume(swarm, name)
-        quoted_name = shlex.quote(name)
-        fix = (
-            f"If a copy on {titles(volume.current_nodes)} is the correct data, select it by its node:"
-            f" `digitalocean-swarm volumes move {quoted_name} NODE`"
-            if volume.current_nodes
-            else f"{how_to_restore(swarm, name)}, or add it to `deleteData` to start with an empty volume"
-        )
+        fix = fix_for_missing_data(swarm, name)
         names = ", ".join(service.name for service in waiting)
-        what = f"{names} waits for {name}, whose node is gone"
-        is_incoming = CopyState.INCOMPLETE in volume.states
+        what = f"{names} waits for {name}, whose node is gone or has lost that data"
+        is_incoming = CopyState.INCOMPLETE in Volume(swarm, name).states
         if is_incoming and any(service.spec.label(COPYING_LABEL) for service in waiting):
             what = f"{names} waits for the copy of its files into {name}"
             fix = (

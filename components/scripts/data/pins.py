@@ -5,7 +5,7 @@ from typing import Optional
 
 from backups.history import record_deletions
 from data.inventory import Inventory, take_inventory
-from model.mounts import DISPOSABLE_LABEL
+from model.mounts import DISPOSABLE_LABEL, is_path
 from model.records import is_disposable, missing_data, node_for_lost_volumes, with_pins
 from model.service import Service
 from model.spec import ServiceSpec
@@ -137,8 +137,10 @@ def start_anew(inventory: Inventory) -> Inventory:
         if node:
             inventory.set_copies(node, {name: copy})
         if node and not copy.is_in_memory:
+            advice = ". Create that folder on the node, unless it exists" if is_path(name) else ""
             say(
                 inventory.who,
-                f"warning: {name} is lost. Because deleteData lists it, {name} starts empty on {node.title}",
+                f"warning: {name} is lost. Because deleteData lists it, {name} starts empty on"
+                f" {node.title}{advice}",
             )
     return inventory

@@ -8,7 +8,8 @@ from model.labels import PREFIX, key_of, name_in
 from model.mounts import has_disposable_label
 from model.records import is_disposable
 from model.spec import ServiceSpec
-from model.swarm import Swarm
+from model.swarm import Swarm, titles
+from model.volume import Volume
 from model.volume_templates import is_template, patterns_of
 
 # A label for a volume, or for a service and all data that it writes.
@@ -89,3 +90,13 @@ def how_to_restore(swarm: Swarm, name: str) -> str:
     if mode_of([service.spec for service in swarm.writers(name)], name) == OFF:
         return f"The backups of this data are `off`, so load a dump ({DUMP_RECIPE}), or run {importing}"
     return f"Run `digitalocean-swarm volumes restore` or {importing}"
+
+
+def fix_for_missing_data(swarm: Swarm, name: str) -> str:
+    """Returns what a user can do for the services that wait for the volume or path `name`."""
+    if nodes := Volume(swarm, name).current_nodes:
+        return (
+            f"If a copy on {titles(nodes)} is the correct data, select it by its node:"
+            f" `digitalocean-swarm volumes move {shlex.quote(name)} NODE`"
+        )
+    return f"{how_to_restore(swarm, name)}, or add {name} to `deleteData` to start without the data"

@@ -105,6 +105,13 @@ def is_in_memory(mount: Json) -> bool:
     return (driver.get("Name") or "local") == "local" and (driver.get("Options") or {}).get("type") == "tmpfs"
 
 
+def is_on_device(mount: Json) -> bool:
+    """Returns whether a mount is a volume that stores its files on a block device. Docker creates such a
+    volume again from the mount's options, with its files."""
+    driver = (mount.get("VolumeOptions") or {}).get("DriverConfig") or {}
+    return bool((driver.get("Options") or {}).get("device", "").startswith("/dev/"))
+
+
 def is_disposable(labelled: Json) -> bool:
     return not is_off((labelled.get("Labels") or {}).get(DISPOSABLE_LABEL, "false"))
 

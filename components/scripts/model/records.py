@@ -24,6 +24,12 @@ def needs_no_data_label(swarm: Swarm, name: str) -> bool:
     return not swarm.writers(name) and any(name in user.spec.disposable for user in swarm.users(name))
 
 
+def is_created_on_any_node(swarm: Swarm, name: str) -> bool:
+    """Returns whether Docker may create a volume on a node that lacks the data, because a service mounts the
+    volume without being pinned to it. Such a volume gets the image's files, so it need not be empty."""
+    return not is_path(name) and any(name not in user.spec.pins for user in swarm.users(name))
+
+
 def at_stake(swarm: Swarm, node: Node) -> list[str]:
     """Returns the volumes and paths that would be lost if a node's droplet were deleted.
 

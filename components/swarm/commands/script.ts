@@ -22,6 +22,11 @@ export interface DiskReport {
   readonly found: readonly string[];
   /** The node's previous name if its pool was renamed, and otherwise empty. */
   readonly former_name: string;
+  /**
+   * The further lines of the report, which scripts/shared/disk.sh describes. Omitted unless the report is complete. Up to
+   * version 0.11.0, no report said so.
+   */
+  readonly details?: Readonly<Record<"empty" | "new" | "written" | "missing", readonly string[]>>;
 }
 
 /** The desired settings of a node, as input for `reconcile-pool.py`. */

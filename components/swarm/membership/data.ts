@@ -87,7 +87,9 @@ export function saveDataLabels(
       CLUSTER,
       MEMBERS: disks.map(({ id }) => id),
       ASKED: `${settings.generation} ${settings.reconcile}`,
-      DISKS: disks.filter(disk => disk.lasting.length + disk.found.length > 0 || disk.former_name),
+      DISKS: disks.filter(
+        disk => disk.lasting.length + disk.found.length > 0 || disk.former_name || disk.details,
+      ),
       // `GONE` lists the removed nodes whose droplets no longer exist. If there are none this time, reuse the list from the
       // last `pulumi up`. Emptying the list would change the Command's input, and make it run again needlessly.
       GONE: gone.length > 0 ? gone : last.goneNodes,
@@ -172,10 +174,17 @@ function parseDiskReport(
 ): DiskReport {
   const lines = (word: string) =>
     [...stdout.matchAll(new RegExp(`\\bdisk: ${word} (.+)$`, "gm"))].map(([, text = ""]) => text);
+  const details = {
+    empty: lines("empty"),
+    new: lines("new"),
+    written: lines("written"),
+    missing: lines("missing"),
+  };
   return {
     id: resultIn(stdout, "node ID", `${name}-join`),
     lasting: [...paths, ...lines("lasting")],
     found: lines("found"),
     former_name: formerName,
+    ...(lines("report").includes("complete") ? { details } : {}),
   };
 }

@@ -62,7 +62,7 @@ class PlacementChecks:
             at = f"services.{group.user_of(location).key}"
             if location.whereabouts is Whereabouts.LOST:
                 yield PlacementProblem(
-                    f"{at}: the node with its {with_noun(name)} is gone."
+                    f"{at}: the node with its {with_noun(name)} is gone, or has lost that data."
                     f" {how_to_restore(self.swarm, name)}. If"
                     " `digitalocean-swarm volumes` lists a copy, choose it with `volumes move`."
                     f" {start_empty_advice(name)}",
